@@ -68,7 +68,8 @@ class KcatCases {
       for (const codec of CODECS) {
         const topic = `kcat-${codec}`;
         await this.cluster.createTopic(topic);
-        const input = Buffer.from('the same line again and again\n'.repeat(200));
+        // librdkafka sends a batch plain if that is smaller, and on a busy machine its first batch has one line.
+        const input = Buffer.from(`${'the same words again and again '.repeat(40)}\n`.repeat(200));
         await this.kcat.run(['-P', '-t', topic, '-z', codec], input);
         assert.equal(await codecOfFirstBatch(this.cluster, topic), codec);
         const args = ['-C', '-q', '-e', '-t', topic];
