@@ -336,6 +336,29 @@
 # The maximum number of members in a group. Kafka has no limit by default.
 # group.max.size: 1000
 
+## Transactions
+
+# The longest time-out that a producer may request for its transactions. A producer that dies
+# holds readers of committed records back until its time-out is over.
+# transaction.max.timeout.ms: 900000
+
+# How long a coordinator keeps a transactional id after its last transaction. A producer that was
+# idle for longer has to connect again.
+# transactional.id.expiration.ms: 604800000
+
+# Number of partitions of __transaction_state, and so the number of coordinators that share the
+# transactional ids. Applies only when the first producer creates the topic. The default in Kafka
+# is 50.
+# transaction.state.log.num.partitions: 6
+
+# Replication factor of __transaction_state, or the number of brokers if that is lower. Applies
+# only when the first producer creates the topic.
+# transaction.state.log.replication.factor: 3
+
+# __transaction_state starts a new segment file at this size. Applies only when the first producer
+# creates the topic.
+# transaction.state.log.segment.bytes: 16777216
+
 ## Raft
 
 # The resolution of all Raft timers.

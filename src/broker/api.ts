@@ -15,8 +15,16 @@ import type {
   CreateTopicRequest,
 } from '../model/topics.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../group/requests.ts';
+import type { ProducerIdentity, TransactionClaim } from '../model/transactions.ts';
+import type { Isolation } from '../partition/reader.ts';
+import type {
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponseOf,
+} from '../transaction/requests.ts';
 import type { Operation } from './operations/operation.ts';
 
+export type { ProducerIdentity } from '../model/transactions.ts';
 export type { FollowerProgress, ReplicaState } from '../model/replica-state.ts';
 export type {
   AddPartitionsOptions,
@@ -62,6 +70,10 @@ export interface BrokerApi {
   ): Promise<GroupResponseOf<Kind>>;
   /** Returns the current coordinator of the group. Creates the topic of the groups if it does not exist yet. */
   findCoordinator(groupId: string): Promise<BrokerDescription>;
+  /** The coordinator of the transactional id runs the request. `list` involves all coordinators. */
+  transaction<Kind extends TransactionRequestKind>(
+    request: TransactionRequestOf<Kind>,
+  ): Promise<TransactionResponseOf<Kind>>;
 }
 
 export interface GroupCallOptions {
@@ -71,13 +83,6 @@ export interface GroupCallOptions {
   readonly signal?: AbortSignal;
   /** Its heartbeats do not wait for its handlers, and it connects again at once. */
   readonly returnsSoon?: boolean;
-}
-
-export interface ProducerIdentity {
-  /** 0 to 2^53 - 1. */
-  readonly producerId: number;
-  /** 0 to 32767. A producer may increase it itself and restart at sequence 0 (KIP-360). */
-  readonly producerEpoch: number;
 }
 
 export interface BrokerDescription extends BrokerAddresses {
@@ -131,6 +136,8 @@ export interface ProduceRequest extends TopicPartition {
   readonly timeoutMs: number;
   /** The receipt says where the time went, or the error how far the batch came. */
   readonly trace?: boolean | undefined;
+  /** Needed for a batch with the transactional attribute. */
+  readonly transaction?: TransactionClaim | undefined;
 }
 
 export interface ProduceReceipt {
@@ -146,7 +153,7 @@ export interface ProduceReceipt {
   readonly trace?: ProduceTrace;
 }
 
-export interface FetchRequest extends TopicPartition {
+export interface FetchRequest extends TopicPartition, Isolation {
   readonly offset: number;
   readonly bytesMin: number;
   readonly bytesMax: number;
@@ -164,6 +171,8 @@ export interface FetchResult {
   /** Whole record batches, in order. The first one may start before the requested offset. */
   readonly batches: readonly Uint8Array[];
   readonly highWatermark: Offset;
+  /** The first offset of the earliest open transaction. Undefined: there is none below the high watermark. */
+  readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
 }
@@ -178,6 +187,8 @@ export interface ListOffsetsRequest extends TopicPartition {
     | { readonly kind: 'latest' }
     | { readonly kind: 'timestamp'; readonly timestampMs: number }
     | { readonly kind: 'record'; readonly from: number };
+  /** The log ends at the earliest open transaction, as for a reader of committed records. */
+  readonly readCommitted?: boolean | undefined;
 }
 
 export interface ListedOffset {

@@ -16,6 +16,11 @@ import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../group
 import type { Host } from '../host/host.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
+import type {
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponseOf,
+} from '../transaction/requests.ts';
 import type { AclAuthorizer } from './guard/acl/acl-authorizer.ts';
 import type * as api from './api.ts';
 import type { BrokerHistory } from './history/broker-history.ts';
@@ -38,7 +43,7 @@ import { withForwarding } from './forwarded-trace.ts';
 import { LocalReplicas } from './replicas/local-replicas.ts';
 import { PartitionPlaces } from './leaders/partition-places.ts';
 import { receiptOfNothing, type PartitionService } from './replicas/partition-service.ts';
-import { ProducerIds } from './metadata/producer-ids.ts';
+import type { ProducerIds } from './metadata/producer-ids.ts';
 import { answerBroker, askBroker, askEach } from './operations/ask-brokers.ts';
 import type { AnsweringBroker, ProgramView } from './operations/answering-broker.ts';
 import type { Operation } from './operations/operation.ts';
@@ -46,6 +51,7 @@ import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
 import type { RecentTraffic } from './traffic/recent-traffic.ts';
 import type { TopicSettings } from './metadata/topic-settings.ts';
+import type { TransactionRouter } from './transactions/transaction-router.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -69,6 +75,8 @@ export interface BrokerModules {
   readonly admin: MetadataAdmin;
   readonly settings: TopicSettings;
   readonly groups: GroupRouter;
+  readonly transactions: TransactionRouter;
+  readonly producerIds: ProducerIds;
   readonly balance: LeaderBalance;
   readonly authorizer: AclAuthorizer;
   readonly random: Random;
@@ -85,7 +93,6 @@ export class Broker implements LocalBroker {
   readonly own: LocalReplicas;
   private readonly options: BrokerOptions;
   private readonly modules: BrokerModules;
-  private readonly producerIds: ProducerIds;
   private readonly proxies: LeaderProxies;
   private readonly places: PartitionPlaces;
   private readonly answering: AnsweringBroker;
@@ -96,7 +103,6 @@ export class Broker implements LocalBroker {
     const { self, leaderWaitMs } = options;
     this.places = new PartitionPlaces(modules);
     this.answering = this.answeringBroker();
-    this.producerIds = new ProducerIds(() => modules.admin.allocateProducerIds());
     const { peers } = modules.host;
     this.proxies = new LeaderProxies({
       onOpened: (listener) => peers.onOpened(listener),
@@ -145,6 +151,7 @@ export class Broker implements LocalBroker {
     changeMetadata: (request) => this.modules.admin.changeHere(request),
     transferLeadership: (tp, to) => this.transferHere(tp, to),
     group: (...asked) => this.modules.groups.handleForwarded(...asked),
+    transaction: (...asked) => this.modules.transactions.handleForwarded(...asked),
     callEnded: async (call) => this.modules.groups.forwardedCallEnded(call),
     deleteRecords: (tp, before) => this.own.deleteRecordsHere(tp, before),
     question: (request) => answerBroker(this.answering, request),
@@ -390,7 +397,7 @@ export class Broker implements LocalBroker {
   }
 
   initProducerId(): Promise<api.ProducerIdentity> {
-    return this.producerIds.take();
+    return this.modules.producerIds.take();
   }
 
   group<Kind extends GroupRequestKind>(
@@ -401,7 +408,26 @@ export class Broker implements LocalBroker {
   }
 
   async findCoordinator(groupId: string): Promise<api.BrokerDescription> {
-    const nodeId = await this.modules.groups.findCoordinator(groupId);
+    return this.describeCoordinator(await this.modules.groups.findCoordinator(groupId));
+  }
+
+  transaction<Kind extends TransactionRequestKind>(
+    request: TransactionRequestOf<Kind>,
+  ): Promise<TransactionResponseOf<Kind>> {
+    return this.modules.transactions.route(request);
+  }
+
+  async findTransactionCoordinator(transactionalId: string): Promise<api.BrokerDescription> {
+    return this.describeCoordinator(
+      await this.modules.transactions.findCoordinator(transactionalId),
+    );
+  }
+
+  hasTransactions(): boolean {
+    return this.modules.transactions.isEnabled;
+  }
+
+  private async describeCoordinator(nodeId: NodeId): Promise<api.BrokerDescription> {
     const { brokers } = await this.describeCluster();
     const coordinator = brokers.find((broker) => broker.nodeId === nodeId);
     if (coordinator === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');

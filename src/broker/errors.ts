@@ -1,6 +1,6 @@
 import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, topicNameFault } from '../model/topic-partition.ts';
-import { GROUPS_TOPIC } from '../model/topic-partition.ts';
+import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
 
 /** How much of a name a message shows. */
 const SHOWN_CHARACTERS_MAX = 60;
@@ -27,6 +27,12 @@ export function refuseWriteToOwnTopic(name: string): void {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
       `Clients may not write to ${GROUPS_TOPIC}; commit offsets instead.`,
+    );
+  }
+  if (name === TRANSACTIONS_TOPIC) {
+    throw new BrokerError(
+      'INVALID_TOPIC_EXCEPTION',
+      `Clients may not write to ${TRANSACTIONS_TOPIC}; use a transactional producer instead.`,
     );
   }
 }

@@ -49,6 +49,8 @@ export interface ForwardedOperations {
   transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
   /** A request to the coordinator on a partition of `__consumer_offsets`, as group/ encodes it, and its answer likewise. */
   group(partition: number, request: Uint8Array, call?: string): Promise<Uint8Array>;
+  /** Likewise for `__transaction_state` and transaction/. A marker names its partition itself. */
+  transaction(partition: number, request: Uint8Array): Promise<Uint8Array>;
   /** The client went away whose group request had this call. */
   callEnded(call: string): Promise<void>;
   /** On the replica of the one that is asked, whether it leads or not; gives where its log starts then. */
@@ -111,6 +113,11 @@ export class RemoteBroker implements ForwardedOperations {
   async group(partition: number, request: Uint8Array, call = ''): Promise<Uint8Array> {
     const { response } = await this.ask({ group: { partition, request, call } });
     return present(response.group);
+  }
+
+  async transaction(partition: number, request: Uint8Array): Promise<Uint8Array> {
+    const { response } = await this.ask({ transaction: { partition, request } });
+    return present(response.transaction);
   }
 
   async callEnded(call: string): Promise<void> {
@@ -243,6 +250,10 @@ async function carryOut(
     const { partition, request: asked, call } = request.group;
     const answer = await operations.group(partition ?? 0, asked ?? NO_BYTES, call || undefined);
     return encode({ group: answer });
+  }
+  if (request.transaction) {
+    const { partition, request: asked } = request.transaction;
+    return encode({ transaction: await operations.transaction(partition ?? 0, asked ?? NO_BYTES) });
   }
   if (request.callEnded) {
     await operations.callEnded(request.callEnded);

@@ -9,9 +9,17 @@ import type { NodeId, Offset, Term, Uuid } from '../model/ids.ts';
 import type { LogDirectory } from '../model/log-directory.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { ConfigEntry } from '../model/topics.ts';
+import type { OpenTransaction } from '../model/transactions.ts';
 import type { EpochEnd } from '../partition/epoch-ends.ts';
+import type { Isolation } from '../partition/reader.ts';
+import type {
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponseOf,
+} from '../transaction/requests.ts';
 import type {
   BrokerApi,
+  BrokerDescription,
   FetchRequest,
   FetchResult,
   GroupCallOptions,
@@ -41,6 +49,10 @@ export interface LocalBroker extends BrokerApi {
   limitCopies(rate: number | undefined): Promise<void>;
   /** Whether that broker also accepts requests of Kafka clients for any partition. Undefined if not known yet. */
   isLeaderProxy(nodeId: NodeId): boolean | undefined;
+  /** Creates the topic of the transactions if it does not exist yet. */
+  findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
+  /** Whether the whole cluster knows transactions, as far as this broker has heard. */
+  hasTransactions(): boolean;
 }
 
 export interface OwnReplicas {
@@ -78,6 +90,10 @@ export interface OwnReplicas {
     request: GroupRequestOf<Kind>,
     options?: GroupCallOptions,
   ): Promise<GroupResponseOf<Kind>>;
+  /** A list covers only the transactional ids that this broker coordinates. */
+  transaction<Kind extends TransactionRequestKind>(
+    request: TransactionRequestOf<Kind>,
+  ): Promise<TransactionResponseOf<Kind>>;
 }
 
 /** KIP-320: a reader gets an error if it knows a different epoch than the leader. */
@@ -88,6 +104,7 @@ export interface LeaderCheck {
 export interface OwnListOffsetsRequest extends TopicPartition, LeaderCheck {
   /** `latest-timestamp` finds the first record that has the highest timestamp. */
   readonly at: ListOffsetsRequest['at'] | { readonly kind: 'latest-timestamp' };
+  readonly readCommitted?: ListOffsetsRequest['readCommitted'];
 }
 
 export interface DeleteRecordsRequest extends TopicPartition {
@@ -102,6 +119,9 @@ export interface KnownSequence {
   readonly lastSequence: number;
   /** When the leader saw it. */
   readonly seenMs: number;
+  /** Of its last marker here. */
+  readonly coordinatorEpoch?: number;
+  readonly openTransaction?: OpenTransaction;
 }
 
 /** One long poll over several partitions. */
@@ -162,7 +182,7 @@ export interface ReaderRights {
   readonly version: unknown;
 }
 
-export interface PartitionRead extends TopicPartition, LeaderCheck {
+export interface PartitionRead extends TopicPartition, LeaderCheck, Isolation {
   /** Only this topic, also when another one has its name by now. */
   readonly topicId?: Uuid;
   readonly offset: number;

@@ -51,6 +51,10 @@ import { Retention } from './replicas/retention.ts';
 import { WantedPartitions } from './replicas/wanted-partitions.ts';
 import { ClientQuotas } from './guard/quotas/client-quotas.ts';
 import { RecentTraffic } from './traffic/recent-traffic.ts';
+import { ProducerIds } from './metadata/producer-ids.ts';
+import { hostTransactions } from './transactions/host-transactions.ts';
+import type { Admit } from './transactions/transaction-gate.ts';
+import type { TransactionRouter } from './transactions/transaction-router.ts';
 import type { Replica } from '../partition/replica.ts';
 
 export interface BrokerNodeModules {
@@ -107,6 +111,9 @@ export class BrokerNode {
   private readonly assignment: Assignment;
   private readonly lookup: LeaderLookup;
   private readonly groups: GroupRouter;
+  private readonly transactions: TransactionRouter;
+  private readonly admit: Admit = async (question) =>
+    (await this.transactions.route({ ...question, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
   private readonly skippedTime: SkippedTime;
   private readonly retention: Retention;
@@ -148,6 +155,7 @@ export class BrokerNode {
       topics: () => this.metadata.image.topics,
       logSettings: (topicId) => this.settings.logSettings(topicId),
       groupState: (id, replica) => this.groups.stateMachine(id, replica),
+      transactionState: (id, replica) => this.transactions.stateMachine(id, replica),
     });
     this.assignment = new Assignment(host, modules, {
       wanted: () => this.wanted.all,
@@ -155,6 +163,8 @@ export class BrokerNode {
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
     });
     this.groups = this.hostGroups();
+    const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
+    this.transactions = this.hostTransactions(producerIds);
     this.tasks = new BackgroundTasks(meta.nodeId, config, {
       clock,
       logger,
@@ -194,6 +204,8 @@ export class BrokerNode {
         settings: this.settings,
         admin: this.admin,
         groups: this.groups,
+        transactions: this.transactions,
+        producerIds,
         balance: this.tasks.balance,
         history,
         traffic,
@@ -209,6 +221,7 @@ export class BrokerNode {
             timeoutMsMax: 300_000,
           },
           observeFetches(modules.meter, traffic),
+          this.admit,
         ),
       },
     );
@@ -266,11 +279,25 @@ export class BrokerNode {
         lookup,
         admin,
         skippedSince: this.skippedTime.since,
+        admit: this.admit,
         remember: (event) => this.history.rememberGroup(event),
         offsetAt: async (tp, kind) => {
           const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
           return offset;
         },
+      },
+    );
+  }
+
+  private hostTransactions(producerIds: ProducerIds): TransactionRouter {
+    const { config, meta, host, metadata, lookup, admin, groups } = this;
+    return hostTransactions(
+      { self: meta.nodeId, config, brokersExpected: meta.voters.length },
+      {
+        ...{ ...this.modules, host, metadata, lookup, admin, groups },
+        skippedSince: this.skippedTime.since,
+        takeProducerId: () => producerIds.take(),
+        metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       },
     );
   }

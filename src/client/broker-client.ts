@@ -18,6 +18,12 @@ import type {
   GroupRequestOf,
   GroupResponseOf,
 } from '../group/requests.ts';
+import { decodeTransactionResponse, encodeTransactionRequest } from '../transaction/codec.ts';
+import type {
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponseOf,
+} from '../transaction/requests.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
@@ -263,6 +269,15 @@ export class BrokerClient implements api.BrokerApi {
     const answer = await this.call('group', { group }, this.timeoutMs(membersWaitMsOf(request)));
     const response = decodeGroupResponse(answer);
     if (response.kind === request.kind) return response as GroupResponseOf<Kind>;
+    throw this.breakOff(`the broker answered ${request.kind} with a response to ${response.kind}`);
+  }
+
+  async transaction<Kind extends TransactionRequestKind>(
+    request: TransactionRequestOf<Kind>,
+  ): Promise<TransactionResponseOf<Kind>> {
+    const transaction = encodeTransactionRequest(request);
+    const response = decodeTransactionResponse(await this.call('transaction', { transaction }));
+    if (response.kind === request.kind) return response as TransactionResponseOf<Kind>;
     throw this.breakOff(`the broker answered ${request.kind} with a response to ${response.kind}`);
   }
 

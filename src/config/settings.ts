@@ -288,6 +288,35 @@ export const SETTINGS = {
     doc: 'The maximum number of members in a group. Kafka has no limit by default.',
   },
 
+  'transaction.max.timeout.ms': {
+    schema: milliseconds,
+    default: 900_000,
+    unit: 'ms',
+    doc: 'The longest time-out that a producer may request for its transactions. A producer that dies holds readers of committed records back until its time-out is over.',
+  },
+  'transactional.id.expiration.ms': {
+    schema: milliseconds,
+    default: 7 * DAY_MS,
+    unit: 'ms',
+    doc: 'How long a coordinator keeps a transactional id after its last transaction. A producer that was idle for longer has to connect again.',
+  },
+  'transaction.state.log.num.partitions': {
+    schema: z.int().min(1).max(1000),
+    default: 6,
+    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional ids. Applies only when the first producer creates the topic. The default in Kafka is 50.',
+  },
+  'transaction.state.log.replication.factor': {
+    schema: z.int().min(1).max(0x7fff),
+    default: 3,
+    doc: 'Replication factor of `__transaction_state`, or the number of brokers if that is lower. Applies only when the first producer creates the topic.',
+  },
+  'transaction.state.log.segment.bytes': {
+    schema: z.int().min(1024).max(INT32_MAX),
+    default: 16 * MIB,
+    unit: 'bytes',
+    doc: '`__transaction_state` starts a new segment file at this size. Applies only when the first producer creates the topic.',
+  },
+
   'raft.tick.ms': {
     schema: z.int().min(1).max(1000),
     default: 20,
@@ -473,6 +502,7 @@ export const SETTING_GROUPS: readonly { readonly title: string; readonly first: 
   { title: 'Topics', first: 'num.partitions' },
   { title: 'Log', first: 'log.segment.bytes' },
   { title: 'Consumer groups', first: 'offsets.topic.num.partitions' },
+  { title: 'Transactions', first: 'transaction.max.timeout.ms' },
   { title: 'Raft', first: 'raft.tick.ms' },
   { title: 'Limits', first: 'connections.max' },
   { title: 'Logging', first: 'log.level' },

@@ -29,6 +29,10 @@ function readOnly(broker: BrokerApi): BrokerApi {
     clusterHealth: () => broker.clusterHealth(),
     group: (request, options) =>
       GROUP_READS.includes(request.kind) ? broker.group(request, options) : refuse(),
+    transaction: (request) =>
+      request.kind === 'list' || request.kind === 'describe'
+        ? broker.transaction(request)
+        : refuse(),
     ask: (operation, request) =>
       operation.needs.startsWith('describe') ? broker.ask(operation, request) : refuse(),
     produce: refuse,

@@ -22,7 +22,8 @@ export class SharedFetches {
 
   fetch(request: FetchRequest): Promise<FetchResult> {
     const { topic, topicId, partition, offset, lastFetchedEpoch, bytesMax, waitMsMax } = request;
-    const key = `${partition} ${offset} ${lastFetchedEpoch} ${bytesMax} ${waitMsMax} ${topicId} ${topic}`;
+    const { readUncommitted, takesMarkers } = request;
+    const key = `${readUncommitted} ${takesMarkers} ${partition} ${offset} ${lastFetchedEpoch} ${bytesMax} ${waitMsMax} ${topicId} ${topic}`;
     const shared = this.underWay.get(key);
     if (shared !== undefined) return shared;
     const own = this.inTime(request).finally(() => this.underWay.delete(key));

@@ -1,6 +1,8 @@
 /** OffsetCommit: by a member of the current generation, or by anybody while the group has no members. */
+import { invariant } from '../base/invariant.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { showTopicPartition, topicNameFault } from '../model/topic-partition.ts';
+import type { ProducerIdentity } from '../model/transactions.ts';
 import type { Group } from './group.ts';
 import {
   encodeOffsetKey,
@@ -22,7 +24,42 @@ const GROWTH_MAX = 2;
  */
 const SAME_FOR_MS = 30_000;
 
+/** The coordinator of the transaction has this partition of __consumer_offsets in it. */
+export interface AdmittedCommit extends Omit<CommitOffsetsRequest, 'kind' | 'transaction'> {
+  readonly kind: 'commit-in-transaction';
+  readonly producer: ProducerIdentity;
+  readonly transactionNumber: number;
+}
+
+type Commit = Omit<CommitOffsetsRequest, 'kind'>;
+
+/** TxnOffsetCommit. Clients before KIP-447 name no member, and only their transactional id fences them. */
+export function commitInTransaction(turn: Turn, request: AdmittedCommit, token: number): void {
+  const { producer, transactionNumber, generationId, memberId, groupInstanceId } = request;
+  if (turn.state.ahead.pending.hasEnded(producer.producerId, transactionNumber)) {
+    // The marker overtook the coordinator's answer, so nothing would ever end these offsets.
+    throw new BrokerError('COORDINATOR_NOT_AVAILABLE', 'The transaction has changed; try again.');
+  }
+  const group = groupOf(turn, request);
+  if (generationId >= 0 || memberId !== '' || groupInstanceId !== undefined) {
+    group.memberOfGeneration(request);
+  }
+  const records: GroupRecord[] = [];
+  const partitions = request.offsets.map((committed) => {
+    const { topic, partition } = committed;
+    const error = faultOf(turn, group, committed);
+    if (error !== undefined) return { topic, partition, error };
+    records.push(recordOf(turn, group, committed));
+    return { topic, partition };
+  });
+  checkSize(turn, records);
+  turn.writePending(producer, records);
+  group.isExpiryAnnounced = false;
+  turn.answer(token, { kind: 'commit-offsets', partitions });
+}
+
 export function commitOffsets(turn: Turn, request: CommitOffsetsRequest, token: number): void {
+  invariant(request.transaction === undefined, 'offsets of a transaction are admitted first');
   const group = groupOf(turn, request);
   checkMayCommit(turn, group, request);
   const all: GroupRecord[] = [];
@@ -35,18 +72,25 @@ export function commitOffsets(turn: Turn, request: CommitOffsetsRequest, token: 
     const record = recordOf(turn, group, committed);
     all.push(record);
     const before = turn.state.ahead.offset(group.id, topic, partition);
-    if (before !== undefined && isSame(turn, before, committed)) unchanged.push(before);
+    // Only a record wins over the offset of an open transaction.
+    const isStable =
+      turn.state.ahead.pending.at({ groupId: group.id, topic, partition }).length === 0;
+    if (before !== undefined && isStable && isSame(turn, before, committed)) unchanged.push(before);
     else changed.push(record);
     return { topic, partition };
   });
   const records = recordsToWrite({ all, changed, offsets: request.offsets });
-  if (records.reduce((sum, record) => sum + recordBytes(record), 0) > turn.bytesLeft) {
-    throw new BrokerError('INVALID_COMMIT_OFFSET_SIZE');
-  }
+  checkSize(turn, records);
   for (const before of unchanged) turn.state.repeatedAtMs.set(before, turn.dateMs);
   for (const record of records) turn.write(record);
   group.isExpiryAnnounced = false;
   turn.answer(token, { kind: 'commit-offsets', partitions });
+}
+
+function checkSize(turn: Turn, records: readonly GroupRecord[]): void {
+  if (records.reduce((sum, record) => sum + recordBytes(record), 0) > turn.bytesLeft) {
+    throw new BrokerError('INVALID_COMMIT_OFFSET_SIZE');
+  }
 }
 
 interface Committed {
@@ -64,7 +108,7 @@ function recordsToWrite({ all, changed, offsets }: Committed): readonly GroupRec
   return names.size === offsets.length ? changed : all;
 }
 
-function groupOf(turn: Turn, { groupId, generationId }: CommitOffsetsRequest): Group {
+function groupOf(turn: Turn, { groupId, generationId }: Commit): Group {
   const group = turn.group(groupId);
   if (group !== undefined) return group;
   if (generationId >= 0) throw new BrokerError('ILLEGAL_GENERATION');

@@ -11,8 +11,9 @@
 import { invariant, unreachable } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
+import type { TransactionMarker } from '../model/transactions.ts';
 import { Alarms } from './alarms.ts';
-import { commitOffsets } from './commit-offsets.ts';
+import { commitInTransaction, commitOffsets, type AdmittedCommit } from './commit-offsets.ts';
 import { deleteGroups } from './delete-groups.ts';
 import { deleteOffsets } from './delete-offsets.ts';
 import { describeGroups, listGroups } from './describe.ts';
@@ -34,7 +35,11 @@ import { type CoordinatorState, type PartitionAge, Turn } from './turn.ts';
 import { checkGroupId } from './validate.ts';
 
 /** Offsets are read from the image: fetch-offsets.ts. Who inspects a group calls `signsOf`. */
-export type CoordinatorRequest = Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' }>;
+export type CoordinatorRequest =
+  | Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' }>
+  | AdmittedCommit
+  /** Answered as a commit without partitions. */
+  | { readonly kind: 'end-transaction'; readonly marker: TransactionMarker };
 
 export interface AssignedPartition extends TopicPartition {
   readonly groupId: string;
@@ -98,7 +103,7 @@ export class GroupCoordinator {
     const turn = new Turn(this.state, nowMs);
     try {
       if ('groupId' in request) checkGroupId(request.groupId, needsGroupId(request));
-      if (request.kind === 'commit-offsets') this.dropFirst(turn, request.groupId);
+      if ('offsets' in request) this.dropFirst(turn, request.groupId);
       dispatch(turn, request, token);
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
@@ -220,8 +225,8 @@ export class GroupCoordinator {
         this.alarms.clear(group.id);
       }
     }
-    const { replies, records, events } = turn;
-    return { replies, records, events };
+    const { replies, records, transactional, events } = turn;
+    return { replies, records, events, ...(transactional && { transactional }) };
   }
 }
 
@@ -244,6 +249,11 @@ function dispatch(turn: Turn, request: CoordinatorRequest, token: number): void 
       return leaveGroup(turn, request, token);
     case 'commit-offsets':
       return commitOffsets(turn, request, token);
+    case 'commit-in-transaction':
+      return commitInTransaction(turn, request, token);
+    case 'end-transaction':
+      turn.writeMarker(request.marker);
+      return turn.answer(token, { kind: 'commit-offsets', partitions: [] });
     case 'describe':
       return describeGroups(turn, request, token);
     case 'list':

@@ -27,7 +27,7 @@ function deleteGroup(turn: Turn, groupId: string): ErrorName | undefined {
 
 function tombstonesOf(turn: Turn, group: Group): readonly GroupRecord[] {
   const { ahead } = turn.state;
-  const tombstones = Array.from(ahead.offsetsOf(group.id), (committed): GroupRecord => {
+  const tombstones = ahead.keysOf(group.id).map((committed): GroupRecord => {
     return { key: encodeOffsetKey(committed), value: null };
   });
   if (ahead.generation(group.id) !== undefined) {

@@ -25,9 +25,9 @@ function deleteOffset(
   subscribed: ReadonlySet<string> | 'unknown',
 ): ErrorName | undefined {
   if (subscribed === 'unknown' || subscribed.has(key.topic)) return 'GROUP_SUBSCRIBED_TO_TOPIC';
-  if (turn.state.ahead.offset(key.groupId, key.topic, key.partition) === undefined) {
-    return undefined;
-  }
+  const { ahead } = turn.state;
+  const isCommitted = ahead.offset(key.groupId, key.topic, key.partition) !== undefined;
+  if (!isCommitted && ahead.pending.at(key).length === 0) return undefined;
   if (turn.isHalfFull) return 'POLICY_VIOLATION';
   turn.removeOffset(key);
   return undefined;

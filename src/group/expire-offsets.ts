@@ -12,6 +12,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 /** False: there is more to do for this group, in the next turn. */
 export function expireOffsets(turn: Turn, group: Group): boolean {
   if (group.phase.kind !== 'Empty' || group.pendingCount > 0) return true;
+  // A transaction is using it.
+  if (turn.state.ahead.pending.hasGroup(group.id)) return true;
   const offsets = [...turn.state.ahead.offsetsOf(group.id)];
   if (offsets.length === 0) {
     // Only the generation is left, which nobody needs. Keep it for a while, in case a consumer is just restarting.
@@ -49,7 +51,7 @@ function expiryOf(turn: Turn, group: Group, { committedAtMs }: CommittedPosition
 
 /** False: the batch is full, and there is more to do for this group. */
 export function dropTopic(turn: Turn, group: Group, topic: string): boolean {
-  for (const offset of [...turn.state.ahead.offsetsOfTopic(group.id, topic)]) {
+  for (const offset of turn.state.ahead.keysOf(group.id, topic)) {
     if (turn.isHalfFull) return false;
     turn.removeOffset(offset);
   }

@@ -14,13 +14,12 @@ export function fetchOffsets(
   const { groupId, partitions } = request;
   checkGroupId(groupId);
   checkMember(image, request);
-  if (partitions === undefined) {
-    return { kind: 'fetch-offsets', offsets: Array.from(image.offsetsOf(groupId), shown) };
-  }
-  const offsets = partitions.map(({ topic, partition }): CommittedOffset => {
-    const recorded = image.offset(groupId, topic, partition);
-    if (recorded === undefined) return { topic, partition, offset: undefined, metadata: '' };
-    return shown({ topic, partition, ...recorded });
+  const wanted = partitions ?? [...image.offsetsOf(groupId)];
+  const offsets = wanted.map(({ topic, partition }): CommittedOffset => {
+    const recorded = image.offset(groupId, topic, partition) ?? { offset: undefined, metadata: '' };
+    const committed = shown({ topic, partition, ...recorded });
+    const isUnstable = image.pending.at({ groupId, topic, partition }).length > 0;
+    return isUnstable ? { ...committed, isUnstable } : committed;
   });
   return { kind: 'fetch-offsets', offsets };
 }

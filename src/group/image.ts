@@ -3,12 +3,24 @@
  * replica of the log has the same image at the same place, since it changes only by records, one at a time and in order.
  * Who heartbeats and who waits is not in here: see coordinator.ts.
  */
+import { MalformedBytes } from '../base/byte-reader.ts';
+import type { TransactionMarker } from '../model/transactions.ts';
+import { producerIdAt } from '../record/batch-header.ts';
+import { iterateRecords } from '../record/records.ts';
+import {
+  decodeTransactionMarker,
+  isInTransaction,
+  isTransactionMarker,
+} from '../record/transaction-marker.ts';
+import { PendingOffsets } from './pending-offsets.ts';
 import {
   decodeGenerationValue,
   decodeKey,
   decodeOffsetValue,
   encodeGenerationKey,
   encodeGenerationValue,
+  encodeOffsetKey,
+  encodeOffsetValue,
   OFFSET_RECORD_BYTES,
   type OffsetKey,
   type RecordedGeneration,
@@ -32,14 +44,17 @@ interface Sized<T> {
 type OffsetsOfTopic = Map<number, Sized<RecordedOffset>>;
 type OffsetsOfGroup = Map<string, OffsetsOfTopic>;
 
+const NO_BYTES = new Uint8Array();
+
 export class GroupImage {
+  pending = new PendingOffsets();
   private readonly generations = new Map<string, Sized<RecordedGeneration>>();
   private readonly offsets = new Map<string, OffsetsOfGroup>();
   private size = 0;
 
   /** Throws GroupLogTooNew, or MalformedBytes. */
   static fromSnapshot(bytes: Uint8Array): GroupImage {
-    const { generations, offsets } = decodeSnapshot(bytes);
+    const { generations, offsets, pending, ended } = decodeSnapshot(bytes);
     const image = new GroupImage();
     for (const { groupId, value } of generations) {
       image.replay(encodeGenerationKey(groupId), value);
@@ -53,6 +68,10 @@ export class GroupImage {
           image.putOffset({ groupId, topic, partition }, { value: recorded, size });
         }
       }
+    }
+    for (const { producerId, key, value } of pending) image.replayPending(producerId, key, value);
+    for (const { producerId, transactionNumber } of ended) {
+      image.pending.noteEnded(producerId, transactionNumber);
     }
     return image;
   }
@@ -72,7 +91,46 @@ export class GroupImage {
           }),
         })),
       })),
+      pending: Array.from(this.pending.all(), (offset) => ({
+        producerId: offset.producerId,
+        key: encodeOffsetKey(offset),
+        value: offset.recorded && encodeOffsetValue(offset.recorded),
+      })),
+      ended: Array.from(this.pending.ended, ([producerId, transactionNumber]) => {
+        return { producerId, transactionNumber };
+      }),
     });
+  }
+
+  /** One batch of the log, in order. Throws GroupLogTooNew or MalformedBytes. */
+  apply(batch: Uint8Array): void {
+    if (isTransactionMarker(batch)) return this.replayMarker(decodeTransactionMarker(batch));
+    const producerId = isInTransaction(batch) ? producerIdAt(batch) : undefined;
+    for (const { key, value } of iterateRecords(batch)) {
+      if (producerId === undefined) this.replay(key ?? NO_BYTES, value);
+      else this.replayPending(producerId, key ?? NO_BYTES, value);
+    }
+  }
+
+  /** As `replay`, for a record within a transaction. */
+  replayPending(producerId: number, keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
+    const key = decodeKey(keyBytes);
+    if (key.kind !== 'offset') throw new MalformedBytes('a transaction has more than offsets');
+    const { groupId, topic, partition } = key;
+    const recorded = valueBytes && decodeOffsetValue(valueBytes);
+    const size = keyBytes.length + (valueBytes?.length ?? 0);
+    this.pending.add({ groupId, topic, partition, producerId, recorded, size });
+  }
+
+  replayMarker({ producerId, outcome, transactionNumber }: TransactionMarker): void {
+    if (transactionNumber !== undefined) {
+      // A coordinator has repeated it. What is pending now belongs to a later transaction.
+      if (this.pending.hasEnded(producerId, transactionNumber)) return;
+      this.pending.noteEnded(producerId, transactionNumber);
+    }
+    for (const offset of this.pending.end(producerId, outcome === 'commit')) {
+      this.putOffset(offset, offset.recorded && { value: offset.recorded, size: offset.size });
+    }
   }
 
   /** One record of the log, in order. Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
@@ -81,6 +139,7 @@ export class GroupImage {
     const size = keyBytes.length + (valueBytes?.length ?? 0);
     if (key.kind === 'offset') {
       this.putOffset(key, valueBytes && { value: decodeOffsetValue(valueBytes), size });
+      this.pending.supersede(key);
       return;
     }
     // A copy: it may be a view of a large batch.
@@ -97,17 +156,18 @@ export class GroupImage {
       copy.offsets.set(groupId, new Map(topics));
     }
     copy.size = this.size;
+    copy.pending = this.pending.copy();
     return copy;
   }
 
   /** The size of all records from which this image can be built. */
   get sizeBytes(): number {
-    return this.size;
+    return this.size + this.pending.sizeBytes;
   }
 
   /** The groups with a generation, even without members, and those that only have offsets. */
   get groupIds(): ReadonlySet<string> {
-    return new Set([...this.generations.keys(), ...this.offsets.keys()]);
+    return new Set([...this.generations.keys(), ...this.offsets.keys(), ...this.pending.groupIds]);
   }
 
   /** Undefined when the group never had members. */
@@ -116,7 +176,8 @@ export class GroupImage {
   }
 
   has(groupId: string): boolean {
-    return this.generations.has(groupId) || this.offsets.has(groupId);
+    const { generations, offsets, pending } = this;
+    return generations.has(groupId) || offsets.has(groupId) || pending.hasGroup(groupId);
   }
 
   offset(groupId: string, topic: string, partition: number): RecordedOffset | undefined {
@@ -136,7 +197,19 @@ export class GroupImage {
   }
 
   hasTopic(groupId: string, topic: string): boolean {
-    return this.offsets.get(groupId)?.has(topic) ?? false;
+    if (this.offsets.get(groupId)?.has(topic) === true) return true;
+    return this.pending.keysOf(groupId).some((key) => key.topic === topic);
+  }
+
+  /** The partitions for which a group has an offset, committed or pending, each once. */
+  keysOf(groupId: string, topic?: string): Omit<OffsetKey, 'kind'>[] {
+    const committed =
+      topic === undefined ? this.offsetsOf(groupId) : this.offsetsOfTopic(groupId, topic);
+    const pending = this.pending
+      .keysOf(groupId)
+      .filter((key) => topic === undefined || key.topic === topic)
+      .filter((key) => this.offset(groupId, key.topic, key.partition) === undefined);
+    return [...committed, ...pending];
   }
 
   /** The offsets of every group. Used for the lag in metrics, and to find offsets of deleted topics. */

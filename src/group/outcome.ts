@@ -1,5 +1,6 @@
 /** The decisions of a coordinator, and how one call collects them. */
 import type { BrokerError } from '../model/errors.ts';
+import type { ProducerIdentity, TransactionMarker } from '../model/transactions.ts';
 import type { GroupRecord } from './records.ts';
 import type { ConnectionEnd, GroupResponse } from './requests.ts';
 
@@ -60,6 +61,10 @@ export type GroupEvent =
   | { readonly kind: 'offsets-expired'; readonly groupId: string; readonly offsets: number }
   | { readonly kind: 'group-removed'; readonly groupId: string };
 
+export type TransactionalBatch =
+  | { readonly producer: ProducerIdentity; readonly records: readonly GroupRecord[] }
+  | { readonly marker: TransactionMarker };
+
 /**
  * The host appends the records as one batch, and sends the replies only when these records and all that were
  * decided earlier are committed. A reply may belong to an earlier request.
@@ -67,5 +72,7 @@ export type GroupEvent =
 export interface Outcome {
   readonly replies: readonly Reply[];
   readonly records: readonly GroupRecord[];
+  /** A batch of its own, behind the records. */
+  readonly transactional?: TransactionalBatch | undefined;
   readonly events: readonly GroupEvent[];
 }

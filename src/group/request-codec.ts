@@ -182,6 +182,7 @@ function commitToWire(
 ): NonNullable<Wire['commitOffsets']> {
   return {
     member: identityToWire(request),
+    transaction: request.transaction ?? null,
     offsets: request.offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
       topic,
       partition,
@@ -204,6 +205,14 @@ function commitFromWire(
       ...epochOf(committed),
       metadata: text(committed.metadata),
     })),
+    ...(wire.transaction && {
+      transaction: {
+        transactionalId: text(wire.transaction.transactionalId),
+        producerId: wire.transaction.producerId ?? 0,
+        producerEpoch: wire.transaction.producerEpoch ?? 0,
+        addsPartition: wire.transaction.addsPartition ?? false,
+      },
+    }),
   };
 }
 

@@ -6,6 +6,7 @@
  */
 import type { ErrorName } from '../model/errors.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
+import type { ProducerIdentity, TransactionClaim } from '../model/transactions.ts';
 import type { LagSample, LagTrend } from './lag-trend.ts';
 
 /** Identifies the member in each of its requests. */
@@ -114,6 +115,8 @@ export interface LeaveGroupResponse {
 export interface CommitOffsetsRequest extends MemberIdentity {
   readonly kind: 'commit-offsets';
   readonly offsets: readonly OffsetToCommit[];
+  /** The offsets count only when this transaction commits. Then a client that names no member may always send them. */
+  readonly transaction?: TransactionClaim & ProducerIdentity;
 }
 
 export interface OffsetToCommit extends TopicPartition {
@@ -149,6 +152,8 @@ export interface CommittedOffset extends TopicPartition {
   readonly offset: number | undefined;
   readonly leaderEpoch?: number;
   readonly metadata: string;
+  /** An open transaction has another offset for the partition. A reader that starts here might repeat its work (KIP-447). */
+  readonly isUnstable?: true;
 }
 
 export interface FetchOffsetsResponse {

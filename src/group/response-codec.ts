@@ -152,12 +152,13 @@ function fetchToWire({
   offsets,
 }: GroupResponseOf<'fetch-offsets'>): NonNullable<Wire['fetchOffsets']> {
   return {
-    offsets: offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
+    offsets: offsets.map(({ topic, partition, offset, leaderEpoch, metadata, isUnstable }) => ({
       topic,
       partition,
       offset: offset ?? null,
       leaderEpoch: leaderEpoch ?? null,
       metadata,
+      isUnstable: isUnstable ?? null,
     })),
   };
 }
@@ -170,6 +171,7 @@ function fetchFromWire(wire: NonNullable<Wire['fetchOffsets']>): GroupResponseOf
       offset: committed.offset ?? undefined,
       ...epochOf(committed),
       metadata: text(committed.metadata),
+      ...(committed.isUnstable ? { isUnstable: true } : {}),
     })),
   };
 }

@@ -7,11 +7,13 @@ import { plainBytes } from '../base/plain-bytes.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/group.js';
 import { bytes, epochOf, text } from './codec-fields.ts';
-import { GroupLogTooNew, type RecordedOffset } from './records.ts';
+import { GroupLogTooNew, type GroupRecord, type RecordedOffset } from './records.ts';
 
 const { GroupSnapshot } = flotilla.group.v1;
 
-const SNAPSHOT_VERSION = 1;
+/** Older brokers read only the first. A cluster that has one of them has no transactions. */
+const PLAIN_VERSION = 1;
+const SNAPSHOT_VERSION = 2;
 
 interface SnapshotContent {
   readonly generations: readonly { readonly groupId: string; readonly value: Uint8Array }[];
@@ -25,11 +27,17 @@ interface SnapshotContent {
       }[];
     }[];
   }[];
+  /** The records of open transactions. */
+  readonly pending: readonly (GroupRecord & { readonly producerId: number })[];
+  readonly ended: readonly { readonly producerId: number; readonly transactionNumber: number }[];
 }
 
-export function encodeSnapshot({ generations, offsets }: SnapshotContent): Uint8Array {
+export function encodeSnapshot(content: SnapshotContent): Uint8Array {
+  const { generations, offsets, pending, ended } = content;
   const snapshot = GroupSnapshot.encode({
-    version: SNAPSHOT_VERSION,
+    version: pending.length + ended.length === 0 ? PLAIN_VERSION : SNAPSHOT_VERSION,
+    pending: [...pending],
+    ended: [...ended],
     generations: [...generations],
     offsets: offsets.map(({ groupId, topics }) => ({
       groupId,
@@ -58,6 +66,15 @@ export function decodeSnapshot(source: Uint8Array): SnapshotContent {
     );
   }
   return {
+    pending: (wire.pending ?? []).map(({ producerId, key, value }) => ({
+      producerId: producerId ?? 0,
+      key: bytes(key),
+      value: value?.length ? bytes(value) : null,
+    })),
+    ended: (wire.ended ?? []).map(({ producerId, transactionNumber }) => ({
+      producerId: producerId ?? 0,
+      transactionNumber: transactionNumber ?? 0,
+    })),
     generations: (wire.generations ?? []).map(({ groupId, value }) => ({
       groupId: text(groupId),
       value: bytes(value),

@@ -1,10 +1,11 @@
 /** One call of the coordinator: the time, the state, and what was decided in it so far. */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
+import type { ProducerIdentity, TransactionMarker } from '../model/transactions.ts';
 import { Group, type MemberTally } from './group.ts';
 import type { GroupImage } from './image.ts';
 import type { Member, WaitingRequest } from './member.ts';
-import type { GroupEvent, Outcome, Reply } from './outcome.ts';
+import type { GroupEvent, Outcome, Reply, TransactionalBatch } from './outcome.ts';
 import {
   encodeGenerationKey,
   encodeGenerationValue,
@@ -46,6 +47,7 @@ export class Turn implements Outcome {
   readonly replies: Reply[] = [];
   readonly records: GroupRecord[] = [];
   readonly events: GroupEvent[] = [];
+  transactional: TransactionalBatch | undefined;
   readonly state: CoordinatorState;
   readonly nowMs: number;
   readonly touched = new Set<Group>();
@@ -123,6 +125,22 @@ export class Turn implements Outcome {
     this.records.push(record);
     this.bytes += recordBytes(record);
     this.state.ahead.replay(record.key, record.value);
+  }
+
+  /** The last write of a turn. */
+  writePending(producer: ProducerIdentity, records: readonly GroupRecord[]): void {
+    if (records.length === 0) return;
+    this.transactional = { producer, records };
+    for (const { key, value } of records)
+      this.state.ahead.replayPending(producer.producerId, key, value);
+  }
+
+  /** The last write of a turn. */
+  writeMarker(marker: TransactionMarker): void {
+    for (const groupId of this.state.ahead.pending.groupIdsOf(marker.producerId))
+      this.group(groupId);
+    this.transactional = { marker };
+    this.state.ahead.replayMarker(marker);
   }
 
   get generationBytesMax(): number {

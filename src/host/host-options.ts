@@ -46,6 +46,8 @@ export interface HostLimits {
   readonly snapshotEveryBytes: number;
   /** Log that a start reads again at most, to know the idempotent producers. */
   readonly producerCheckpointBytes: number;
+  /** How many aborted transactions a partition lists. Readers find the others in the log. Undefined: the usual number. */
+  readonly abortedTransactionsMax?: number;
   /** The cached bytes of one partition, and of all together. */
   readonly tailCacheBytes: number;
   readonly cacheBytesMax: number;

@@ -194,6 +194,7 @@ export class ReplicaFiles {
         {
           expirationMs: producerExpirationMs,
           checkpointEveryBytes: limits.producerCheckpointBytes,
+          abortedMax: limits.abortedTransactionsMax,
         },
         { log, clock, logger },
       );

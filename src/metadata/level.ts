@@ -2,12 +2,13 @@
  * What every broker of the cluster understands. It rises only when all of them do, since a broker halts at a record
  * that it does not know. Level 1: records of levels, of brokers' states and of moves. Level 2: brokers keep acknowledged
  * records in a journal, which older ones would not read. Level 3: data directories say that older versions must not open
- * them. Level 4: a topic can keep its records for compaction. Older brokers would delete them by age.
+ * them. Level 4: a topic can keep its records for compaction. Older brokers would delete them by age. Level 5: transactions.
+ * Older brokers would halt at their markers.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
 /** The level that this version writes at most. */
-export const METADATA_LEVEL = 4;
+export const METADATA_LEVEL = 5;
 
 /** From this level on, no broker goes back to a version that does not read the journal. */
 export const JOURNAL_LEVEL = 2;
@@ -18,8 +19,12 @@ const FORMAT_2_LEVEL = 3;
 /** From this level on, topics can have any cleanup.policy. */
 export const COMPACTION_LEVEL = 4;
 
+/** From this level on, producers can have a transactional id. */
+export const TRANSACTIONS_LEVEL = 5;
+
 /** The format that data directories have at a level: no broker goes back to a version that does not read it. */
 export function formatOfLevel(level: number): number {
+  if (level >= TRANSACTIONS_LEVEL) return 4;
   if (level >= COMPACTION_LEVEL) return 3;
   return level >= FORMAT_2_LEVEL ? 2 : 1;
 }

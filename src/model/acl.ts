@@ -48,6 +48,7 @@ export const OPERATIONS_ON = {
     'alter-configs',
   ],
   group: ['read', 'delete', 'describe'],
+  'transactional-id': ['write', 'describe'],
   cluster: [
     'create',
     'alter',

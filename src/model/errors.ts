@@ -87,21 +87,21 @@ export const ERRORS = {
     code: 14,
     retriable: true,
     written: 'no',
-    message: 'The coordinator is still loading the committed offsets.',
+    message: 'The coordinator is still loading its state.',
   },
   COORDINATOR_NOT_AVAILABLE: {
     code: 15,
     retriable: true,
     // Kafka clients are told so of a time-out, too (gateway/kafka/error-codes.ts).
     written: 'maybe',
-    message: 'The group has no coordinator at the moment.',
+    message: 'The group or transactional id has no coordinator at the moment.',
   },
   NOT_COORDINATOR: {
     code: 16,
     retriable: true,
     // What the coordinator had decided when it lost its office may be committed (broker/coordinator/office.ts).
     written: 'maybe',
-    message: 'This broker does not coordinate the group.',
+    message: 'This broker does not coordinate the group or transactional id.',
   },
   INVALID_TOPIC_EXCEPTION: {
     code: 17,
@@ -284,17 +284,53 @@ export const ERRORS = {
     written: 'no',
     message: 'A newer producer with the same id has taken over.',
   },
+  INVALID_TXN_STATE: {
+    code: 48,
+    retriable: false,
+    written: 'no',
+    message: 'The request does not fit the state of the transaction.',
+  },
+  INVALID_PRODUCER_ID_MAPPING: {
+    code: 49,
+    retriable: false,
+    written: 'no',
+    message: 'The transactional id is unknown, or has another producer id.',
+  },
+  INVALID_TRANSACTION_TIMEOUT: {
+    code: 50,
+    retriable: false,
+    written: 'no',
+    message: 'The transaction time-out must be above 0 and at most transaction.max.timeout.ms.',
+  },
+  CONCURRENT_TRANSACTIONS: {
+    code: 51,
+    retriable: true,
+    written: 'no',
+    message: 'The previous transaction of this transactional id is still ending; try again.',
+  },
+  TRANSACTION_COORDINATOR_FENCED: {
+    code: 52,
+    retriable: false,
+    written: 'no',
+    message: 'A later coordinator has written a marker for this producer.',
+  },
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: {
     code: 53,
     retriable: false,
     written: 'no',
-    message: 'The transactional id may not be used here.',
+    message: 'The client is not authorized for this operation on the transactional id.',
   },
   SECURITY_DISABLED: {
     code: 54,
     retriable: false,
     written: 'no',
     message: 'Security features are not configured.',
+  },
+  OPERATION_NOT_ATTEMPTED: {
+    code: 55,
+    retriable: false,
+    written: 'no',
+    message: 'Nothing was done, because another part of the request failed.',
   },
   KAFKA_STORAGE_ERROR: {
     code: 56,
@@ -404,11 +440,23 @@ export const ERRORS = {
     written: 'no',
     message: 'A record does not meet the requirements of the topic.',
   },
+  UNSTABLE_OFFSET_COMMIT: {
+    code: 88,
+    retriable: true,
+    written: 'no',
+    message: 'An open transaction has an offset for this partition; try again.',
+  },
   THROTTLING_QUOTA_EXCEEDED: {
     code: 89,
     retriable: true,
     written: 'no',
     message: 'This broker has reached a limit; try again later.',
+  },
+  PRODUCER_FENCED: {
+    code: 90,
+    retriable: false,
+    written: 'no',
+    message: 'A newer producer with the same transactional id has taken over.',
   },
   RESOURCE_NOT_FOUND: {
     code: 91,
@@ -446,6 +494,12 @@ export const ERRORS = {
     written: 'no',
     message: 'The cluster has no broker with this id.',
   },
+  TRANSACTIONAL_ID_NOT_FOUND: {
+    code: 105,
+    retriable: false,
+    written: 'no',
+    message: 'There is no such transactional id.',
+  },
   FETCH_SESSION_TOPIC_ID_ERROR: {
     code: 106,
     retriable: true,
@@ -463,6 +517,18 @@ export const ERRORS = {
     retriable: false,
     written: 'no',
     message: 'There are no endpoints of this type.',
+  },
+  TRANSACTION_ABORTABLE: {
+    code: 120,
+    retriable: false,
+    written: 'no',
+    message: 'The transaction cannot continue; abort it and start another.',
+  },
+  INVALID_REGULAR_EXPRESSION: {
+    code: 128,
+    retriable: false,
+    written: 'no',
+    message: 'The regular expression is not valid.',
   },
 } as const satisfies Record<string, ErrorRow>;
 

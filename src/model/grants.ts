@@ -2,9 +2,9 @@
 import type { AclOperation } from './acl.ts';
 import type { Grant } from './principal.ts';
 
-/** `name`: of a topic or group. */
+/** `name`: of a topic, group or transactional id. */
 interface Target {
-  readonly kind: 'topic' | 'any-topic' | 'group' | 'cluster';
+  readonly kind: 'topic' | 'any-topic' | 'group' | 'transactional-id' | 'cluster';
   readonly name?: string;
 }
 
@@ -48,12 +48,13 @@ export function grantedRate(grants: readonly Grant[] = []): number | undefined {
 }
 
 function covers(grant: Grant, operation: AclOperation, { kind, name = '' }: Target): boolean {
-  const { operations, topic, group, keyPrefix } = grant;
+  const { operations, topic, group, transactionalId, keyPrefix } = grant;
   const wanted: readonly string[] = [operation, 'all', ...(SHOWS[operation] ?? [])];
   if (!operations.some((granted) => wanted.includes(granted))) return false;
   if (kind !== 'group' && keyPrefix !== undefined && !BY_KEY.has(operation)) return false;
-  // A grant that names neither topics nor groups is about everything.
-  if (topic === undefined && group === undefined) return true;
+  // A grant that names nothing is about everything.
+  if (topic === undefined && group === undefined && transactionalId === undefined) return true;
+  if (kind === 'transactional-id') return matches(transactionalId, name);
   if (kind === 'topic') return matches(topic, name);
   if (kind === 'group') return matches(group, name);
   return kind === 'any-topic' && topic !== undefined;

@@ -26,6 +26,7 @@ export interface Grant {
   /** A name, or a prefix that ends with `*`. */
   readonly topic?: string;
   readonly group?: string;
+  readonly transactionalId?: string;
   /** Records with other keys are left out of reads and refused in writes. */
   readonly keyPrefix?: string;
   /** For reads and for writes, shared by all connections of the user with the same grants. */

@@ -40,12 +40,11 @@ export const METADATA_TOPIC = '__cluster_metadata';
 /** Where consumer groups keep their members and offsets; Kafka's name for it. */
 export const GROUPS_TOPIC = '__consumer_offsets';
 
-/** Kept for the broker, as in Kafka; the last one for transactions, which do not exist yet. */
-const OWN_TOPICS: ReadonlySet<string> = new Set([
-  METADATA_TOPIC,
-  GROUPS_TOPIC,
-  '__transaction_state',
-]);
+/** Where the coordinators of transactions keep their state; Kafka's name for it. */
+export const TRANSACTIONS_TOPIC = '__transaction_state';
+
+/** Kept for the broker, as in Kafka. */
+const OWN_TOPICS: ReadonlySet<string> = new Set([METADATA_TOPIC, GROUPS_TOPIC, TRANSACTIONS_TOPIC]);
 
 /** Other names that begin with "__" are for everyone: Debezium, Confluent's and Spring's tools use some. */
 export function isOwnTopic(name: string): boolean {

@@ -9,6 +9,8 @@ export interface Append {
   readonly offsetCount: number;
   /** Only for idempotent producers: the producer fields of the batch header. */
   readonly sequence?: Sequence | undefined;
+  /** Only for a batch of a transaction. */
+  readonly transactionalId?: string | undefined;
   /** The producer may have written to an earlier topic with this name. */
   readonly hasPast?: boolean;
   /** The producer has already used these sequence numbers for other records (renumbered.ts), so this is not a retry. */

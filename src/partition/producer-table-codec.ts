@@ -13,8 +13,17 @@ import {
   type KnownProducer,
   type ProducedBatch,
 } from './producer-table.ts';
+import { AbortedTransactions } from './transactions/aborted-transactions.ts';
+import { ABORTED_MAX, TransactionTable } from './transactions/transaction-table.ts';
+import {
+  readTransactionTable,
+  within,
+  writeTransactionTable,
+} from './transactions/transaction-table-codec.ts';
 
-const VERSION = 1;
+/** Older brokers read only the first. A cluster that has one of them has no transactions. */
+const PLAIN_VERSION = 1;
+const VERSION = 2;
 const HEADER_BYTES = 14;
 const PRODUCER_BYTES_MAX = 17 + REMEMBERED_BATCHES * 30;
 const SEQUENCE_MAX = 0x7fff_ffff;
@@ -22,7 +31,8 @@ const SEQUENCE_MAX = 0x7fff_ffff;
 export function encodeProducerTable(table: ProducerTable): Uint8Array {
   const writer = new ByteWriter(HEADER_BYTES + table.size * PRODUCER_BYTES_MAX);
   const producers = [...table.committedProducers()];
-  writer.uint16(VERSION).int64(table.committedTo).uint32(producers.length);
+  const version = table.transactions.isEmpty ? PLAIN_VERSION : VERSION;
+  writer.uint16(version).int64(table.committedTo).uint32(producers.length);
   for (const [producerId, { batches, committed, seenMs }] of producers) {
     writer.int64(producerId).int64(Math.floor(seenMs)).uint8(committed);
     for (const batch of batches.slice(0, committed)) {
@@ -30,15 +40,22 @@ export function encodeProducerTable(table: ProducerTable): Uint8Array {
       writer.int64(batch.baseOffset).uint32(batch.leaderEpoch).int64(batch.logAppendTimeMs);
     }
   }
+  if (version === VERSION) writeTransactionTable(writer, table.transactions);
   return writer.finish();
 }
 
 /** Throws MalformedBytes. No bytes: the table of a log that has not begun. */
-export function decodeProducerTable(bytes: Uint8Array, expirationMs: number): ProducerTable {
-  if (bytes.length === 0) return new ProducerTable(expirationMs);
+export function decodeProducerTable(
+  bytes: Uint8Array,
+  expirationMs: number,
+  abortedMax = ABORTED_MAX,
+): ProducerTable {
+  let transactions = new TransactionTable(new AbortedTransactions(abortedMax));
+  if (bytes.length === 0)
+    return new ProducerTable(expirationMs, offset(0), new Map(), transactions);
   const reader = new ByteReader(bytes);
   const version = reader.uint16();
-  if (version !== VERSION) {
+  if (version !== PLAIN_VERSION && version !== VERSION) {
     throw new MalformedBytes(
       `producer state has version ${version}, but this version of Flotilla reads ${VERSION}`,
     );
@@ -52,8 +69,9 @@ export function decodeProducerTable(bytes: Uint8Array, expirationMs: number): Pr
     if (known.has(producerId)) throw new MalformedBytes(`producer ${producerId} comes twice`);
     known.set(producerId, { batches, committed: batches.length, seenMs });
   }
+  if (version === VERSION) transactions = readTransactionTable(reader, committedTo, abortedMax);
   if (reader.remaining > 0) throw new MalformedBytes('bytes are left over');
-  return new ProducerTable(expirationMs, committedTo, known);
+  return new ProducerTable(expirationMs, committedTo, known, transactions);
 }
 
 function readBatches(reader: ByteReader, producerId: number, before: Offset): ProducedBatch[] {
@@ -77,11 +95,11 @@ function readBatches(reader: ByteReader, producerId: number, before: Offset): Pr
 function readBatch(reader: ByteReader, producerId: number): ProducedBatch {
   const producerEpoch = reader.uint16();
   if (producerEpoch > PRODUCER_EPOCH_MAX) throw new MalformedBytes('an epoch is out of range');
-  const baseSequence = within(reader.uint32(), SEQUENCE_MAX);
-  const count = within(reader.uint32(), SEQUENCE_MAX);
+  const baseSequence = within(reader.uint32(), 0, SEQUENCE_MAX);
+  const count = within(reader.uint32(), 0, SEQUENCE_MAX);
   if (count === 0) throw new MalformedBytes('a batch has no records');
   const baseOffset = offset(natural(reader, Number.MAX_SAFE_INTEGER - count));
-  const leaderEpoch = term(within(reader.uint32(), TERM_MAX));
+  const leaderEpoch = term(within(reader.uint32(), 0, TERM_MAX));
   const logAppendTimeMs = reader.int64();
   if (logAppendTimeMs < NONE) throw new MalformedBytes('a time is out of range');
   return {
@@ -96,10 +114,5 @@ function readBatch(reader: ByteReader, producerId: number): ProducedBatch {
 }
 
 function natural(reader: ByteReader, max: number): number {
-  return within(reader.int64(), max);
-}
-
-function within(value: number, max: number): number {
-  if (value < 0 || value > max) throw new MalformedBytes(`${value} is out of range`);
-  return value;
+  return within(reader.int64(), 0, max);
 }

@@ -3,7 +3,7 @@
  * function of the current log, committed or not, so the leader checks a batch against exactly the log that it would
  * append to. When the log is truncated, uncommitted batches are removed one by one.
  *
- * The table uses offsets and ignores markers: at the end of a batch, an offset is as precise as a position.
+ * The table uses offsets and ignores Raft's markers: at the end of a batch, an offset is as precise as a position.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -19,7 +19,10 @@ import {
   NONE,
   producerEpochAt,
   producerIdAt,
+  TRANSACTIONAL_BIT,
 } from '../record/batch-header.ts';
+import { isTransactionMarker } from '../record/transaction-marker.ts';
+import { TransactionTable } from './transactions/transaction-table.ts';
 
 /** What a producer numbers: `count` records, starting at this sequence number. */
 export interface Sequence {
@@ -79,11 +82,12 @@ function producedBatchIn(bytes: Uint8Array): ProducedBatch {
   };
 }
 
-export function endOffsetOf(batch: ProducedBatch): Offset {
+export function endOffsetOf(batch: Pick<ProducedBatch, 'baseOffset' | 'count'>): Offset {
   return offset(batch.baseOffset + batch.count);
 }
 
 export class ProducerTable {
+  readonly transactions: TransactionTable;
   private readonly expirationMs: number;
   private readonly producers: Map<number, KnownProducer>;
   /** The batches of all producers in log order. Those before `head` are committed and no longer needed. */
@@ -97,7 +101,9 @@ export class ProducerTable {
     expirationMs: number,
     committedTo: Offset = offset(0),
     known = new Map<number, KnownProducer>(),
+    transactions = new TransactionTable(),
   ) {
+    this.transactions = transactions;
     this.expirationMs = expirationMs;
     this.committedOffset = committedTo;
     this.endOffset = committedTo;
@@ -156,6 +162,14 @@ export class ProducerTable {
     throw isForgotten(producer, wanted) ? duplicate(wanted) : outOfOrder(wanted, next);
   }
 
+  /** Throws a BrokerError if a marker has fenced the producer. */
+  refuseFenced(wanted: Sequence): void {
+    const marker = this.transactions.markerOf(wanted.producerId);
+    if (marker !== undefined && wanted.producerEpoch < marker.producerEpoch) {
+      throw fenced(wanted, marker);
+    }
+  }
+
   /** The last batch of the producer, if it starts with the same sequence number. */
   lastFrom({ producerId, producerEpoch, baseSequence }: Sequence): ProducedBatch | undefined {
     const last = this.producers.get(producerId)?.batches.at(-1);
@@ -171,7 +185,10 @@ export class ProducerTable {
     const baseOffset = baseOffsetAt(bytes);
     if (baseOffset < this.endOffset) return false;
     this.endOffset = offset(baseOffset + lastOffsetDeltaAt(bytes) + 1);
-    if (producerIdAt(bytes) !== NONE) this.appendProduced(producedBatchIn(bytes), clock.now());
+    if (producerIdAt(bytes) === NONE) return true;
+    const nowMs = clock.now();
+    if ((attributesAt(bytes) & TRANSACTIONAL_BIT) !== 0) this.transactions.append(bytes, nowMs);
+    if (!isTransactionMarker(bytes)) this.appendProduced(producedBatchIn(bytes), nowMs);
     return true;
   }
 
@@ -189,6 +206,7 @@ export class ProducerTable {
 
   /** The log was truncated to `to`. */
   truncate(to: Offset): void {
+    this.transactions.truncate(to);
     while (this.uncommittedCount > 0 && endOffsetOf(this.uncommitted.at(-1)!) > to) {
       const batch = this.uncommitted.pop()!;
       const producer = this.producers.get(batch.producerId)!;
@@ -199,6 +217,7 @@ export class ProducerTable {
   }
 
   commit(upTo: Offset): void {
+    this.transactions.commit(upTo);
     while (this.uncommittedCount > 0 && endOffsetOf(this.uncommitted[this.head]!) <= upTo) {
       const producer = this.producers.get(this.uncommitted[this.head]!.producerId)!;
       this.head += 1;
@@ -216,6 +235,7 @@ export class ProducerTable {
 
   /** Removes expired producers, but keeps the newest of them. */
   forgetExpired(nowMs: number): void {
+    this.transactions.forgetMarkersBefore(nowMs - this.expirationMs);
     this.forgetSilent(IDLE_PRODUCERS_KEPT, (producer) => this.isExpired(producer, nowMs));
   }
 
@@ -235,6 +255,7 @@ export class ProducerTable {
     if (spare <= 0) return;
     const silent = [...this.producers]
       .filter(([, one]) => one.committed === one.batches.length && mayGo(one))
+      .filter(([id]) => this.transactions.openOf(id) === undefined)
       .toSorted(([, a], [, b]) => a.seenMs - b.seenMs);
     for (const [id] of silent.slice(0, spare)) this.producers.delete(id);
   }
@@ -281,7 +302,10 @@ export function outOfOrder({ producerId, baseSequence }: Sequence, next: number)
   );
 }
 
-function fenced({ producerId, producerEpoch }: Sequence, last: Sequence): BrokerError {
+function fenced(
+  { producerId, producerEpoch }: Sequence,
+  last: Pick<Sequence, 'producerEpoch'>,
+): BrokerError {
   return new BrokerError(
     'INVALID_PRODUCER_EPOCH',
     `Producer ${producerId} sent epoch ${producerEpoch}, but epoch ${last.producerEpoch} has already written; a newer instance has taken over.`,

@@ -5,11 +5,15 @@
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { invariant } from '../base/invariant.ts';
+import { BrokerError } from '../model/errors.ts';
 import { offset, type Offset } from '../model/ids.ts';
 import { isBefore, position, type Position } from '../model/position.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
+import { producerIdAt } from '../record/batch-header.ts';
+import { isTransactionMarker } from '../record/transaction-marker.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
+import type { Append } from './append.ts';
 import { Newcomers } from './newcomers.ts';
 import {
   ProducerTable,
@@ -20,6 +24,8 @@ import {
 import { steadyDates } from './steady-dates.ts';
 import { ToldDeletion } from './told-deletion.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
+import { Admissions } from './transactions/admissions.ts';
+import type { TransactionTable } from './transactions/transaction-table.ts';
 
 export interface ProducersOptions {
   /** producer.id.expiration.ms */
@@ -28,6 +34,8 @@ export interface ProducersOptions {
   readonly checkpointEveryBytes: number;
   /** How many batches a restart can still take back when the log is truncated. Only tests change it. */
   readonly uncommittedMaxAtLoad?: number;
+  /** How many aborted transactions the table lists. Only tests change it. */
+  readonly abortedMax?: number | undefined;
 }
 
 export interface ProducersModules {
@@ -41,6 +49,7 @@ const LOAD_BYTES = 1 << 20;
 const UNCOMMITTED_MAX_AT_LOAD = 1_000_000;
 
 export class Producers {
+  readonly admissions = new Admissions(() => this.transactions);
   /** Records before this offset were deleted on request since the start. */
   private deletedTo: Offset | undefined;
   private readonly toldDeletion: ToldDeletion;
@@ -79,6 +88,41 @@ export class Producers {
     return producers;
   }
 
+  /** A reset of the log replaces the object, so never keep a reference. */
+  get transactions(): TransactionTable {
+    return this.table.transactions;
+  }
+
+  /** As `judge`, for all that a batch says about its producer. */
+  judgeAppend(sequence: Sequence, append: Append): ProducedBatch | undefined {
+    const { transactionalId } = append;
+    // The epoch first: a fenced producer must hear that it is fenced.
+    this.table.refuseFenced(sequence);
+    if (transactionalId === undefined) this.refuseWithinTransaction(sequence);
+    else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
+    if (append.isRenumbered === true || this.repeatsAborted(sequence)) return undefined;
+    return this.judge(sequence, append.hasPast);
+  }
+
+  private refuseWithinTransaction({ producerId }: Sequence): void {
+    if (this.transactions.openOf(producerId) === undefined) return;
+    throw new BrokerError(
+      'INVALID_TXN_STATE',
+      `Producer ${producerId} has an open transaction, so each of its batches must belong to it.`,
+    );
+  }
+
+  /**
+   * kafkajs uses the numbers of a failed send again in its next transaction. If the first batch was written and aborted, a
+   * receipt for it would lose the records of the second.
+   */
+  private repeatsAborted(sequence: Sequence): boolean {
+    const { aborted } = this.transactions;
+    if (aborted.all.length === 0) return false;
+    const earlier = this.table.lastFrom(sequence);
+    return earlier !== undefined && aborted.has(sequence.producerId, earlier.baseOffset);
+  }
+
   /**
    * Decides what the leader does with a batch. Returns the earlier batch if this one is a retry, and undefined if it
    * may be appended. Throws a BrokerError if it must be rejected. `hasPast`: the producer may have written to an
@@ -101,6 +145,7 @@ export class Producers {
   /** Call this when this replica becomes leader or stops being leader. */
   officeChanged(): void {
     this.newcomers.clear();
+    this.admissions.clear();
   }
 
   /** The producers that have at least one committed batch. */
@@ -123,7 +168,9 @@ export class Producers {
 
   /** Adds a stamped batch that is next in the log. Adding the same batch twice has no effect. */
   appended(batch: Uint8Array): void {
-    if (this.table.append(batch, this.dates)) this.bytesSinceCheckpoint += batch.length;
+    if (!this.table.append(batch, this.dates)) return;
+    this.bytesSinceCheckpoint += batch.length;
+    if (isTransactionMarker(batch)) this.admissions.ended(producerIdAt(batch));
   }
 
   truncated(to: Position): void {
@@ -141,7 +188,7 @@ export class Producers {
 
   /** The log restarts with the state that the leader sent. Throws MalformedBytes. */
   reset(state: Uint8Array): void {
-    this.table = decodeProducerTable(state, this.options.expirationMs);
+    this.table = decodeProducerTable(state, this.options.expirationMs, this.options.abortedMax);
     this.presumedTo = offset(0);
     this.bytesSinceCheckpoint = 0;
     this.checkpointAt = this.table.committedTo;
@@ -196,12 +243,13 @@ export class Producers {
   }
 
   /** After a start, the table may count batches as committed that this replica does not know to be committed yet. */
-  private isTrueAt(commitIndex: Position): boolean {
+  isTrueAt(commitIndex: Position): boolean {
     return this.table.committedTo <= commitIndex.nextOffset;
   }
 
   private encode(): Uint8Array {
     this.table.forgetExpired(this.dates.now());
+    this.transactions.aborted.dropBefore(this.modules.log.base.position.nextOffset);
     return encodeProducerTable(this.table);
   }
 
@@ -225,18 +273,19 @@ export class Producers {
 }
 
 /** Uses the checkpoint if it is intact and newer than the state of the base. The checkpoint is only a cache. */
-function bestTableOf({ expirationMs }: ProducersOptions, modules: ProducersModules): ProducerTable {
+function bestTableOf(options: ProducersOptions, modules: ProducersModules): ProducerTable {
+  const { expirationMs, abortedMax } = options;
   const { log, logger } = modules;
   let table: ProducerTable;
   try {
-    table = decodeProducerTable(log.baseState, expirationMs);
+    table = decodeProducerTable(log.baseState, expirationMs, abortedMax);
   } catch (error) {
     if (error instanceof MalformedBytes) throw new LogDamage(`its base: ${error.message}`);
     throw error;
   }
   if (log.checkpoint === undefined) return table;
   try {
-    const checkpoint = decodeProducerTable(log.checkpoint, expirationMs);
+    const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
     if (checkpoint.committedTo > log.lastPosition.nextOffset) {
       throw new MalformedBytes('it is of a longer log');
     }
@@ -246,4 +295,12 @@ function bestTableOf({ expirationMs }: ProducersOptions, modules: ProducersModul
     logger.warn('producer-state-unusable', { reason: error.message });
   }
   return table;
+}
+
+/** The leader changed, or a marker came, since the coordinator answered. */
+function notAdmitted(): BrokerError {
+  return new BrokerError(
+    'NOT_ENOUGH_REPLICAS',
+    'The transaction of this batch has not been confirmed by its coordinator; send the batch again.',
+  );
 }

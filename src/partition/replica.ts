@@ -164,6 +164,13 @@ export class Replica {
     return highWatermark(this.raft.commitIndex);
   }
 
+  /** Every transaction with records below it has ended. Retention may have removed the first records of one that has not. */
+  get lastStableOffset(): Offset {
+    const firstOpen = this.producers?.transactions.firstOpenOffset ?? Infinity;
+    if (firstOpen >= this.highWatermark) return this.highWatermark;
+    return offset(Math.min(Math.max(firstOpen, this.log.logStartOffset), this.highWatermark));
+  }
+
   get logEndOffset(): Offset {
     return logEndOffset(this.raft.lastPosition);
   }
@@ -231,8 +238,8 @@ export class Replica {
   append(request: Append): Appended {
     refuseUnlessLeader(this);
     refuseWithoutRoom(this);
-    if (request.sequence !== undefined && request.isRenumbered !== true) {
-      const written = this.producers?.judge(request.sequence, request.hasPast);
+    if (request.sequence !== undefined) {
+      const written = this.producers?.judgeAppend(request.sequence, request);
       if (written !== undefined) return this.appendedBefore(written, request);
     }
     this.uncommitted.refuseBeyondBound(request.bytes.length, this.options.name);
@@ -253,12 +260,23 @@ export class Replica {
     return { baseOffset: start.nextOffset, leaderEpoch: term, committed };
   }
 
+  private appendedBefore(batch: ProducedBatch, { wait, trace }: Append): Appended {
+    const { baseOffset, leaderEpoch, logAppendTimeMs } = batch;
+    const committed = this.awaitWritten(batch, wait, trace);
+    return { baseOffset, leaderEpoch, committed, firstAppendTimeMs: logAppendTimeMs };
+  }
+
   /**
    * A retry waits for the first attempt and shares its outcome. The first attempt may already be committed, or even
    * deleted by retention; then a later committed entry proves that it was committed.
    */
-  private appendedBefore(batch: ProducedBatch, { wait, trace }: Append): Appended {
-    const { baseOffset, leaderEpoch, logAppendTimeMs } = batch;
+  awaitWritten(
+    batch: Pick<ProducedBatch, 'baseOffset' | 'count' | 'leaderEpoch'>,
+    wait: Append['wait'],
+    trace?: Append['trace'],
+  ): Promise<void> {
+    refuseUnlessLeader(this);
+    const { baseOffset, leaderEpoch } = batch;
     const { base } = this.raft;
     const end = later(position(endOffsetOf(batch), 0), base.position);
     const term = this.raft.termAt(end);
@@ -270,7 +288,7 @@ export class Replica {
     if (trace) this.traces.follow(trace, { end, term, isRepeated: true });
     const committed = this.acks.wait({ end, term, mayRepeat: true }, wait);
     this.schedulePump();
-    return { baseOffset, leaderEpoch, committed, firstAppendTimeMs: logAppendTimeMs };
+    return committed;
   }
 
   /** Confirms leadership with a quorum. Resolves with the position up to which a read must see the log. */

@@ -44,6 +44,7 @@ export const REQUEST_KINDS = [
   'authenticate',
   'watch',
   'unwatch',
+  'transaction',
 ] as const satisfies readonly (keyof Request)[];
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

@@ -6,9 +6,11 @@ import { invariant } from '../base/invariant.ts';
 import {
   BATCH_HEADER_BYTES,
   type BatchProducer,
+  CONTROL_BIT,
   LOG_APPEND_TIME_BIT,
   NONE,
   SEQUENCE_COUNT,
+  TRANSACTIONAL_BIT,
   writeBatchHeader,
 } from './batch-header.ts';
 import { compressRecords, type CompressionId } from './compression.ts';
@@ -19,6 +21,8 @@ export interface BatchBuilderOptions {
   /** The producer's numbers for the first batch. The builder counts on from there. */
   readonly producer?: BatchProducer;
   readonly timestampType?: 'create-time' | 'log-append-time';
+  /** Undefined: records outside a transaction. */
+  readonly kind?: keyof typeof KIND_BITS;
   /** The expected size of the first batch. Later ones start with the size of the previous one. */
   readonly capacityBytes?: number;
 }
@@ -36,6 +40,11 @@ const RECORD_OVERHEAD_BYTES_MAX = 5 + 1 + 8 + 5 + 5 + 5 + 5;
 const CAPACITY_SLACK_BYTES = 64;
 /** `set` has a fixed cost that a loop over this many bytes stays below (measured). */
 const LOOP_COPY_BYTES_MAX = 24;
+
+const KIND_BITS = {
+  transactional: TRANSACTIONAL_BIT,
+  'transaction-marker': TRANSACTIONAL_BIT | CONTROL_BIT,
+};
 
 const NO_BYTES = new Uint8Array(0);
 const encoder = new TextEncoder();
@@ -108,13 +117,14 @@ export class BatchBuilder {
    */
   finish(of?: BatchProducer): Uint8Array {
     invariant(this.recordsCount > 0, 'a batch has at least one record');
-    const { compression, producer, timestampType } = this.options;
+    const { compression, producer, timestampType, kind } = this.options;
     const plain = this.buffer.subarray(0, this.at);
     const compressed = compression === undefined ? plain : compressBatch(compression, plain);
     const isCompressed = compressed !== plain;
     writeBatchHeader(compressed, {
       attributes:
         (isCompressed ? compression! : 0) |
+        (kind === undefined ? 0 : KIND_BITS[kind]) |
         (timestampType === 'log-append-time' ? LOG_APPEND_TIME_BIT : 0),
       lastOffsetDelta: this.recordsCount - 1,
       baseTimestamp: this.baseTimestamp,

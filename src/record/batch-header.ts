@@ -197,6 +197,14 @@ export function stampProducer(batchBytes: Uint8Array, producer: BatchProducer): 
   stampCrc(batchBytes);
 }
 
+/** A copy of a batch whose transaction has committed, which readers and replicas take without a marker. */
+export function outsideTransaction(batchBytes: Uint8Array): Uint8Array {
+  const plain = new Uint8Array(batchBytes);
+  plain[22] = plain[22]! & ~TRANSACTIONAL_BIT;
+  stampCrc(plain);
+  return plain;
+}
+
 export function stampCrc(batchBytes: Uint8Array): void {
   setInt32(batchBytes, 17, crc32c(batchBytes.subarray(CRC_FROM)));
 }

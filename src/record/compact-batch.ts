@@ -4,18 +4,21 @@
  *
  * A deletion has to stay for a while, so that readers learn of it. The first pass that keeps one sets bit 6 of the attributes
  * and writes the end of that time into baseTimestamp, as Kafka does. So all timestamp deltas change with it.
+ *
+ * A pass removes the records of aborted transactions, and makes plain batches of the others. So nothing below the clean end of
+ * a replica depends on a marker, and markers can go as soon as that holds for every replica.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
   attributesAt,
   baseOffsetAt,
   baseTimestampAt,
-  CONTROL_BIT,
   DELETE_HORIZON_BIT,
   lastOffsetDeltaAt,
   maxTimestampAt,
   LOG_APPEND_TIME_BIT,
   NONE,
+  outsideTransaction,
   recordsCountAt,
   writeLeftBatch,
 } from './batch-header.ts';
@@ -23,6 +26,7 @@ import { compressAgain, TooManyBytes } from './compression.ts';
 import type { RecordCursor } from './record-cursor.ts';
 import { READ_BYTES_MAX } from './read-allowance.ts';
 import { openRecords } from './records.ts';
+import { isInTransaction, isTransactionMarker } from './transaction-marker.ts';
 
 /** With its sign, a delta has to be a safe integer. */
 const DELTA_MS_MAX = 2 ** 52;
@@ -40,6 +44,8 @@ export interface CompactionRules {
   readonly cleanEverywhere: number;
   /** The producer's numbers of this batch are still needed. */
   readonly isRemembered: (baseOffset: number) => boolean;
+  /** The batch belongs to an aborted transaction. Undefined: none does. */
+  readonly isAborted?: (baseOffset: number) => boolean;
   /** A batch that grows may have so many bytes. */
   readonly batchBytesMax: number;
 }
@@ -55,10 +61,23 @@ export interface LeftBatch {
 
 /** `batch` is whole and sound. What cannot be decoded stays, since no reader can take a value from it. */
 export function leftOfBatch(batch: Uint8Array, rules: CompactionRules): LeftBatch {
-  const attributes = attributesAt(batch);
   const baseOffset = baseOffsetAt(batch);
-  // Markers of transactions are to go when no batch of theirs is left. Nobody writes any yet.
-  if (baseOffset >= rules.before || (attributes & CONTROL_BIT) !== 0) return { bytes: batch };
+  if (baseOffset >= rules.before) return { bytes: batch };
+  if (isTransactionMarker(batch)) {
+    return { bytes: baseOffset < rules.cleanEverywhere ? undefined : batch };
+  }
+  if (!isInTransaction(batch)) return leftOfPlain(batch, rules);
+  if (rules.isAborted?.(baseOffset) !== true) return leftOfPlain(outsideTransaction(batch), rules);
+  return { bytes: rules.isRemembered(baseOffset) ? headerOf(batch) : undefined };
+}
+
+/** The header says what the producer has written: a retry is still known by it. */
+function headerOf(batch: Uint8Array): Uint8Array {
+  const left = { compression: 0, recordsCount: 0, maxTimestamp: NONE, horizonMs: undefined };
+  return outsideTransaction(writeLeftBatch(batch, new Uint8Array(), left));
+}
+
+function leftOfPlain(batch: Uint8Array, rules: CompactionRules): LeftBatch {
   try {
     return new BatchRest(batch, rules).left();
   } catch (error) {

@@ -8,7 +8,7 @@ import type { Grant } from '../model/principal.ts';
 
 export const GRANTS_CLAIM = 'flotilla_grants';
 
-const TEXTS: ReadonlySet<string> = new Set(['topic', 'group', 'keyPrefix']);
+const TEXTS: ReadonlySet<string> = new Set(['topic', 'group', 'transactionalId', 'keyPrefix']);
 
 /** Undefined if the token has no such claim. Throws a BrokerError. */
 export function readGrants(claim: unknown): readonly Grant[] | undefined {

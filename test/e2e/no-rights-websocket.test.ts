@@ -166,6 +166,14 @@ const FRAMES: Readonly<
     outcome: ON_TOPIC,
   },
   unwatch: { asks: [], outcome: 'open' },
+  transaction: {
+    asks: [
+      (client) => client.transaction({ kind: 'init', transactionalId: 'pay', timeoutMs: 1000 }),
+      (client) => client.transaction({ kind: 'describe', transactionalId: 'pay' }),
+      (client) => client.transaction({ kind: 'terminate', transactionalId: 'pay' }),
+    ],
+    outcome: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+  },
   produce: {
     asks: [
       (client, names) =>

@@ -28,8 +28,8 @@ export const GROUP_MUTANTS: Mutants = {
         replace: 'if (leaderEpochAt(batch) < 0) {',
       },
       {
-        file: 'broker/coordinator/coordinator-replica.ts',
-        search: 'if (this.office !== undefined && this.office.term !== term) this.leave();',
+        file: 'broker/coordinator/incumbency.ts',
+        search: 'if (this.own !== undefined && this.own.term !== term) this.leave();',
         replace: '',
       },
     ],
@@ -40,12 +40,12 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['unloaded-coordinator'],
     edits: [
       {
-        file: 'broker/coordinator/coordinator-replica.ts',
+        file: 'broker/coordinator/incumbency.ts',
         search: 'await replica.appliedUpTo(replica.raft.lastPosition);',
         replace: 'await Promise.resolve();',
       },
       {
-        file: 'broker/coordinator/coordinator-replica.ts',
+        file: 'broker/coordinator/incumbency.ts',
         search: 'return replica?.isServing === true ? replica : undefined;',
         replace: 'return replica?.isLeader === true ? replica : undefined;',
       },

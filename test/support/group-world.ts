@@ -1,5 +1,5 @@
 /** A simulated cluster with a topic and a coordinator in office for one group. */
-import { partitionOfGroup } from '../../src/broker/coordinator/groups-topic.ts';
+import { partitionOfGroup } from '../../src/broker/coordinator/state-topic.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { committedOffset, persistently } from './group-member.ts';

@@ -19,6 +19,7 @@ const PURE = [
   'schema',
   'sim',
   'storage',
+  'transaction',
 ];
 /** With all that they import: the sessions of the doors and the core of the client. The rest of their folders is not pure. */
 const PURE_FILES = ['client/kafka.ts', 'gateway/kafka', 'gateway/ws/session.ts'];

@@ -31,6 +31,7 @@ import type {
 import type { Host } from '../../host/host.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 import type { Topic } from '../../metadata/entities.ts';
+import type { TransactionMarker } from '../../model/transactions.ts';
 import type { StateMachine } from '../../partition/state-machine.ts';
 import type { GroupCallOptions } from '../api.ts';
 import { RemoteBroker } from '../forwarding.ts';
@@ -38,8 +39,9 @@ import { ClientWatch } from './client-watch.ts';
 import { ForwardedCalls } from './forwarded-calls.ts';
 import { handleRequest, type HandlerModules } from './handle-request.ts';
 import { askSeveral, isOfSeveral, type Coordinators } from './several-coordinators.ts';
-import { asCoordinatorError, CoordinatorReplica } from './coordinator-replica.ts';
-import { partitionOfGroup, type GroupTopic } from './groups-topic.ts';
+import type { CoordinatorReplica } from './coordinator-replica.ts';
+import { asCoordinatorError } from './incumbency.ts';
+import { partitionOfGroup, type StateTopic } from './state-topic.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
@@ -58,7 +60,7 @@ export interface GroupRouterModules extends HandlerModules {
   readonly host: Host;
   readonly lookup: LeaderLookup;
   readonly metadata: MetadataPartition;
-  readonly topic: GroupTopic;
+  readonly topic: StateTopic;
   readonly makeReplica: (partition: PartitionId) => CoordinatorReplica;
 }
 
@@ -164,6 +166,14 @@ export class GroupRouter {
     return encodeGroupResponse(response);
   }
 
+  /** Resolves when the marker is committed on this broker's partition of `__consumer_offsets`. */
+  async endTransaction(partition: PartitionId, marker: TransactionMarker): Promise<void> {
+    const incumbency = this.replicas.get(partitionKey(partition))?.incumbency;
+    if (incumbency === undefined) throw new BrokerError('NOT_COORDINATOR');
+    await incumbency.loaded(this.options.leaderWaitMs);
+    await incumbency.inOffice().handle({ kind: 'end-transaction', marker });
+  }
+
   forwardedCallEnded(call: string): void {
     this.calls.end(call);
   }
@@ -212,7 +222,7 @@ export class GroupRouter {
     options: GroupCallOptions,
   ): Promise<GroupResponse> {
     if (partition === undefined) throw new BrokerError('NOT_COORDINATOR');
-    await this.replicas.get(partitionKey(partition))?.loaded(this.options.leaderWaitMs);
+    await this.replicas.get(partitionKey(partition))?.incumbency.loaded(this.options.leaderWaitMs);
     return this.handleNow(partition, request, options);
   }
 
@@ -233,7 +243,8 @@ export class GroupRouter {
     return known === undefined ? undefined : partitionIn(known, groupId);
   }
 
-  private async partitionOf(groupId: string): Promise<PartitionId> {
+  /** Creates `__consumer_offsets` if it does not exist yet. */
+  async partitionOf(groupId: string): Promise<PartitionId> {
     return (
       this.knownPartitionOf(groupId) ?? partitionIn(await this.modules.topic.ensure(), groupId)
     );

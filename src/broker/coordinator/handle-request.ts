@@ -1,5 +1,6 @@
 /** One request to one coordinator, on its broker. Decisions reach it before these return; reads confirm its office first. */
 import { BrokerError } from '../../model/errors.ts';
+import type { AdmittedCommit } from '../../group/commit-offsets.ts';
 import { fetchOffsets } from '../../group/fetch-offsets.ts';
 import type {
   GroupRequest,
@@ -10,12 +11,15 @@ import type {
 } from '../../group/requests.ts';
 import { assignedPartitions } from '../../group/subscription.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { GroupCallOptions } from '../api.ts';
+import type { Admit } from '../transactions/transaction-gate.ts';
 import { deadGroup } from './several-coordinators.ts';
 import type { LagTrails } from './lag-trails.ts';
 import type { LogStarts } from './log-starts.ts';
 import type { GroupOffice } from './office.ts';
-import { asCoordinatorError, type CoordinatorReplica } from './coordinator-replica.ts';
+import type { CoordinatorReplica } from './coordinator-replica.ts';
+import { asCoordinatorError } from './incumbency.ts';
 
 export interface HandlerModules {
   readonly metadata: { readonly image: MetadataImage };
@@ -23,9 +27,12 @@ export interface HandlerModules {
   readonly metadataCaughtUp: () => Promise<void>;
   readonly logStarts: Pick<LogStarts, 'instead'>;
   readonly trails: Pick<LagTrails, 'committed' | 'list' | 'listOn' | 'show'>;
+  readonly admit: Admit;
 }
 
 const DELETED_AT_ONCE = 200;
+/** Offsets are sent right before a commit, so their marker follows in milliseconds. */
+const PENDING_MS_MAX = 1000;
 
 export async function handleRequest(
   replica: CoordinatorReplica,
@@ -36,7 +43,8 @@ export async function handleRequest(
   const { image } = modules.metadata;
   switch (request.kind) {
     case 'fetch-offsets': {
-      await replica.confirmedInOffice();
+      await replica.incumbency.confirmedInOffice();
+      await untilStable(replica, request);
       const response = fetchOffsets(replica.image, request);
       // Only tools ask for all offsets of a group; members do not.
       if (request.partitions === undefined) return response;
@@ -44,30 +52,62 @@ export async function handleRequest(
     }
     case 'heartbeat':
       // As in Kafka. Every member gets a new session when the loading ends, and hears the rest then.
-      if (replica.isLoading) return { kind: 'heartbeat' };
-      return replica.inOffice().handle(request);
+      if (replica.incumbency.isLoading) return { kind: 'heartbeat' };
+      return replica.incumbency.inOffice().handle(request);
     case 'sync':
       if (!areKnown(request, image)) await metadataCaughtUp(modules);
-      return replica.inOffice().handle(request, options.signal);
+      return replica.incumbency.inOffice().handle(request, options.signal);
     case 'list':
       return list(replica, request, modules);
     case 'inspect':
       return inspect(replica, request, modules);
     case 'delete-offsets':
-      return (await replica.confirmedInOffice()).handle(request);
+      return (await replica.incumbency.confirmedInOffice()).handle(request);
     case 'describe':
-      return describe(await replica.confirmedInOffice(), request);
+      return describe(await replica.incumbency.confirmedInOffice(), request);
     case 'delete':
-      return deleteGroups(await replica.confirmedInOffice(), request);
+      return deleteGroups(await replica.incumbency.confirmedInOffice(), request);
     case 'commit-offsets': {
-      const office = replica.inOffice();
-      const response = await commitKnown(office, request, image);
+      const office = replica.incumbency.inOffice();
+      const commit =
+        request.transaction && (await admitted(replica, request, request.transaction, modules));
+      const response = await commitKnown(office, commit ?? request, modules.metadata.image);
       modules.trails.committed(request.groupId, replica, office);
       return response;
     }
     default:
-      return replica.inOffice().handle(request, options.signal);
+      return replica.incumbency.inOffice().handle(request, options.signal);
   }
+}
+
+/**
+ * Waits a moment for the offsets that transactions have pending now. Old clients, kafkajs among them, cannot be told to ask
+ * again, and would repeat the work of a transaction that is about to commit.
+ */
+async function untilStable(
+  replica: CoordinatorReplica,
+  { groupId, partitions = [] }: GroupRequestOf<'fetch-offsets'>,
+): Promise<void> {
+  if (!replica.image.pending.hasGroup(groupId)) return;
+  const awaited = partitions.flatMap((tp) => replica.image.pending.at({ ...tp, groupId }));
+  const isStable = (): boolean =>
+    awaited.every((one) => !replica.image.pending.at(one).includes(one));
+  await replica.until(isStable, PENDING_MS_MAX);
+  replica.incumbency.inOffice();
+}
+
+/** Asks the coordinator of the transaction. The group's coordinator checks that no marker has overtaken the answer. */
+async function admitted(
+  { id }: CoordinatorReplica,
+  { kind: _kind, transaction: _transaction, ...commit }: GroupRequestOf<'commit-offsets'>,
+  transaction: NonNullable<GroupRequestOf<'commit-offsets'>['transaction']>,
+  { admit }: HandlerModules,
+): Promise<AdmittedCommit> {
+  const transactionNumber = await admit({
+    ...transaction,
+    partition: { ...id, topic: GROUPS_TOPIC },
+  });
+  return { ...commit, kind: 'commit-in-transaction', producer: transaction, transactionNumber };
 }
 
 async function list(
@@ -75,7 +115,7 @@ async function list(
   request: GroupRequestOf<'list'>,
   { trails }: HandlerModules,
 ): Promise<GroupResponse> {
-  const office = await replica.confirmedInOffice();
+  const office = await replica.incumbency.confirmedInOffice();
   const response = (await office.handle(request)) as GroupResponseOf<'list'>;
   const { topic } = request;
   if (request.withLag !== true && topic === undefined) return response;
@@ -102,7 +142,7 @@ async function inspect(
   { groupId }: GroupRequestOf<'inspect'>,
   { trails }: HandlerModules,
 ): Promise<GroupResponse> {
-  const office = await replica.confirmedInOffice();
+  const office = await replica.incumbency.confirmedInOffice();
   const atMs = Math.floor(office.nowMs());
   // To be compared with `atMs` and the signs of the members.
   const aheadMs = office.clockAheadMs();
@@ -139,7 +179,7 @@ async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
  */
 async function commitKnown(
   office: GroupOffice,
-  request: GroupRequestOf<'commit-offsets'>,
+  request: GroupRequestOf<'commit-offsets'> | AdmittedCommit,
   image: MetadataImage,
 ): Promise<GroupResponse> {
   const known = new Set(request.offsets.filter((tp) => image.replicas(tp) !== undefined));

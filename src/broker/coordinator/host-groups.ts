@@ -4,6 +4,7 @@ import type { GroupEvent } from '../../group/outcome.ts';
 import type { GroupSettings } from '../../group/settings.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
@@ -14,12 +15,13 @@ import { observeGroups, showGroups } from './metrics.ts';
 import { CoordinatorReplica } from './coordinator-replica.ts';
 import { GroupRouter } from './group-router.ts';
 import { LagTrails } from './lag-trails.ts';
-import { GroupTopic } from './groups-topic.ts';
+import { StateTopic } from './state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { LogEnds, type LogEndsModules } from '../replicas/log-ends.ts';
 import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
 import { MetadataCatchUp } from '../metadata/metadata-catch-up.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { Admit } from '../transactions/transaction-gate.ts';
 
 export interface GroupHostingOptions {
   readonly self: NodeId;
@@ -42,6 +44,7 @@ export interface GroupHostingModules {
   readonly remember: (event: GroupEvent) => void;
   /** Where the log of a partition begins, or its high watermark, wherever it is led. */
   readonly offsetAt: LogEndsModules['offsetAt'];
+  readonly admit: Admit;
 }
 
 const KIB = 1024;
@@ -84,7 +87,17 @@ export function hostGroups(
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
       trails: new LagTrails(logs),
-      topic: new GroupTopic(options, { ...modules, metadataCaughtUp }),
+      topic: new StateTopic(
+        {
+          name: GROUPS_TOPIC,
+          partitionCount: config.offsetsTopicNumPartitions,
+          replicationFactor: config.offsetsTopicReplicationFactor,
+          segmentBytes: config.offsetsTopicSegmentBytes,
+          brokersExpected: options.brokersExpected,
+        },
+        { ...modules, metadataCaughtUp },
+      ),
+      admit: modules.admit,
       makeReplica: (partition) =>
         new CoordinatorReplica(partition, office, {
           ...modules,

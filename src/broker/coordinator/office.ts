@@ -15,7 +15,7 @@ import {
   GroupCoordinator,
 } from '../../group/coordinator.ts';
 import type { GroupImage } from '../../group/image.ts';
-import type { GroupEvent, Outcome, Reply } from '../../group/outcome.ts';
+import type { GroupEvent, Outcome, Reply, TransactionalBatch } from '../../group/outcome.ts';
 import type { GroupListing, GroupResponse, MemberSigns } from '../../group/requests.ts';
 import type { GroupSettings } from '../../group/settings.ts';
 import type { PartitionAge } from '../../group/turn.ts';
@@ -27,7 +27,8 @@ import { refusalOfAppend } from '../../partition/refusals.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
-import { baseOffsetAt, leaderEpochAt } from '../../record/batch-header.ts';
+import { baseOffsetAt, leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
+import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
 import { OwnWork } from './own-work.ts';
 
 export interface GroupOfficeOptions {
@@ -244,11 +245,10 @@ export class GroupOffice {
     this.ownWork.setTimer();
   }
 
-  private carryOut({ replies, records, events }: Outcome): void {
-    if (records.length > 0) {
-      this.append(records);
-      if (this.hasEnded) return;
-    }
+  private carryOut({ replies, records, transactional, events }: Outcome): void {
+    if (records.length > 0) this.append(batchOf(records, this.nowMs()));
+    if (transactional !== undefined) this.append(transactionalBatchOf(transactional, this.nowMs()));
+    if (this.hasEnded) return;
     const last = this.decided.at(-1);
     if (last === undefined) return this.tell({ replies, events });
     last.replies.push(...replies.filter((reply) => !restsOnNothing(reply)));
@@ -256,15 +256,12 @@ export class GroupOffice {
     this.tell({ replies: replies.filter(restsOnNothing), events: [] });
   }
 
-  private append(records: Outcome['records']): void {
-    const builder = new BatchBuilder();
-    const timestampMs = this.nowMs();
-    for (const { key, value } of records) builder.append({ key, value, timestampMs });
-    const bytes = builder.finish();
+  private append(bytes: Uint8Array): void {
+    if (this.hasEnded) return;
     try {
       const { baseOffset } = this.replica.append({
         bytes,
-        offsetCount: records.length,
+        offsetCount: recordsCountAt(bytes),
         wait: undefined,
       });
       if (this.hasEnded) return;
@@ -326,6 +323,22 @@ export class GroupOffice {
     signal.addEventListener('abort', forget, { once: true });
     return answered.finally(() => signal.removeEventListener('abort', forget));
   }
+}
+
+function batchOf(
+  records: Outcome['records'],
+  timestampMs: number,
+  builder = new BatchBuilder(),
+): Uint8Array {
+  for (const { key, value } of records) builder.append({ key, value, timestampMs });
+  return builder.finish();
+}
+
+function transactionalBatchOf(batch: TransactionalBatch, timestampMs: number): Uint8Array {
+  if ('marker' in batch) return encodeTransactionMarker(batch.marker, timestampMs);
+  const { producerId: id, producerEpoch: epoch } = batch.producer;
+  const producer = { id, epoch, baseSequence: 0 };
+  return batchOf(batch.records, timestampMs, new BatchBuilder({ kind: 'transactional', producer }));
 }
 
 /** A heartbeat's answer (the member is alive, or must rejoin) stays true whatever happens to the log. */

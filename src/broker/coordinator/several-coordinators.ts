@@ -9,7 +9,7 @@ import type {
   GroupResponse,
   GroupResponseOf,
 } from '../../group/requests.ts';
-import { partitionOfGroup } from './groups-topic.ts';
+import { partitionOfGroup } from './state-topic.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 
 export interface Coordinators {

@@ -1,11 +1,9 @@
 /**
- * `__consumer_offsets` is the topic where groups store their state. It is created when first needed. Its number of
- * partitions never changes, because the partition of a group follows from the group id and that number.
+ * A topic where coordinators store their state: `__consumer_offsets` or `__transaction_state`. It is created when first needed.
+ * Its number of partitions never changes, because the partition of a group or transactional id follows from that number.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { BrokerConfig } from '../../config/values.ts';
 import type { Topic } from '../../metadata/entities.ts';
-import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 
@@ -19,36 +17,42 @@ export function partitionOfGroup(groupId: string, partitionCount: number): numbe
   return hash === -0x8000_0000 ? 0 : Math.abs(hash) % partitionCount;
 }
 
-export interface GroupTopicOptions {
-  readonly config: BrokerConfig;
+export interface StateTopicOptions {
+  readonly name: string;
+  readonly partitionCount: number;
+  /** Lower if the cluster has fewer brokers. */
+  readonly replicationFactor: number;
+  readonly segmentBytes: number;
   /** The expected number of brokers, even if some are not registered yet. */
   readonly brokersExpected: number;
 }
 
-export interface GroupTopicModules {
+export interface StateTopicModules {
   readonly metadata: MetadataPartition;
   readonly admin: MetadataAdmin;
   /** Resolves when the image has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
 }
 
-export class GroupTopic {
-  private readonly options: GroupTopicOptions;
-  private readonly modules: GroupTopicModules;
+export class StateTopic {
+  private readonly options: StateTopicOptions;
+  private readonly modules: StateTopicModules;
   private making: Promise<Topic> | undefined;
 
-  constructor(options: GroupTopicOptions, modules: GroupTopicModules) {
+  constructor(options: StateTopicOptions, modules: StateTopicModules) {
     this.options = options;
     this.modules = modules;
   }
 
   get known(): Topic | undefined {
-    return this.modules.metadata.image.topic(GROUPS_TOPIC);
+    return this.modules.metadata.image.topic(this.options.name);
   }
 
-  /** Undefined only if the topic certainly does not exist, and so no group exists either. */
+  /** Undefined only if the topic certainly does not exist, and so no coordinator has any state. */
   async find(): Promise<Topic | undefined> {
-    if (this.known === undefined) await this.modules.metadataCaughtUp().catch(notAvailable);
+    if (this.known === undefined) {
+      await this.modules.metadataCaughtUp().catch((error: unknown) => this.notAvailable(error));
+    }
     return this.known;
   }
 
@@ -64,15 +68,18 @@ export class GroupTopic {
   private async make(): Promise<Topic> {
     const found = await this.find();
     if (found !== undefined) return found;
-    const { config } = this.options;
+    const { name, partitionCount, segmentBytes } = this.options;
     await this.modules.admin
       .createInternalTopic({
-        name: GROUPS_TOPIC,
-        partitionCount: config.offsetsTopicNumPartitions,
+        name,
+        partitionCount,
         replicationFactor: this.replicationFactor(),
-        configs: { 'segment.bytes': String(config.offsetsTopicSegmentBytes) },
+        configs: { 'segment.bytes': String(segmentBytes) },
       })
-      .catch(unlessMadeMeanwhile);
+      .catch((error: unknown) => {
+        const isMade = error instanceof BrokerError && error.errorName === 'TOPIC_ALREADY_EXISTS';
+        if (!isMade) this.notAvailable(error);
+      });
     const made = await this.find();
     if (made === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
     return made;
@@ -82,31 +89,27 @@ export class GroupTopic {
    * The replication factor is fixed at creation, so while a cluster forms, brokers that are still to come count too.
    */
   private replicationFactor(): number {
-    const { config, brokersExpected } = this.options;
+    const { name, replicationFactor, brokersExpected } = this.options;
     const { brokers, removedBrokers } = this.modules.metadata.image;
     const registered = brokers.length;
     const wanted = Math.min(
-      config.offsetsTopicReplicationFactor,
+      replicationFactor,
       Math.max(brokersExpected - removedBrokers.length, registered),
     );
     if (registered >= wanted) return wanted;
     throw new BrokerError(
       'COORDINATOR_NOT_AVAILABLE',
-      `${GROUPS_TOPIC} cannot be created until ${wanted} brokers are registered; there are ${registered}. Start the others.`,
+      `${name} cannot be created until ${wanted} brokers are registered; there are ${registered}. Start the others.`,
     );
   }
-}
 
-function unlessMadeMeanwhile(error: unknown): void {
-  if (error instanceof BrokerError && error.errorName === 'TOPIC_ALREADY_EXISTS') return;
-  notAvailable(error);
-}
-
-function notAvailable(error: unknown): never {
-  if (!(error instanceof BrokerError) || error.errorName === 'COORDINATOR_NOT_AVAILABLE')
-    throw error;
-  throw new BrokerError(
-    'COORDINATOR_NOT_AVAILABLE',
-    `${GROUPS_TOPIC} does not exist yet: ${error.message}`,
-  );
+  private notAvailable(error: unknown): never {
+    if (!(error instanceof BrokerError) || error.errorName === 'COORDINATOR_NOT_AVAILABLE') {
+      throw error;
+    }
+    throw new BrokerError(
+      'COORDINATOR_NOT_AVAILABLE',
+      `${this.options.name} does not exist yet: ${error.message}`,
+    );
+  }
 }

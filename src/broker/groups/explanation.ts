@@ -3,7 +3,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { BrokerApi } from '../api.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import { listMoves, listQuotas } from '../operations.ts';
-import { partitionOfGroup } from '../coordinator/groups-topic.ts';
+import { partitionOfGroup } from '../coordinator/state-topic.ts';
 import type { SilentBroker } from '../operations/broker-answer.ts';
 import { groupHistory } from '../operations/group-history.ts';
 import type { JoinedHistory } from '../operations/histories.ts';

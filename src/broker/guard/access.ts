@@ -13,6 +13,7 @@ export type Resource =
   /** Some topic, whichever it is. */
   | { readonly kind: 'any-topic' }
   | { readonly kind: 'group'; readonly name: string }
+  | { readonly kind: 'transactional-id'; readonly name: string }
   | { readonly kind: 'cluster' };
 
 /** The rules of a cluster. */
@@ -59,6 +60,14 @@ export function accessOf(authorizer: Authorizer, principal: () => Principal): Ac
 
 export function topicOf({ topic }: { readonly topic: string }): Resource {
   return topic === METADATA_TOPIC ? { kind: 'cluster' } : { kind: 'topic', name: topic };
+}
+
+export function transactionalIdOf({
+  transactionalId,
+}: {
+  readonly transactionalId: string;
+}): Resource {
+  return { kind: 'transactional-id', name: transactionalId };
 }
 
 /** For answers that hold the refusal of a part. */

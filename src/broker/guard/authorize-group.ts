@@ -10,7 +10,7 @@ import type {
 } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { refusalOf, topicOf, type Access, type Resource } from './access.ts';
+import { refusalOf, topicOf, transactionalIdOf, type Access, type Resource } from './access.ts';
 import { deadGroup } from '../coordinator/several-coordinators.ts';
 
 type Ask<Kind extends GroupRequestKind> = (
@@ -49,6 +49,7 @@ const GUARDS: Guards = {
   heartbeat: asMember<'heartbeat'>,
   leave: asMember<'leave'>,
   'commit-offsets': async (access, request, ask) => {
+    if (request.transaction) access.check('write', transactionalIdOf(request.transaction));
     access.check('read', groupOf(request.groupId));
     const { allowed, refused } = readable(access, request.offsets);
     if (refused.length === 0) return ask(request);

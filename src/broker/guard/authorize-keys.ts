@@ -9,7 +9,7 @@ import {
   plainBytesOf,
   type KeyPrefixes,
 } from '../../record/keep-records.ts';
-import { topicOf, type Access } from './access.ts';
+import { topicOf, transactionalIdOf, type Access } from './access.ts';
 import type { FetchRequest, FetchResult, ProduceRequest } from '../api.ts';
 
 /** Records with other keys are left out; the offsets of what comes show that something was there. */
@@ -59,6 +59,7 @@ export function keepKeys(batches: readonly Uint8Array[], prefixes: KeyPrefixes):
 
 /** Throws a BrokerError when a record has another key. */
 export function checkWrite(access: Access, request: ProduceRequest): void {
+  if (request.transaction) access.check('write', transactionalIdOf(request.transaction));
   access.check('write', topicOf(request));
   const prefixes = access.keyPrefixes('write', request.topic);
   if (prefixes === undefined) return;

@@ -8,6 +8,7 @@ import {
   refusalIn,
   refusalOf,
   topicOf,
+  transactionalIdOf,
   type Access,
   type Operation,
   type Resource,
@@ -17,6 +18,7 @@ import type { BrokerApi, TopicDescription } from '../api.ts';
 import type { AuditDetails } from './audit.ts';
 import { askAllowed } from './authorize-group.ts';
 import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './authorize-keys.ts';
+import { askAllowedOfTransactions } from './authorize-transaction.ts';
 import type {
   DeleteRecordsRequest,
   LocalBroker,
@@ -49,6 +51,11 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
     limitCopies: (rate) =>
       change('alter-configs', CLUSTER, () => broker.limitCopies(rate), { copyRate: rate }),
     isLeaderProxy: (nodeId) => broker.isLeaderProxy(nodeId),
+    findTransactionCoordinator: (transactionalId) =>
+      guardOf(access)('describe', transactionalIdOf({ transactionalId }), () =>
+        broker.findTransactionCoordinator(transactionalId),
+      ),
+    hasTransactions: () => broker.hasTransactions(),
   };
 }
 
@@ -119,6 +126,8 @@ export function guardedApi(broker: BrokerApi, access: Access): BrokerApi {
       allow('describe', { kind: 'group', name: groupId }, () => broker.findCoordinator(groupId)),
     group: (request, options) =>
       askAllowed(access, request, (allowed) => broker.group(allowed, options)),
+    transaction: (request) =>
+      askAllowedOfTransactions(access, request, () => broker.transaction(request)),
   };
 }
 
@@ -169,6 +178,8 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
     },
     group: (request, options) =>
       askAllowed(access, request, (allowed) => own.group(allowed, options)),
+    transaction: (request) =>
+      askAllowedOfTransactions(access, request, () => own.transaction(request)),
   };
 }
 

@@ -18,7 +18,13 @@ import type { ConfigEntry } from '../../model/topics.ts';
 import { endOfEpoch, type EpochEnd } from '../../partition/epoch-ends.ts';
 import type { KnownProducer } from '../../partition/producer-table.ts';
 import type { Replica } from '../../partition/replica.ts';
+import type { TransactionTable } from '../../partition/transactions/transaction-table.ts';
 import { SEQUENCE_COUNT } from '../../record/batch-header.ts';
+import type {
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponseOf,
+} from '../../transaction/requests.ts';
 import type {
   FetchRequest,
   FetchResult,
@@ -49,6 +55,7 @@ import type { PartitionPlaces } from '../leaders/partition-places.ts';
 import type { PartitionService } from './partition-service.ts';
 import { describeReplica } from './replica-description.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
+import type { TransactionRouter } from '../transactions/transaction-router.ts';
 
 export interface LocalReplicasOptions {
   readonly self: NodeId;
@@ -63,6 +70,7 @@ export interface LocalReplicasModules {
   readonly partitions: PartitionService;
   readonly settings: TopicSettings;
   readonly groups: GroupRouter;
+  readonly transactions: TransactionRouter;
   readonly balance: LeaderBalance;
   readonly metadataCaughtUp: () => Promise<void>;
   /** Runs on every replica that can be reached. */
@@ -119,7 +127,8 @@ export class LocalReplicas implements OwnReplicas {
   async listOffsets({ at, ...tp }: OwnListOffsetsRequest): Promise<ListedOffset> {
     const { partitions } = this.modules;
     const replica = this.leader(tp);
-    if (at.kind === 'latest-timestamp') return partitions.findLatestTimestamp(replica);
+    if (at.kind === 'latest-timestamp')
+      return partitions.findLatestTimestamp(replica, tp.readCommitted);
     return partitions.listOffsets(replica, { ...tp, at });
   }
 
@@ -143,7 +152,8 @@ export class LocalReplicas implements OwnReplicas {
   async describeProducers(tp: TopicPartition): Promise<readonly KnownSequence[]> {
     const replica = this.leader(tp);
     replica.refuseUnlessReadable();
-    return (replica.producers?.known() ?? []).map(knownSequence);
+    const { producers } = replica;
+    return producers?.known().map((one) => knownSequence(one, producers.transactions)) ?? [];
   }
 
   async describeReplica(tp: TopicPartition): Promise<ReplicaState> {
@@ -186,6 +196,12 @@ export class LocalReplicas implements OwnReplicas {
     options: GroupCallOptions = {},
   ): Promise<GroupResponseOf<Kind>> {
     return this.modules.groups.handle(request, options);
+  }
+
+  transaction<Kind extends TransactionRequestKind>(
+    request: TransactionRequestOf<Kind>,
+  ): Promise<TransactionResponseOf<Kind>> {
+    return this.modules.transactions.handle(request);
   }
 
   /** A reader that names the topic by its id must not get records of another one. */
@@ -237,10 +253,20 @@ export class LocalReplicas implements OwnReplicas {
   }
 }
 
-function knownSequence({ batches, committed, seenMs }: KnownProducer): KnownSequence {
+function knownSequence(
+  { batches, committed, seenMs }: KnownProducer,
+  { open, markers }: TransactionTable,
+): KnownSequence {
   const { producerId, producerEpoch, baseSequence, count } = batches[committed - 1]!;
   const lastSequence = (baseSequence + count - 1) % SEQUENCE_COUNT;
-  return { producerId, producerEpoch, lastSequence, seenMs };
+  const [openTransaction, marker] = [open.get(producerId), markers.get(producerId)];
+  return {
+    ...{ producerId, lastSequence, seenMs },
+    producerEpoch:
+      openTransaction?.producerEpoch ?? Math.max(producerEpoch, marker?.producerEpoch ?? 0),
+    ...(marker && { coordinatorEpoch: marker.coordinatorEpoch }),
+    ...(openTransaction && { openTransaction }),
+  };
 }
 
 /** Undefined if the topic was deleted; the replica will be deleted too. */

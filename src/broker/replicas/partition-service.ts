@@ -3,6 +3,7 @@ import type { Clock } from '../../platform/clock.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { TransactionClaim } from '../../model/transactions.ts';
 import { BatchTrace } from '../../partition/batch-trace.ts';
 import { endOfEpoch } from '../../partition/epoch-ends.ts';
 import { findCommitted, readCommitted, readKnownCommitted } from '../../partition/reader.ts';
@@ -16,10 +17,10 @@ import {
   recordsCountAt,
   stampLogAppendTime,
   startTimestampAt,
-  TRANSACTIONAL_BIT,
   type BatchHeader,
 } from '../../record/batch-header.ts';
 import { ReadAllowance } from '../../record/read-allowance.ts';
+import { isInTransaction } from '../../record/transaction-marker.ts';
 import { validateIncomingBatch } from '../../record/validate.ts';
 import type {
   FetchRequest,
@@ -36,6 +37,7 @@ import type {
   ReadRequest,
   StandingReader,
 } from '../local-api.ts';
+import { TransactionGate, type Admit } from '../transactions/transaction-gate.ts';
 import { isResult, readSeveral, SeveralReads, type SeveralReadsModules } from './several-reads.ts';
 
 type FoundRecord = NonNullable<Awaited<ReturnType<Replica['log']['findTimestamp']>>>;
@@ -58,6 +60,13 @@ export interface PartitionServiceLimits {
   readonly timeoutMsMax: number;
 }
 
+/** What is known of a batch that has passed the checks. */
+interface Checked {
+  readonly header: BatchHeader;
+  readonly trace: BatchTrace | undefined;
+  readonly transactionalId?: string;
+}
+
 /** A batch in the log, without its bytes, and what its receipt is to say. */
 interface Written {
   readonly appended: Appended;
@@ -78,9 +87,11 @@ export class PartitionService {
   private readonly limits: PartitionServiceLimits;
   private readonly observer: FetchObserver;
   private readonly allowance: ReadAllowance;
+  private readonly gate: TransactionGate;
 
-  constructor(clock: Clock, limits: PartitionServiceLimits, observer: FetchObserver) {
+  constructor(clock: Clock, limits: PartitionServiceLimits, observer: FetchObserver, admit: Admit) {
     this.clock = clock;
+    this.gate = new TransactionGate(clock, admit);
     this.allowance = new ReadAllowance(clock);
     this.limits = limits;
     this.observer = observer;
@@ -88,7 +99,7 @@ export class PartitionService {
 
   /**
    * Appends in the order of the calls: the append happens before the first await, except for batches that look like
-   * retries. While the commit is awaited, nothing here refers to the batch: a function that waits keeps its arguments in
+   * retries or begin a transaction. While the commit is awaited, nothing here refers to the batch: a function that waits keeps its arguments in
    * memory, and the leader may be cut off.
    */
   produce(
@@ -97,8 +108,35 @@ export class PartitionService {
     request: ProduceRequest,
     receivedMs?: number,
   ): Promise<ProduceReceipt> {
-    return this.append(replica, rules, request, receivedMs).then((written) =>
-      confirmed(replica, written),
+    try {
+      return this.take(replica, rules, request, receivedMs).then((written) =>
+        confirmed(replica, written),
+      );
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  private take(
+    replica: Replica,
+    rules: WriteRules,
+    request: ProduceRequest,
+    receivedMs: number | undefined,
+  ): Promise<Written> {
+    const { records } = request;
+    const { self, id } = replica.options;
+    const trace = request.trace ? new BatchTrace(self.nodeId, this.clock, receivedMs) : undefined;
+    const header = validateIncomingBatch(
+      records,
+      batchLimits(rules, this.clock.now(), this.allowance),
+    );
+    if (!isInTransaction(records)) return this.append(replica, rules, request, { header, trace });
+    const { transactionalId, addsPartition } = claimOf(request);
+    const { producerId, producerEpoch } = header;
+    const partition = { topic: request.topic, topicId: id.topicId, partition: id.partition };
+    const question = { transactionalId, addsPartition, producerId, producerEpoch, partition };
+    return this.gate.pass(replica, question, request.timeoutMs, () =>
+      this.append(replica, rules, request, { header, trace, transactionalId }),
     );
   }
 
@@ -106,19 +144,10 @@ export class PartitionService {
     replica: Replica,
     rules: WriteRules,
     request: ProduceRequest,
-    receivedMs: number | undefined,
+    { header, trace, transactionalId }: Checked,
   ): Promise<Written> {
     const { records, acks } = request;
-    const { self } = replica.options;
-    const trace = request.trace ? new BatchTrace(self.nodeId, this.clock, receivedMs) : undefined;
     const nowMs = this.clock.now();
-    const header = validateIncomingBatch(records, batchLimits(rules, nowMs, this.allowance));
-    if ((header.attributes & TRANSACTIONAL_BIT) !== 0) {
-      throw new BrokerError(
-        'INVALID_RECORD',
-        'Transactions are not supported yet; send the batch without a transaction.',
-      );
-    }
     if (acks === -1) refuseWhenTooFewInSync(replica, rules.minInSyncReplicas);
     if (rules.isLogAppendTime) stampLogAppendTime(records, nowMs);
     const timeoutMs = Math.min(request.timeoutMs, this.limits.timeoutMsMax);
@@ -129,6 +158,7 @@ export class PartitionService {
       bytes: records,
       offsetCount: header.lastOffsetDelta + 1,
       sequence,
+      transactionalId,
       isRenumbered: looksRepeated === true && (await isRenumbered(replica, sequence, records)),
       hasPast: header.producerId < (rules.producersBefore ?? 0),
       wait: waitsForSync(replica, acks)
@@ -164,6 +194,8 @@ export class PartitionService {
       replica,
       {
         offset: request.offset,
+        readUncommitted: request.readUncommitted,
+        takesMarkers: request.takesMarkers,
         bytesMin: Math.min(request.bytesMin, bytesMax),
         bytesMax,
         deadlineMs: this.clock.monotonic() + waitMs,
@@ -177,7 +209,7 @@ export class PartitionService {
   /** Returns at once, on any replica. Undefined if the replica knows of no committed records. */
   async fetchKnown(replica: Replica, request: FetchRequest): Promise<FetchResult | undefined> {
     const bytesMax = Math.min(Math.max(request.bytesMax, 0), this.limits.fetchBytesMax);
-    const result = await readKnownCommitted(replica, request.offset, bytesMax);
+    const result = await readKnownCommitted(replica, { ...request, bytesMax });
     if (result !== undefined) this.count(result.batches);
     return result;
   }
@@ -228,24 +260,30 @@ export class PartitionService {
       replica.refuseUnlessReadable();
       return listed(replica, replica.log.logStartOffset);
     }
-    // A deposed leader would answer with old data, so confirm the leadership first.
-    const readIndex = await replica.confirmLeadership();
-    const end = highWatermark(readIndex);
+    const end = await confirmedEnd(replica, request.readCommitted);
     if (at.kind === 'latest') return listed(replica, end);
     if (at.kind === 'record') return recordFrom(replica, at.from);
     const found = await findCommitted(replica, at.timestampMs, end);
     return found === undefined ? listed(replica, undefined) : listedRecord(found);
   }
 
-  async findLatestTimestamp(replica: Replica): Promise<ListedOffset> {
-    const found = await findLatest(replica, highWatermark(await replica.confirmLeadership()));
+  async findLatestTimestamp(replica: Replica, isStable?: boolean): Promise<ListedOffset> {
+    const found = await findLatest(replica, await confirmedEnd(replica, isStable));
     return found === undefined ? listed(replica, undefined) : listedRecord(found);
   }
 }
 
+/** A deposed leader would answer with old data, so this confirms the leadership first. */
+async function confirmedEnd(replica: Replica, isStable = false): Promise<Offset> {
+  const end = highWatermark(await replica.confirmLeadership());
+  return isStable ? offset(Math.min(end, replica.lastStableOffset)) : end;
+}
+
 async function recordFrom(replica: Replica, from: number): Promise<ListedOffset> {
   const start = Math.max(from, replica.log.logStartOffset);
-  const [batch] = (await readKnownCommitted(replica, start, 1))?.batches ?? [];
+  const [batch] =
+    (await readKnownCommitted(replica, { offset: start, bytesMax: 1, readUncommitted: true }))
+      ?.batches ?? [];
   // Compaction may have left none.
   if (batch === undefined || recordsCountAt(batch) === 0) return listed(replica, undefined);
   const first = offset(Math.max(start, baseOffsetAt(batch)));
@@ -274,6 +312,18 @@ async function findLatest(replica: Replica, end: Offset): Promise<FoundRecord | 
  */
 function waitsForSync(replica: Replica, acks: ProduceRequest['acks']): boolean {
   return acks === -1 || (acks === 1 && replica.raft.configuration.voters.length === 1);
+}
+
+function claimOf({ transaction, acks }: ProduceRequest): TransactionClaim {
+  if (transaction === undefined) {
+    throw new BrokerError(
+      'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+      'The batch belongs to a transaction, but the request names no transactional id.',
+    );
+  }
+  // Otherwise a transaction could commit although some of its records were lost.
+  if (acks === -1) return transaction;
+  throw new BrokerError('INVALID_REQUIRED_ACKS', 'A transaction needs acks=all.');
 }
 
 function sequenceOf(header: BatchHeader): Append['sequence'] {

@@ -250,7 +250,7 @@ export class SeveralReads implements StandingReader {
   private found(place: Place, outcome: ReadOutcome, poll: Poll): void {
     place.outcome = outcome;
     poll.looked.add(place);
-    if (!isResult(outcome) || isCutShort(outcome, place.read.offset)) poll.isOver = true;
+    if (!isResult(outcome) || isCutShort(outcome, place.read)) poll.isOver = true;
     else this.watch(place, outcome);
     poll.bytes += bytesOf(outcome);
   }
@@ -304,7 +304,7 @@ function foundAtOnce({ replica, read, outcome }: Place): ReadOutcome | undefined
   try {
     const found = divergenceOf(replica, read) ?? stateAt(replica, read.offset);
     if (found === undefined || !('batches' in found)) return found;
-    return isCutShort(found, read.offset) ? undefined : found;
+    return isCutShort(found, read) ? undefined : found;
   } catch (error) {
     return refusal(error);
   }
@@ -318,7 +318,7 @@ async function readOne(
 ): Promise<ReadOutcome> {
   try {
     const bytesMax = Math.max(Math.min(read.bytesMax, room), 0);
-    const result = await readNow(replica!, read.offset, bytesMax);
+    const result = await readNow(replica!, { ...read, bytesMax });
     return isFirst ? result : { ...result, batches: fitting(result.batches, room) };
   } catch (error) {
     return refusal(error);

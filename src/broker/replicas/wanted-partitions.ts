@@ -9,6 +9,7 @@ import type { ReplicaId } from '../../model/log-entry.ts';
 import {
   GROUPS_TOPIC,
   partitionKey,
+  TRANSACTIONS_TOPIC,
   type PartitionId,
   type PartitionKey,
 } from '../../model/topic-partition.ts';
@@ -20,6 +21,7 @@ export interface WantedPartitionsModules {
   readonly topics: () => readonly Topic[];
   readonly logSettings: (topicId: Uuid) => LogSettings;
   readonly groupState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
+  readonly transactionState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
 }
 
 export class WantedPartitions {
@@ -69,6 +71,9 @@ export class WantedPartitions {
         configuration: { voters, learners: [] },
         settings,
         ...(name === GROUPS_TOPIC ? { stateMachine: this.modules.groupState(id, own) } : {}),
+        ...(name === TRANSACTIONS_TOPIC
+          ? { stateMachine: this.modules.transactionState(id, own) }
+          : {}),
       });
     }
     return specs;

@@ -60,6 +60,16 @@ export function offsetOf(value: Maybe<number>): Offset {
   return offset(at);
 }
 
+/** The field stays absent while no transaction is open. */
+export function lastStableOf(wire: { lastStableOffset?: Maybe<number> }): {
+  lastStableOffset?: Offset;
+} {
+  const { lastStableOffset } = wire;
+  return typeof lastStableOffset === 'number'
+    ? { lastStableOffset: offsetOf(lastStableOffset) }
+    : {};
+}
+
 export function uuidOf(value: Maybe<string>): Uuid {
   if (typeof value !== 'string' || !isUuidText(value))
     throw invalid('An id is not 22 characters of base64url.');

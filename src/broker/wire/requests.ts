@@ -57,6 +57,8 @@ export const produceRequest = {
       acks,
       timeoutMs: clampedUint32(request.timeoutMs, 'timeoutMs'),
       trace: request.trace === true,
+      transactionalId: request.transaction?.transactionalId ?? null,
+      addsPartition: request.transaction?.addsPartition ?? null,
       records: request.records,
     };
   },
@@ -69,6 +71,10 @@ export const produceRequest = {
       acks,
       timeoutMs: wire.timeoutMs ?? 0,
       trace: wire.trace || undefined,
+      transaction:
+        typeof wire.transactionalId === 'string'
+          ? { transactionalId: wire.transactionalId, addsPartition: wire.addsPartition ?? false }
+          : undefined,
       records: wire.records ?? NO_BYTES,
     };
   },
@@ -84,6 +90,8 @@ export const fetchRequest = {
       waitMsMax: clampedUint32(request.waitMsMax, 'waitMsMax'),
       lastFetchedEpoch: request.lastFetchedEpoch ?? null,
       topicId: request.topicId ?? null,
+      readUncommitted: request.readUncommitted ?? null,
+      takesMarkers: request.takesMarkers ?? null,
     };
   },
   fromWire(wire: flotilla.v1.FetchRequest.$Properties): FetchRequest {
@@ -96,13 +104,15 @@ export const fetchRequest = {
       waitMsMax: wire.waitMsMax ?? 0,
       ...(epoch === null || epoch === undefined ? {} : { lastFetchedEpoch: termOf(epoch) }),
       ...(topicId ? { topicId: uuidOf(topicId) } : {}),
+      ...(wire.readUncommitted ? { readUncommitted: true } : {}),
+      ...(wire.takesMarkers ? { takesMarkers: true } : {}),
     };
   },
 };
 
 export const listOffsetsRequest = {
   toWire(request: ListOffsetsRequest): flotilla.v1.ListOffsetsRequest.$Properties {
-    const partition = partitionToWire(request);
+    const partition = { ...partitionToWire(request), readCommitted: request.readCommitted ?? null };
     const { at } = request;
     if (at.kind === 'earliest') return { ...partition, earliest: {} };
     if (at.kind === 'latest') return { ...partition, latest: {} };
@@ -110,7 +120,10 @@ export const listOffsetsRequest = {
     return { ...partition, timestampMs: safeInteger(at.timestampMs, 'A timestamp') };
   },
   fromWire(wire: flotilla.v1.ListOffsetsRequest.$Properties): ListOffsetsRequest {
-    const partition = partitionFromWire(wire);
+    const partition = {
+      ...partitionFromWire(wire),
+      ...(wire.readCommitted ? { readCommitted: true } : {}),
+    };
     if (wire.earliest) return { ...partition, at: { kind: 'earliest' } };
     if (wire.latest) return { ...partition, at: { kind: 'latest' } };
     if (typeof wire.from === 'number')

@@ -15,6 +15,7 @@ import type {
   TopicDescription,
 } from '../api.ts';
 import {
+  lastStableOf,
   nodeIdOf,
   offsetOf,
   optionalNodeId,
@@ -87,8 +88,8 @@ export const produceReceipt = {
 /** Without the batches, which travel as they are. */
 export const fetchHeader = {
   toWire(result: FetchResult): flotilla.v1.FetchResponse.$Properties {
-    const { highWatermark, logStartOffset, leaderEpoch } = result;
-    return { highWatermark, logStartOffset, leaderEpoch };
+    const { highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = result;
+    return { highWatermark, logStartOffset, leaderEpoch, lastStableOffset };
   },
   fromWire(
     wire: flotilla.v1.FetchResponse.$Properties,
@@ -97,6 +98,7 @@ export const fetchHeader = {
     return {
       batches,
       highWatermark: offsetOf(wire.highWatermark),
+      ...lastStableOf(wire),
       logStartOffset: offsetOf(wire.logStartOffset),
       leaderEpoch: termOf(wire.leaderEpoch),
     };

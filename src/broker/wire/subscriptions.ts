@@ -3,7 +3,16 @@ import { CONTIGUOUS, type Continuity } from '../../model/continuity.ts';
 import type { Offset, Term, Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
-import { clampedUint32, invalid, offsetOf, termOf, uuidOf, wordOf, type Maybe } from './fields.ts';
+import {
+  clampedUint32,
+  invalid,
+  lastStableOf,
+  offsetOf,
+  termOf,
+  uuidOf,
+  wordOf,
+  type Maybe,
+} from './fields.ts';
 
 export type SubscriptionFrom =
   | {
@@ -31,12 +40,16 @@ export interface SubscribeRequest {
   readonly tellStalls: boolean;
   /** With what the key of a record must begin. Undefined: every record will do. */
   readonly keyPrefix?: Uint8Array | undefined;
+  /** Also the records of open and aborted transactions. */
+  readonly readUncommitted?: boolean | undefined;
 }
 
 /** What a reader is told with its start and with every push. */
 export interface ReadState {
   readonly continuity: Continuity;
   readonly highWatermark: Offset;
+  /** The first offset of the earliest open transaction. Undefined: there is none below the high watermark. */
+  readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
 }
@@ -48,6 +61,7 @@ interface WireState {
   gapFrom?: Maybe<number>;
   gapTo?: Maybe<number>;
   highWatermark?: Maybe<number>;
+  lastStableOffset?: Maybe<number>;
   logStartOffset?: Maybe<number>;
   leaderEpoch?: Maybe<number>;
 }
@@ -67,6 +81,7 @@ export const subscribeRequest = {
       creditRecords: clampedUint32(credit.records, 'creditRecords'),
       tellStalls,
       keyPrefix: keyPrefix ?? null,
+      readUncommitted: request.readUncommitted ?? null,
     };
   },
   fromWire(wire: flotilla.v1.SubscribeRequest.$Properties): SubscribeRequest {
@@ -80,6 +95,7 @@ export const subscribeRequest = {
       credit,
       tellStalls: wire.tellStalls ?? false,
       keyPrefix: wire.keyPrefix?.length ? wire.keyPrefix : undefined,
+      ...(wire.readUncommitted ? { readUncommitted: true } : {}),
     };
   },
 };
@@ -123,19 +139,14 @@ export const subscribeResponse = {
 
 export const recordsHeader = { toWire: stateToWire, fromWire: stateFromWire };
 
-function stateToWire({ continuity, highWatermark, logStartOffset, leaderEpoch }: ReadState): {
-  continuity: number;
-  gapFrom: number;
-  gapTo: number;
-  highWatermark: number;
-  logStartOffset: number;
-  leaderEpoch: number;
-} {
+function stateToWire(state: ReadState): Omit<flotilla.v1.SubscribedRecords.$Properties, 'records'> {
+  const { continuity, highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = state;
   return {
     continuity: CONTINUITIES.indexOf(continuity.kind),
     gapFrom: continuity.kind === 'contiguous' ? 0 : continuity.from,
     gapTo: continuity.kind === 'gap' ? continuity.to : 0,
     highWatermark,
+    lastStableOffset,
     logStartOffset,
     leaderEpoch,
   };
@@ -145,6 +156,7 @@ function stateFromWire(wire: WireState): ReadState {
   return {
     continuity: continuityFromWire(wire),
     highWatermark: offsetOf(wire.highWatermark),
+    ...lastStableOf(wire),
     logStartOffset: offsetOf(wire.logStartOffset),
     leaderEpoch: termOf(wire.leaderEpoch),
   };

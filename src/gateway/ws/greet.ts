@@ -8,7 +8,7 @@ import type { SharedViews } from '../shared-views.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Login } from './login.ts';
 
-const FEATURES = ['subscriptions', 'authentication'];
+const FEATURES = ['subscriptions', 'authentication', 'transactions'];
 /** Where there are views. */
 const WATCH = 'watch';
 

@@ -14,6 +14,7 @@ import {
   type RequestKind,
 } from '../../protocol/client-frame.ts';
 import { encodeProduceReceipt } from '../../protocol/produce-receipt.ts';
+import { decodeTransactionRequest, encodeTransactionResponse } from '../../transaction/codec.ts';
 import { brokerThrough, clusterThrough, type Way } from '../addresses.ts';
 import type { SessionLimits } from './limits.ts';
 
@@ -107,6 +108,12 @@ export async function answerOperation(
       const request = asked.kind === 'join' ? { ...asked, clientHost: `/${host}` } : asked;
       const response = await broker.group(request, { signal, returnsSoon: true });
       return encodeResponse(frame.correlationId, { group: encodeGroupResponse(response) });
+    }
+    case 'transaction': {
+      const response = await broker.transaction(decodeTransactionRequest(frame.transaction!));
+      return encodeResponse(frame.correlationId, {
+        transaction: encodeTransactionResponse(response),
+      });
     }
     default:
       return aboutTopics(broker, operation, frame);

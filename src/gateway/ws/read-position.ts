@@ -24,6 +24,8 @@ const LATER: Remedy = { kind: 'later' };
 export class ReadPosition {
   /** The offset of the next record to send. */
   next = offset(0);
+  /** It also gets the records of open and aborted transactions. */
+  readonly readUncommitted: boolean;
   private readonly tp: TopicPartition;
   private readonly broker: BrokerApi;
   private readonly fetches: Pick<SharedFetches, 'fetch'>;
@@ -36,7 +38,13 @@ export class ReadPosition {
    */
   private isLeaderConfirmed = false;
 
-  constructor(tp: TopicPartition, broker: BrokerApi, fetches: Pick<SharedFetches, 'fetch'>) {
+  constructor(
+    tp: TopicPartition,
+    broker: BrokerApi,
+    fetches: Pick<SharedFetches, 'fetch'>,
+    readUncommitted = false,
+  ) {
+    this.readUncommitted = readUncommitted;
     this.tp = tp;
     this.broker = broker;
     this.fetches = fetches;
@@ -76,6 +84,7 @@ export class ReadPosition {
       bytesMin: waitMsMax > 0 ? 1 : 0,
       bytesMax,
       waitMsMax,
+      ...(this.readUncommitted ? { readUncommitted: true } : {}),
       ...(this.lastEpoch === undefined ? {} : { lastFetchedEpoch: this.lastEpoch }),
     });
     this.isLeaderConfirmed = false;
@@ -175,7 +184,11 @@ export class ReadPosition {
   }
 
   private list(kind: 'earliest' | 'latest'): Promise<ListedOffset> {
-    return this.broker.listOffsets({ ...this.tp, at: { kind } });
+    return this.broker.listOffsets({
+      ...this.tp,
+      at: { kind },
+      readCommitted: !this.readUncommitted,
+    });
   }
 }
 

@@ -22,6 +22,7 @@ import {
 } from '../../broker/wire/subscriptions.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/ids.ts';
+import { endFor } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
 import type { ReadPosition } from './read-position.ts';
@@ -83,8 +84,8 @@ export class Subscription {
   private readonly output: SubscriptionOutput;
   private state: State = 'starting';
   private credit: Credit;
-  /** The high watermark in the last answer. The greatest number if only a read can tell. */
-  private highWatermark = Number.MAX_SAFE_INTEGER;
+  /** Where the log ended for this reader in the last answer. The greatest number if only a read can tell. */
+  private logEnd = Number.MAX_SAFE_INTEGER;
   /** The records that the start has read, for `run`. */
   private first: FetchResult | undefined;
   /** Undefined unless the client wants to hear of stalls. */
@@ -197,7 +198,7 @@ export class Subscription {
   /** What to do next is decided here, and only here. */
   private proceed(): void {
     if (this.state !== 'paused' || this.credit.bytes <= 0 || this.credit.records <= 0) return;
-    if (this.position.next >= this.highWatermark) return void this.read('polling');
+    if (this.position.next >= this.logEnd) return void this.read('polling');
     this.state = 'queued';
     this.output.wantTurn(this);
   }
@@ -239,13 +240,12 @@ export class Subscription {
     result: FetchResult,
     { hasRoom, isEarly }: { readonly hasRoom: boolean; readonly isEarly: boolean },
   ): void {
-    const { batches, highWatermark } = result;
-    const isEmpty = batches.length === 0;
+    const isEmpty = result.batches.length === 0;
     this.state = 'paused';
-    this.highWatermark = highWatermark;
+    this.logEnd = endFor(result, this.position);
     this.stall?.answered();
     if (isEmpty || hasRoom) this.push(result);
-    if (isEmpty && (isEarly || this.position.next < highWatermark)) return this.rest();
+    if (isEmpty && (isEarly || this.position.next < this.logEnd)) return this.rest();
     this.restMs = REST_MS_MIN;
     this.proceed();
   }
@@ -259,9 +259,8 @@ export class Subscription {
     this.output.push(this, state, batches);
   }
 
-  private stateOf({ highWatermark, logStartOffset, leaderEpoch }: FetchResult): ReadState {
-    const continuity = this.position.takeContinuity();
-    return { continuity, highWatermark, logStartOffset, leaderEpoch };
+  private stateOf({ batches: _batches, ...state }: FetchResult): ReadState {
+    return { continuity: this.position.takeContinuity(), ...state };
   }
 
   /** A batch is sent while there is credit, and may overdraw it. */
@@ -283,7 +282,7 @@ export class Subscription {
     const remedy = await this.position.mend(error);
     if (this.state !== from) return;
     // Whatever was known of the end of the log may be wrong by now.
-    this.highWatermark = Number.MAX_SAFE_INTEGER;
+    this.logEnd = Number.MAX_SAFE_INTEGER;
     if (remedy.kind === 'none') {
       this.end();
       this.output.ended(this, remedy.error);

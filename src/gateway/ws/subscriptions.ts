@@ -93,7 +93,12 @@ export class Subscriptions implements SubscriptionOutput {
         `This connection has ${this.active.size} subscriptions and this broker ${allowance.taken}; the maximum is reached, so end some first.`,
       );
     }
-    const position = new ReadPosition(partition, broker, withKeys(fetches, keyPrefix));
+    const position = new ReadPosition(
+      partition,
+      broker,
+      withKeys(fetches, keyPrefix),
+      wanted.readUncommitted,
+    );
     const subscription = new Subscription(id, wanted, position, { clock, output: this });
     this.active.set(id, subscription);
     this.endedIds.delete(id);

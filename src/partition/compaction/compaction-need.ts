@@ -17,6 +17,8 @@ export interface CompactionSettings {
 export interface NeedQuestion {
   readonly nowMs: number;
   readonly committed: Position;
+  /** Where the earliest open transaction begins. Nobody knows yet which records from there on count. */
+  readonly firstOpenOffset?: number | undefined;
   readonly cleanEverywhere: Offset;
   /** For how long nothing was written. */
   readonly idleMs: number;
@@ -41,10 +43,11 @@ export function needOf(
   settings: CompactionSettings,
   question: NeedQuestion,
 ): CompactionNeed {
-  const { nowMs, committed, cleanEverywhere } = question;
+  const { nowMs, committed, cleanEverywhere, firstOpenOffset = Infinity } = question;
   const { passedTo, lastPassMs, lastDeletion, horizonMs } = compacted;
   const isRipe = ({ to, maxTimestampMs }: SegmentView): boolean =>
     isAtOrBefore(to, committed) &&
+    to.nextOffset <= firstOpenOffset &&
     (settings.minCompactionLagMs === 0 || maxTimestampMs <= nowMs - settings.minCompactionLagMs);
   const mayClose = open !== undefined && isRipe(open) && isLeft(open, settings, question);
   const all = mayClose ? [...closed, open] : closed;

@@ -10,9 +10,11 @@ import type { Clock } from '../../platform/clock.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 import { leftOfBatch, type CompactionRules } from '../../record/compact-batch.ts';
 import { findKey } from '../../record/keys.ts';
+import { isTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/find-timestamp.ts';
 import type { Compacted, SegmentView } from '../../storage/log.ts';
 import type { Replica } from '../replica.ts';
+import { abortedAmong } from '../transactions/outcomes.ts';
 import type { CopyRate } from './copy-rate.ts';
 import { keysIn, NewestOffsets } from './newest-offsets.ts';
 
@@ -36,6 +38,8 @@ export interface PassModules {
 }
 
 const READ_BYTES = 64 * 1024;
+/** Some 20 MB. A pass that finds more ends there, as when its map is full. */
+const ABORTED_BATCHES_MAX = 500_000;
 
 export class CompactionPass {
   private readonly replica: Replica;
@@ -44,6 +48,10 @@ export class CompactionPass {
   private readonly before: Compacted;
   /** More of them mean that the log has begun anew, or gets old records again. */
   private readonly setbacks: number;
+  /** The base offsets of the batches of aborted transactions, as far as the map goes. */
+  private readonly aborted = new Set<number>();
+  /** Batches that begin below it lie before the log start. Their outcome is not looked up, so they must not count. */
+  private deletedBefore = 0;
 
   constructor(replica: Replica, options: PassOptions, modules: PassModules) {
     this.replica = replica;
@@ -54,7 +62,7 @@ export class CompactionPass {
   }
 
   /**
-   * `segments` are closed and committed, from the first one on. Resolves with false if the pass ended early. Rejects with LogDamage
+   * `segments` are closed and stable, from the first one on. Resolves with false if the pass ended early. Rejects with LogDamage
    * or a DiskFault; the log goes on.
    */
   async run(segments: readonly SegmentView[]): Promise<boolean> {
@@ -81,6 +89,7 @@ export class CompactionPass {
       newHorizonMs: nowMs + deleteRetentionMs,
       cleanEverywhere: this.replica.compaction.cleanEverywhere.offset,
       isRemembered: (baseOffset) => remembered.has(baseOffset),
+      isAborted: (baseOffset) => this.aborted.has(baseOffset) || baseOffset < this.deletedBefore,
     });
     if (left === undefined || !this.isUndisturbed) return false;
     const wasClean = isFromCleanEnd || cleanEnd === passedTo;
@@ -105,17 +114,25 @@ export class CompactionPass {
     to: number,
   ): Promise<number | undefined> {
     const { log } = this.replica;
+    this.deletedBefore = log.logStartOffset;
     for (let at = offset(from); at < to;) {
+      const { cleanEnd } = this.replica.compaction;
       const batches = await log.readBatches(at, offset(to), READ_BYTES);
       // A gap up to the end.
       if (batches.length === 0) break;
+      const aborted = await abortedAmong(this.replica, batches, cleanEnd);
       for (const batch of batches) {
         const baseOffset = baseOffsetAt(batch);
-        const fullAt = findKey(batch, (plain, { keyStart, keyEnd, offsetDelta }) => {
-          const place = baseOffset + offsetDelta;
-          return place < from || newest.set(plain, keyStart, keyEnd, place);
-        });
-        if (fullAt !== undefined) return baseOffset + fullAt;
+        this.deletedBefore = Math.min(this.deletedBefore, baseOffset);
+        if (this.aborted.size >= ABORTED_BATCHES_MAX) return baseOffset;
+        if (aborted.has(batch)) this.aborted.add(baseOffset);
+        else if (!isTransactionMarker(batch)) {
+          const fullAt = findKey(batch, (plain, { keyStart, keyEnd, offsetDelta }) => {
+            const place = baseOffset + offsetDelta;
+            return place < from || newest.set(plain, keyStart, keyEnd, place);
+          });
+          if (fullAt !== undefined) return baseOffset + fullAt;
+        }
         at = endOffsetOf(batch);
         if (!(await this.pause(batch.length))) return undefined;
       }

@@ -48,6 +48,7 @@ const OPERATIONS: ForwardedOperations = {
   changeMetadata: async (request) => request,
   transferLeadership: async () => undefined,
   group: async (_partition, request) => request,
+  transaction: async (_partition, request) => request,
   callEnded: async () => undefined,
   deleteRecords: async (_tp, before) => before,
   question: async ({ logSizes }) => (logSizes == null ? {} : { logSizes }),

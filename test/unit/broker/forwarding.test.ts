@@ -21,6 +21,7 @@ const REFUSES: ForwardedOperations = {
   changeMetadata: () => refuse(),
   transferLeadership: () => refuse(),
   group: () => refuse(),
+  transaction: () => refuse(),
   callEnded: () => refuse(),
   deleteRecords: () => refuse(),
   question: async () => undefined,

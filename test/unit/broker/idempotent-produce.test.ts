@@ -33,7 +33,9 @@ interface Rig extends LoneReplica {
 async function makeRig(): Promise<Rig> {
   const lone = await loneReplica();
   const limits = { fetchBytesMax: 1 << 20, waitMsMax: 1000, timeoutMsMax: 60_000 };
-  const service = new PartitionService(lone.clock, limits, { fetched: () => undefined });
+  const service = new PartitionService(lone.clock, limits, { fetched: () => undefined }, () =>
+    expect.unreachable(),
+  );
   const send: Rig['send'] = (shape, { acks = -1, rules = {} } = {}) =>
     service
       .produce(

@@ -23,6 +23,7 @@ it('only topics that changed are looked at again', () => {
       return { segmentBytes: 1, segmentMs: 1, retentionMs: 1, retentionBytes: 1 };
     },
     groupState: () => expect.unreachable(),
+    transactionState: () => expect.unreachable(),
   });
   const keys = (...ids: readonly (readonly [number, number])[]) =>
     ids.map(([topic, partition]) => partitionKey({ topicId: idOf(topic), partition }));

@@ -55,6 +55,7 @@ export function brokerWith(methods: Partial<BrokerApi> = {}): BrokerApi {
     initProducerId: refuse,
     group: refuse,
     findCoordinator: refuse,
+    transaction: refuse,
     ...methods,
   };
 }

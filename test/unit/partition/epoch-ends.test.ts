@@ -108,7 +108,9 @@ describe('a reader that began at the end that a new leader named', () => {
 
   test('reads on from there, although it has seen no record of that epoch', async () => {
     const rig = await loneReplica();
-    const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined });
+    const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
+      expect.unreachable(),
+    );
     void rig.append(3);
     await rig.sync();
     const lastFetchedEpoch = term(await elect(rig, 1));
@@ -127,7 +129,9 @@ describe('a reader that began at the end that a new leader named', () => {
 
   test('reads on although that leader never wrote a record', async () => {
     const rig = await loneReplica();
-    const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined });
+    const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
+      expect.unreachable(),
+    );
     void rig.append(3);
     const lastFetchedEpoch = term(await elect(rig, 1));
     await elect(rig, 1);

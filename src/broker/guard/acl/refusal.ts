@@ -15,6 +15,7 @@ const ERROR_NAMES: Readonly<Record<Resource['kind'], ErrorName>> = {
   topic: 'TOPIC_AUTHORIZATION_FAILED',
   'any-topic': 'TOPIC_AUTHORIZATION_FAILED',
   group: 'GROUP_AUTHORIZATION_FAILED',
+  'transactional-id': 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
 };
 

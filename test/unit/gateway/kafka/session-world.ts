@@ -35,6 +35,8 @@ export function localBroker(
     limitCopies: others.limitCopies ?? refuse,
     changeTopicConfig: others.changeTopicConfig ?? refuse,
     isLeaderProxy: others.isLeaderProxy ?? (() => true),
+    findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,
+    hasTransactions: others.hasTransactions ?? (() => true),
     own: {
       topicName: () => undefined,
       metadataCaughtUp: () => Promise.resolve(),
@@ -53,6 +55,7 @@ export function localBroker(
       describeConfig: () => [],
       checkTopicConfig: () => undefined,
       group: refuse,
+      transaction: refuse,
       ...own,
     },
   };

@@ -1,0 +1,91 @@
+/** What a client may ask about transactions, with Kafka's permissions. */
+import { unreachable } from '../../base/invariant.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import type {
+  AddRequest,
+  TransactionRequest,
+  TransactionRequestKind,
+  TransactionRequestOf,
+  TransactionResponse,
+  TransactionResponseOf,
+} from '../../transaction/requests.ts';
+import { refusalOf, topicOf, transactionalIdOf, type Access } from './access.ts';
+import { targetOf } from './acl/refusal.ts';
+
+/** `ask` is called before anything is awaited: requests keep their order. */
+export async function askAllowedOfTransactions<Kind extends TransactionRequestKind>(
+  access: Access,
+  request: TransactionRequestOf<Kind>,
+  ask: () => Promise<TransactionResponseOf<Kind>>,
+): Promise<TransactionResponseOf<Kind>> {
+  return (await allowed(access, request, ask)) as TransactionResponseOf<Kind>;
+}
+
+async function allowed(
+  access: Access,
+  request: TransactionRequest,
+  ask: () => Promise<TransactionResponse>,
+): Promise<TransactionResponse> {
+  switch (request.kind) {
+    case 'init':
+    case 'end':
+      access.check('write', transactionalIdOf(request));
+      return ask();
+    case 'add':
+      return add(access, request, ask);
+    case 'terminate': {
+      // Whoever may do this could also take the id over.
+      access.check('write', transactionalIdOf(request));
+      const answer = await ask();
+      access.changed('cluster-changed', {
+        operation: 'abort',
+        resource: targetOf(transactionalIdOf(request)),
+      });
+      return answer;
+    }
+    case 'describe': {
+      access.check('describe', transactionalIdOf(request));
+      const answer = (await ask()) as TransactionResponseOf<'describe'>;
+      return {
+        ...answer,
+        partitions: answer.partitions.filter((tp) => access.allows('describe', topicOf(tp))),
+      };
+    }
+    case 'list': {
+      const { transactions } = (await ask()) as TransactionResponseOf<'list'>;
+      const shown = transactions.filter((one) => access.allows('describe', transactionalIdOf(one)));
+      return { kind: 'list', transactions: shown };
+    }
+    case 'abort-hanging': {
+      access.check('alter', { kind: 'cluster' });
+      const answer = await ask();
+      const { producerId } = request;
+      access.changed('cluster-changed', {
+        operation: 'abort',
+        partition: showTopicPartition(request),
+        producerId,
+      });
+      return answer;
+    }
+    case 'admit':
+    case 'mark':
+      throw new BrokerError('CLUSTER_AUTHORIZATION_FAILED', 'Only brokers ask this of each other.');
+    default:
+      return unreachable(request);
+  }
+}
+
+async function add(
+  access: Access,
+  request: AddRequest,
+  ask: () => Promise<TransactionResponse>,
+): Promise<TransactionResponse> {
+  access.check('write', transactionalIdOf(request));
+  if (request.groupId !== undefined) access.check('read', { kind: 'group', name: request.groupId });
+  const refused = request.partitions.flatMap(({ topic, partition }) => {
+    const refusal = refusalOf(access, 'write', topicOf({ topic }));
+    return refusal === undefined ? [] : [{ topic, partition, error: refusal.errorName }];
+  });
+  return refused.length === 0 ? ask() : { kind: 'add', refused };
+}

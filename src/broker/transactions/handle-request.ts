@@ -1,0 +1,144 @@
+/** One request to one transaction coordinator, on its broker. */
+import { unreachable } from '../../base/invariant.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import { BrokerError } from '../../model/errors.ts';
+import {
+  GROUPS_TOPIC,
+  isOwnTopic,
+  showTopicPartition,
+  type PartitionId,
+  type TopicPartition,
+} from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { add, end, init, PARTITIONS_MAX, terminate, verify } from '../../transaction/decisions.ts';
+import type {
+  AddRequest,
+  ListRequest,
+  RefusedPartition,
+  TransactionListing,
+  TransactionPartition,
+  TransactionRequest,
+  TransactionResponse,
+} from '../../transaction/requests.ts';
+import { checkTimeout } from '../../transaction/validate.ts';
+import { asCoordinatorError, type Incumbency } from '../coordinator/incumbency.ts';
+import type { TransactionOffice } from './transaction-office.ts';
+
+export type CoordinatorRequest = Exclude<TransactionRequest, { kind: 'mark' | 'abort-hanging' }>;
+
+export interface HandlerModules {
+  readonly clock: Clock;
+  /** transaction.max.timeout.ms */
+  readonly timeoutMsMax: number;
+  readonly metadata: { readonly image: MetadataImage };
+  /** Resolves when this broker's metadata has everything that was committed before the call. */
+  readonly metadataCaughtUp: () => Promise<void>;
+  /** The partition of `__consumer_offsets` that has this group. */
+  readonly partitionOfGroup: (groupId: string) => Promise<PartitionId>;
+}
+
+/**
+ * The end of a transaction is answered when its markers are written, so that the producer can read what it has committed.
+ * The outcome is certain before, so a partition without a leader delays the answer only this long.
+ */
+const MARKERS_MS_MAX = 1000;
+
+export async function handleRequest(
+  incumbency: Incumbency<TransactionOffice>,
+  request: CoordinatorRequest,
+  modules: HandlerModules,
+): Promise<TransactionResponse> {
+  const office = incumbency.inOffice();
+  if (request.kind === 'list') {
+    const all = (await incumbency.confirmedInOffice()).list();
+    return { kind: 'list', transactions: matching(all, request) };
+  }
+  const { transactionalId: id } = request;
+  const marked = () => office.untilMarked(id, modules.clock.monotonic() + MARKERS_MS_MAX);
+  switch (request.kind) {
+    case 'init':
+      checkTimeout(request.timeoutMs, modules.timeoutMsMax);
+      return {
+        kind: 'init',
+        ...(await office.decide(id, (state, at) => init(state, request, at))),
+      };
+    case 'add':
+      return { kind: 'add', refused: await addPartitions(office, request, modules) };
+    case 'admit': {
+      const { partition, addsPartition } = request;
+      const transactionNumber = await office.decide(
+        id,
+        (state, at) =>
+          addsPartition ? add(state, request, [partition], at) : verify(state, request, partition),
+        // The partition knows the number of the last transaction that has ended there.
+        { isProvenLater: true },
+      );
+      return { kind: 'admit', transactionNumber };
+    }
+    case 'end': {
+      const next = await office.decide(id, (state, at) => end(state, request, at));
+      await marked();
+      return { kind: 'end', ...next };
+    }
+    case 'terminate': {
+      const wasOpen = await office.decide(id, terminate);
+      await marked();
+      return { kind: 'terminate', wasOpen };
+    }
+    case 'describe': {
+      const description = (await incumbency.confirmedInOffice()).describe(id);
+      if (description === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
+      return { kind: 'describe', ...description };
+    }
+    default:
+      return unreachable(request);
+  }
+}
+
+function matching(all: TransactionListing[], request: ListRequest): TransactionListing[] {
+  const [phases, producerIds] = [new Set(request.phases), new Set(request.producerIds)];
+  return all
+    .filter(({ phase }) => phases.size === 0 || phases.has(phase))
+    .filter(({ producerId }) => producerIds.size === 0 || producerIds.has(producerId));
+}
+
+async function addPartitions(
+  office: TransactionOffice,
+  request: AddRequest,
+  modules: HandlerModules,
+): Promise<readonly RefusedPartition[]> {
+  const { transactionalId, partitions, groupId } = request;
+  if (partitions.length > PARTITIONS_MAX) {
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `A transaction can have at most ${PARTITIONS_MAX} partitions.`,
+    );
+  }
+  const isUnknown = (tp: TopicPartition): boolean =>
+    modules.metadata.image.replicas(tp) === undefined;
+  // The client may have asked a broker with newer metadata.
+  if (partitions.some(isUnknown)) {
+    await modules.metadataCaughtUp().catch((error: unknown) => {
+      throw asCoordinatorError(error);
+    });
+  }
+  const refused = partitions.flatMap(({ topic, partition }): RefusedPartition[] => {
+    if (isOwnTopic(topic)) return [{ topic, partition, error: 'TOPIC_AUTHORIZATION_FAILED' }];
+    return isUnknown({ topic, partition })
+      ? [{ topic, partition, error: 'UNKNOWN_TOPIC_OR_PARTITION' }]
+      : [];
+  });
+  if (refused.length > 0) return refused;
+  const wanted = new Map<string, TransactionPartition>();
+  for (const { topic, partition } of partitions) {
+    const { topicId } = modules.metadata.image.topic(topic)!;
+    wanted.set(showTopicPartition({ topic, partition }), { topic, partition, topicId });
+  }
+  if (groupId !== undefined) {
+    wanted.set(GROUPS_TOPIC, { ...(await modules.partitionOfGroup(groupId)), topic: GROUPS_TOPIC });
+  }
+  await office.decide(transactionalId, (state, at) =>
+    add(state, request, [...wanted.values()], at),
+  );
+  return [];
+}

@@ -1,0 +1,108 @@
+/** Assembles the parts of transactions with the settings of this broker. */
+import type { BrokerConfig } from '../../config/values.ts';
+import type { Host } from '../../host/host.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { Meter } from '../../platform/meter.ts';
+import type { GroupRouter } from '../coordinator/group-router.ts';
+import { StateTopic } from '../coordinator/state-topic.ts';
+import type { LeaderLookup } from '../leaders/leader-lookup.ts';
+import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
+import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+import { MarkerPosts } from './marker-posts.ts';
+import type { TransactionOfficeModules } from './transaction-office.ts';
+import { TransactionReplica } from './transaction-replica.ts';
+import { TransactionRouter } from './transaction-router.ts';
+
+export interface TransactionHostingOptions {
+  readonly self: NodeId;
+  readonly config: BrokerConfig;
+  readonly brokersExpected: number;
+}
+
+export interface TransactionHostingModules extends Pick<
+  TransactionOfficeModules,
+  'takeProducerId' | 'skippedSince'
+> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly meter: Meter;
+  readonly host: Host;
+  readonly metadata: MetadataPartition;
+  readonly lookup: LeaderLookup;
+  readonly admin: MetadataAdmin;
+  readonly groups: GroupRouter;
+  readonly metadataCaughtUp: () => Promise<void>;
+}
+
+/** How long a decision or a marker waits for its commit. */
+const COMMIT_MS_MAX = 5000;
+/** Loading, a producer id and the markers come on top of it. */
+const ANSWER_MS_MAX = 8000;
+
+export function hostTransactions(
+  { self, config, brokersExpected }: TransactionHostingOptions,
+  modules: TransactionHostingModules,
+): TransactionRouter {
+  const { meter, groups } = modules;
+  const leaderWaitMs = config.raftElectionTimeoutMaxMs;
+  const posts = new MarkerPosts(
+    { self, leaderWaitMs, commitMsMax: COMMIT_MS_MAX },
+    { ...modules, markGroups: (partition, marker) => groups.endTransaction(partition, marker) },
+  );
+  const ended = meter.counter(
+    'flotilla_transactions_total',
+    'Transactions that this broker has ended as coordinator, by how: commit, abort or time-out.',
+    ['outcome'],
+  );
+  const office = {
+    waitMsMax: COMMIT_MS_MAX,
+    expirationMs: config.transactionalIdExpirationMs,
+    stateBytesMax: Math.floor(config.peerFrameMaxBytes / 4),
+  };
+  const topic = {
+    name: TRANSACTIONS_TOPIC,
+    partitionCount: config.transactionStateLogNumPartitions,
+    replicationFactor: config.transactionStateLogReplicationFactor,
+    segmentBytes: config.transactionStateLogSegmentBytes,
+    brokersExpected,
+  };
+  const router = new TransactionRouter(
+    { self, leaderWaitMs, answerMsMax: ANSWER_MS_MAX },
+    {
+      ...modules,
+      posts,
+      timeoutMsMax: config.transactionMaxTimeoutMs,
+      topic: new StateTopic(topic, modules),
+      partitionOfGroup: (groupId) => groups.partitionOf(groupId),
+      makeReplica: (id) =>
+        new TransactionReplica(id, office, {
+          ...modules,
+          mark: (partition, marker) => posts.deliver(partition, marker),
+          counted: (outcome) => ended.add(1, { outcome }),
+        }),
+    },
+  );
+  showOpen(meter, router);
+  return router;
+}
+
+function showOpen(meter: Meter, router: TransactionRouter): void {
+  meter.gauge(
+    'flotilla_transactions_open',
+    'Transactions that this broker coordinates and that are ongoing or wait for their markers.',
+    [],
+    () => [{ labels: {}, value: router.listOpen().length }],
+  );
+  meter.gauge(
+    'flotilla_transaction_oldest_open_seconds',
+    'The age of the oldest of these. Readers of committed records wait for it.',
+    [],
+    () => {
+      const oldestMs = router.listOpen().reduce((max, { openMs = 0 }) => Math.max(max, openMs), 0);
+      return [{ labels: {}, value: oldestMs / 1000 }];
+    },
+  );
+}

@@ -1,0 +1,122 @@
+/** Brings the marker of a transaction to the leader of a partition, and writes it there. */
+import type { Host } from '../../host/host.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
+import {
+  GROUPS_TOPIC,
+  isOwnTopic,
+  partitionKey,
+  showTopicPartition,
+  type PartitionId,
+} from '../../model/topic-partition.ts';
+import type { TransactionMarker } from '../../model/transactions.ts';
+import type { Replica } from '../../partition/replica.ts';
+import { writeMarker } from '../../partition/transactions/write-marker.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { encodeTransactionRequest } from '../../transaction/codec.ts';
+import type {
+  AbortHangingRequest,
+  MarkRequest,
+  TransactionPartition,
+  TransactionResponse,
+} from '../../transaction/requests.ts';
+import { RemoteBroker } from '../forwarding.ts';
+import type { LeaderLookup } from '../leaders/leader-lookup.ts';
+import { PartitionPlaces } from '../leaders/partition-places.ts';
+import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+
+export interface MarkerPostsOptions {
+  readonly self: NodeId;
+  /** How long a marker waits while an election is in progress. */
+  readonly leaderWaitMs: number;
+  /** How long it waits for its commit. */
+  readonly commitMsMax: number;
+}
+
+export interface MarkerPostsModules {
+  readonly clock: Clock;
+  readonly host: Host;
+  readonly lookup: LeaderLookup;
+  readonly metadata: MetadataPartition;
+  readonly metadataCaughtUp: () => Promise<void>;
+  /** For a partition of `__consumer_offsets` that this broker leads. */
+  readonly markGroups: (partition: PartitionId, marker: TransactionMarker) => Promise<void>;
+}
+
+export class MarkerPosts {
+  private readonly options: MarkerPostsOptions;
+  private readonly modules: MarkerPostsModules;
+  private readonly places: PartitionPlaces;
+
+  constructor(options: MarkerPostsOptions, modules: MarkerPostsModules) {
+    this.options = options;
+    this.modules = modules;
+    this.places = new PartitionPlaces(modules);
+  }
+
+  /** For a coordinator. Resolves when the marker is committed, or the topic is gone. */
+  async deliver(partition: TransactionPartition, marker: TransactionMarker): Promise<void> {
+    const { metadata, metadataCaughtUp } = this.modules;
+    const isUnknown = (): boolean => metadata.image.topicById(partition.topicId) === undefined;
+    // The topic may be new, and the metadata here late.
+    if (isUnknown()) await metadataCaughtUp();
+    if (!isUnknown()) await this.answer({ kind: 'mark', partition, marker }, true);
+  }
+
+  async answer(
+    request: MarkRequest | AbortHangingRequest,
+    mayForward: boolean,
+  ): Promise<TransactionResponse> {
+    const { self, leaderWaitMs, commitMsMax } = this.options;
+    const { lookup, host } = this.modules;
+    const partition = request.kind === 'mark' ? request.partition : this.partitionOf(request);
+    const leader = mayForward
+      ? (lookup.known(partition) ??
+        (await lookup.find(partition, leaderWaitMs, showTopicPartition(partition))))
+      : self;
+    if (leader === self) await this.write(partition, request);
+    else {
+      const remote = new RemoteBroker(host.peers, leader, commitMsMax);
+      await remote.transaction(0, encodeTransactionRequest(request));
+    }
+    return { kind: request.kind };
+  }
+
+  private partitionOf(request: AbortHangingRequest): TransactionPartition {
+    const { topic } = request;
+    if (isOwnTopic(topic)) {
+      throw new BrokerError(
+        'INVALID_TOPIC_EXCEPTION',
+        `Only coordinators end transactions in ${topic}.`,
+      );
+    }
+    return { topic, ...this.places.locate(request).id };
+  }
+
+  private async write(
+    partition: TransactionPartition,
+    request: MarkRequest | AbortHangingRequest,
+  ): Promise<void> {
+    const { clock, host, markGroups } = this.modules;
+    if (request.kind === 'mark' && partition.topic === GROUPS_TOPIC) {
+      return markGroups(partition, request.marker);
+    }
+    const replica = host.replica(partitionKey(partition));
+    if (replica === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+    const marker = request.kind === 'mark' ? request.marker : abortOf(request, replica);
+    const deadlineMs = clock.monotonic() + this.options.commitMsMax;
+    return writeMarker(replica, marker, { nowMs: clock.now(), deadlineMs });
+  }
+}
+
+function abortOf(request: AbortHangingRequest, { producers }: Replica): TransactionMarker {
+  const last = producers?.transactions.markerOf(request.producerId);
+  const { producerId, producerEpoch, coordinatorEpoch = last?.coordinatorEpoch ?? 0 } = request;
+  return {
+    producerId,
+    producerEpoch,
+    coordinatorEpoch,
+    outcome: 'abort',
+    transactionNumber: undefined,
+  };
+}

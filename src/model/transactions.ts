@@ -1,0 +1,36 @@
+/** The nouns of transactions that partitions, groups and the coordinator share (docs/transactions.md). */
+
+export interface ProducerIdentity {
+  /** 0 to 2^53 - 1. */
+  readonly producerId: number;
+  /** 0 to 32767. An idempotent producer may increase it itself and restart at sequence 0 (KIP-360). */
+  readonly producerEpoch: number;
+}
+
+export type TransactionOutcome = 'commit' | 'abort';
+
+/** What a write says about the transaction that it belongs to. */
+export interface TransactionClaim {
+  readonly transactionalId: string;
+  /** The write adds its partition to the transaction (KIP-890). Otherwise the client has added it before. */
+  readonly addsPartition: boolean;
+}
+
+/** Ends the transaction of a producer in one partition. */
+export interface TransactionMarker extends ProducerIdentity {
+  readonly outcome: TransactionOutcome;
+  /** The term of the coordinator's partition. */
+  readonly coordinatorEpoch: number;
+  /**
+   * Counts the transactions of a transactional id from 1. Old clients use one epoch for many transactions, so only this number
+   * shows that a late marker or a late write belongs to an earlier one. Undefined if an operator wrote the marker.
+   */
+  readonly transactionNumber: number | undefined;
+}
+
+/** A transaction that has records in a partition, and no marker there. */
+export interface OpenTransaction extends ProducerIdentity {
+  readonly firstOffset: number;
+  /** When this replica saw the first batch, by its own clock. */
+  readonly sinceMs: number;
+}

@@ -1,0 +1,92 @@
+/** Finds out which batches below the last stable offset belong to aborted transactions. */
+import { offset } from '../../model/ids.ts';
+import { baseOffsetAt, producerIdAt } from '../../record/batch-header.ts';
+import {
+  decodeTransactionMarker,
+  isInTransaction,
+  isTransactionMarker,
+} from '../../record/transaction-marker.ts';
+import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { LogDamage } from '../../storage/log.ts';
+import type { Replica } from '../replica.ts';
+
+const LOOK_AHEAD_BYTES = 256 * 1024;
+const NONE_ABORTED: ReadonlySet<Uint8Array> = new Set();
+
+/** Batches whose outcome only their marker tells, by their producer. */
+type Undecided = Map<number, Uint8Array[]>;
+
+/**
+ * `batches` follow each other in the log, and were read when the replica's clean end was `cleanEnd`. Returns at once unless
+ * the list of aborted transactions has forgotten some there. Then it rejects as a read of the log does.
+ */
+export function abortedAmong(
+  replica: Replica,
+  batches: readonly Uint8Array[],
+  cleanEnd: number,
+): ReadonlySet<Uint8Array> | Promise<ReadonlySet<Uint8Array>> {
+  const list = replica.producers?.transactions.aborted;
+  if (list === undefined || !batches.some(isInTransaction)) return NONE_ABORTED;
+  // The list drops what lies below the log start.
+  if (endOffsetOf(batches[0]!) <= replica.log.logStartOffset) throw gone();
+  const { before, spanMax } = list.forgotten;
+  const aborted = new Set<Uint8Array>();
+  const undecided: Undecided = new Map();
+  for (const batch of batches) {
+    if (!isInTransaction(batch)) {
+      decide(batch, undecided, aborted);
+      continue;
+    }
+    const [producerId, at] = [producerIdAt(batch), baseOffsetAt(batch)];
+    if (list.has(producerId, at)) aborted.add(batch);
+    else if (at < before) append(undecided, producerId, batch);
+  }
+  if (undecided.size === 0) return aborted;
+  const next = endOffsetOf(batches.at(-1)!);
+  const range = { from: next, before: Math.min(before, next + spanMax), cleanEnd };
+  return lookAhead(replica, range, undecided, aborted);
+}
+
+/** A transaction without a marker in this range is longer than all that were forgotten, and not in the list: it committed. */
+async function lookAhead(
+  { log, compaction }: Replica,
+  range: { readonly from: number; readonly before: number; readonly cleanEnd: number },
+  undecided: Undecided,
+  aborted: Set<Uint8Array>,
+): Promise<ReadonlySet<Uint8Array>> {
+  for (let at = range.from; at < range.before && undecided.size > 0;) {
+    if (at < log.logStartOffset) throw gone();
+    const batches = await log.readBatches(
+      offset(at),
+      log.lastPosition.nextOffset,
+      LOOK_AHEAD_BYTES,
+    );
+    if (batches.length === 0) break;
+    for (const batch of batches)
+      if (baseOffsetAt(batch) < range.before) decide(batch, undecided, aborted);
+    at = endOffsetOf(batches.at(-1)!);
+  }
+  // Markers go only when a whole pass has been over their batches, and that may have happened meanwhile.
+  if (undecided.size > 0 && compaction.cleanEnd !== range.cleanEnd) throw gone();
+  return aborted;
+}
+
+function decide(batch: Uint8Array, undecided: Undecided, aborted: Set<Uint8Array>): void {
+  if (undecided.size === 0 || !isTransactionMarker(batch)) return;
+  const producerId = producerIdAt(batch);
+  const own = undecided.get(producerId);
+  if (own === undefined) return;
+  undecided.delete(producerId);
+  if (decodeTransactionMarker(batch).outcome === 'commit') return;
+  for (const one of own) aborted.add(one);
+}
+
+function append(undecided: Undecided, producerId: number, batch: Uint8Array): void {
+  const own = undecided.get(producerId);
+  if (own === undefined) undecided.set(producerId, [batch]);
+  else own.push(batch);
+}
+
+function gone(): LogDamage {
+  return new LogDamage('the log changed during the read', 'gone');
+}

@@ -1,0 +1,160 @@
+/**
+ * The transactions of one partition: which are open, which were aborted, and the last marker of each producer. Like the
+ * producer table that owns it, it is a pure function of the log. The leader checks writes against the whole log. Readers
+ * depend only on its committed part.
+ */
+import { offset, term, type Offset, type Term } from '../../model/ids.ts';
+import type { OpenTransaction, TransactionMarker } from '../../model/transactions.ts';
+import {
+  baseOffsetAt,
+  leaderEpochAt,
+  producerEpochAt,
+  producerIdAt,
+} from '../../record/batch-header.ts';
+import { decodeTransactionMarker, isTransactionMarker } from '../../record/transaction-marker.ts';
+import { AbortedTransactions } from './aborted-transactions.ts';
+
+/** The last marker of a producer. */
+export interface LastMarker {
+  readonly producerEpoch: number;
+  readonly coordinatorEpoch: number;
+  /** The highest of all its markers. 0: none had a number. */
+  readonly transactionNumber: number;
+  readonly offset: Offset;
+  readonly leaderEpoch: Term;
+  /** By the clock of this replica. */
+  readonly seenMs: number;
+}
+
+/** What a batch has changed. It has the whole state of its producer afterwards, so a truncation only has to remove it. */
+interface Change {
+  readonly producerId: number;
+  readonly offset: number;
+  readonly open: OpenTransaction | undefined;
+  readonly marker: LastMarker | undefined;
+  readonly isAbort: boolean;
+}
+
+/** About 240 KB in a checkpoint. */
+export const ABORTED_MAX = 10_000;
+/** Only a request that is still under way needs a marker, so the oldest can go. */
+const MARKERS_MAX = 20_000;
+
+export class TransactionTable {
+  /** By committed batches, in the order of their first offsets. */
+  readonly open = new Map<number, OpenTransaction>();
+  /** Committed ones, the oldest first. */
+  readonly markers = new Map<number, LastMarker>();
+  readonly aborted: AbortedTransactions;
+  /** In log order. */
+  private readonly uncommitted: Change[] = [];
+  private readonly uncommittedOf = new Map<number, Change[]>();
+
+  constructor(aborted = new AbortedTransactions(ABORTED_MAX)) {
+    this.aborted = aborted;
+  }
+
+  /** Nothing committed is worth storing. */
+  get isEmpty(): boolean {
+    const { open, markers, aborted } = this;
+    return open.size + markers.size + aborted.all.length + aborted.forgotten.before === 0;
+  }
+
+  /** The first offset of the earliest transaction whose marker is not committed. Infinity if there is none. */
+  get firstOpenOffset(): number {
+    if (this.open.size === 0) return Infinity;
+    return this.open.values().next().value!.firstOffset;
+  }
+
+  /** At the end of the log, committed or not. */
+  openOf(producerId: number): OpenTransaction | undefined {
+    const change = this.uncommittedOf.get(producerId)?.at(-1);
+    return change === undefined ? this.open.get(producerId) : change.open;
+  }
+
+  /** At the end of the log, committed or not. */
+  markerOf(producerId: number): LastMarker | undefined {
+    const change = this.uncommittedOf.get(producerId)?.at(-1);
+    return change === undefined ? this.markers.get(producerId) : change.marker;
+  }
+
+  /** `batch` is next in the log, and has the transactional attribute. */
+  append(batch: Uint8Array, nowMs: number): void {
+    const producerId = producerIdAt(batch);
+    const at = baseOffsetAt(batch);
+    const before = this.markerOf(producerId);
+    if (isTransactionMarker(batch)) {
+      const written = decodeTransactionMarker(batch);
+      const marker = lastMarkerOf(written, before, { batch, nowMs });
+      const isAbort = written.outcome === 'abort';
+      this.note({ producerId, offset: at, open: undefined, marker, isAbort });
+    } else if (this.openOf(producerId) === undefined) {
+      const producerEpoch = producerEpochAt(batch);
+      const open = { producerId, producerEpoch, firstOffset: at, sinceMs: nowMs };
+      this.note({ producerId, offset: at, open, marker: before, isAbort: false });
+    }
+  }
+
+  truncate(to: Offset): void {
+    while (this.uncommitted.length > 0 && this.uncommitted.at(-1)!.offset >= to) {
+      const { producerId } = this.uncommitted.pop()!;
+      const own = this.uncommittedOf.get(producerId)!;
+      own.pop();
+      if (own.length === 0) this.uncommittedOf.delete(producerId);
+    }
+  }
+
+  commit(upTo: Offset): void {
+    if (this.uncommitted.length === 0) return;
+    const end = this.uncommitted.findIndex((change) => change.offset >= upTo);
+    for (const change of this.uncommitted.splice(0, end === -1 ? Infinity : end)) {
+      const own = this.uncommittedOf.get(change.producerId)!;
+      own.shift();
+      if (own.length === 0) this.uncommittedOf.delete(change.producerId);
+      this.settle(change);
+    }
+  }
+
+  forgetMarkersBefore(dateMs: number): void {
+    for (const [producerId, { seenMs }] of this.markers) {
+      if (seenMs < dateMs && !this.open.has(producerId)) this.markers.delete(producerId);
+    }
+  }
+
+  private note(change: Change): void {
+    this.uncommitted.push(change);
+    const own = this.uncommittedOf.get(change.producerId);
+    if (own === undefined) this.uncommittedOf.set(change.producerId, [change]);
+    else own.push(change);
+  }
+
+  private settle({ producerId, offset: markerOffset, open, marker, isAbort }: Change): void {
+    if (open !== undefined) {
+      this.open.set(producerId, open);
+      return;
+    }
+    const ended = this.open.get(producerId);
+    this.open.delete(producerId);
+    if (isAbort && ended !== undefined) {
+      this.aborted.add({ producerId, firstOffset: ended.firstOffset, markerOffset });
+    }
+    this.markers.delete(producerId);
+    this.markers.set(producerId, marker!);
+    if (this.markers.size > MARKERS_MAX) this.markers.delete(this.markers.keys().next().value!);
+  }
+}
+
+function lastMarkerOf(
+  { producerEpoch, coordinatorEpoch, transactionNumber = 0 }: TransactionMarker,
+  before: LastMarker | undefined,
+  { batch, nowMs }: { readonly batch: Uint8Array; readonly nowMs: number },
+): LastMarker {
+  return {
+    producerEpoch: Math.max(producerEpoch, before?.producerEpoch ?? 0),
+    coordinatorEpoch,
+    transactionNumber: Math.max(transactionNumber, before?.transactionNumber ?? 0),
+    offset: offset(baseOffsetAt(batch)),
+    leaderEpoch: term(leaderEpochAt(batch)),
+    seenMs: nowMs,
+  };
+}

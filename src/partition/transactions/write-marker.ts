@@ -1,0 +1,55 @@
+/** Ends a transaction in a partition, on its leader. */
+import { BrokerError } from '../../model/errors.ts';
+import type { TransactionMarker } from '../../model/transactions.ts';
+import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
+import type { Replica } from '../replica.ts';
+import type { TransactionTable } from './transaction-table.ts';
+
+interface Times {
+  readonly nowMs: number;
+  /** On the monotonic clock. */
+  readonly deadlineMs: number;
+}
+
+/** Resolves when a marker of this transaction is committed. Coordinators repeat markers, and each is written once. */
+export async function writeMarker(
+  replica: Replica,
+  marker: TransactionMarker,
+  { nowMs, deadlineMs }: Times,
+): Promise<void> {
+  const table = replica.producers?.transactions;
+  if (table === undefined) {
+    throw new BrokerError('INVALID_REQUEST', `${replica.options.name} has no transactions.`);
+  }
+  const wait = { deadlineMs, replicasMin: 1 };
+  const last = table.markerOf(marker.producerId);
+  if (marker.transactionNumber === undefined) {
+    if (!endsOpenTransaction(table, marker)) return void (await replica.confirmLeadership());
+  } else if (last !== undefined && marker.transactionNumber <= last.transactionNumber) {
+    // What is open now belongs to a later transaction.
+    return replica.awaitWritten({ ...last, baseOffset: last.offset, count: 1 }, wait);
+  }
+  const bytes = encodeTransactionMarker(marker, nowMs);
+  return replica.append({ bytes, offsetCount: 1, wait }).committed;
+}
+
+/** For the marker of an operator, which has no number. Throws Kafka's errors if it is about an earlier transaction. */
+function endsOpenTransaction(table: TransactionTable, marker: TransactionMarker): boolean {
+  const { producerId, producerEpoch, coordinatorEpoch } = marker;
+  const open = table.openOf(producerId);
+  if (open === undefined) return false;
+  if (producerEpoch !== open.producerEpoch) {
+    throw new BrokerError(
+      'INVALID_PRODUCER_EPOCH',
+      `The open transaction of producer ${producerId} has epoch ${open.producerEpoch}, not ${producerEpoch}.`,
+    );
+  }
+  const known = table.markerOf(producerId)?.coordinatorEpoch ?? -1;
+  if (coordinatorEpoch < known) {
+    throw new BrokerError(
+      'TRANSACTION_COORDINATOR_FENCED',
+      `The last marker of producer ${producerId} has coordinator epoch ${known}, not ${coordinatorEpoch}.`,
+    );
+  }
+  return true;
+}

@@ -1,0 +1,71 @@
+/**
+ * The end of a transaction in a log: Kafka's control batch with one record (docs/formats/record-batch.md). It takes an
+ * offset, unlike Raft's own markers (marker.ts).
+ */
+import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
+import { ByteWriter } from '../base/byte-writer.ts';
+import type { TransactionMarker, TransactionOutcome } from '../model/transactions.ts';
+import { BatchBuilder } from './batch-builder.ts';
+import {
+  attributesAt,
+  CONTROL_BIT,
+  NONE,
+  producerEpochAt,
+  producerIdAt,
+  TRANSACTIONAL_BIT,
+} from './batch-header.ts';
+import { iterateRecords } from './records.ts';
+
+const VERSION = 0;
+/** In the order of Kafka's numbers for them. */
+const OUTCOMES: readonly TransactionOutcome[] = ['abort', 'commit'];
+/** A header, because clients and Kafka's tools skip those. */
+const NUMBER_HEADER = 'number';
+
+export function encodeTransactionMarker(
+  marker: TransactionMarker,
+  timestampMs: number,
+): Uint8Array {
+  const { producerId, producerEpoch, outcome, coordinatorEpoch, transactionNumber } = marker;
+  const builder = new BatchBuilder({ kind: 'transaction-marker', capacityBytes: 128 });
+  builder.append({
+    key: new ByteWriter(4).int16(VERSION).int16(OUTCOMES.indexOf(outcome)).finish(),
+    value: new ByteWriter(6).int16(VERSION).int32(coordinatorEpoch).finish(),
+    headers:
+      transactionNumber === undefined
+        ? []
+        : [{ key: NUMBER_HEADER, value: new ByteWriter(8).int64(transactionNumber).finish() }],
+    timestampMs: Math.floor(timestampMs),
+  });
+  return builder.finish({ id: producerId, epoch: producerEpoch, baseSequence: NONE });
+}
+
+/** For a batch that takes offsets. */
+export function isTransactionMarker(batch: Uint8Array): boolean {
+  return (attributesAt(batch) & CONTROL_BIT) !== 0;
+}
+
+/** Whether the batch has records that count only if their transaction commits. */
+export function isInTransaction(batch: Uint8Array): boolean {
+  return (attributesAt(batch) & (CONTROL_BIT | TRANSACTIONAL_BIT)) === TRANSACTIONAL_BIT;
+}
+
+/** Throws MalformedBytes. */
+export function decodeTransactionMarker(batch: Uint8Array): TransactionMarker {
+  const [record] = iterateRecords(batch);
+  if (!record?.key || !record.value) throw new MalformedBytes('a transaction marker is empty');
+  const [key, value] = [new ByteReader(record.key), new ByteReader(record.value)];
+  const isKnown = key.int16() === VERSION && value.int16() === VERSION;
+  const outcome = OUTCOMES[key.int16()];
+  if (!isKnown || outcome === undefined) {
+    throw new MalformedBytes('a transaction marker has an unknown version or type');
+  }
+  const number = record.headers.find((header) => header.key === NUMBER_HEADER)?.value;
+  return {
+    producerId: producerIdAt(batch),
+    producerEpoch: producerEpochAt(batch),
+    outcome,
+    coordinatorEpoch: value.int32(),
+    transactionNumber: number ? new ByteReader(number).int64() : undefined,
+  };
+}

@@ -1,0 +1,263 @@
+/**
+ * The rules of the coordinator (KIP-98, KIP-360, KIP-890), as pure functions from a state and a request to a step. A refusal
+ * is a BrokerError, and changes nothing.
+ */
+import { BrokerError } from '../model/errors.ts';
+import { showTopicPartition } from '../model/topic-partition.ts';
+import type { ProducerIdentity, TransactionOutcome } from '../model/transactions.ts';
+import { PRODUCER_EPOCH_MAX } from '../record/batch-header.ts';
+import type {
+  EndRequest,
+  InitRequest,
+  TransactionalProducer,
+  TransactionPartition,
+} from './requests.ts';
+import { isEnding, outcomeOf, type TransactionState } from './state.ts';
+
+/** `state` replaces the old one in every case. Undefined: it stays. */
+export type Step<Answer> = { readonly state?: TransactionState } & (
+  | { readonly kind: 'answer'; readonly answer: Answer }
+  /** Decide again when the markers of the transaction are written. */
+  | { readonly kind: 'wait' }
+  /** Decide again with a `freshProducerId`. */
+  | { readonly kind: 'needs-id' }
+);
+
+export interface Context {
+  readonly nowMs: number;
+  /** Nobody has had it. */
+  readonly freshProducerId: number | undefined;
+}
+
+/** No producer gets this epoch. It is left for the markers that fence the one before. */
+const FENCING_EPOCH = PRODUCER_EPOCH_MAX;
+/** Every record of a transaction lists them all. */
+export const PARTITIONS_MAX = 10_000;
+
+const WAIT = { kind: 'wait' } as const;
+const NEEDS_ID = { kind: 'needs-id' } as const;
+
+export function init(
+  state: TransactionState | undefined,
+  { timeoutMs, current: named }: InitRequest,
+  context: Context,
+): Step<ProducerIdentity> {
+  const { nowMs, freshProducerId } = context;
+  const idle = { phase: 'Empty', hasTimedOut: false, timeoutMs, updatedMs: nowMs } as const;
+  if (state === undefined) {
+    if (freshProducerId === undefined) return NEEDS_ID;
+    return answered({
+      ...{ ...idle, producerId: freshProducerId, producerEpoch: 0, previous: named },
+      ...{ transactionNumber: 0, partitions: [], startedMs: undefined },
+    });
+  }
+  const isRetry = named !== undefined && isSame(named, state.previous);
+  if (named !== undefined && !isRetry && !isCurrent(named, state)) throw fenced();
+  if (isEnding(state)) return WAIT;
+  if (state.phase === 'Ongoing') {
+    return { ...WAIT, state: { ...prepared(state, 'abort', nowMs), ...raised(state, named) } };
+  }
+  if (isRetry) return usable(state, context);
+  const next = { ...state, ...idle, ...raised(state, named) };
+  return next.producerEpoch < FENCING_EPOCH ? answered(next) : usable(next, context);
+}
+
+/** Answers with the number of the transaction. */
+export function add(
+  known: TransactionState | undefined,
+  producer: TransactionalProducer,
+  wanted: readonly TransactionPartition[],
+  { nowMs }: Context,
+): Step<number> {
+  const state = stateOfCurrent(known, producer);
+  if (isEnding(state)) return WAIT;
+  const added = wanted.filter((partition) => !has(state, partition));
+  if (added.length === 0) return { kind: 'answer', answer: state.transactionNumber };
+  if (state.partitions.length + added.length > PARTITIONS_MAX) {
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `A transaction can have at most ${PARTITIONS_MAX} partitions.`,
+    );
+  }
+  const next: TransactionState = {
+    ...(state.phase === 'Ongoing' ? state : begun(state, nowMs)),
+    partitions: [...state.partitions, ...added],
+    updatedMs: nowMs,
+  };
+  return { kind: 'answer', answer: next.transactionNumber, state: next };
+}
+
+/** Answers with the number of the transaction, if the partition is in it. */
+export function verify(
+  known: TransactionState | undefined,
+  producer: TransactionalProducer,
+  partition: TransactionPartition,
+): Step<number> {
+  const state = stateOfCurrent(known, producer);
+  if (state.phase === 'Ongoing' && has(state, partition)) {
+    return { kind: 'answer', answer: state.transactionNumber };
+  }
+  throw new BrokerError(
+    'TRANSACTION_ABORTABLE',
+    `${showTopicPartition(partition)} is not part of an open transaction of this producer; abort the transaction and start another.`,
+  );
+}
+
+/** Answers with the identity for the next transaction. */
+export function end(
+  known: TransactionState | undefined,
+  request: EndRequest,
+  context: Context,
+): Step<ProducerIdentity> {
+  const { outcome, raisesEpoch } = request;
+  if (raisesEpoch && known !== undefined && isSame(request, known.previous)) {
+    return endAgain(known, outcome, context);
+  }
+  const state = stateOfCurrent(known, request);
+  if (!raisesEpoch) return endInSameEpoch(state, outcome, context);
+  // Its epoch is that of the next transaction, which has not begun.
+  if (isEnding(state)) return WAIT;
+  const isOngoing = state.phase === 'Ongoing';
+  if (!isOngoing && outcome === 'commit') throw nothingToEnd(state, outcome);
+  // An abort raises the epoch even if nothing is open: a write may still be on its way.
+  const ending = prepared(state, outcome, context.nowMs);
+  const next = {
+    ...(isOngoing ? ending : completed(ending, context.nowMs)),
+    ...raised(state, request),
+  };
+  return next.producerEpoch < FENCING_EPOCH ? answered(next) : { ...WAIT, state: next };
+}
+
+/** The producer lost the answer, or does not know that its transaction timed out. */
+function endAgain(
+  state: TransactionState,
+  outcome: TransactionOutcome,
+  context: Context,
+): Step<ProducerIdentity> {
+  if (state.phase === 'Empty') throw fenced();
+  if (outcomeOf(state) === outcome) return usable(state, context);
+  throw state.hasTimedOut ? timedOut(state) : nothingToEnd(state, outcome);
+}
+
+function endInSameEpoch(
+  state: TransactionState,
+  outcome: TransactionOutcome,
+  { nowMs }: Context,
+): Step<ProducerIdentity> {
+  if (state.phase === 'Ongoing') return answered(prepared(state, outcome, nowMs));
+  // Kafka refuses this abort, and librdkafka takes the refusal as fatal.
+  const isHarmless = state.phase === 'Empty' && outcome === 'abort';
+  if (!isHarmless && outcomeOf(state) !== outcome) throw nothingToEnd(state, outcome);
+  return { kind: 'answer', answer: identityOf(state) };
+}
+
+/** Answers whether a transaction was open. */
+export function terminate(state: TransactionState | undefined, { nowMs }: Context): Step<boolean> {
+  if (state === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
+  if (state.phase !== 'Ongoing') return { kind: 'answer', answer: false };
+  const next = { ...prepared(state, 'abort', nowMs), ...raised(state, undefined) };
+  return { kind: 'answer', answer: true, state: next };
+}
+
+/** For an open transaction whose time is over. Its producer may abort it too, and go on with the new epoch. */
+export function expired(state: TransactionState, nowMs: number): TransactionState {
+  return { ...prepared(state, 'abort', nowMs), ...raised(state, state), hasTimedOut: true };
+}
+
+/** Every partition has its marker. */
+export function completed(state: TransactionState, nowMs: number): TransactionState {
+  const phase = state.phase === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort';
+  return { ...state, phase, partitions: [], updatedMs: nowMs };
+}
+
+function begun(state: TransactionState, nowMs: number): TransactionState {
+  const transactionNumber = state.transactionNumber + 1;
+  const fresh = { previous: undefined, hasTimedOut: false, startedMs: nowMs };
+  return { ...state, ...fresh, phase: 'Ongoing', transactionNumber };
+}
+
+function prepared(
+  state: TransactionState,
+  outcome: TransactionOutcome,
+  nowMs: number,
+): TransactionState {
+  const phase = outcome === 'commit' ? 'PrepareCommit' : 'PrepareAbort';
+  return { ...state, phase, hasTimedOut: false, updatedMs: nowMs };
+}
+
+/** `previous` may use the new epoch. Undefined: the producer is fenced. */
+function raised(
+  { producerEpoch }: TransactionState,
+  previous: ProducerIdentity | undefined,
+): Pick<TransactionState, 'producerEpoch' | 'previous'> {
+  return {
+    producerEpoch: Math.min(producerEpoch + 1, FENCING_EPOCH),
+    previous: previous && identityOf(previous),
+  };
+}
+
+/** Answers with the identity of the state. When its epochs have run out, the markers need the old id, and then it gets a new one. */
+function usable(state: TransactionState, { freshProducerId }: Context): Step<ProducerIdentity> {
+  if (state.producerEpoch < FENCING_EPOCH) return { kind: 'answer', answer: identityOf(state) };
+  if (isEnding(state)) return WAIT;
+  if (freshProducerId === undefined) return NEEDS_ID;
+  return answered({ ...state, producerId: freshProducerId, producerEpoch: 0 });
+}
+
+function answered(state: TransactionState): Step<ProducerIdentity> {
+  return { kind: 'answer', answer: identityOf(state), state };
+}
+
+function stateOfCurrent(
+  state: TransactionState | undefined,
+  producer: TransactionalProducer,
+): TransactionState {
+  if (state !== undefined && isCurrent(producer, state)) return state;
+  if (state !== undefined && isSame(producer, state.previous)) {
+    throw state.hasTimedOut ? timedOut(state) : fenced();
+  }
+  if (state?.producerId === producer.producerId) throw fenced();
+  throw new BrokerError(
+    'INVALID_PRODUCER_ID_MAPPING',
+    `Producer ${producer.producerId} does not have this transactional id: the id has expired, or another producer has taken over.`,
+  );
+}
+
+function isCurrent(producer: ProducerIdentity, state: TransactionState): boolean {
+  return isSame(producer, state) && state.producerEpoch < FENCING_EPOCH;
+}
+
+function isSame(one: ProducerIdentity, other: ProducerIdentity | undefined): boolean {
+  return one.producerId === other?.producerId && one.producerEpoch === other.producerEpoch;
+}
+
+function identityOf({ producerId, producerEpoch }: ProducerIdentity): ProducerIdentity {
+  return { producerId, producerEpoch };
+}
+
+function has({ partitions }: TransactionState, wanted: TransactionPartition): boolean {
+  return partitions.some(
+    ({ topicId, partition }) => partition === wanted.partition && topicId === wanted.topicId,
+  );
+}
+
+function fenced(): BrokerError {
+  return new BrokerError('PRODUCER_FENCED');
+}
+
+/** Kafka's code for it: applications that know transactions start again after it. */
+function timedOut({ timeoutMs }: TransactionState): BrokerError {
+  return new BrokerError(
+    'PRODUCER_FENCED',
+    `The transaction was aborted, because it was open for more than its time-out of ${timeoutMs} ms.`,
+  );
+}
+
+function nothingToEnd(state: TransactionState, wanted: TransactionOutcome): BrokerError {
+  const last = { commit: 'committed', abort: 'aborted', none: '' }[outcomeOf(state) ?? 'none'];
+  const before = last === '' ? '' : `; the last one was ${last}`;
+  return new BrokerError(
+    'INVALID_TXN_STATE',
+    `There is no open transaction to ${wanted}${before}.`,
+  );
+}

@@ -1,0 +1,149 @@
+/**
+ * What producers, operators and brokers ask about transactions, and the answers, in no door's words. codec.ts has them as
+ * bytes. A refusal is a BrokerError.
+ */
+import type { ErrorName } from '../model/errors.ts';
+import type { PartitionId, TopicPartition } from '../model/topic-partition.ts';
+import type {
+  ProducerIdentity,
+  TransactionMarker,
+  TransactionOutcome,
+} from '../model/transactions.ts';
+
+/** Kafka's names, in the order of their numbers in a record. */
+export const TRANSACTION_PHASES = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+] as const;
+
+export type TransactionPhase = (typeof TRANSACTION_PHASES)[number];
+
+export interface TransactionalProducer extends ProducerIdentity {
+  readonly transactionalId: string;
+}
+
+/** With the id of its topic, so that a new topic of the same name is not meant. */
+export interface TransactionPartition extends TopicPartition, PartitionId {}
+
+/** Takes over a transactional id: fences earlier producers, and ends what they left open. */
+export interface InitRequest {
+  readonly kind: 'init';
+  readonly transactionalId: string;
+  readonly timeoutMs: number;
+  /** A producer that only wants a new epoch says who it is (KIP-360). It is refused if another one has taken over. */
+  readonly current?: ProducerIdentity;
+}
+
+/** For clients whose writes do not add their partitions themselves. Adds all of them or none. */
+export interface AddRequest extends TransactionalProducer {
+  readonly kind: 'add';
+  readonly partitions: readonly TopicPartition[];
+  /** The transaction will commit offsets of this group. */
+  readonly groupId?: string;
+}
+
+export interface EndRequest extends TransactionalProducer {
+  readonly kind: 'end';
+  readonly outcome: TransactionOutcome;
+  /** The next transaction has a new epoch (KIP-890), so nothing late can slip into it. */
+  readonly raisesEpoch: boolean;
+}
+
+/** An operator aborts the open transaction of an id, and fences its producer. */
+export interface TerminateRequest {
+  readonly kind: 'terminate';
+  readonly transactionalId: string;
+}
+
+export interface DescribeRequest {
+  readonly kind: 'describe';
+  readonly transactionalId: string;
+}
+
+export interface ListRequest {
+  readonly kind: 'list';
+  /** Empty: all. */
+  readonly phases: readonly TransactionPhase[];
+  /** Empty: all. */
+  readonly producerIds: readonly number[];
+}
+
+/** An operator aborts a transaction in one partition, because no coordinator knows it any more. */
+export interface AbortHangingRequest extends TopicPartition, ProducerIdentity {
+  readonly kind: 'abort-hanging';
+  /** Kafka's tools name the one of the producer's last marker. Undefined: any. */
+  readonly coordinatorEpoch?: number;
+}
+
+/** Between brokers: the leader of a partition asks whether it may take the writes of a producer. */
+export interface AdmitRequest extends TransactionalProducer {
+  readonly kind: 'admit';
+  readonly partition: TransactionPartition;
+  readonly addsPartition: boolean;
+}
+
+/** Between brokers: a coordinator ends a transaction in a partition. */
+export interface MarkRequest {
+  readonly kind: 'mark';
+  readonly partition: TransactionPartition;
+  readonly marker: TransactionMarker;
+}
+
+export interface TransactionListing {
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly phase: TransactionPhase;
+  /** For how long it has been open. Undefined if it is not. */
+  readonly openMs?: number;
+}
+
+export interface TransactionDescription extends TransactionListing {
+  readonly producerEpoch: number;
+  readonly timeoutMs: number;
+  /** When the open or the last transaction began. Undefined if there was none. */
+  readonly startedMs?: number;
+  /** While it ends, only those that still lack their marker. */
+  readonly partitions: readonly TopicPartition[];
+}
+
+export interface RefusedPartition extends TopicPartition {
+  readonly error: ErrorName;
+}
+
+export type TransactionRequest =
+  | InitRequest
+  | AddRequest
+  | EndRequest
+  | TerminateRequest
+  | DescribeRequest
+  | ListRequest
+  | AbortHangingRequest
+  | AdmitRequest
+  | MarkRequest;
+
+export type TransactionResponse =
+  | ({ readonly kind: 'init' } & ProducerIdentity)
+  /** If any was refused, none was added. */
+  | { readonly kind: 'add'; readonly refused: readonly RefusedPartition[] }
+  /** The identity for the next transaction. */
+  | ({ readonly kind: 'end' } & ProducerIdentity)
+  | { readonly kind: 'terminate'; readonly wasOpen: boolean }
+  | ({ readonly kind: 'describe' } & TransactionDescription)
+  | { readonly kind: 'list'; readonly transactions: readonly TransactionListing[] }
+  | { readonly kind: 'abort-hanging' }
+  | { readonly kind: 'admit'; readonly transactionNumber: number }
+  | { readonly kind: 'mark' };
+
+export type TransactionRequestKind = TransactionRequest['kind'];
+export type TransactionRequestOf<Kind extends TransactionRequestKind> = Extract<
+  TransactionRequest,
+  { kind: Kind }
+>;
+export type TransactionResponseOf<Kind extends TransactionRequestKind> = Extract<
+  TransactionResponse,
+  { kind: Kind }
+>;

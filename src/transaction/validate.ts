@@ -1,0 +1,31 @@
+/** Checks requests that are wrong in any state of their transactional id. */
+import { BrokerError } from '../model/errors.ts';
+
+/** Kafka has no bound. Kafka Connect, Streams and Flink make ids of up to a few hundred characters. */
+const ID_LENGTH_MAX = 1000;
+
+export function checkTransactionalId(transactionalId: string): void {
+  const { length } = transactionalId;
+  if (length === 0) throw invalid('The transactional id is empty.');
+  if (length > ID_LENGTH_MAX) {
+    throw invalid(
+      `The transactional id has ${length} characters; the maximum is ${ID_LENGTH_MAX}.`,
+    );
+  }
+  // Two such texts could become the same bytes.
+  if (/\p{Surrogate}/u.test(transactionalId)) {
+    throw invalid('The transactional id is not well-formed text.');
+  }
+}
+
+export function checkTimeout(timeoutMs: number, timeoutMsMax: number): void {
+  if (Number.isInteger(timeoutMs) && timeoutMs > 0 && timeoutMs <= timeoutMsMax) return;
+  throw new BrokerError(
+    'INVALID_TRANSACTION_TIMEOUT',
+    `The transaction time-out is ${timeoutMs} ms; this cluster allows 1 to ${timeoutMsMax} ms (transaction.max.timeout.ms).`,
+  );
+}
+
+function invalid(sentence: string): BrokerError {
+  return new BrokerError('INVALID_REQUEST', sentence);
+}
