@@ -353,7 +353,7 @@ export class Host {
     const { replicas, failures } = this;
     const isKnown = (key: PartitionKey): boolean =>
       replicas.has(key) || failures.ofOpening(key) !== undefined;
-    return this.files.findLeft(wanted, isKnown);
+    return this.files.findLeft(wanted, { isKnown, isOpen: (key) => replicas.has(key) });
   }
 
   /** What the metadata no longer speaks of, from `start` to `end` in its offsets, is never opened again. */

@@ -245,14 +245,14 @@ export class ReplicaFiles {
   /** Replicas that are neither wanted nor open. The metadata here is as new as that of the others (leftovers.ts). */
   async findLeft(
     wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
-    isOpen: (key: PartitionKey) => boolean,
+    here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
   ): Promise<readonly ReplicaName[]> {
     if (this.leftovers === undefined) return [];
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
-      wanted.has(partitionKey(id)) || isOpen(partitionKey(id));
-    // Where one is still to be opened, the files of an earlier topic of that name can be.
-    const opened = [...wanted.values()].filter(({ id }) => isOpen(partitionKey(id)));
+      wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
+    // Where one is still to be opened, or could not be, the files of an earlier topic of that name can be.
+    const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
     const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
     const { leftovers } = this;
     const { left, spared } = await leftovers.find(isKnown, new Set(names));

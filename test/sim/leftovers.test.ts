@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/operations.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
 import { acceptBackup } from '../../src/host/from-backup.ts';
+import type { PartitionSpec } from '../../src/host/host.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
@@ -70,6 +72,24 @@ describe('the files of a deleted topic', () => {
       await world.cluster.startBroker(3);
       await pause(world.simulation, 10_000);
       expect(await left(world)).toEqual(['orders-0']);
+    });
+  });
+
+  test('are found, though their successor could not be opened when the broker looked', async () => {
+    await inWorld({ brokers: 3, limits }, async (world) => {
+      await create(world, 1);
+      const { replicas } = world.cluster.node(3);
+      const [old] = [...replicas.allReplicas()].filter(({ key }) => key !== METADATA_KEY);
+      await world.cluster.stopBroker(3);
+      await world.cluster.startBroker(3);
+      const host = world.cluster.node(3).replicas;
+      // Before it has replayed its metadata, the broker has opened no partition.
+      expect(host.replica(old!.key)).toBeUndefined();
+      const id = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
+      host.failures.notOpened(partitionKey(id), { reason: 'the disk is full', isLost: false });
+      const successor = { id, topic: TOPIC } as PartitionSpec;
+      const found = await host.replicasLeft(new Map([[partitionKey(id), successor]]));
+      expect(found.map((one) => one.id)).toEqual([old!.options.id]);
     });
   });
 });
