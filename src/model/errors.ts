@@ -524,12 +524,6 @@ export const ERRORS = {
     written: 'no',
     message: 'The transaction cannot continue; abort it and start another.',
   },
-  INVALID_REGULAR_EXPRESSION: {
-    code: 128,
-    retriable: false,
-    written: 'no',
-    message: 'The regular expression is not valid.',
-  },
 } as const satisfies Record<string, ErrorRow>;
 
 export type ErrorName = keyof typeof ERRORS;

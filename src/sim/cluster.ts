@@ -43,6 +43,8 @@ export interface SimClusterOptions {
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
   /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
   readonly hasDoors?: boolean;
+  /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
+  readonly metadataLevel?: number;
 }
 
 /** The data directory of every broker, on its own disk. */
@@ -234,7 +236,7 @@ export class SimCluster {
         founder === undefined
           ? this.contacts.filter((contact) => this.ids.includes(contact.nodeId))
           : this.founders,
-      metadataLevel: METADATA_LEVEL,
+      metadataLevel: this.options.metadataLevel ?? METADATA_LEVEL,
     };
   }
 

@@ -151,13 +151,6 @@ describe('a broker that does not lead', () => {
     expect([shares.errorCode, shares.nodeId]).toEqual([42, -1]);
   });
 
-  it('says in a way that no client tries again that there are no transactions', async () => {
-    const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 't', keyType: 1 });
-    // librdkafka gives up for TRANSACTIONAL_ID_AUTHORIZATION_FAILED alone, and repeats the words to the application.
-    expect([found.errorCode, found.nodeId]).toEqual([53, -1]);
-    expect(found.errorMessage).toContain('Transactions are not supported');
-  });
-
   it('answers whoever administers a group, whoever coordinates it: kafkajs asks the same broker again and again', async () => {
     const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 0 });
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];

@@ -8,6 +8,7 @@ import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { ACL, ANY_ACL } from './kafka-acls.ts';
 import { MEMBERSHIP_CASES, TOPIC, type Case, type Cases } from './kafka-membership.ts';
+import { transactionCases } from './kafka-transactions.ts';
 import { USER_CASES } from './kafka-users.ts';
 import { oneRecord } from './one-record.ts';
 
@@ -61,6 +62,7 @@ async function joined(groupId: string): Promise<{ memberId: string; generationId
 const CASES: Cases = {
   ...MEMBERSHIP_CASES,
   ...USER_CASES,
+  ...transactionCases(() => client, OTHER),
   ApiVersions: {
     draft: () => ({ clientSoftwareName: 'test', clientSoftwareVersion: '1' }),
     check: ({ errorCode, apiKeys }) => {

@@ -39,6 +39,9 @@ const ON_TOPIC = 'TOPIC_AUTHORIZATION_FAILED';
 const ON_GROUP = 'GROUP_AUTHORIZATION_FAILED';
 const ON_CLUSTER = 'CLUSTER_AUTHORIZATION_FAILED';
 
+const ON_ID = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED';
+const PRODUCER = { transactionalId: 'pay', producerId: 1, producerEpoch: 0 };
+
 const configsOf = ({ topic }: Asked) => ({ resourceType: 2, resourceName: topic });
 
 const TRIES: Tries = {
@@ -204,6 +207,37 @@ const TRIES: Tries = {
     }),
     outcome: ON_TOPIC,
   },
+  AddPartitionsToTxn: {
+    draft: ({ topic }) => {
+      const topics = [{ name: topic, partitions: [0] }];
+      return {
+        ...{ v3AndBelowTransactionalId: 'pay', v3AndBelowProducerId: 1, v3AndBelowTopics: topics },
+        transactions: [{ ...PRODUCER, topics }],
+      };
+    },
+    outcome: ON_ID,
+  },
+  AddOffsetsToTxn: { draft: ({ group }) => ({ ...PRODUCER, groupId: group }), outcome: ON_ID },
+  EndTxn: { draft: () => ({ ...PRODUCER, committed: true }), outcome: ON_ID },
+  WriteTxnMarkers: {
+    draft: ({ topic }) => {
+      const topics = [{ name: topic, partitionIndexes: [0] }];
+      return { markers: [{ ...PRODUCER, transactionResult: false, coordinatorEpoch: 0, topics }] };
+    },
+    outcome: ON_CLUSTER,
+  },
+  TxnOffsetCommit: {
+    draft: ({ topic, group }) => {
+      const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }];
+      return { ...PRODUCER, groupId: group, topics: [{ name: topic, partitions }] };
+    },
+    outcome: ON_ID,
+  },
+  DescribeTransactions: { draft: () => ({ transactionalIds: ['pay'] }), outcome: ON_ID },
+  ListTransactions: {
+    draft: () => ({ stateFilters: [], producerIdFilters: [] }),
+    outcome: 'nothing',
+  },
   DescribeProducers: {
     draft: ({ topic }) => ({ topics: [{ name: topic, partitionIndexes: [0] }] }),
     outcome: ON_TOPIC,
@@ -294,7 +328,11 @@ afterAll(async () => {
 function codesIn(answer: unknown): number[] {
   if (typeof answer !== 'object' || answer === null) return [];
   return Object.entries(answer).flatMap(([name, value]) =>
-    name === 'errorCode' ? (value === 0 ? [] : [value as number]) : codesIn(value),
+    name === 'errorCode' || name === 'partitionErrorCode'
+      ? value === 0
+        ? []
+        : [value as number]
+      : codesIn(value),
   );
 }
 

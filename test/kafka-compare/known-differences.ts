@@ -16,7 +16,7 @@ const NAMES_THE_FAULT =
   'Where Kafka answers UNKNOWN_SERVER_ERROR or closes the connection, Flotilla names the fault.';
 const BESIDE_AN_ERROR = 'Beside an error, fields such as the high watermark may have other values.';
 const NO_CONFIGS = 'Groups, loggers and client metrics have no configs.';
-const NOT_THERE = 'Not there: transactions, message formats before v2, and changes of';
+const NOT_THERE = 'Not there: message formats before v2, and changes of';
 
 /** The first that matches counts. */
 export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
@@ -39,7 +39,10 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   { sentence: NOT_THERE, where: /^DescribeConfigs .*a broker: .*readOnly$/ },
   { sentence: NOT_THERE, where: /^IncrementalAlterConfigs .*without a number:/ },
-  { sentence: NOT_THERE, where: /^Produce .*a transactional batch without a producer:/ },
+  {
+    sentence: 'A transactional batch without a producer id gets INVALID_RECORD.',
+    where: /^Produce .*a transactional batch without a producer:/,
+  },
   {
     sentence: '`add-controller` and `remove-controller` change nothing',
     where: /^(Add|Remove)RaftVoter .*that is (one|none): errorCode$/,

@@ -6,6 +6,7 @@ import type { ApiName, ResponseDraft } from '../../protocol/kafka/registry.ts';
 import type { Naming } from './brokers.ts';
 import type { ClientFetchSession } from './fetch-sessions.ts';
 import type { RetriedRequests } from './retried-requests.ts';
+import type { ConnectionEndings } from './late-endings.ts';
 import type { KafkaLimits } from './limits.ts';
 import type { Login } from './login.ts';
 import type { ReadAhead } from './read-ahead.ts';
@@ -40,6 +41,7 @@ export interface CallContext {
   /** The requests of this connection that are passed on to leaders. */
   readonly retried: RetriedRequests;
   readonly reads: ReadAhead;
+  readonly endings: ConnectionEndings;
   readonly fetchSession: ClientFetchSession;
   /** Wall clock, ms since 1970. */
   readonly now: () => number;

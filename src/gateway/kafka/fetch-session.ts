@@ -11,6 +11,7 @@ import type {
   StandingReader,
 } from '../../broker/local-api.ts';
 import { isResult } from '../../broker/replicas/several-reads.ts';
+import type { Isolation } from '../../partition/reader.ts';
 import type { RequestBody } from '../../protocol/kafka/registry.ts';
 import { unknownTopicId } from './topic-ids.ts';
 
@@ -53,13 +54,15 @@ export class FetchSession {
   isReading = false;
   isOver = false;
   readonly hasTopicIds: boolean;
+  readonly isolation: Isolation;
   private readonly own: OwnReplicas;
   private readonly reader: StandingReader;
   private readonly topics = new Map<string, KeptTopic>();
   /** Topics whose ids this broker does not know. */
   private readonly unknown = new Set<KeptTopic>();
 
-  constructor(own: OwnReplicas, hasTopicIds: boolean) {
+  constructor(own: OwnReplicas, hasTopicIds: boolean, isolation: Isolation) {
+    this.isolation = isolation;
     this.own = own;
     this.hasTopicIds = hasTopicIds;
     this.reader = own.openReader();
@@ -142,7 +145,7 @@ export class FetchSession {
     }
     kept.asked = name === undefined ? asked : undefined;
     if (name === undefined) return;
-    const read = { ...readOf(asked, name), ...(this.hasTopicIds && { topicId }) };
+    const read = { ...readOf(asked, name, this.isolation), ...(this.hasTopicIds && { topicId }) };
     if (kept.followed === undefined) kept.followed = this.reader.follow(read);
     else this.reader.move(kept.followed, read);
   }
@@ -158,13 +161,15 @@ export class FetchSession {
 }
 
 /** What a client asks of one partition, in the broker's words. */
-export function readOf(asked: AskedPartition, topic: string): PartitionRead {
+export function readOf(asked: AskedPartition, topic: string, isolation: Isolation): PartitionRead {
   const { currentLeaderEpoch, lastFetchedEpoch } = asked;
   return {
     topic,
     partition: asked.partition,
     offset: asked.fetchOffset,
     bytesMax: asked.partitionMaxBytes,
+    readUncommitted: isolation.readUncommitted,
+    takesMarkers: isolation.takesMarkers,
     ...(currentLeaderEpoch < 0 ? {} : { currentLeaderEpoch }),
     ...(lastFetchedEpoch < 0 ? {} : { lastFetchedEpoch }),
   };

@@ -1,6 +1,7 @@
 /** The fetch sessions of all clients of a door. Their number has a limit, and those go first that Kafka lets go first. */
 import type { OwnReplicas } from '../../broker/local-api.ts';
 import { BrokerError } from '../../model/errors.ts';
+import type { Isolation } from '../../partition/reader.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { FetchSession } from './fetch-session.ts';
 
@@ -89,11 +90,11 @@ export class ClientFetchSession {
   }
 
   /** Undefined: the client gets none. */
-  begin(own: OwnReplicas, hasTopicIds: boolean): FetchSession | undefined {
+  begin(own: OwnReplicas, hasTopicIds: boolean, isolation: Isolation): FetchSession | undefined {
     if (this.current?.epoch === 1) this.unused += 1;
     this.end();
     if (this.unused >= UNUSED_MAX) return undefined;
-    this.current = new FetchSession(own, hasTopicIds);
+    this.current = new FetchSession(own, hasTopicIds, isolation);
     return this.current;
   }
 

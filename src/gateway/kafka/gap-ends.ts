@@ -1,5 +1,5 @@
 /**
- * Where compaction has left no record, an answer ends with a header without records, behind which a client goes on. Two
+ * Where compaction or an aborted transaction has left no record, an answer ends with a header without records, behind which a client goes on. Two
  * clients do not:
  * - kafkajs ignores it, and would ask for the same place for ever. It goes on behind a control record, which no application
  *   sees.
@@ -35,12 +35,22 @@ interface Fetched {
   readonly from: number;
 }
 
+/** For clients that may be one of these: kafka-python would hand the markers of transactions to its application. */
+export function takesMarkers(version: number): boolean {
+  return version > KAFKA_PYTHON_VERSION;
+}
+
 /** For clients that may be one of these. */
 export function withPassableEnd(outcome: ReadOutcome, fetched: Fetched): ReadOutcome {
   if (!isResult(outcome)) return outcome;
   const { batches } = outcome;
   if (batches.every((batch) => recordsCountAt(batch) > 0)) return outcome;
-  const passable = fetched.version > KAFKA_PYTHON_VERSION ? controlBatch : earlierBatch;
+  const passable = takesMarkers(fetched.version) ? controlBatch : earlierBatch;
+  if (passable === earlierBatch) {
+    // Behind other records, kafka-python would not skip the made-up one.
+    const withRecords = batches.filter((batch) => recordsCountAt(batch) > 0);
+    if (withRecords.length > 0) return { ...outcome, batches: withRecords };
+  }
   return {
     ...outcome,
     batches: batches.map((batch) =>

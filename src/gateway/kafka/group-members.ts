@@ -1,5 +1,6 @@
-/** Members of groups, from Kafka's words into the broker's: where Kafka has null, a field is left out. */
-import type { MemberIdentity } from '../../group/requests.ts';
+/** Members of groups and their offsets, from Kafka's words into the broker's: where Kafka has null, a field is left out. */
+import type { MemberIdentity, OffsetToCommit } from '../../group/requests.ts';
+import type { RequestBody } from '../../protocol/kafka/registry.ts';
 
 export function instanceIdOf({ groupInstanceId }: { readonly groupInstanceId: string | null }): {
   readonly groupInstanceId?: string;
@@ -15,6 +16,21 @@ export function identityOf(body: {
 }): MemberIdentity {
   const { groupId, generationId, memberId } = body;
   return { groupId, generationId, memberId, ...instanceIdOf(body) };
+}
+
+/** `topic` is undefined if its id is not known. */
+export function offsetsOf(
+  { partitions }: Pick<RequestBody<'OffsetCommit'>['topics'][number], 'partitions'>,
+  topic: string | undefined,
+): OffsetToCommit[] {
+  if (topic === undefined) return [];
+  return partitions.map((committed) => ({
+    topic,
+    partition: committed.partitionIndex,
+    offset: committed.committedOffset,
+    ...(committed.committedLeaderEpoch < 0 ? {} : { leaderEpoch: committed.committedLeaderEpoch }),
+    metadata: committed.committedMetadata ?? '',
+  }));
 }
 
 /** For requests of administrators. kafkajs sends some of them only once. */

@@ -12,6 +12,7 @@ import { isResult } from '../../broker/replicas/several-reads.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { offset, term } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { endFor, type Isolation } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import type { SharedFetches } from '../shared-fetches.ts';
@@ -52,7 +53,7 @@ const PASSING: ReadonlySet<ErrorName> = new Set<ErrorName>([
 type LogState = Omit<FetchResult, 'batches'>;
 
 interface Place {
-  readonly tp: TopicPartition;
+  readonly tp: TopicPartition & Isolation;
   /** Where the reader is ... */
   offset: number;
   /** ... from there on, what was read for it ... */
@@ -156,7 +157,10 @@ export class ReadAhead {
     for (const read of partitions) {
       const key = showTopicPartition(read);
       const known = this.places.get(key);
-      const isUsed = known?.offset === read.offset && this.modules.mayRead(read);
+      const isUsed =
+        known?.offset === read.offset &&
+        isSameIsolation(known.tp, read) &&
+        this.modules.mayRead(read);
       const place = isUsed ? known : placeAt(read, known?.state);
       place.bytesMax = Math.min(read.bytesMax, share);
       kept.set(key, place);
@@ -240,11 +244,11 @@ export class ReadAhead {
 }
 
 function placeAt(
-  { topic, partition, offset: at }: Pick<PartitionRead, 'topic' | 'partition' | 'offset'>,
+  { topic, partition, offset: at, readUncommitted, takesMarkers }: Omit<PartitionRead, 'bytesMax'>,
   state: LogState | undefined,
 ): Place {
   return {
-    tp: { topic, partition },
+    tp: { topic, partition, readUncommitted, takesMarkers },
     offset: at,
     batches: [],
     next: at,
@@ -265,8 +269,12 @@ function add(place: Place, { batches, ...state }: FetchResult): void {
 }
 
 /** Whether a poll would bring records at once, as far as is known. */
-function isBehind({ state, next }: Place): boolean {
-  return state !== undefined && state.highWatermark > next;
+function isBehind({ state, next, tp }: Place): boolean {
+  return state !== undefined && endFor(state, tp) > next;
+}
+
+function isSameIsolation(a: Isolation, b: Isolation): boolean {
+  return a.readUncommitted === b.readUncommitted && a.takesMarkers === b.takesMarkers;
 }
 
 function isFull({ bytes, bytesMax }: Place): boolean {

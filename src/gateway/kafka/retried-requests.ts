@@ -110,13 +110,14 @@ export class RetriedRequests {
    * Repeats a request that does no harm when it runs twice, such as a question for an offset. kafkajs sends some of
    * these only once.
    */
-  async ask<T>(question: () => Promise<T>): Promise<T> {
+  async ask<T>(question: () => Promise<T>, passing = LEADER_CHANGES): Promise<T> {
+    const mayRepeat = (error: unknown): boolean => isPassing(error, passing);
     try {
       return await question();
     } catch (error) {
-      if (!isPassing(error)) throw error;
+      if (!mayRepeat(error)) throw error;
       const untilMs = this.modules.clock.monotonic() + RETRY_MS_MAX;
-      return this.repeatUntil(untilMs, question, { error, mayRepeat: isPassing });
+      return this.repeatUntil(untilMs, question, { error, mayRepeat });
     }
   }
 
@@ -196,6 +197,6 @@ function mustWait(tp: TopicPartition): BrokerError {
   return new BrokerError('NOT_LEADER_OR_FOLLOWER', waits);
 }
 
-function isPassing(error: unknown): boolean {
-  return error instanceof BrokerError && LEADER_CHANGES.has(error.errorName);
+function isPassing(error: unknown, passing = LEADER_CHANGES): boolean {
+  return error instanceof BrokerError && passing.has(error.errorName);
 }

@@ -52,6 +52,7 @@ import type { KafkaLimits } from './limits.ts';
 import { Login } from './login.ts';
 import type { KafkaMeter } from './meter.ts';
 import { ReadAhead } from './read-ahead.ts';
+import type { ConnectionEndings, LateEndings } from './late-endings.ts';
 import { Replies } from './replies.ts';
 import { Silence } from './silence.ts';
 
@@ -66,11 +67,12 @@ export interface KafkaSessionModules {
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /** Shared by the sessions of a door, as are the next five. */
+  /** Shared by the sessions of a door, as are the next six. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: AnswerMemory;
   readonly fetchSessions: FetchSessions;
+  readonly lateEndings: LateEndings;
   readonly strangers: Strangers;
   /** Logs refused requests. */
   readonly refusals: Pick<RefusalLog, 'tell'>;
@@ -119,6 +121,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly retried: RetriedRequests;
   private readonly reads: ReadAhead;
   private readonly fetchSession: ClientFetchSession;
+  private readonly endings: ConnectionEndings;
   private readonly gone = new AbortController();
   private readonly leaving = new AbortController();
   private state: 'open' | 'draining' | 'ended' = 'open';
@@ -173,6 +176,7 @@ export class KafkaSession implements ConnectionHandlers {
       bytesLeast: limits.fetchBytesLeast,
     });
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
+    this.endings = modules.lateEndings.open();
     const outboxLimits = { ...limits, pushBytesMax: 0 };
     this.outbox = new Outbox(connection, clock, outboxLimits, {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
@@ -397,6 +401,7 @@ export class KafkaSession implements ConnectionHandlers {
       retried: this.retried,
       reads: this.reads,
       fetchSession: this.fetchSession,
+      endings: this.endings,
       now: () => this.modules.clock.now(),
       gone: this.gone.signal,
       leaving: this.leaving.signal,

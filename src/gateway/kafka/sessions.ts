@@ -14,6 +14,7 @@ import { Strangers } from '../strangers.ts';
 import { turnAway } from '../turn-away.ts';
 import { AnswerMemory } from './answer-memory.ts';
 import { FetchSessions } from './fetch-sessions.ts';
+import { LateEndings } from './late-endings.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './limits.ts';
 import { createKafkaMeter } from './meter.ts';
 import { NearbyReads } from './nearby-reads.ts';
@@ -63,6 +64,7 @@ export class KafkaSessions {
       budget: new ByteBudget(options.bytesInFlightOfAllMax),
       memory,
       fetchSessions,
+      lateEndings: new LateEndings(),
       autoCreatesTopics: options.autoCreatesTopics,
       diskSpace: options.diskSpace,
     };

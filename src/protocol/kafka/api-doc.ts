@@ -30,10 +30,10 @@ names there instead of addresses, and a broker needs no \`kafka.port\` for it.
 const NOT_THERE = `
 ## Not there
 
-Transactions (24 to 28, 65, 66), delegation tokens (38 to 41), the group protocols of KIP-848, KIP-932
+Delegation tokens (38 to 41), the group protocols of KIP-848, KIP-932
 and KIP-1071 (68, 69, 76 to 79, 88 to 92), client telemetry (71, 72), changes of features (57), moving replicas
 between directories (34), and everything that brokers and controllers say among themselves. None of it is
-announced; who asks for it nevertheless is disconnected, as by Kafka.
+announced; a client that asks anyway is disconnected, as in Kafka.
 `;
 
 /** `served` are the APIs that the door announces. */

@@ -1,4 +1,4 @@
-/** DescribeProducers, 0: the idempotent producers that the leader of a partition remembers. None is in a transaction. */
+/** DescribeProducers, 0: the idempotent producers that the leader of a partition remembers, with their open transactions. */
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../call.ts';
@@ -23,11 +23,14 @@ async function describe(tp: TopicPartition, { broker }: CallContext): Promise<De
     return {
       partitionIndex,
       errorCode: NO_ERROR,
-      activeProducers: producers.map(({ seenMs, ...producer }) => ({
-        ...producer,
-        lastTimestamp: seenMs,
-        coordinatorEpoch: -1,
-      })),
+      activeProducers: producers.map(
+        ({ seenMs, coordinatorEpoch = -1, openTransaction, ...producer }) => ({
+          ...producer,
+          lastTimestamp: seenMs,
+          coordinatorEpoch,
+          currentTxnStartOffset: openTransaction?.firstOffset ?? -1,
+        }),
+      ),
     };
   } catch (error) {
     return { partitionIndex, ...partitionRefusal(error), activeProducers: [] };

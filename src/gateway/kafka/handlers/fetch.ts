@@ -8,12 +8,13 @@
 import type { ReadLimits, ReadOutcome } from '../../../broker/local-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
+import type { Isolation } from '../../../partition/reader.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { CallContext, Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
 import { readOf, type FetchSession, type ToldTopic } from '../fetch-session.ts';
-import { withPassableEnd } from '../gap-ends.ts';
+import { takesMarkers, withPassableEnd } from '../gap-ends.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { mayBeKafkajs } from '../one-leader.ts';
 import { unknownTopicId } from '../topic-ids.ts';
@@ -54,8 +55,13 @@ function sessionOf(request: Request, at: CallContext): FetchSession | undefined 
   const { body, version } = request;
   const { sessionId, sessionEpoch, topics } = body;
   const hasIds = version >= IDS_FROM;
+  const isolation = isolationOf(request, at);
   if (sessionEpoch > FIRST_EPOCH) {
     const session = at.fetchSession.next(sessionId, sessionEpoch, hasIds);
+    if (session.isolation.readUncommitted !== isolation.readUncommitted) {
+      at.fetchSession.end();
+      throw new BrokerError('FETCH_SESSION_ID_NOT_FOUND');
+    }
     session.follow(topics);
     session.forget(body.forgottenTopicsData);
     return session;
@@ -64,9 +70,16 @@ function sessionOf(request: Request, at: CallContext): FetchSession | undefined 
   if (sessionEpoch !== FIRST_EPOCH || version < SESSIONS_FROM || !knowsLeaders(request, at)) {
     return undefined;
   }
-  const session = at.fetchSession.begin(at.broker.own, hasIds);
+  const session = at.fetchSession.begin(at.broker.own, hasIds, isolation);
   session?.follow(topics);
   return session;
+}
+
+function isolationOf(request: Request, at: CallContext): Isolation {
+  return {
+    readUncommitted: request.body.isolationLevel !== READ_COMMITTED,
+    takesMarkers: knowsLeaders(request, at) || takesMarkers(request.version),
+  };
 }
 
 /** A client that names an epoch has found the leader. */
@@ -94,8 +107,9 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Told
     ...topic,
     name: version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.topic,
   }));
+  const isolation = isolationOf(request, at);
   const partitions = topics.flatMap(({ name, partitions: asked }) =>
-    name === undefined ? [] : asked.map((one) => readOf(one, name)),
+    name === undefined ? [] : asked.map((one) => readOf(one, name, isolation)),
   );
   const { client } = at;
   client.fetches += 1;
@@ -145,7 +159,7 @@ async function draftOf(
   outcome: ReadOutcome,
   { topic, partition, hints, body }: Asked,
 ): Promise<PartitionDraft> {
-  // No transaction is ever aborted, and a reader that asks for that is told so.
+  // The broker has left the aborted batches out.
   const abortedTransactions = body.isolationLevel === READ_COMMITTED ? [] : null;
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NO_BYTES };
   if (outcome instanceof BrokerError) {
@@ -163,7 +177,7 @@ async function draftOf(
     partitionIndex: partition,
     errorCode: NO_ERROR,
     highWatermark: outcome.highWatermark,
-    lastStableOffset: outcome.highWatermark,
+    lastStableOffset: outcome.lastStableOffset ?? outcome.highWatermark,
     logStartOffset: outcome.logStartOffset,
     abortedTransactions,
     records: outcome.batches,

@@ -17,6 +17,8 @@ type Found = ResponseDraft<'ListOffsets'>['topics'][number]['partitions'][number
 /** From this version on a client says which epoch it knows. */
 const EPOCHS_FROM = 4;
 
+const READ_COMMITTED = 1;
+
 const LATEST = -1;
 const EARLIEST = -2;
 const LATEST_TIMESTAMP = -3;
@@ -29,11 +31,12 @@ const TIERED: ReadonlyMap<number, number> = new Map([
 
 export const listOffsets: Handler<'ListOffsets'> = async ({ version, body }, at) => {
   const isForAny = version < EPOCHS_FROM && mayBeKafkajs(at.client);
+  const asking = { at, isForAny, version, readCommitted: body.isolationLevel === READ_COMMITTED };
   const topics = body.topics.map(async ({ name, partitions }) => ({
     name,
     partitions: await Promise.all(
       partitions.map((wanted) =>
-        find({ topic: name, partition: wanted.partitionIndex }, wanted, { at, isForAny, version }),
+        find({ topic: name, partition: wanted.partitionIndex }, wanted, asking),
       ),
     ),
   }));
@@ -44,12 +47,13 @@ interface Asking {
   readonly at: CallContext;
   readonly isForAny: boolean;
   readonly version: number;
+  readonly readCommitted: boolean;
 }
 
 async function find(
   tp: TopicPartition,
   { partitionIndex, timestamp, currentLeaderEpoch }: Wanted,
-  { at: { broker, retried }, isForAny, version }: Asking,
+  { at: { broker, retried }, isForAny, version, readCommitted }: Asking,
 ): Promise<Found> {
   try {
     const isTiered = version >= (TIERED.get(timestamp) ?? Infinity);
@@ -57,8 +61,8 @@ async function find(
     const check = currentLeaderEpoch < 0 ? {} : { currentLeaderEpoch };
     const found =
       isForAny && at.kind !== 'latest-timestamp'
-        ? await retried.ask(() => broker.listOffsets({ ...tp, at }))
-        : await broker.own.listOffsets({ ...tp, at, ...check });
+        ? await retried.ask(() => broker.listOffsets({ ...tp, at, readCommitted }))
+        : await broker.own.listOffsets({ ...tp, at, readCommitted, ...check });
     if (isTiered) return { partitionIndex, errorCode: NO_ERROR };
     return {
       partitionIndex,

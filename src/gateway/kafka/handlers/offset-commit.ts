@@ -8,16 +8,13 @@
 import type { LocalBroker } from '../../../broker/local-api.ts';
 import type { OffsetToCommit, PartitionOutcome } from '../../../group/requests.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
-import type { RequestBody } from '../../../protocol/kafka/registry.ts';
 import { byPartition } from '../by-partition.ts';
 import type { Handler } from '../call.ts';
 import { groupErrorCode, groupRefusal } from '../error-codes.ts';
-import { identityOf } from '../group-members.ts';
+import { identityOf, offsetsOf } from '../group-members.ts';
 
 /** Kafka's. */
 const EARLIEST = -2;
-
-type Topic = RequestBody<'OffsetCommit'>['topics'][number];
 
 export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, { broker }) => {
   // Looked up once: an id that becomes known meanwhile must not be taken for one whose offsets were committed.
@@ -52,17 +49,6 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, {
     return draftOf(() => errorCode);
   }
 };
-
-function offsetsOf({ partitions }: Topic, topic: string | undefined): OffsetToCommit[] {
-  if (topic === undefined) return [];
-  return partitions.map((committed) => ({
-    topic,
-    partition: committed.partitionIndex,
-    offset: committed.committedOffset,
-    ...(committed.committedLeaderEpoch < 0 ? {} : { leaderEpoch: committed.committedLeaderEpoch }),
-    metadata: committed.committedMetadata ?? '',
-  }));
-}
 
 /** A partition that is gone must not keep the others from being committed. */
 async function withEarliest(

@@ -1,11 +1,11 @@
 /**
  * OffsetFetch, 1 to 10, at any broker, since kafkajs's admin asks only once: one group up to 7, a list of groups from 8
- * on. Null topics ask for all that the group has (2+). requireStable (7+) asks to wait for transactions, of which there
- * are none. Of version 1 each partition has the error that concerns the group.
+ * on. Null topics ask for all that the group has (2+). With requireStable (7+), a partition for which a transaction has sent
+ * an offset gets an error, and the client asks again. Of version 1 each partition has the error that concerns the group.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import type { CommittedOffset } from '../../../group/requests.ts';
-import { BrokerError } from '../../../model/errors.ts';
+import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import { byPartition, byTopic } from '../by-partition.ts';
 import type { CallContext, Handler } from '../call.ts';
@@ -14,7 +14,9 @@ import { PATIENT } from '../group-members.ts';
 import { unknownTopicId } from '../topic-ids.ts';
 import { NO_ID } from './metadata.ts';
 
-type GroupAsked = RequestBody<'OffsetFetch'>['groups'][number];
+type GroupAsked = RequestBody<'OffsetFetch'>['groups'][number] & {
+  readonly requireStable: boolean;
+};
 type GroupDraft = NonNullable<ResponseDraft<'OffsetFetch'>['groups']>[number];
 type TopicDraft = GroupDraft['topics'][number];
 
@@ -22,13 +24,14 @@ type TopicDraft = GroupDraft['topics'][number];
 const NOTHING = { committedOffset: -1, metadata: '' };
 
 export const offsetFetch: Handler<'OffsetFetch'> = async ({ version, body }, at) => {
+  const { requireStable } = body;
   if (version >= 8) {
-    const groups = body.groups.map((group) => fetchGroup(group, version, at));
+    const groups = body.groups.map((group) => fetchGroup({ ...group, requireStable }, version, at));
     return { groups: await Promise.all(groups) };
   }
   const { groupId, topics } = body;
   const asked = topics?.map((topic) => ({ ...topic, topicId: NO_ID })) ?? null;
-  const group = { groupId, topics: asked, memberId: null, memberEpoch: -1 };
+  const group = { groupId, topics: asked, memberId: null, memberEpoch: -1, requireStable };
   const fetched = await fetchGroup(group, version, at);
   return { topics: fetched.topics.map(withName), errorCode: fetched.errorCode };
 };
@@ -69,7 +72,7 @@ async function namesOf(
 }
 
 async function fetchNamed(
-  { groupId, memberId, memberEpoch, topics }: GroupAsked,
+  { groupId, memberId, memberEpoch, topics, requireStable }: GroupAsked,
   names: readonly (string | undefined)[] | null,
   version: number,
   { broker, access }: CallContext,
@@ -92,7 +95,7 @@ async function fetchNamed(
     PATIENT,
   );
   if (topics === null) {
-    const all = allTopics(offsets);
+    const all = allTopics(offsets, requireStable);
     const named = version < 10 ? all : await withIds(all, broker);
     return { groupId, errorCode: NO_ERROR, topics: named };
   }
@@ -105,7 +108,7 @@ async function fetchNamed(
       topicId: topic.topicId,
       partitions: topic.partitionIndexes.map((partition) =>
         errorCode === undefined
-          ? partitionOf(partition, offsetOf(name, partition))
+          ? partitionOf(partition, offsetOf(name, partition), requireStable)
           : { ...NOTHING, partitionIndex: partition, errorCode },
       ),
     };
@@ -113,10 +116,10 @@ async function fetchNamed(
   return { groupId, errorCode: NO_ERROR, topics: drafts };
 }
 
-function allTopics(offsets: readonly CommittedOffset[]): TopicDraft[] {
+function allTopics(offsets: readonly CommittedOffset[], requireStable: boolean): TopicDraft[] {
   return Array.from(byTopic(offsets), ([name, committed]) => ({
     name,
-    partitions: committed.map((one) => partitionOf(one.partition, one)),
+    partitions: committed.map((one) => partitionOf(one.partition, one, requireStable)),
   }));
 }
 
@@ -154,7 +157,11 @@ function refuseForNow(error: unknown): never {
 function partitionOf(
   partitionIndex: number,
   committed: CommittedOffset | undefined,
+  requireStable: boolean,
 ): TopicDraft['partitions'][number] {
+  if (requireStable && committed?.isUnstable === true) {
+    return { ...NOTHING, partitionIndex, errorCode: ERRORS.UNSTABLE_OFFSET_COMMIT.code };
+  }
   if (committed?.offset === undefined) return { ...NOTHING, partitionIndex, errorCode: NO_ERROR };
   const { offset, leaderEpoch = -1, metadata } = committed;
   return {

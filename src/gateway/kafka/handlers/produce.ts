@@ -1,19 +1,25 @@
 /**
  * Produce, 3 to 13: record batches, each with an outcome of its own. From 8 on with a sentence; from 10 on only for
- * partitions that this broker leads, with the new leader otherwise; from 13 on topics have ids for names. acks=0 has no answer; when
+ * partitions that this broker leads, with the new leader otherwise; from 12 on a write adds its partition to its
+ * transaction; from 13 on topics have ids for names. acks=0 has no answer; when
  * something is wrong there the connection ends, so that the client looks for the leaders again.
  */
 import type { Acks } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
+import type { TransactionClaim } from '../../../model/transactions.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
+import { isInTransaction } from '../../../record/transaction-marker.ts';
 import { CLOSE } from '../../close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
+import { inOlderWords } from '../transactions.ts';
 
 /** A client of an older version cannot be told who leads, so its batches are passed on. */
 const HINTS_FROM = 10;
+const ABORTABLE_FROM = 11;
+const ADDS_FROM = 12;
 /** Topics have ids for names. */
 const IDS_FROM = 13;
 
@@ -27,13 +33,16 @@ interface Writing {
   readonly acks: number;
   readonly timeoutMs: number;
   readonly hints: LeaderHints;
+  readonly transaction: TransactionClaim | undefined;
 }
 
 export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
-  const { acks, topicData } = body;
+  const { acks, topicData, transactionalId } = body;
   const timeoutMs = Math.min(Math.max(body.timeoutMs, 0), at.limits.produceTimeoutMsMax);
   const hints = new LeaderHints(at, version >= HINTS_FROM);
-  const writing = { at, version, acks, timeoutMs, hints };
+  const transaction =
+    transactionalId === null ? undefined : { transactionalId, addsPartition: version >= ADDS_FROM };
+  const writing = { at, version, acks, timeoutMs, hints, transaction };
   const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, writing)));
   if (acks !== 0) return { responses, nodeEndpoints: hints.endpoints };
   for (const { partitionResponses } of responses) {
@@ -68,12 +77,20 @@ interface Write {
 
 async function write(
   { topic, partition, records }: Write,
-  { at, version, acks, timeoutMs, hints }: Writing,
+  { at, version, acks, timeoutMs, hints, transaction }: Writing,
 ): Promise<PartitionOutcome> {
   try {
     if (topic === undefined) throw unknownTopicId();
     if (!isAcks(acks)) throw new BrokerError('INVALID_REQUIRED_ACKS');
-    const request = { topic, partition, acks, timeoutMs, records: withoutMuchElse(records) };
+    const request = {
+      topic,
+      partition,
+      acks,
+      timeoutMs,
+      records: withoutMuchElse(records),
+      // Some clients name their id also outside a transaction, where it needs no permission.
+      transaction: transaction && isInTransaction(records) ? transaction : undefined,
+    };
     const receipt = await (version < HINTS_FROM
       ? at.retried.write(request)
       : at.broker.own.produce(request));
@@ -87,7 +104,9 @@ async function write(
     };
   } catch (error) {
     const told = version < IDS_FROM ? error : withoutName(error, topic, at.access);
-    const refusal = partitionRefusal(told);
+    const refusal = partitionRefusal(
+      inOlderWords(told, { fenced: false, abortable: version >= ABORTABLE_FROM }),
+    );
     const currentLeader =
       topic === undefined ? undefined : await hints.of({ topic, partition }, refusal.errorCode);
     const recordErrors = recordErrorsOf(error);

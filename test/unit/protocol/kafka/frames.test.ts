@@ -107,7 +107,7 @@ describe('ApiVersions', () => {
 
 describe('a frame that comes in', () => {
   it('is unknown by its key, or by a version on either side of ours', () => {
-    const keys = [-1, 4, 24, 999].map((key) => [key, 0] as const);
+    const keys = [-1, 4, 38, 999].map((key) => [key, 0] as const);
     for (const [key, version] of [...keys, [0, 2], [0, 14], [1, 3], [11, 10], [3, -1]] as const) {
       const frame = new Uint8Array(10);
       new DataView(frame.buffer).setInt16(0, key);

@@ -134,6 +134,25 @@ export const KAFKAJS_ARGUMENTS: { readonly [Name in ApiName]?: (value: Loose) =>
     })),
   }),
   InitProducerId: (v) => ({ ...v, transactionTimeout: v.transactionTimeoutMs }),
+  AddPartitionsToTxn: (v) => ({
+    transactionalId: v.v3AndBelowTransactionalId,
+    producerId: v.v3AndBelowProducerId,
+    producerEpoch: v.v3AndBelowProducerEpoch,
+    topics: renamed(v.v3AndBelowTopics, (t) => ({ topic: t.name, partitions: t.partitions })),
+  }),
+  AddOffsetsToTxn: (v) => v,
+  EndTxn: (v) => ({ ...v, transactionResult: v.committed }),
+  TxnOffsetCommit: (v) => ({
+    ...v,
+    topics: renamed(v.topics, (t) => ({
+      topic: t.name,
+      partitions: renamed(t.partitions, (p) => ({
+        partition: p.partitionIndex,
+        offset: p.committedOffset,
+        metadata: p.committedMetadata,
+      })),
+    })),
+  }),
   DescribeAcls: (v) => acl({ ...v, resourceType: v.resourceTypeFilter }),
   CreateAcls: (v) => ({ creations: renamed(v.creations, acl) }),
   DeleteAcls: (v) => ({ filters: renamed(v.filters, acl) }),

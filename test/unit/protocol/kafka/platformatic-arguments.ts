@@ -97,6 +97,26 @@ export const PLATFORMATIC_ARGUMENTS: {
       partitions: t.partitions.map((p: Loose) => ({ ...p, partitionIndex: p.partition })),
     })),
   ],
+  AddPartitionsToTxn: (v, version) => [
+    version >= 4
+      ? v.transactions
+      : [
+          {
+            transactionalId: v.v3AndBelowTransactionalId,
+            producerId: v.v3AndBelowProducerId,
+            producerEpoch: v.v3AndBelowProducerEpoch,
+            topics: v.v3AndBelowTopics,
+          },
+        ],
+  ],
+  AddOffsetsToTxn: (v) => [v.transactionalId, v.producerId, v.producerEpoch, v.groupId],
+  EndTxn: (v) => [v.transactionalId, v.producerId, v.producerEpoch, v.committed],
+  TxnOffsetCommit: (v) => [
+    ...[v.transactionalId, v.groupId, v.producerId, v.producerEpoch],
+    ...[v.generationId, v.memberId, v.groupInstanceId, v.topics],
+  ],
+  DescribeTransactions: (v) => [v.transactionalIds],
+  ListTransactions: (v) => [v.stateFilters, v.producerIdFilters, v.durationFilter],
   DescribeAcls: (v) => [acl(v)],
   CreateAcls: (v) => [v.creations.map(acl)],
   DeleteAcls: (v) => [v.filters.map(acl)],

@@ -60,6 +60,7 @@ const UNREAD: Readonly<Record<string, readonly string[]>> = {
   'JoinGroup 6': ['protocolType', 'skipAssignment'],
   'JoinGroup 7': ['skipAssignment'],
   'JoinGroup 8': ['skipAssignment'],
+  'AddPartitionsToTxn 3': ['errorCode', 'transactionalId'],
   'DescribeLogDirs 2': ['errorCode', 'totalBytes', 'usableBytes'],
   'DescribeLogDirs 3': ['totalBytes', 'usableBytes'],
   'DescribeCluster 0': ['endpointType'],

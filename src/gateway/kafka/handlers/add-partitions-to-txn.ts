@@ -1,0 +1,64 @@
+/** AddPartitionsToTxn, 0 to 5: all partitions or none. Only Kafka's brokers ask to verify, so that is refused. */
+import { BrokerError, ERRORS } from '../../../model/errors.ts';
+import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
+import { byPartition } from '../by-partition.ts';
+import type { CallContext, Handler } from '../call.ts';
+import { NO_ERROR } from '../error-codes.ts';
+import { atCoordinator, transactionRefusal } from '../transactions.ts';
+
+type Wanted = RequestBody<'AddPartitionsToTxn'>['transactions'][number];
+type Results = NonNullable<ResponseDraft<'AddPartitionsToTxn'>['resultsByTopicV3AndBelow']>;
+
+const FENCED_FROM = 2;
+const SEVERAL_FROM = 4;
+
+export const addPartitionsToTxn: Handler<'AddPartitionsToTxn'> = async ({ version, body }, at) => {
+  if (version < SEVERAL_FROM) {
+    const wanted = {
+      transactionalId: body.v3AndBelowTransactionalId,
+      producerId: body.v3AndBelowProducerId,
+      producerEpoch: body.v3AndBelowProducerEpoch,
+      topics: body.v3AndBelowTopics,
+      verifyOnly: false,
+    };
+    return { resultsByTopicV3AndBelow: await add(wanted, version, at) };
+  }
+  const results = body.transactions.map(async (wanted) => ({
+    transactionalId: wanted.transactionalId,
+    topicResults: await add(wanted, version, at),
+  }));
+  return { errorCode: NO_ERROR, resultsByTransaction: await Promise.all(results) };
+};
+
+async function add(
+  { topics, verifyOnly, ...producer }: Wanted,
+  version: number,
+  at: CallContext,
+): Promise<Results> {
+  const resultsOf = (codeOf: (topic: string, partition: number) => number): Results =>
+    topics.map(({ name, partitions }) => ({
+      name,
+      resultsByPartition: partitions.map((partitionIndex) => ({
+        partitionIndex,
+        partitionErrorCode: codeOf(name, partitionIndex),
+      })),
+    }));
+  try {
+    if (verifyOnly) throw new BrokerError('CLUSTER_AUTHORIZATION_FAILED');
+    const partitions = topics.flatMap(({ name: topic, partitions: numbers }) =>
+      numbers.map((partition) => ({ topic, partition })),
+    );
+    const { refused } = await atCoordinator(at, (coordinator) =>
+      coordinator.transaction({ kind: 'add', ...producer, partitions }),
+    );
+    if (refused.length === 0) {
+      at.endings.added(producer);
+      return resultsOf(() => NO_ERROR);
+    }
+    const refusalOf = byPartition(refused);
+    return resultsOf((...tp) => ERRORS[refusalOf(...tp)?.error ?? 'OPERATION_NOT_ATTEMPTED'].code);
+  } catch (error) {
+    const { errorCode } = transactionRefusal(error, { fenced: version >= FENCED_FROM });
+    return resultsOf(() => errorCode);
+  }
+}

@@ -1,0 +1,55 @@
+/** TxnOffsetCommit, 0 to 5: offsets that count when their transaction commits. From 5 on it adds the group itself. */
+import { BrokerError } from '../../../model/errors.ts';
+import { byPartition } from '../by-partition.ts';
+import type { Handler } from '../call.ts';
+import { groupErrorCode } from '../error-codes.ts';
+import { identityOf, offsetsOf } from '../group-members.ts';
+import { atCoordinator, transactionRefusal } from '../transactions.ts';
+
+/** Older clients fail at COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+const LOADING_FROM = 2;
+const ABORTABLE_FROM = 4;
+const ADDS_FROM = 5;
+
+export const txnOffsetCommit: Handler<'TxnOffsetCommit'> = async ({ version, body }, at) => {
+  const { transactionalId, producerId, producerEpoch, topics } = body;
+  const draftOf = (codeOf: (topic: string, partition: number) => number) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({
+        partitionIndex,
+        errorCode: codeOf(name, partitionIndex),
+      })),
+    })),
+  });
+  try {
+    const { partitions } = await atCoordinator(at, (coordinator) =>
+      coordinator.group({
+        kind: 'commit-offsets',
+        ...identityOf(body),
+        offsets: topics.flatMap((topic) => offsetsOf(topic, topic.name)),
+        transaction: {
+          transactionalId,
+          producerId,
+          producerEpoch,
+          addsPartition: version >= ADDS_FROM,
+        },
+      }),
+    );
+    const outcomeOf = byPartition(partitions);
+    return draftOf((...tp) => groupErrorCode(outcomeOf(...tp)?.error));
+  } catch (error) {
+    const known = { fenced: false, abortable: version >= ABORTABLE_FROM };
+    const { errorCode } = transactionRefusal(asPassing(error, version), known);
+    return draftOf(() => errorCode);
+  }
+};
+
+/** Clients expect no CONCURRENT_TRANSACTIONS from the coordinator of a group. */
+function asPassing(error: unknown, version: number): unknown {
+  const name = error instanceof BrokerError ? error.errorName : undefined;
+  if (name !== 'CONCURRENT_TRANSACTIONS' && name !== 'COORDINATOR_LOAD_IN_PROGRESS') return error;
+  return new BrokerError(
+    version < LOADING_FROM ? 'COORDINATOR_NOT_AVAILABLE' : 'COORDINATOR_LOAD_IN_PROGRESS',
+  );
+}

@@ -1,0 +1,22 @@
+import { defineApi } from '../api.ts';
+import { bool, int16, int32, int64, string } from '../schema.ts';
+
+/** From version 5 on each transaction has its own epoch, and the response has the next one (KIP-890). */
+export const endTxn = defineApi({
+  key: 26,
+  name: 'EndTxn',
+  versions: '0-5',
+  flexibleFrom: 3,
+  request: {
+    transactionalId: string(),
+    producerId: int64(),
+    producerEpoch: int16(),
+    committed: bool(),
+  },
+  response: {
+    throttleTimeMs: int32({ default: 0 }),
+    errorCode: int16(),
+    producerId: int64({ versions: '5+', default: -1 }),
+    producerEpoch: int16({ versions: '5+', default: -1 }),
+  },
+});

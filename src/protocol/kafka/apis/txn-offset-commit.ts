@@ -1,0 +1,35 @@
+import { defineApi } from '../api.ts';
+import { int16, int32, int64, string, structs } from '../schema.ts';
+
+/** Version 2 has the leader epoch, 3 names the member (KIP-447), 5 needs no AddOffsetsToTxn before it (KIP-890). */
+export const txnOffsetCommit = defineApi({
+  key: 28,
+  name: 'TxnOffsetCommit',
+  versions: '0-5',
+  flexibleFrom: 3,
+  request: {
+    transactionalId: string(),
+    groupId: string(),
+    producerId: int64(),
+    producerEpoch: int16(),
+    generationId: int32({ versions: '3+', default: -1 }),
+    memberId: string({ versions: '3+' }),
+    groupInstanceId: string({ versions: '3+', nullable: true, default: null }),
+    topics: structs({
+      name: string(),
+      partitions: structs({
+        partitionIndex: int32(),
+        committedOffset: int64(),
+        committedLeaderEpoch: int32({ versions: '2+', default: -1 }),
+        committedMetadata: string({ nullable: true }),
+      }),
+    }),
+  },
+  response: {
+    throttleTimeMs: int32({ default: 0 }),
+    topics: structs({
+      name: string(),
+      partitions: structs({ partitionIndex: int32(), errorCode: int16() }),
+    }),
+  },
+});

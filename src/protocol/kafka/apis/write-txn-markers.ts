@@ -1,0 +1,29 @@
+import { defineApi } from '../api.ts';
+import { bool, int16, int32, int64, int8, list, string, structs } from '../schema.ts';
+
+/** Kafka's coordinators send it to the leaders of partitions, and its admin client to abort a hanging transaction. */
+export const writeTxnMarkers = defineApi({
+  key: 27,
+  name: 'WriteTxnMarkers',
+  versions: '1-2',
+  flexibleFrom: 1,
+  request: {
+    markers: structs({
+      producerId: int64(),
+      producerEpoch: int16(),
+      transactionResult: bool(),
+      topics: structs({ name: string(), partitionIndexes: list(int32()) }),
+      coordinatorEpoch: int32(),
+      transactionVersion: int8({ versions: '2+' }),
+    }),
+  },
+  response: {
+    markers: structs({
+      producerId: int64(),
+      topics: structs({
+        name: string(),
+        partitions: structs({ partitionIndex: int32(), errorCode: int16() }),
+      }),
+    }),
+  },
+});
