@@ -180,7 +180,7 @@ export interface FetchResult {
 export interface ListOffsetsRequest extends TopicPartition {
   /**
    * `timestampMs` finds the first record with this timestamp or a later one. `from` finds the first record from this
-   * offset on, with the time of its batch.
+   * offset on, with the time of its batch. A search that ends early gives the offset that it came to, without a time.
    */
   readonly at:
     | { readonly kind: 'earliest' }

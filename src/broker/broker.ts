@@ -137,6 +137,7 @@ export class Broker implements LocalBroker {
       replicaOf: (tp) => this.own.replicaOf(tp),
       describeReplica: (tp) => this.own.describeReplica(tp),
       deleteRecords: (request) => this.deleteRecords(request),
+      transaction: (request) => this.transaction(request),
       askEach: (question, asked, brokers = metadata.image.brokers.map(({ nodeId }) => nodeId)) =>
         askEach(this.answering, brokers, question, asked),
     };

@@ -281,6 +281,7 @@ export class BrokerNode {
         skippedSince: this.skippedTime.since,
         admit: this.admit,
         remember: (event) => this.history.rememberGroup(event),
+        listOffsets: (request) => this.broker.listOffsets(request),
         offsetAt: async (tp, kind) => {
           const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
           return offset;

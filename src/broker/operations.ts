@@ -19,6 +19,7 @@ export { listQuotas } from './operations/list-quotas.ts';
 export { listUsers } from './operations/list-users.ts';
 export { logSizes } from './operations/log-sizes.ts';
 export { movePartitions } from './operations/move-partitions.ts';
+export { openTransactions } from './operations/open-transactions.ts';
 export { describePartitionHistory } from './operations/partition-history.ts';
 export { describeRaftGroup } from './operations/raft-group.ts';
 export { registerBroker } from './operations/register-broker.ts';

@@ -35,6 +35,8 @@ const OUTCOMES: Readonly<Record<string, string>> = {
   '/v1/rights': OPEN,
   '/v1/topics/TOPIC/groups': EMPTY,
   '/v1/schemas/7': 'TOPIC_AUTHORIZATION_FAILED',
+  '/v1/transactions': 'CLUSTER_AUTHORIZATION_FAILED',
+  '/v1/topics/TOPIC/transactions': 'TOPIC_AUTHORIZATION_FAILED',
   '/v1/moves': 'CLUSTER_AUTHORIZATION_FAILED',
   '/v1/partitions/TOPIC/0': 'TOPIC_AUTHORIZATION_FAILED',
   '/v1/partitions/TOPIC/0/raft': 'TOPIC_AUTHORIZATION_FAILED',

@@ -18,6 +18,7 @@ import {
   listQuotas,
   listUsers,
   movePartitions,
+  openTransactions,
   registerBroker,
   setBrokerState,
 } from '../../src/broker/operations.ts';
@@ -122,6 +123,7 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'partition-history': (client, names) => partitionHistory(client, partitionOf(names)),
   'list-lags': (client) => client.ask(listLags, {}),
   'log-sizes': (client, { topic }) => partitionSizes(client, topic),
+  'open-transactions': (client, { topic }) => client.ask(openTransactions, { topic }),
   'list-loads': (client) => brokersAtWork(client),
   'broker-settings': (client) => client.ask(brokerSettings, { nodeId: nodeId(1) }),
   'broker-disk': (client) => client.ask(brokerDisk, { nodeId: nodeId(1) }),

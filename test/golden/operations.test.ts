@@ -22,6 +22,7 @@ import {
   listQuotas,
   listUsers,
   movePartitions,
+  openTransactions,
   registerBroker,
   setBrokerState,
 } from '../../src/broker/operations.ts';
@@ -68,6 +69,8 @@ const STATE = '{"role":"leader","term":2,"messages":[]}';
 const LOAD = '{"leads":2,"traffic":{}}';
 const SETTINGS = '[{"name":"rack","value":"a","source":"broker","changesAtRunTime":false}]';
 const DISK = '{"path":"/data","logs":[],"space":{"size":9,"available":5}}';
+const OPEN =
+  '[{"topic":"orders","partition":3,"producerId":7,"producerEpoch":1,"firstOffset":5,"openMs":900,"waiting":4}]';
 const AWAY = { nodeId: 2, problem: 'It is away.' };
 const DIRECTORY = uuid('AAAAAAAAAAAAAAAAAAAABA');
 
@@ -298,6 +301,16 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       answer: { logSizes: { brokers: [{ nodeId: 1, sizes: '[]' }] } },
     },
   ],
+  'open-transactions': [
+    {
+      ask: (broker) => broker.ask(openTransactions, { topic: 'orders' }),
+      answer: { openTransactions: { brokers: [{ nodeId: 1, open: OPEN }, AWAY] } },
+    },
+    {
+      ask: (broker) => broker.ask(openTransactions, { topic: undefined }),
+      answer: { openTransactions: { brokers: [{ nodeId: 1, open: '[]' }] } },
+    },
+  ],
   'list-loads': [
     {
       ask: (broker) => broker.ask(listLoads, {}),
@@ -402,6 +415,16 @@ const PEERS: Readonly<Record<string, readonly Case<RemoteBroker, PeerAnswer>[]>>
   'log-sizes': [
     { ask: questionOf(logSizes, { topic: 'orders' }), answer: { logSizes: '[]' } },
     { ask: questionOf(logSizes, { topic: undefined }), answer: { logSizes: '[]' } },
+  ],
+  'open-transactions': [
+    {
+      ask: questionOf(openTransactions, { topic: 'orders', suspects: [7, 2 ** 40] }),
+      answer: { openTransactions: OPEN },
+    },
+    {
+      ask: questionOf(openTransactions, { topic: undefined, suspects: [] }),
+      answer: { openTransactions: '[]' },
+    },
   ],
   'list-loads': [{ ask: questionOf(listLoads, {}), answer: { load: LOAD } }],
   'broker-settings': [{ ask: questionOf(brokerSettings, {}), answer: { settings: SETTINGS } }],

@@ -3,6 +3,7 @@ import type { BrokerApi, ProduceReceipt, ProduceRequest } from '../../src/broker
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../src/model/transactions.ts';
 import { endFor, type Isolation } from '../../src/partition/reader.ts';
+import type { Replica } from '../../src/partition/replica.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/records.ts';
 import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
@@ -122,4 +123,19 @@ export async function valuesIn(
     }
     if (next >= endFor(result, isolation)) return values;
   }
+}
+
+/**
+ * Leaves a transaction in a partition that no coordinator knows, as after a restore of some directories from older backups. No
+ * request can do that, so this writes to the leader's replica itself.
+ */
+export async function leaveHanging(
+  leader: Replica,
+  { producerId: id, producerEpoch: epoch }: ProducerIdentity,
+): Promise<void> {
+  const producer = { id, epoch, baseSequence: 0 };
+  const builder = new BatchBuilder({ kind: 'transactional', producer });
+  builder.append({ key: null, value: encoder.encode('hanging'), timestampMs: 1000 });
+  const wait = { deadlineMs: Number.MAX_SAFE_INTEGER, replicasMin: 1 };
+  await leader.append({ bytes: builder.finish(), offsetCount: 1, wait }).committed;
 }

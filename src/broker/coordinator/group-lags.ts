@@ -2,6 +2,7 @@
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { LogEnds } from '../replicas/log-ends.ts';
+import type { EmptyTails } from './empty-tails.ts';
 import { EndTimes } from './end-times.ts';
 import type { GroupRouter } from './group-router.ts';
 
@@ -26,13 +27,15 @@ const LOOKED_AT_MAX = 50_000;
 export class GroupLagView {
   private readonly groups: GroupRouter;
   private readonly logs: LogEnds;
+  private readonly tails: Pick<EmptyTails, 'lag'>;
   private readonly clock: Clock;
   private readonly times = new EndTimes(SHOWN_MAX);
   private lags: GroupLags | undefined;
 
-  constructor(groups: GroupRouter, logs: LogEnds, clock: Clock) {
+  constructor(groups: GroupRouter, logs: LogEnds, tails: Pick<EmptyTails, 'lag'>, clock: Clock) {
     this.groups = groups;
     this.logs = logs;
+    this.tails = tails;
     this.clock = clock;
   }
 
@@ -47,7 +50,7 @@ export class GroupLagView {
 
   private measure(): GroupLags {
     const nowMs = this.clock.monotonic();
-    const found: (Place & { readonly offset: number; readonly records: number })[] = [];
+    const found: (Place & Record<'offset' | 'records' | 'end', number>)[] = [];
     let omitted = 0;
     for (const place of placesOf(this.groups, this.logs)) {
       if (found.length >= LOOKED_AT_MAX) {
@@ -57,16 +60,16 @@ export class GroupLagView {
       const { offset } = place;
       const end = this.logs.get(place, 'latest');
       if (end === undefined || offset === undefined) continue;
-      found.push({ ...place, offset, records: Math.max(0, end - offset) });
+      found.push({ ...place, offset, records: this.tails.lag(place, offset, end), end });
     }
     if (found.length > SHOWN_MAX) {
       found.sort((a, b) => b.records - a.records);
       omitted += found.length - SHOWN_MAX;
       found.length = SHOWN_MAX;
     }
-    const shown = found.map(({ groupId, topic, partition, offset, records }) => {
+    const shown = found.map(({ groupId, topic, partition, offset, records, end }) => {
       const name = showTopicPartition({ topic, partition });
-      this.times.note(name, offset + records, nowMs);
+      this.times.note(name, Math.max(offset, end), nowMs);
       const seconds = records === 0 ? 0 : this.times.ageMs(name, offset, nowMs) / 1000;
       return { groupId, topic, partition, records, seconds };
     });

@@ -9,6 +9,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
 import type { Random } from '../../platform/random.ts';
+import { EmptyTails, type EmptyTailsModules } from './empty-tails.ts';
 import { GroupLagView } from './group-lags.ts';
 import { LogStarts } from './log-starts.ts';
 import { observeGroups, showGroups } from './metrics.ts';
@@ -44,6 +45,7 @@ export interface GroupHostingModules {
   readonly remember: (event: GroupEvent) => void;
   /** Where the log of a partition begins, or its high watermark, wherever it is led. */
   readonly offsetAt: LogEndsModules['offsetAt'];
+  readonly listOffsets: EmptyTailsModules['listOffsets'];
   readonly admit: Admit;
 }
 
@@ -66,6 +68,7 @@ export function hostGroups(
   const observer = observeGroups(meter, logger, modules.remember);
   const office = { settings: groupSettingsOf(config), commitMsMax: config.offsetsCommitTimeoutMs };
   const logs = new LogEnds(modules);
+  const tails = new EmptyTails(modules);
   const router = new GroupRouter(
     {
       self,
@@ -86,7 +89,7 @@ export function hostGroups(
         },
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
-      trails: new LagTrails(logs),
+      trails: new LagTrails(logs, tails),
       topic: new StateTopic(
         {
           name: GROUPS_TOPIC,
@@ -108,7 +111,7 @@ export function hostGroups(
         }),
     },
   );
-  showGroups(meter, router, new GroupLagView(router, logs, modules.clock));
+  showGroups(meter, router, new GroupLagView(router, logs, tails, clock));
   return router;
 }
 

@@ -7,6 +7,7 @@ import type { OffsetTrail } from '../../group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { LogEnds } from '../replicas/log-ends.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
+import type { EmptyTails } from './empty-tails.ts';
 import type { GroupOffice } from './office.ts';
 
 interface Trail {
@@ -51,13 +52,15 @@ const MEASURED_AT_ONCE = 5000;
 
 export class LagTrails {
   private readonly logs: Pick<LogEnds, 'get' | 'known'>;
+  private readonly tails: Pick<EmptyTails, 'lag'>;
   /** The one that was measured last is at the end. */
   private readonly trails = new Map<string, Trail>();
   private readonly details = new Map<string, ByPartition>();
   private partitions = 0;
 
-  constructor(logs: Pick<LogEnds, 'get' | 'known'>) {
+  constructor(logs: Pick<LogEnds, 'get' | 'known'>, tails: Pick<EmptyTails, 'lag'>) {
     this.logs = logs;
+    this.tails = tails;
   }
 
   /** Leaders on other brokers are not asked for that. */
@@ -146,7 +149,8 @@ export class LagTrails {
       const name = showTopicPartition(place);
       const end = endOf(place, 'latest');
       const from = place.offset ?? endOf(place, 'earliest');
-      const lag = end === undefined || from === undefined ? undefined : Math.max(0, end - from);
+      const lag =
+        end === undefined || from === undefined ? undefined : this.tails.lag(place, from, end);
       sum = sum === undefined || lag === undefined ? undefined : sum + lag;
       details.set(name, withSample(detailsBefore?.get(name), { atMs, lag, isNew }));
     }

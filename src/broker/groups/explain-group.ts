@@ -9,10 +9,11 @@ import type { Leadership } from '../history/leaderships.ts';
 import { explainLosses, lossesOf, type Loss } from './explain-losses.ts';
 import { explainMembers } from './explain-members.ts';
 import { explainPartitions, explainQuota, type Surroundings } from './explain-partitions.ts';
+import { explainTransactions, type TransactionFacts } from './explain-transactions.ts';
 import { clockTime, counted, showDuration, showPartitions, type Finding } from './finding.ts';
 import type { GroupView } from './group-view.ts';
 
-export interface GroupFacts extends Surroundings {
+export interface GroupFacts extends Surroundings, TransactionFacts {
   readonly nowMs: number;
   readonly view: GroupView;
   /** The oldest first. */
@@ -37,6 +38,7 @@ export function explainGroup(facts: GroupFacts): Finding[] {
   });
   const findings = [
     ...explainPartitions(view, facts, nowMs),
+    ...explainTransactions(view, facts, nowMs),
     ...expired(facts),
     ...explainMembers(view, facts),
     ...lostAgain(losses, facts),
@@ -59,10 +61,11 @@ const ON_ITS_WAY_MS = 10_000;
 
 function wasAllReadAt({ partitions }: GroupView, ms: number): boolean {
   if (partitions.length === 0) return false;
-  return partitions.every(({ lag, unreadSinceMs, committedAtMs = 0 }) => {
+  return partitions.every(({ lag, heldAt, unreadSinceMs, committedAtMs = 0 }) => {
     // Others have read since.
     if (committedAtMs > ms) return false;
-    return lag === 0 || (unreadSinceMs !== undefined && unreadSinceMs > ms + ON_ITS_WAY_MS);
+    if (lag === 0 || heldAt !== undefined) return true;
+    return unreadSinceMs !== undefined && unreadSinceMs > ms + ON_ITS_WAY_MS;
   });
 }
 
@@ -135,7 +138,9 @@ function spare({ group, partitions }: GroupView): Finding[] {
 
 /** The group reads, but not fast enough. */
 function pace(facts: GroupFacts): Finding[] {
-  const growing = facts.view.partitions.filter(({ trend }) => trend === 'growing');
+  const growing = facts.view.partitions.filter(
+    ({ trend, heldAt }) => trend === 'growing' && heldAt === undefined,
+  );
   if (growing.length === 0) return [];
   const lag = lagOf({ partitions: growing });
   const names = growing.map(showTopicPartition);

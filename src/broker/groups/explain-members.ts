@@ -4,6 +4,7 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerEvent } from '../history/event.ts';
 import type { Leadership } from '../history/leaderships.ts';
 import { explainTakeover } from './explain-coordinator.ts';
+import { waitsForTransaction } from './explain-transactions.ts';
 import {
   clockTime,
   counted,
@@ -113,7 +114,7 @@ function explainAwaited(
 function explainStanding(member: Present, nowMs: number): Finding | undefined {
   const { who, joinedAtMs = 0, heardAtMs, reads } = member;
   const standing = reads.filter((one) => {
-    if (one.lag === undefined || one.lag === 0) return false;
+    if (one.lag === undefined || one.lag === 0 || waitsForTransaction(one)) return false;
     if (one.trend === 'draining' || one.trend === 'keeping-up') return false;
     return nowMs - waitingSince(one, joinedAtMs) > STUCK_MS;
   });

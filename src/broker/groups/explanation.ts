@@ -9,7 +9,9 @@ import { groupHistory } from '../operations/group-history.ts';
 import type { JoinedHistory } from '../operations/histories.ts';
 import type { Leadership } from '../history/leaderships.ts';
 import { partitionHistory } from '../operations/partition-history.ts';
+import { viewTransactions, type TransactionView } from '../health/transaction-view.ts';
 import { explainGroup, type GroupFacts } from './explain-group.ts';
+import { waitsForTransaction } from './explain-transactions.ts';
 import type { Finding } from './finding.ts';
 import { viewGroup, type GroupView } from './group-view.ts';
 
@@ -24,7 +26,7 @@ export interface GroupExplanation {
   readonly notAsked: readonly SilentBroker[];
 }
 
-type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask' | 'describeTopics'>;
+type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask' | 'describeTopics' | 'transaction'>;
 
 /** Undefined if there is no such group. */
 export async function explanationOf(
@@ -45,31 +47,58 @@ async function factsOf(
 ): Promise<Omit<GroupFacts, 'events'> & { readonly history: JoinedHistory }> {
   const { groupId } = view.group;
   const topics = [...new Set(view.signs?.members.flatMap((member) => member.topics))];
-  const [history, moves, quotas, described, offices] = await Promise.all([
+  const offsetsPartition = await ifAllowed(offsetsPartitionOf(broker, groupId), undefined);
+  const [history, moves, quotas, described, offices, transactions] = await Promise.all([
     ifAllowed(groupHistory(broker, groupId), NO_HISTORY),
     ifAllowed(broker.ask(listMoves, {}), []),
     ifAllowed(broker.ask(listQuotas, {}), []),
     topics.length === 0 ? [] : ifAllowed(broker.describeTopics(topics), []),
-    ifAllowed(officesOf(broker, groupId), []),
+    ifAllowed(officesOf(broker, offsetsPartition), []),
+    transactionsBefore(broker, view),
   ]);
   const unknownTopics = described
     .filter(({ error }) => error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
     .map(({ name }) => name);
   const lastEventMs = history.events.at(-1)?.atMs ?? 0;
   return {
-    ...{ view, history, moves, quotas, unknownTopics, offices },
+    ...{ view, history, moves, quotas, unknownTopics, offices, transactions, offsetsPartition },
     // Without an answer of the coordinator, the history is the only clock of the cluster.
     nowMs: view.signs?.atMs ?? lastEventMs,
   };
 }
 
-/** Finds the brokers that have coordinated the group, the oldest first. */
-async function officesOf(broker: Asking, groupId: string): Promise<readonly Leadership[]> {
+async function offsetsPartitionOf(broker: Asking, groupId: string): Promise<number | undefined> {
   const [described] = await broker.describeTopics([GROUPS_TOPIC]);
   const count = described?.partitions.length ?? 0;
-  if (count === 0) return [];
-  const partition = partitionOfGroup(groupId, count);
+  return count === 0 ? undefined : partitionOfGroup(groupId, count);
+}
+
+/** Finds the brokers that have coordinated the group, the oldest first. */
+async function officesOf(
+  broker: Asking,
+  partition: number | undefined,
+): Promise<readonly Leadership[]> {
+  if (partition === undefined) return [];
   return (await partitionHistory(broker, { topic: GROUPS_TOPIC, partition })).leaderships;
+}
+
+/** A client that may not describe the cluster is told of the transactions in so many of its topics. */
+const TOPICS_MAX = 5;
+
+async function transactionsBefore(
+  broker: Asking,
+  { partitions }: GroupView,
+): Promise<readonly TransactionView[]> {
+  const topics = [...new Set(partitions.filter(waitsForTransaction).map(({ topic }) => topic))];
+  if (topics.length === 0) return [];
+  const all = await ifAllowed(viewTransactions(broker), undefined);
+  if (all !== undefined) return all.transactions;
+  const each = await Promise.all(
+    topics
+      .slice(0, TOPICS_MAX)
+      .map((topic) => ifAllowed(viewTransactions(broker, topic), undefined)),
+  );
+  return each.flatMap((one) => one?.transactions ?? []);
 }
 
 const NO_HISTORY: JoinedHistory = { events: [], notAsked: [] };

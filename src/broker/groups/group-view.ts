@@ -30,6 +30,8 @@ export interface PartitionView extends CommittedOffset {
   readonly lag: number | undefined;
   /** When the first unread record was written. */
   readonly unreadSinceMs: number | undefined;
+  /** The group has read all that lies before the open transaction at this offset. */
+  readonly heldAt?: number;
   readonly trend: LagTrend | undefined;
   readonly samples: readonly LagSample[];
   readonly memberId: string | undefined;
@@ -46,6 +48,8 @@ const ASKED_AT_ONCE = 32;
 const ENDS_MAX = 2000;
 /** The age of the first unread record is looked up for so many partitions with the largest lags. */
 const AGES_MAX = 64;
+/** And for those with at most this lag: it may consist of markers and aborted records alone. */
+const SMALL_LAG = 100;
 /** A client that commits without being a member counts as a reader for this long after each commit. */
 const COMMITS_SHOW_READER_MS = 60_000;
 /** Two measurements that are closer together show no trend. */
@@ -160,14 +164,44 @@ async function withAges(
   partitions: readonly PartitionView[],
 ): Promise<readonly PartitionView[]> {
   const behind = partitions.filter(({ lag = 0 }) => lag > 0);
-  const asked = behind.toSorted((a, b) => b.lag! - a.lag!).slice(0, AGES_MAX);
-  const ages = await eachOf(asked, async (one) => {
-    const from = Math.max(one.offset ?? 0, one.start ?? 0);
-    const found = await offsetAt(broker, one, { kind: 'record', from }).catch(() => undefined);
-    return [one, found?.timestampMs] as const;
+  const sorted = behind.toSorted((a, b) => b.lag! - a.lag!);
+  const looked = await eachOf(sorted, async (one, index) => {
+    const isWanted = index < AGES_MAX || one.lag! <= SMALL_LAG;
+    return [one, await withUnread(broker, one, isWanted).catch(() => one)] as const;
   });
-  const sinceMs = new Map(ages);
-  return partitions.map((one) => ({ ...one, unreadSinceMs: sinceMs.get(one) }));
+  const changed = new Map(looked);
+  return partitions.map((one) => changed.get(one) ?? one);
+}
+
+/** Looks at what lies before the group. Without `isWanted`, only where a transaction is open: it may need the disk. */
+async function withUnread(
+  broker: Asking,
+  one: PartitionView,
+  isWanted: boolean,
+): Promise<PartitionView> {
+  const { topic, partition, offset, start = 0, end = 0 } = one;
+  const from = Math.max(offset ?? 0, start);
+  const committed = { topic, partition, readCommitted: true };
+  const { offset: stable = end } = await broker.listOffsets({
+    ...committed,
+    at: { kind: 'latest' },
+  });
+  if (!isWanted && stable >= end) return one;
+  const at = { kind: 'record', from } as const;
+  // Only a reader of uncommitted records gets beyond an open transaction.
+  const readCommitted = from <= stable;
+  const next = await broker.listOffsets({ topic, partition, at, readCommitted });
+  if (next.offset !== undefined) return { ...one, unreadSinceMs: next.timestampMs };
+  if (readCommitted && stable < end) {
+    const first = await offsetAt(broker, one, { kind: 'record', from: stable });
+    return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
+  }
+  // What retention has removed before the group read it stays a lag.
+  if (from > (offset ?? from)) return one;
+  const samples = one.samples.map((sample) =>
+    sample.lag === one.lag ? { ...sample, lag: 0 } : sample,
+  );
+  return { ...one, lag: 0, samples, trend: one.trend === 'unread' ? 'unread' : trendOf(samples) };
 }
 
 function offsetAt(

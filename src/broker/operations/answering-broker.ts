@@ -11,6 +11,7 @@ import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts
 import type { ConfigEntry } from '../../model/topics.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
+import type { BrokerApi } from '../api.ts';
 import type { AclAuthorizer } from '../guard/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../history/history-reader.ts';
 import type { Offices } from '../history/offices.ts';
@@ -55,6 +56,8 @@ export interface AnsweringBroker {
   readonly deleteRecords: (
     request: TopicPartition & { readonly beforeOffset: number },
   ) => Promise<unknown>;
+  /** Asks the coordinators, whatever the client may see. */
+  readonly transaction: BrokerApi['transaction'];
   /** Each of these brokers, or every one of the cluster. */
   readonly askEach: <Asked, Own>(
     question: BrokerQuestion<Asked, Own>,

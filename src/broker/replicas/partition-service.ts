@@ -22,6 +22,7 @@ import {
 import { ReadAllowance } from '../../record/read-allowance.ts';
 import { isInTransaction } from '../../record/transaction-marker.ts';
 import { validateIncomingBatch } from '../../record/validate.ts';
+import { endOffsetOf } from '../../storage/find-timestamp.ts';
 import type {
   FetchRequest,
   FetchResult,
@@ -262,7 +263,7 @@ export class PartitionService {
     }
     const end = await confirmedEnd(replica, request.readCommitted);
     if (at.kind === 'latest') return listed(replica, end);
-    if (at.kind === 'record') return recordFrom(replica, at.from);
+    if (at.kind === 'record') return recordFrom(replica, at.from, end, request.readCommitted);
     const found = await findCommitted(replica, at.timestampMs, end);
     return found === undefined ? listed(replica, undefined) : listedRecord(found);
   }
@@ -279,13 +280,20 @@ async function confirmedEnd(replica: Replica, isStable = false): Promise<Offset>
   return isStable ? offset(Math.min(end, replica.lastStableOffset)) : end;
 }
 
-async function recordFrom(replica: Replica, from: number): Promise<ListedOffset> {
+async function recordFrom(
+  replica: Replica,
+  from: number,
+  end: Offset,
+  isStable = false,
+): Promise<ListedOffset> {
   const start = Math.max(from, replica.log.logStartOffset);
-  const [batch] =
-    (await readKnownCommitted(replica, { offset: start, bytesMax: 1, readUncommitted: true }))
-      ?.batches ?? [];
-  // Compaction may have left none.
-  if (batch === undefined || recordsCountAt(batch) === 0) return listed(replica, undefined);
+  const wanted = { offset: start, bytesMax: 1, readUncommitted: !isStable };
+  const [batch] = (await readKnownCommitted(replica, wanted))?.batches ?? [];
+  // Compaction may have left none, or the rest is markers and aborted records.
+  if (batch === undefined || recordsCountAt(batch) === 0) {
+    const reached = batch === undefined ? offset(start) : endOffsetOf(batch);
+    return listed(replica, reached < end ? reached : undefined);
+  }
   const first = offset(Math.max(start, baseOffsetAt(batch)));
   return { ...listed(replica, first), timestampMs: startTimestampAt(batch) };
 }

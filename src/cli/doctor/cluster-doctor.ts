@@ -17,19 +17,21 @@ import { ok, problem, type Check } from './check.ts';
 import { agreementChecks } from './agreement-checks.ts';
 import { markConsequences } from './consequences.ts';
 import { groupChecks, groupsOf } from './group-checks.ts';
+import { transactionChecks, transactionsOf } from './transaction-checks.ts';
 
 const ANSWER_MS_MAX = 5000;
 const ASKED_AT_ONCE = 16;
 
 export async function examineCluster(options: BrokerOption): Promise<Check[]> {
   return await withCluster(options, async (client, connector) => {
-    const { cluster, health, self, groups, upgrade } = await retrying(
+    const { cluster, health, self, groups, transactions, upgrade } = await retrying(
       () =>
         client.use(async (broker) => ({
           cluster: await broker.describeCluster(),
           health: await broker.clusterHealth(),
           self: await broker.ask(describeSelf, { metrics: [] }),
           groups: await groupsOf(broker),
+          transactions: await transactionsOf(broker),
           upgrade: await readUpgradeState(broker).catch(() => undefined),
         })),
       retryingAtStart(mayReadAgain),
@@ -43,6 +45,7 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     const checks = [
       ...healthChecks(health),
       ...groupChecks(groups),
+      ...transactionChecks(transactions),
       ...asked.map(({ check }) => check),
       ...kafka,
       ...found.flatMap(brokerChecks),

@@ -1,19 +1,40 @@
 /** Whether consumer groups keep up. One that does not is no fault of the cluster, but operators want to know. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
+import { viewGroup } from '../../broker/groups/group-view.ts';
 import type { GroupListing } from '../../group/requests.ts';
 import { showCount } from '../show.ts';
 import { ok, problem, type Check } from './check.ts';
 
 /** Further ones are seen with `group list`. */
 const GROUPS_MAX = 10;
+/** Each asks the leaders of all its partitions. */
+const LOOKED_AT_MAX = 100;
 
-/** Undefined if nobody can tell, for instance because a coordinator has just begun. */
-export async function groupsOf(
-  broker: Pick<BrokerApi, 'group'>,
-): Promise<readonly GroupListing[] | undefined> {
+type Asking = Pick<BrokerApi, 'group' | 'listOffsets'>;
+
+/**
+ * Leaves out groups that only wait for a transaction: its own check names it. Undefined if nobody can tell, for instance because
+ * a coordinator has just begun.
+ */
+export async function groupsOf(broker: Asking): Promise<readonly GroupListing[] | undefined> {
   const listed = await broker.group<'list'>({ kind: 'list', withLag: true }).catch(() => undefined);
-  return listed?.groups;
+  if (listed === undefined) return undefined;
+  const behind = listed.groups.filter(({ trend }) => trend === 'growing');
+  const held = new Set<GroupListing>();
+  for (const [at, group] of behind.slice(0, LOOKED_AT_MAX).entries()) {
+    if (at - held.size >= GROUPS_MAX) break;
+    if (await isHeldBack(broker, group.groupId)) held.add(group);
+  }
+  return listed.groups.filter((group) => !held.has(group));
+}
+
+async function isHeldBack(broker: Asking, groupId: string): Promise<boolean> {
+  const { partitions = [] } = (await viewGroup(broker, groupId).catch(() => undefined)) ?? {};
+  return (
+    partitions.some(({ heldAt }) => heldAt !== undefined) &&
+    partitions.every(({ heldAt, trend }) => heldAt !== undefined || trend !== 'growing')
+  );
 }
 
 export function groupChecks(groups: readonly GroupListing[] | undefined): Check[] {

@@ -48,11 +48,12 @@ function membersOf({ group, signs }: GroupView): object[] {
 
 function showPartition(one: PartitionView): object {
   const { topic, partition, offset, leaderEpoch, metadata, start, end, lag } = one;
-  const { trend, unreadSinceMs, committedAtMs, memberId, samples } = one;
+  const { trend, unreadSinceMs, committedAtMs, memberId, samples, heldAt } = one;
   return {
     ...{ topic, partition, offset, metadata },
     ...(leaderEpoch === undefined ? {} : { leaderEpoch }),
     ...{ highWatermark: end, lag, trend, unreadSinceMs, committedAtMs, memberId },
+    ...(heldAt === undefined ? {} : { heldAt }),
     logStartOffset: start,
     lags: samples.map((sample) => [sample.atMs, sample.lag]),
   };

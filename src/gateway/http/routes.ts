@@ -16,6 +16,7 @@ import { consoleFile, frontPage } from './front-page.ts';
 import { showTopic, showTopicSummaries } from '../../broker/topic-views.ts';
 import { explain, showGroup } from './groups.ts';
 import type { NamedRoute, Route, RouteModules } from './route.ts';
+import { showTransactions } from './transactions.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 /** The content type that Prometheus expects. */
@@ -79,6 +80,7 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
   ],
   ['/v1/moves', async ({ broker }) => json(200, await movesNow(broker))],
   ['/v1/groups', async ({ broker }) => json(200, await listGroups(broker))],
+  ['/v1/transactions', async (modules) => json(200, await showTransactions(modules))],
   ...ADMINISTRATION,
 ]);
 
@@ -111,6 +113,11 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
         const { groups } = await broker.group({ kind: 'list', withLag: true, topic });
         return json(200, { groups });
       },
+  },
+  {
+    shown: '/v1/topics/TOPIC/transactions',
+    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/transactions$/,
+    routeTo: (topic) => async (modules) => json(200, await showTransactions(modules, topic)),
   },
   ...OF_ONE_BROKER,
   {

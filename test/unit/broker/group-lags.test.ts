@@ -16,7 +16,8 @@ function viewOf(groups: number): GroupLagView {
   };
   const hosted = [{ officeIfAny: { assigned: () => [] }, image }];
   const logs = { get: () => groups } as unknown as LogEnds;
-  return new GroupLagView({ hosted } as unknown as GroupRouter, logs, clock);
+  const tails = { lag: (_: unknown, from: number, end: number) => end - from };
+  return new GroupLagView({ hosted } as unknown as GroupRouter, logs, tails, clock);
 }
 
 test('a few groups are all shown', () => {

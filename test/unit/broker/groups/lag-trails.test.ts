@@ -19,10 +19,13 @@ class World {
   /** Commits ask no other broker, so they may not know it. */
   isEndKnown = true;
   readonly image = new GroupImage();
-  readonly trails = new LagTrails({
-    get: (tp, end) => this.lookUp(tp, end),
-    known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
-  });
+  readonly trails = new LagTrails(
+    {
+      get: (tp, end) => this.lookUp(tp, end),
+      known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
+    },
+    { lag: (_tp, from, end) => Math.max(0, end - from) },
+  );
   readonly replica = { image: this.image } as CoordinatorReplica;
   readonly office = {
     nowMs: () => this.nowMs,

@@ -1,0 +1,191 @@
+/**
+ * The transactions that are open in partitions, as their leaders say, and whether a coordinator will end them. The broker
+ * judges that itself: a client sees only the transactional ids that it may describe, and would take the others for hanging.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { ProducerIdentity } from '../../model/transactions.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { TransactionPhase } from '../../transaction/requests.ts';
+import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
+import { answersFromWire, answersToWire, saidIn, type BrokerAnswer } from './broker-answer.ts';
+import { operation } from './operation.ts';
+import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
+
+export interface OpenInPartition extends TopicPartition, ProducerIdentity {
+  /** Readers of committed records do not get beyond it. */
+  readonly firstOffset: number;
+  readonly openMs: number;
+  /** The offsets from the first one to the end of the log. */
+  readonly waiting: number;
+  /** No coordinator will end it. Absent also while the coordinators cannot say. */
+  readonly isHanging?: true;
+}
+
+interface Scope {
+  /** Undefined: all topics. */
+  readonly topic: string | undefined;
+}
+
+interface Question extends Scope {
+  /** Only about these producers, and only from leaders that a majority confirms. Empty: about all, without that. */
+  readonly suspects: readonly number[];
+}
+
+export const OPEN_PHASES: readonly TransactionPhase[] = [
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+];
+
+/** Of each broker, the oldest ones. */
+const SHOWN_MAX = 2000;
+/** The coordinators are asked for the partitions of so many transactions, the oldest first. */
+const DESCRIBED_MAX = 100;
+/** Most transactions end sooner, and are not worth a question of their own. */
+const DESCRIBED_AFTER_MS = 1000;
+
+const ownOpen: BrokerQuestion<Question, readonly OpenInPartition[]> = {
+  olderVersion: 'has no transactions',
+  asked: {
+    toWire: ({ topic = '', suspects }) => ({
+      openTransactions: { topic, suspects: [...suspects] },
+    }),
+    fromWire: ({ openTransactions: asked }) =>
+      asked == null
+        ? undefined
+        : { topic: asked.topic || undefined, suspects: asked.suspects ?? [] },
+  },
+  own: textIn('openTransactions', Array.isArray),
+  answer: openHere,
+};
+
+export const openTransactions = operation({
+  name: 'open-transactions',
+  needs: 'describe',
+  subjectOf: ({ topic: name }) =>
+    name === undefined ? { kind: 'cluster' } : { kind: 'topic', name },
+  request: requestIn(
+    'openTransactions',
+    ({ topic }): Scope => ({ topic: topic || undefined }),
+    ({ topic = '' }) => ({ topic }),
+  ),
+  answer: answerIn(
+    'openTransactions',
+    ({ brokers }) =>
+      answersFromWire(brokers, ({ open }) =>
+        readJson<readonly OpenInPartition[]>(open, Array.isArray),
+      ),
+    (answers) => ({ brokers: answersToWire(answers, (open) => ({ open: JSON.stringify(open) })) }),
+  ),
+  question: ownOpen,
+  carryOut: judged,
+});
+
+/**
+ * A coordinator knows a transaction before a partition takes its first record, and until the marker is committed there. So
+ * one that a partition has both before and after the coordinators deny it cannot be one that has just begun or ended.
+ */
+async function judged(
+  broker: AnsweringBroker,
+  { topic }: Scope,
+): Promise<readonly BrokerAnswer<readonly OpenInPartition[]>[]> {
+  if (topic !== undefined) broker.locate({ topic, partition: 0 });
+  const before = await broker.askEach(ownOpen, { topic, suspects: [] });
+  const denied = await deniedAmong(broker, openIn(before));
+  if (denied.length === 0) return before;
+  const suspects = [...new Set(denied.map(({ producerId }) => producerId))].slice(0, SHOWN_MAX);
+  const leaders = saidIn(before).flatMap(({ nodeId, own }) => (own.length > 0 ? nodeId : []));
+  const asked = broker.image().brokers.filter(({ nodeId }) => leaders.includes(nodeId));
+  const after = await broker.askEach(
+    ownOpen,
+    { topic, suspects },
+    asked.map(({ nodeId }) => nodeId),
+  );
+  const stillOpen = new Set(openIn(after).map(nameOf));
+  const hanging = new Set(denied.filter((one) => stillOpen.has(nameOf(one))));
+  return before.map((answer) => {
+    if (!('own' in answer)) return answer;
+    const own = answer.own.map((one) => (hanging.has(one) ? { ...one, ...HANGING } : one));
+    return { ...answer, own };
+  });
+}
+
+const HANGING = { isHanging: true } as const;
+
+function openIn(answers: readonly BrokerAnswer<readonly OpenInPartition[]>[]): OpenInPartition[] {
+  return saidIn(answers).flatMap(({ own }) => own);
+}
+
+function nameOf(one: OpenInPartition): string {
+  return `${showTopicPartition(one)} ${one.producerId} ${one.firstOffset}`;
+}
+
+/** Those that belong to no open transaction of a coordinator. None if one of the coordinators does not answer. */
+async function deniedAmong(
+  { transaction }: AnsweringBroker,
+  open: readonly OpenInPartition[],
+): Promise<OpenInPartition[]> {
+  if (open.length === 0) return [];
+  try {
+    const { transactions } = await transaction({
+      kind: 'list',
+      phases: OPEN_PHASES,
+      producerIds: [],
+    });
+    const ids = new Map(transactions.map((one) => [one.producerId, one.transactionalId]));
+    const old = open.filter((one) => one.openMs >= DESCRIBED_AFTER_MS).toSorted(oldestFirst);
+    const wanted = [...new Set(old.flatMap(({ producerId }) => ids.get(producerId) ?? []))];
+    const described = await Promise.all(
+      wanted
+        .slice(0, DESCRIBED_MAX)
+        .map((transactionalId) => transaction({ kind: 'describe', transactionalId })),
+    );
+    const partitionsOf = new Map(
+      described.map((one) => [one.producerId, new Set(one.partitions.map(showTopicPartition))]),
+    );
+    // The producer may have gone on to other transactions, which leave this partition out.
+    return open.filter(
+      (one) =>
+        !ids.has(one.producerId) ||
+        partitionsOf.get(one.producerId)?.has(showTopicPartition(one)) === false,
+    );
+  } catch (error) {
+    if (error instanceof BrokerError) return [];
+    throw error;
+  }
+}
+
+async function openHere(
+  { host, image, clock }: AnsweringBroker,
+  { topic: wanted, suspects }: Question,
+): Promise<readonly OpenInPartition[]> {
+  const producerIds = new Set(suspects);
+  const openOf = (replica: Replica): OpenInPartition[] => {
+    const table = replica.isServing ? replica.producers?.transactions.open : undefined;
+    if (table === undefined || table.size === 0) return [];
+    const { topicId, partition } = replica.options.id;
+    const topic = image().topicById(topicId)?.name;
+    if (topic === undefined || topic !== (wanted ?? topic)) return [];
+    return [...table.values()]
+      .filter(({ producerId }) => producerIds.size === 0 || producerIds.has(producerId))
+      .map(({ producerId, producerEpoch, firstOffset, sinceMs }) => ({
+        ...{ topic, partition, producerId, producerEpoch, firstOffset },
+        openMs: Math.max(0, Math.floor(clock.now() - sinceMs)),
+        waiting: replica.highWatermark - Math.max(firstOffset, replica.log.logStartOffset),
+      }));
+  };
+  let replicas = [...host.allReplicas()];
+  if (suspects.length > 0) replicas = await confirmed(replicas.filter((one) => openOf(one).length));
+  return replicas.flatMap(openOf).toSorted(oldestFirst).slice(0, SHOWN_MAX);
+}
+
+/** A deposed leader does not know of the markers that the next one has written. */
+async function confirmed(replicas: readonly Replica[]): Promise<Replica[]> {
+  const answers = await Promise.allSettled(replicas.map((one) => one.confirmLeadership()));
+  return replicas.filter((_, at) => answers[at]!.status === 'fulfilled');
+}
+
+function oldestFirst(a: OpenInPartition, b: OpenInPartition): number {
+  return b.openMs - a.openMs;
+}

@@ -1,0 +1,23 @@
+/** The open transactions as /v1/transactions shows them, each with what to do about it and whether this client may. */
+import { transactionalIdOf, type Access } from '../../broker/guard/access.ts';
+import { viewTransactions, type TransactionView } from '../../broker/health/transaction-view.ts';
+import { wordsFor } from '../../broker/health/transaction-words.ts';
+import type { RouteModules } from './route.ts';
+
+export async function showTransactions(
+  { broker, access }: RouteModules,
+  topic?: string,
+): Promise<object> {
+  const view = await viewTransactions(broker, topic);
+  const transactions = view.transactions.map((one) => ({
+    ...{ ...one, ...wordsFor(one) },
+    mayAbort: mayAbort(access, one),
+  }));
+  return { ...view, transactions };
+}
+
+function mayAbort(access: Access, { transactionalId }: TransactionView): boolean {
+  return transactionalId === undefined
+    ? access.allows('alter', { kind: 'cluster' })
+    : access.allows('write', transactionalIdOf({ transactionalId }));
+}
