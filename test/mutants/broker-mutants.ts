@@ -53,8 +53,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/reader.ts',
-        search: 'found.filter((batch) => hasRecordsFrom(batch, from));',
-        replace: 'found;',
+        search: 'hasRecordsFrom(batch, from) &&',
+        replace: '',
       },
     ],
     finders: [tests('sim/compacted-reads.test.ts', 'gets no headers without records')],
@@ -78,8 +78,9 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/reader.ts',
-        search: 'const before = replica.highWatermark;',
-        replace: 'const before = replica.logEndOffset;',
+        search: 'if (from < before) batches = await recordsBetween(replica, wanted, before);',
+        replace:
+          'if (from < replica.logEndOffset) batches = await recordsBetween(replica, wanted, replica.logEndOffset);',
       },
     ],
     finders: [swarm(20)],
@@ -102,8 +103,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/replicas/partition-service.ts',
-        search: 'const readIndex = await replica.confirmLeadership();',
-        replace: 'const readIndex = replica.commitIndex;',
+        search: 'const end = highWatermark(await replica.confirmLeadership());',
+        replace: 'const end = highWatermark(replica.commitIndex);',
       },
     ],
     finders: [swarm(40)],
@@ -247,7 +248,7 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/reader.ts',
-        search: 'if (wanted > replica.logEndOffset) await replica.confirmLeadership();',
+        search: 'if (wanted.offset > replica.logEndOffset) await replica.confirmLeadership();',
         replace: '',
       },
     ],
