@@ -1,7 +1,7 @@
 /** All checkers of one run of the swarm, and what they look at. */
 import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, METADATA_TOPIC } from '../../model/topic-partition.ts';
-import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
+import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import { BoundedQueues } from '../checkers/bounded-queues.ts';
 import { ByteEqualLogs } from '../checkers/byte-equal-logs.ts';
 import { DamageIsTold } from '../checkers/damage-is-told.ts';
@@ -14,6 +14,7 @@ import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftWatch } from '../checkers/raft-watch.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';
 import { Tallies } from '../checkers/tallies.ts';
+import { TransactionCheckers } from '../checkers/transactions/transaction-checkers.ts';
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import type { Simulation } from '../simulation.ts';
 import { DamagedBroker } from './damaged-broker.ts';
@@ -22,7 +23,7 @@ import { BROKERS_MAX } from './member-changes.ts';
 import { originOf } from './values.ts';
 import { PartitionHistory } from './history.ts';
 import type { SwarmPlan } from './plan.ts';
-import { TABLE, TOPIC } from './plan.ts';
+import { BALANCES, OUTPUTS, TABLE, TOPIC } from './plan.ts';
 
 const REPLICAS = 3;
 
@@ -39,6 +40,7 @@ export class SwarmChecks {
   readonly groupOffsetMonotone: GroupOffsetMonotone;
   readonly histories: readonly HistoryCheckers[];
   readonly lastValues: LastValues;
+  readonly transactions: TransactionCheckers;
 
   constructor(plan: SwarmPlan, simulation: Simulation, broken: (error: unknown) => void) {
     const { tallies } = this;
@@ -53,7 +55,15 @@ export class SwarmChecks {
         this.lostLogs.has(broker, topic, id.partition) ||
         this.damaged?.spoils(broker, topic, id.partition) === true,
     });
-    const lasting = new Set([TOPIC, TABLE, METADATA_TOPIC, GROUPS_TOPIC]);
+    const lasting = new Set([
+      TOPIC,
+      TABLE,
+      OUTPUTS,
+      BALANCES,
+      METADATA_TOPIC,
+      GROUPS_TOPIC,
+      TRANSACTIONS_TOPIC,
+    ]);
     this.watch = new RaftWatch({
       checkers: this.raft,
       isDeletable: (topic) => !lasting.has(topic),
@@ -74,6 +84,7 @@ export class SwarmChecks {
     if (plan.clients === 'raw') tallies.excuse('GroupDeliversAll');
     this.lastValues = new LastValues(tallies.of('LastValues'), this.raft.disks);
     if (!plan.hasTable) tallies.excuse('LastValues');
+    this.transactions = new TransactionCheckers(tallies, plan);
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.histories = Array.from(
       { length: plan.partitions },

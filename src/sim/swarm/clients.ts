@@ -8,6 +8,7 @@ import { changeTopics } from './operator.ts';
 import { RawReader } from './raw-readers.ts';
 import { writeRaw } from './raw-writers.ts';
 import { compactTables, writeTable } from './tables.ts';
+import { transactionClients } from './transactions/load.ts';
 import { noteBroken, pause, type SwarmWorld } from './world.ts';
 
 const WRITERS = 3;
@@ -25,7 +26,8 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
     ...(mix === 'raw' ? [] : shippedClients(world)),
     ...(mix === 'all' ? [talkKafka(world, 0), talkKafka(world, 1)] : []),
     ...Array.from({ length: committers }, (_, n) => commitForEver(world, n)),
-    changeTopics(world),
+    // A life can afford one of the two.
+    ...(world.plan.hasTransactions ? transactionClients(world) : [changeTopics(world)]),
     ...(world.plan.changesMembers ? [changeMembers(world)] : []),
     ...(world.table === undefined
       ? []
@@ -40,9 +42,10 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
 }
 
 function rawClients(world: SwarmWorld): Promise<void>[] {
-  const writers = Array.from({ length: WRITERS }, (_, n) => writeRaw(world, n));
+  const { isLight } = world.plan;
+  const writers = Array.from({ length: isLight ? 1 : WRITERS }, (_, n) => writeRaw(world, n));
   const readers = world.histories.flatMap((history, partition) =>
-    Array.from({ length: READERS_A_PARTITION }, (_, n) =>
+    Array.from({ length: isLight ? 1 : READERS_A_PARTITION }, (_, n) =>
       new RawReader(world, history, partition).run(n),
     ),
   );

@@ -26,8 +26,11 @@ export function compactionSettings(random: SimRandom): Readonly<Record<string, n
 }
 
 export function createCompacted(world: SwarmWorld): Promise<WatchedPartition> {
-  const random = world.simulation.random('swarm/compacted');
-  return createTableWith(world, {
+  return createTableWith(world, compactedConfigs(world.simulation.random('swarm/compacted')));
+}
+
+export function compactedConfigs(random: SimRandom): Readonly<Record<string, string>> {
+  return {
     'cleanup.policy': random.chance(0.2) ? 'compact,delete' : 'compact',
     'retention.ms': '-1',
     'segment.bytes': String(random.integer(1024, 5000)),
@@ -35,7 +38,7 @@ export function createCompacted(world: SwarmWorld): Promise<WatchedPartition> {
     'min.compaction.lag.ms': random.chance(0.3) ? String(random.integer(1, 2000)) : '0',
     'max.compaction.lag.ms': String(random.integer(2000, 10_000)),
     'delete.retention.ms': String(random.integer(0, 3000)),
-  });
+  };
 }
 
 export async function writeCompacted(world: SwarmWorld, table: WatchedPartition): Promise<void> {

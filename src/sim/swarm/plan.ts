@@ -6,6 +6,9 @@ import type { SimRandom } from '../sim-random.ts';
 export const TOPIC = 'orders';
 /** It has keys, and its replicas are compacted (tables.ts). */
 export const TABLE = 'table';
+/** Only transactions write to these two (transactions/topics.ts). The second is compacted. */
+export const OUTPUTS = 'outputs';
+export const BALANCES = 'balances';
 
 /**
  * The clients that write and read: direct calls to the brokers, the shipped client, or both together with Kafka's
@@ -56,6 +59,12 @@ export interface SwarmPlan {
   readonly hasTable: boolean;
   /** And that as brokers do it. Otherwise they remove some of them at random, so that their logs differ more. */
   readonly hasCompaction: boolean;
+  /** Transactional producers write to `OUTPUTS`, and with compaction also to `BALANCES`. */
+  readonly hasTransactions: boolean;
+  /** How many aborted transactions a partition lists. Undefined: the usual number, which no life reaches. */
+  readonly abortedTransactionsMax?: number | undefined;
+  /** `TOPIC` has fewer writers and readers, and quiet stretches are shorter. */
+  readonly isLight: boolean;
 }
 
 export const PACES = {
@@ -75,6 +84,8 @@ const FIRST_WITH_CHANGES = 10_000;
 const FIRST_SHORT = 20_000;
 /** Short lives with a topic that is compacted. */
 const FIRST_WITH_TABLE = 30_000;
+/** Short lives in which compaction and transactions come independently. */
+const FIRST_WITH_TRANSACTIONS = 40_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 
 /** `kinds`: those of which some are left out. */
@@ -88,8 +99,11 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     hasSickDisks: false,
     hasTable: false,
     hasCompaction: false,
+    hasTransactions: false,
+    isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withSickDisks(plan) : plan;
+  if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
   // Who is a majority changes all the time, and a damaged replica does not stay so.
   const others = {
@@ -116,11 +130,27 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   };
 }
 
+/** The two lowest bits of a seed choose the journal, and the next two the load. So 16 seeds in a row have every mix. */
+function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
+  const hasCompaction = (plan.seed & 4) !== 0;
+  const hasTransactions = (plan.seed & 8) !== 0;
+  return {
+    ...plan,
+    ...{ isLight: true, hasTable: hasCompaction, hasCompaction, hasTransactions },
+    partitions: hasTransactions ? 1 : plan.partitions,
+    abortedTransactionsMax:
+      hasTransactions && random.chance(0.6) ? random.integer(1, 4) : undefined,
+  };
+}
+
 function drawUsualPlan(
   seed: number,
   random: SimRandom,
   kinds: readonly string[],
-): Omit<SwarmPlan, 'hasNewAddresses' | 'hasSickDisks' | 'hasTable' | 'hasCompaction'> {
+): Omit<
+  SwarmPlan,
+  'hasNewAddresses' | 'hasSickDisks' | 'hasTable' | 'hasCompaction' | 'hasTransactions' | 'isLight'
+> {
   const brokers = random.chance(0.25) ? (random.chance(0.3) ? 7 : 5) : 3;
   const missing = random.integer(0, 60) / 100;
   return {
@@ -193,5 +223,8 @@ export function showPlan(plan: SwarmPlan): string {
   if (plan.healsMajorityFirst) parts.push('majority-first');
   if (plan.endsInBlackout) parts.push('blackout');
   if (plan.hasTable) parts.push(plan.hasCompaction ? 'compaction' : 'table');
+  if (plan.hasTransactions) parts.push('transactions');
+  if (plan.abortedTransactionsMax !== undefined)
+    parts.push(`aborted=${plan.abortedTransactionsMax}`);
   return parts.join(' ');
 }

@@ -22,6 +22,7 @@ import { isRaftFrame } from './raft-frames.ts';
 import { noFaults, type FaultCounts, type SwarmSummary } from './summary.ts';
 import { compactionSettings, createCompacted } from './compacted-table.ts';
 import { createTable } from './tables.ts';
+import { createTransactionTopics, transactionSettings } from './transactions/topics.ts';
 import { awaitHealth, checkAll, repair } from './verdict.ts';
 import { noteBroken, pause, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
@@ -57,7 +58,9 @@ const RETENTION_CHECK_MS = 700;
 const CLOCK_RATE_PERMILLE = 10;
 const TIMESTAMP_AFTER_MS_MAX = 30 * 24 * 3_600_000;
 const QUIET_CHANCE = 0.5;
-const QUIET_MS = [1000, 9000] as const;
+const QUIET_MS_MIN = 1000;
+const QUIET_MS_MAX = 9000;
+const LIGHT_QUIET_MS_MAX = 3000;
 /** Clients that ask once a second, not 40 times. */
 const QUIET_PACE = 40;
 
@@ -142,7 +145,10 @@ async function playRound(world: SwarmWorld, faults: FaultCounts): Promise<void> 
   const random = world.simulation.random('swarm/faults');
   if (random.chance(QUIET_CHANCE)) {
     world.pace = QUIET_PACE;
-    await pause(world, random.integer(...QUIET_MS));
+    await pause(
+      world,
+      random.integer(QUIET_MS_MIN, world.plan.isLight ? LIGHT_QUIET_MS_MAX : QUIET_MS_MAX),
+    );
     world.pace = 1;
   }
   await pause(world, random.integer(100, 1000));
@@ -179,6 +185,7 @@ async function begin(
       ...PACES[plan.pace],
       'group.min.session.timeout.ms': 500,
       ...(plan.hasCompaction ? compactionSettings(random) : {}),
+      ...(plan.hasTransactions ? transactionSettings(random) : {}),
     },
     hasDoors: plan.clients !== 'raw',
     limits: limitsOf(plan),
@@ -215,6 +222,7 @@ async function begin(
   world.histories = checks.makeHistories(await createTopic(world));
   if (plan.hasTable)
     world.table = await (plan.hasCompaction ? createCompacted(world) : createTable(world));
+  if (plan.hasTransactions) await createTransactionTopics(world);
   return { world, resets: countResets(world) };
 }
 
@@ -254,9 +262,13 @@ function startOf(checks: SwarmChecks, id: number, broken: (error: unknown) => vo
 }
 
 function limitsOf(plan: SwarmPlan): object {
-  const { snapshotEveryBytes, segmentBytes, narrowLimits } = plan;
+  const { snapshotEveryBytes, segmentBytes, narrowLimits, abortedTransactionsMax } = plan;
   const swaps = plan.hasCompaction ? { swapIntervalMs: SWAP_INTERVAL_MS } : {};
-  const host = { ...narrowLimits, ...(plan.hasCompaction ? { cleanEndsMs: CLEAN_ENDS_MS } : {}) };
+  const host = {
+    ...narrowLimits,
+    abortedTransactionsMax,
+    ...(plan.hasCompaction ? { cleanEndsMs: CLEAN_ENDS_MS } : {}),
+  };
   if (snapshotEveryBytes === undefined) return { host, ...swaps };
   return { host: { ...host, snapshotEveryBytes }, metadataSegmentBytes: segmentBytes, ...swaps };
 }

@@ -12,8 +12,9 @@ import { retireRemoved, settleMembers } from './members.ts';
 import { catchUp } from './shipped-clients.ts';
 import { writeOnce } from './raw-writers.ts';
 import { checkRefusal, pause, type SwarmWorld } from './world.ts';
-import { TABLE, TOPIC } from './plan.ts';
+import { BALANCES, TABLE, TOPIC } from './plan.ts';
 import { checkTables } from './tables.ts';
+import { checkTransactions } from './transactions/verdict.ts';
 
 /** The longest stall of a disk, and what follows it. */
 const FAULTS_OVER_MS = 4000;
@@ -112,6 +113,7 @@ export async function checkAll(world: SwarmWorld): Promise<void> {
   }
   for (const ledger of world.ledgers) await checkLedger(world, ledger);
   if (world.table !== undefined) await checkTables(world, world.table);
+  if (world.plan.hasTransactions) await checkTransactions(world);
   await compareLogs(world);
 }
 
@@ -214,7 +216,8 @@ async function compareLogs(world: SwarmWorld): Promise<void> {
     liveness.waited('synced', waitedMs, { ms: AGREED_MS_MAX, complaint });
     if (complaint === undefined) {
       for (const { id, brokers, from, to } of partitions) {
-        if (id.topic !== TABLE) byteEqualLogs.compare(id, brokers, { from, to });
+        if (id.topic !== TABLE && id.topic !== BALANCES)
+          byteEqualLogs.compare(id, brokers, { from, to });
       }
       return;
     }

@@ -1,0 +1,42 @@
+/**
+ * In a compacted topic, the last value of each key is that of the last committed transaction: an aborted record displaces
+ * nothing, and a deleted key stays deleted. Looks at each replica when all transactions have ended.
+ */
+import { Checker, type Tally } from '../checker.ts';
+import type { KeyedRecord } from '../last-values.ts';
+import { isCommitted, mayBeCommitted, type TransactionLedger } from './ledger.ts';
+
+export class CommittedLastValues extends Checker {
+  private readonly ledger: TransactionLedger;
+
+  constructor(tally: Tally, ledger: TransactionLedger) {
+    super(tally);
+    this.ledger = ledger;
+  }
+
+  /** `records`: all that a reader of committed records gets from this broker. */
+  compare(partition: string, broker: number, records: readonly KeyedRecord[]): void {
+    const found = new Map(records.map(({ key, value }) => [key, value]));
+    const allowed = this.allowedValues(partition);
+    this.looked(allowed.size);
+    for (const [key, values] of allowed) {
+      const value = found.get(key) ?? null;
+      if (values.includes(value)) continue;
+      this.broken(
+        `${key} of ${partition} is ${value} on ${broker}, and ${values[0]} was committed`,
+      );
+    }
+  }
+
+  /** By key: the last value that is known to be committed, and later ones whose outcome nobody knows. */
+  private allowedValues(partition: string): Map<string, (string | null)[]> {
+    const allowed = new Map<string, (string | null)[]>();
+    const written = [...this.ledger.recordsIn(partition)].sort(([a], [b]) => a - b);
+    for (const [, { transaction, key, value }] of written) {
+      if (isCommitted(transaction)) allowed.set(key, [value]);
+      else if (mayBeCommitted(transaction))
+        allowed.set(key, [...(allowed.get(key) ?? [null]), value]);
+    }
+    return allowed;
+  }
+}

@@ -1,0 +1,57 @@
+/** What the producers of a run know about their transactions, and what readers have shown of them. */
+
+export interface LedgerEntry {
+  /** Rises with each transaction of the run. Its values name it, and it is the offset that it sends to its group. */
+  readonly serial: number;
+  /** What its producer knows. It asks for a commit only when all writes are acknowledged, and may never get an answer. */
+  told: 'open' | 'asked to commit' | 'committed' | 'aborted';
+  /** Where a reader first got a part of it. */
+  shown?: string;
+  /** Where a reader first passed a part of it without getting it. */
+  hidden?: string;
+}
+
+export interface LedgerRecord {
+  readonly transaction: LedgerEntry;
+  readonly key: string;
+  /** Null: the key is deleted. */
+  readonly value: string | null;
+}
+
+export class TransactionLedger {
+  /** By serial. */
+  readonly entries: LedgerEntry[] = [];
+  private readonly partitions = new Map<string, Map<number, LedgerRecord>>();
+  private readonly groups = new Map<string, LedgerEntry[]>();
+
+  begin(): LedgerEntry {
+    const entry: LedgerEntry = { serial: this.entries.length, told: 'open' };
+    this.entries.push(entry);
+    return entry;
+  }
+
+  /** The acknowledged records, by offset. */
+  recordsIn(partition: string): Map<number, LedgerRecord> {
+    if (!this.partitions.has(partition)) this.partitions.set(partition, new Map());
+    return this.partitions.get(partition)!;
+  }
+
+  /** Exclusive: every acknowledged record lies below it. */
+  endOf(partition: string): number {
+    return Math.max(-1, ...this.recordsIn(partition).keys()) + 1;
+  }
+
+  /** The transactions that have sent an offset to this group. */
+  sendersTo(groupId: string): LedgerEntry[] {
+    if (!this.groups.has(groupId)) this.groups.set(groupId, []);
+    return this.groups.get(groupId)!;
+  }
+}
+
+export function isCommitted({ told, shown }: LedgerEntry): boolean {
+  return told === 'committed' || shown !== undefined;
+}
+
+export function mayBeCommitted({ told, hidden }: LedgerEntry): boolean {
+  return (told === 'committed' || told === 'asked to commit') && hidden === undefined;
+}

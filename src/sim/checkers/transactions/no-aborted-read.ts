@@ -1,0 +1,31 @@
+/**
+ * A reader of committed records gets a record only after its producer has asked for the commit, and only at the offset of
+ * its receipt. So it gets nothing that is open or aborted, and nothing twice. Looks at every answer, of leaders and followers.
+ */
+import { Checker, type Tally } from '../checker.ts';
+import type { CommittedRead } from './all-or-nothing.ts';
+import type { TransactionLedger } from './ledger.ts';
+
+export class NoAbortedRead extends Checker {
+  private readonly ledger: TransactionLedger;
+
+  constructor(tally: Tally, ledger: TransactionLedger) {
+    super(tally);
+    this.ledger = ledger;
+  }
+
+  read({ partition, records }: CommittedRead): void {
+    this.looked(records.length);
+    for (const { offset, key, value } of records) {
+      const written = this.ledger.recordsIn(partition).get(offset);
+      const got = `a reader got ${offset} of ${partition}`;
+      if (written?.key !== key || written.value !== value) {
+        this.broken(`${got}, and no producer has a receipt for ${key}=${value} there`);
+      }
+      const { serial, told } = written.transaction;
+      if (told === 'open' || told === 'aborted') {
+        this.broken(`${got}, and its transaction ${serial} is ${told}`);
+      }
+    }
+  }
+}

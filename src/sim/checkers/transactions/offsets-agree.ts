@@ -1,0 +1,41 @@
+/**
+ * The offset of a group and the records of the same transaction count together. Each transaction sends its serial as the
+ * offset. So the offset names a transaction that has committed, and no later one of the group has. An answer that calls
+ * itself unstable may be behind.
+ */
+import { Checker, type Tally } from '../checker.ts';
+import { isCommitted, mayBeCommitted, type TransactionLedger } from './ledger.ts';
+
+interface Fetched {
+  readonly offset: number | undefined;
+  readonly isUnstable?: true;
+}
+
+export class OffsetsAgree extends Checker {
+  private readonly ledger: TransactionLedger;
+
+  constructor(tally: Tally, ledger: TransactionLedger) {
+    super(tally);
+    this.ledger = ledger;
+  }
+
+  /** What to give to `fetched` when the answer is there. */
+  asking(groupId: string): number {
+    return this.ledger.sendersTo(groupId).findLast(isCommitted)?.serial ?? -1;
+  }
+
+  fetched(groupId: string, { offset, isUnstable }: Fetched, committedWhenAsked: number): void {
+    this.looked();
+    if (isUnstable !== true && (offset ?? -1) < committedWhenAsked) {
+      this.broken(
+        `${groupId} is at ${offset}, but transaction ${committedWhenAsked} has committed`,
+      );
+    }
+    if (offset === undefined) return;
+    const sender = this.ledger.sendersTo(groupId).find(({ serial }) => serial === offset);
+    if (sender === undefined || !mayBeCommitted(sender)) {
+      this.broken(`${groupId} is at ${offset}, but that transaction has not committed`);
+    }
+    sender.shown ??= `the offset of ${groupId}`;
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * No transaction holds readers back for ever. Soon after the last fault and the last time-out, the last stable offset of
+ * every replica is its high watermark, no group has a pending offset, and no coordinator has an open transaction.
+ */
+import { Checker } from '../checker.ts';
+
+/** The longest time-out of the producers, and several elections. */
+const STABLE_MS_MAX = 15_000;
+
+export class StableOffsetMoves extends Checker {
+  /** `complaint` says what is still open. */
+  waited(waitedMs: number, complaint: string | undefined): void {
+    this.looked();
+    if (complaint === undefined || waitedMs <= STABLE_MS_MAX) return;
+    this.broken(`${STABLE_MS_MAX} ms after the last producer, ${complaint}`);
+  }
+}

@@ -1,0 +1,101 @@
+// Goal: each checker of transactions finds what it is there for, and takes what is allowed.
+// Method: a ledger and answers of brokers, written by hand.
+import { describe, expect, test } from 'vitest';
+import { Tallies } from '../../../../src/sim/checkers/tallies.ts';
+import type { LedgerEntry } from '../../../../src/sim/checkers/transactions/ledger.ts';
+import { TransactionCheckers } from '../../../../src/sim/checkers/transactions/transaction-checkers.ts';
+
+/** Each transaction has written the key `k` twice, and sent its offset. Transaction n has the offsets 2n and 2n + 1. */
+function after(...outcomes: readonly LedgerEntry['told'][]) {
+  const checkers = new TransactionCheckers(new Tallies(), {
+    hasTransactions: true,
+    hasCompaction: true,
+  });
+  const { ledger } = checkers;
+  for (const told of outcomes) {
+    const transaction = Object.assign(ledger.begin(), { told });
+    for (const offset of [2 * transaction.serial, 2 * transaction.serial + 1]) {
+      ledger.recordsIn('p').set(offset, { transaction, key: 'k', value: `v${offset}` });
+    }
+    ledger.sendersTo('g').push(transaction);
+  }
+  const read = (
+    from: number,
+    next: number,
+    offsets: readonly number[],
+    isCompacted = false,
+  ): void =>
+    checkers.read({ partition: 'p', from, next, records: recordsAt(offsets), isCompacted });
+  return { checkers, read };
+}
+
+function recordsAt(offsets: readonly number[]) {
+  return offsets.map((offset) => ({ offset, key: 'k', value: `v${offset}` }));
+}
+
+describe('AllOrNothing', () => {
+  test('a commit without an answer may be there or not, but not half', () => {
+    after('asked to commit').read(0, 2, [0, 1]);
+    after('asked to commit').read(0, 2, []);
+    expect(() => after('asked to commit').read(0, 2, [0])).toThrow(/^AllOrNothing: .* shows at 0/);
+  });
+
+  test('only compaction may remove a committed record', () => {
+    after('committed').read(0, 2, [1], true);
+    expect(() => after('committed').read(0, 2, [1])).toThrow(/^AllOrNothing: .* was committed/);
+  });
+
+  test('an outcome must fit what readers got before', () => {
+    const passed = after('open');
+    passed.read(0, 2, []);
+    const told =
+      ({ checkers }: typeof passed, outcome: 'committed' | 'aborted') =>
+      () =>
+        checkers.allOrNothing.told(checkers.ledger.entries[0]!, outcome);
+    expect(told(passed, 'committed')).toThrow(/^AllOrNothing: .* did not get 0/);
+    const seen = after('asked to commit');
+    seen.read(0, 1, [0]);
+    expect(told(seen, 'aborted')).toThrow(/^AllOrNothing: .* was aborted/);
+  });
+});
+
+describe('NoAbortedRead', () => {
+  test.each(['open', 'aborted'] as const)('a record that is %s', (told) => {
+    expect(() => after(told).read(0, 1, [0])).toThrow(new RegExp(`^NoAbortedRead: .* is ${told}`));
+  });
+
+  test('a record without a receipt', () => {
+    expect(() => after('committed').read(0, 3, [0, 1, 2])).toThrow(/^NoAbortedRead: .* receipt/);
+  });
+});
+
+test('StableOffsetMoves: a transaction that stays open', () => {
+  const { stableOffsetMoves } = after().checkers;
+  stableOffsetMoves.waited(1000, 'p is held');
+  stableOffsetMoves.waited(60_000, undefined);
+  expect(() => stableOffsetMoves.waited(60_000, 'p is held')).toThrow(/^StableOffsetMoves/);
+});
+
+describe('OffsetsAgree', () => {
+  test('only an unstable offset may be behind, and none is that of an abort', () => {
+    const { offsetsAgree } = after('committed', 'committed', 'aborted').checkers;
+    const committed = offsetsAgree.asking('g');
+    offsetsAgree.fetched('g', { offset: 1 }, committed);
+    offsetsAgree.fetched('g', { offset: 0, isUnstable: true }, committed);
+    expect(() => offsetsAgree.fetched('g', { offset: 0 }, committed)).toThrow(/1 has committed/);
+    expect(() => offsetsAgree.fetched('g', { offset: 2 }, committed)).toThrow(/has not committed/);
+  });
+
+  test('an offset that counts needs its records', () => {
+    const { checkers, read } = after('asked to commit');
+    checkers.offsetsAgree.fetched('g', { offset: 0 }, -1);
+    expect(() => read(0, 2, [])).toThrow(/shows at the offset of g/);
+  });
+});
+
+test('CommittedLastValues: a key that an aborted record has displaced', () => {
+  const { lastValues } = after('committed', 'aborted').checkers;
+  lastValues.compare('p', 1, recordsAt([1]));
+  expect(() => lastValues.compare('p', 1, [])).toThrow(/^CommittedLastValues: k of p is null/);
+  expect(() => lastValues.compare('p', 1, recordsAt([0]))).toThrow(/v1 was committed/);
+});
