@@ -18,7 +18,6 @@ import type {
   GroupRequestOf,
   GroupResponseOf,
 } from '../group/requests.ts';
-import { decodeTransactionResponse, encodeTransactionRequest } from '../transaction/codec.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
@@ -43,6 +42,7 @@ import { PendingRequests } from './pending-requests.ts';
 import { splitBatches } from './split-batches.ts';
 import type { SubscribeOptions, Subscription } from './subscription.ts';
 import { Subscriptions } from './subscriptions.ts';
+import type { TransactionCodec } from './transaction-codec.ts';
 import { Views, type Watch, type WatchOptions } from './views.ts';
 
 export interface BrokerClientOptions {
@@ -51,6 +51,8 @@ export interface BrokerClientOptions {
   readonly requestTimeoutMs: number;
   /** After so long without a sign of life the broker is asked for one (liveness.ts). */
   readonly silenceMsMax: number;
+  /** Without it, `transaction` rejects. */
+  readonly transactionCodec?: TransactionCodec | undefined;
 }
 
 /** The handshake asks the broker for nothing that it does not know. */
@@ -275,8 +277,12 @@ export class BrokerClient implements api.BrokerApi {
   async transaction<Kind extends TransactionRequestKind>(
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponseOf<Kind>> {
-    const transaction = encodeTransactionRequest(request);
-    const response = decodeTransactionResponse(await this.call('transaction', { transaction }));
+    const codec = this.options.transactionCodec;
+    if (codec === undefined) {
+      throw new BrokerError('UNSUPPORTED_VERSION', 'Transactions need flotilla/client.');
+    }
+    const transaction = codec.encode(request);
+    const response = codec.decode(await this.call('transaction', { transaction }));
     if (response.kind === request.kind) return response as TransactionResponseOf<Kind>;
     throw this.breakOff(`the broker answered ${request.kind} with a response to ${response.kind}`);
   }

@@ -1,9 +1,11 @@
 /** What `import ... from 'flotilla'` and 'flotilla/client' give in a browser: the same as index.ts, on the WebSocket that is there. */
 import { installBrowserCodecs } from './browser-codecs.ts';
+import * as plain from './browser-connect.ts';
 import { browserPlatform } from './browser-platform.ts';
 import { createAssignerProtocol } from './consumer/index.ts';
 import { Kafka as IsomorphicKafka } from './kafka.ts';
 import { createPartitioners } from './producer/partitioners.ts';
+import { transactionCodec } from './transaction-codec.ts';
 import type { KafkaConfig } from './types/config.ts';
 
 installBrowserCodecs();
@@ -19,7 +21,10 @@ export const Partitioners = createPartitioners(browserPlatform.random);
 export const AssignerProtocol = createAssignerProtocol(browserPlatform.toBytes);
 export * from './public.ts';
 
-export { connect, connectAny } from './browser-connect.ts';
+export const connect: typeof plain.connect = (url, options) =>
+  plain.connect(url, { transactionCodec, ...options });
+export const connectAny: typeof plain.connectAny = (urls, options) =>
+  plain.connectAny(urls, { transactionCodec, ...options });
 export type { ConnectOptions, CreateSocket, FlotillaConnection } from './open-connection.ts';
 export type { ServerHello, ServerLimits } from './hello.ts';
 export type * from '../broker/api.ts';

@@ -7,6 +7,7 @@ import {
   type FlotillaConnection,
 } from './open-connection.ts';
 import { systemClock } from './system-clock.ts';
+import { transactionCodec } from './transaction-codec.ts';
 import type { TLSOptions } from './types/tls.ts';
 
 export interface ConnectOptions extends CommonConnectOptions {
@@ -14,10 +15,12 @@ export interface ConnectOptions extends CommonConnectOptions {
   readonly ssl?: boolean | TLSOptions | undefined;
 }
 
+const USUAL = { clock: systemClock, transactionCodec };
+
 /** `ws://host:port`, `wss://host:port`, `http://host:port` or `host:port`. Rejects with a BrokerError. */
 export function connect(url: string, options: ConnectOptions = {}): Promise<FlotillaConnection> {
   const { createSocket = socketsWith(options.ssl) } = options;
-  return openConnection(createSocket, secured(url, options), { clock: systemClock, ...options });
+  return openConnection(createSocket, secured(url, options), { ...USUAL, ...options });
 }
 
 /** Connects to the first broker of the list that answers. */
@@ -27,7 +30,7 @@ export function connectAny(
 ): Promise<FlotillaConnection> {
   const { createSocket = socketsWith(options.ssl) } = options;
   const all = urls.map((url) => secured(url, options));
-  return openAnyConnection(createSocket, all, { clock: systemClock, ...options });
+  return openAnyConnection(createSocket, all, { ...USUAL, ...options });
 }
 
 function secured(url: string, { ssl = false }: ConnectOptions): string {

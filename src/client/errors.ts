@@ -271,7 +271,8 @@ export class FlotillaBufferFull extends KafkaJSError {
 
 /**
  * Ours: these records may or may not have been written, and to send them again could write them twice: a batch before them
- * failed in doubt, the broker lost what it knew of this producer, or the producer was closed.
+ * failed in doubt, the broker lost what it knew of this producer, or the producer was closed. From `commit`: the transaction
+ * may or may not have committed.
  */
 export class FlotillaOutcomeUnknown extends KafkaJSNonRetriableError {
   override name = 'FlotillaOutcomeUnknown';

@@ -8,6 +8,7 @@ import type { ServerHello } from './hello.ts';
 import { isLoginRefused } from './login/is-refused.ts';
 import type { Login, LoginSettings } from './login/login.ts';
 import type { SubscribeOptions, Subscription } from './subscription.ts';
+import type { TransactionCodec } from './transaction-codec.ts';
 import type { Watch, WatchOptions } from './views.ts';
 import type { LoginOptions } from './types/login.ts';
 import { onAbort } from './on-abort.ts';
@@ -26,6 +27,8 @@ export interface ConnectOptions extends LoginOptions {
   /** Gives up connecting; an open connection is ended by `close`. */
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
+  /** Every build but `core` brings it along. */
+  readonly transactionCodec?: TransactionCodec;
 }
 
 /** Here nothing has a clock of its own: connection.ts and browser.ts bring the system's. */
@@ -76,6 +79,7 @@ export async function openConnection(
     clientName,
     requestTimeoutMs,
     silenceMsMax,
+    transactionCodec: options.transactionCodec,
   });
   const abandon = (): void => void client.close();
   const unlisten = onAbort(signal, abandon);

@@ -18,13 +18,18 @@ export interface SubscribeOptions extends TopicPartition {
   readonly topicId?: Uuid;
   /** The broker leaves out records whose key begins otherwise; an older one sends all. */
   readonly keyPrefix?: Uint8Array;
+  /** Also the records of open and aborted transactions. */
+  readonly readUncommitted?: boolean;
   /**
    * What the broker may send before `addCredit`. A batch is sent while both are above 0, so it may overdraw them. Both are
    * counted per batch: its bytes and its records, also those before the wanted offset.
    */
   readonly creditBytes: number;
   readonly creditRecords: number;
-  /** Whole batches, in order, as views of one received frame; the first may begin before the wanted offset. */
+  /**
+   * Whole batches, in order, as views of one received frame; the first may begin before the wanted offset. The last may be a
+   * header without records, which says how far the log has nothing for this reader.
+   */
   onRecords(batches: readonly Uint8Array[], info: RecordsInfo): void;
   /**
    * The broker has had no answer from a leader of the partition for so long; another broker may have one. It goes on
@@ -38,6 +43,8 @@ export interface SubscribeOptions extends TopicPartition {
 
 export interface RecordsInfo {
   readonly highWatermark: Offset;
+  /** Only while an open transaction keeps it below the high watermark. */
+  readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
   /** How these records follow the ones before. */
@@ -51,6 +58,8 @@ export interface SubscriptionStart {
   /** How `startOffset` follows the offset and epoch of the request. */
   readonly continuity: Continuity;
   readonly highWatermark: Offset;
+  /** Only while an open transaction keeps it below the high watermark. */
+  readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
 }

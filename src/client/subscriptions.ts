@@ -140,7 +140,7 @@ function deliver(subscription: Active, wire: flotilla.v1.SubscribedRecords.$Prop
 
 function requestOf(options: SubscribeOptions): flotilla.v1.SubscribeRequest.$Properties {
   const { topic, partition, start, lastEpoch, topicId, keyPrefix } = options;
-  const { creditBytes, creditRecords } = options;
+  const { creditBytes, creditRecords, readUncommitted } = options;
   return subscribeRequest.toWire({
     partition: { topic, partition },
     from:
@@ -150,6 +150,7 @@ function requestOf(options: SubscribeOptions): flotilla.v1.SubscribeRequest.$Pro
     credit: { bytes: creditBytes, records: creditRecords },
     tellStalls: options.onStalled !== undefined,
     keyPrefix,
+    readUncommitted,
   });
 }
 

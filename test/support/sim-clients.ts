@@ -1,4 +1,5 @@
 /** The client as applications have it, in a world of simulated brokers. */
+import type { BrokerApi } from '../../src/broker/api.ts';
 import { Kafka } from '../../src/client/kafka.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
@@ -7,10 +8,14 @@ import { sessionModules } from '../unit/gateway/session-modules.ts';
 import { DOOR_PORT, openDoor } from './resuming-reader.ts';
 import type { World } from './sim-broker.ts';
 
-/** After each start of the broker. */
-export async function openDoorOf({ simulation, cluster }: World, id: number): Promise<void> {
+/** After each start of the broker. `broker` answers the requests, if a test stands between door and broker. */
+export async function openDoorOf(
+  { simulation, cluster }: World,
+  id: number,
+  broker: BrokerApi = cluster.broker(id),
+): Promise<void> {
   const clock = simulation.clock(hostOf(id));
-  const modules = sessionModules(cluster.broker(id), clock, recordingLogger());
+  const modules = sessionModules(broker, clock, recordingLogger());
   await openDoor(simulation.network.node(hostOf(id)), modules);
 }
 

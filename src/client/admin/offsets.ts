@@ -169,11 +169,14 @@ function timeOf(given: unknown): ListOffsetsRequest['at'] {
   return timestampMs === EARLIEST ? { kind: 'earliest' } : { kind: 'timestamp', timestampMs };
 }
 
+/** As with kafkajs, a partition ends where its first open transaction begins. */
 async function listOffset(
   cluster: Cluster,
   request: ListOffsetsRequest,
 ): Promise<string | undefined> {
-  const { offset } = await cluster.request('ListOffsets', (broker) => broker.listOffsets(request));
+  const { offset } = await cluster.request('ListOffsets', (broker) =>
+    broker.listOffsets({ ...request, readCommitted: true }),
+  );
   return offset === undefined ? undefined : String(offset);
 }
 

@@ -31,6 +31,7 @@ import {
   unlessAborted,
   within,
 } from '../retry.ts';
+import { transactionCodec } from '../transaction-codec.ts';
 import type { Abortable, BrokersFunction, Logger, RetryOptions } from '../types/config.ts';
 import type { ClientStatus } from '../types/events.ts';
 import type { LoginOptions } from '../types/login.ts';
@@ -358,6 +359,7 @@ export class Cluster {
         clock: platform.clock,
         signal: round.signal,
         login,
+        transactionCodec,
       });
     } catch (error) {
       if (isLoginRefused(error)) throw toKafkaJSError(error);

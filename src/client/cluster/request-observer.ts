@@ -22,6 +22,8 @@ const APIS = {
   CreateTopics: 19,
   DeleteTopics: 20,
   InitProducerId: 22,
+  EndTxn: 26,
+  TxnOffsetCommit: 28,
   DescribeConfigs: 32,
   AlterConfigs: 33,
   CreatePartitions: 37,

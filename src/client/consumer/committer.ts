@@ -64,6 +64,11 @@ export class Committer {
     return commit;
   }
 
+  /** Resolves when the commits that were asked for so far have their answers. */
+  settled(): Promise<void> {
+    return this.last;
+  }
+
   /** Commits the rest before the partitions go to another member. */
   async finish(): Promise<void> {
     this.timer?.cancel();
@@ -86,7 +91,7 @@ export class Committer {
 
   private async send(): Promise<void> {
     const { clock, positions, commit } = this.options;
-    const offsets = this.isClosed ? [] : positions.uncommitted();
+    const offsets = this.isClosed ? [] : positions.toCommit();
     if (offsets.length > 0) {
       await commit(offsets);
       positions.committed(offsets);

@@ -40,6 +40,7 @@ export interface ConsumerSettings {
   readonly maxBytes: number;
   readonly allowAutoTopicCreation: boolean;
   readonly gapPolicy: GapPolicy;
+  readonly readUncommitted: boolean;
 }
 
 export interface ConsumerContext {
@@ -97,5 +98,6 @@ function settingsOf(config: ConsumerConfig): ConsumerSettings {
     maxBytes: optionalNumber(config, 'maxBytes', 10_485_760),
     allowAutoTopicCreation,
     gapPolicy: config.gapPolicy ?? 'reset',
+    readUncommitted: Boolean(config.readUncommitted),
   };
 }

@@ -75,6 +75,7 @@ export class ConsumerRun {
         assigned,
         takeSeek: (tp) => this.takeSeek(tp),
         consume: (partitions, progressed) => this.consume(partitions, progressed),
+        handlersOf: (tp) => options.handlers.get(tp) ?? [],
         failed: (error) => this.fail(error),
       },
     });

@@ -88,9 +88,20 @@ export class Consumption {
     return this.workers.get(worker.tp) === worker;
   }
 
+  /** Whether the partition is of this assignment. */
+  owns(tp: TopicPartition): boolean {
+    return this.workers.has(tp);
+  }
+
+  /** Whether this assignment started the handler, and it is still at work. */
+  isHandling(handler: Promise<void>): boolean {
+    return this.handling.has(handler);
+  }
+
   /** False when it is over, and the seek is for the next assignment. A partition of another consumer stays as it is. */
   seek(tp: TopicPartition, start: FeedStart): boolean {
     if (this.isStopped) return false;
+    this.positions.mayGoBack(tp);
     this.workers.get(tp)?.seek(start);
     return true;
   }
@@ -162,6 +173,7 @@ export class Consumption {
         creditRecords: CREDIT_RECORDS,
         gapPolicy: context.settings.gapPolicy,
         resetTo: options.resetTo(tp.topic),
+        readUncommitted: context.settings.readUncommitted,
         clock: platform.clock,
         backOffMs: (retry) => Math.min(context.backOffMs(retry), REFUSED_MS_MAX),
       },

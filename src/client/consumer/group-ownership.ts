@@ -3,15 +3,22 @@
  * When the group rebalances, it gives all partitions back: it starts no new batches, lets running handlers finish as
  * long as the group waits, commits what they resolved, and only then rejoins.
  */
-import type { JoinedMember, OffsetToCommit, SyncGroupRequest } from '../../group/requests.ts';
+import type {
+  CommittedOffset,
+  JoinedMember,
+  MemberIdentity,
+  OffsetToCommit,
+  SyncGroupRequest,
+} from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
 import { protocolError } from '../error-mapping.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
+import type { LocalMember, MemberTurn } from '../local-members.ts';
 import { optionalNumber } from '../numbers.ts';
-import { within } from '../retry.ts';
+import { sleep, within } from '../retry.ts';
 import type { Assigner, Assignment } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { decodeMemberAssignment, decodeMemberMetadata } from './assigner-protocol.ts';
@@ -24,10 +31,11 @@ import { GroupMember } from './group-member.ts';
 import type { Generation } from './membership.ts';
 import type { Ownership, OwnershipHost, OwnershipOptions } from './ownership.ts';
 import { groupByTopic, PartitionMap } from './partition-map.ts';
+import { isByRecord } from './run-options.ts';
 import type { TopicsChange } from './subscribed-topics.ts';
 
 /** An active generation. */
-interface Turn {
+interface Turn extends MemberTurn {
   readonly generation: Generation;
   readonly consumption: Consumption;
   readonly committer: Committer;
@@ -37,6 +45,8 @@ interface Turn {
 const COMMIT_INTERVAL_MS = 1000;
 /** Before a consumer that stops, or joins again, gives up on its last commit. Orchestrators kill after 30 s. */
 const LAST_COMMIT_MS_MAX = 10_000;
+/** Between two questions for offsets that an open transaction may still change. The coordinator waits, too. */
+const UNSTABLE_PAUSE_MS = 100;
 
 /** Errors that tell the member that its generation has ended. The member handles them itself. */
 const MEMBER_ERRORS = new Set([
@@ -46,11 +56,12 @@ const MEMBER_ERRORS = new Set([
   'REBALANCE_IN_PROGRESS',
 ]);
 
-export class GroupOwnership implements Ownership {
+export class GroupOwnership implements Ownership, LocalMember {
+  readonly groupId: string;
+  turn: Turn | undefined;
   private readonly options: OwnershipOptions;
   private readonly context: ConsumerContext;
   private readonly host: OwnershipHost;
-  private readonly groupId: string;
   private readonly commitIntervalMs: number | undefined;
   private readonly commitThreshold: number | undefined;
   private readonly member: GroupMember;
@@ -59,7 +70,6 @@ export class GroupOwnership implements Ownership {
   private joiningSinceMs = 0;
   /** The generation whose committed offsets are being fetched. */
   private adopting: Generation | undefined;
-  private turn: Turn | undefined;
   private stopping: Promise<void> | undefined;
 
   constructor(options: OwnershipOptions) {
@@ -100,7 +110,20 @@ export class GroupOwnership implements Ownership {
     return this.turn?.consumption;
   }
 
+  get isByRecord(): boolean {
+    return isByRecord(this.options.run);
+  }
+
+  reads(topic: string): boolean {
+    return this.host.topics.names.includes(topic);
+  }
+
+  hasZombie(tp: TopicPartition): boolean {
+    return [...this.host.handlersOf(tp)].some((one) => !this.consumption?.isHandling(one));
+  }
+
   start(): Promise<void> {
+    this.context.client.members.add(this);
     this.joiningSinceMs = this.nowMs();
     this.member.start();
     return this.firstTurn.promise;
@@ -145,7 +168,7 @@ export class GroupOwnership implements Ownership {
       const partitions = Object.entries(assignment).flatMap(([topic, numbers]) =>
         numbers.map((partition) => ({ topic, partition })),
       );
-      const committed = await this.fetchCommitted(partitions);
+      const committed = await this.fetchCommitted(partitions, generation);
       // Another rebalance or a stop may have come first.
       if (this.adopting !== generation) return;
       this.begin(generation, committed);
@@ -180,7 +203,12 @@ export class GroupOwnership implements Ownership {
       commit: (offsets) => this.sendNoted(generation, offsets),
       failed: (error) => this.commitFailed(error),
     });
-    this.turn = { generation, consumption, committer };
+    this.turn = {
+      ...{ generation, consumption, committer, positions },
+      identity: identityOf(generation),
+      owns: (tp) => consumption.owns(tp),
+      refused: (error) => this.refused(generation, error),
+    };
     for (const { tp, start } of sought) {
       if (typeof start === 'object') positions.resolve(tp, start.offset);
     }
@@ -203,6 +231,7 @@ export class GroupOwnership implements Ownership {
   private async finish(): Promise<void> {
     this.adopting = undefined;
     await this.endTurn();
+    this.context.client.members.delete(this);
     await this.member.leave();
     this.firstTurn.resolve();
   }
@@ -258,13 +287,13 @@ export class GroupOwnership implements Ownership {
     return Object.fromEntries(wanted);
   }
 
-  private async fetchCommitted(partitions: TopicPartition[]): Promise<PartitionStart[]> {
-    const { groupId } = this;
+  private async fetchCommitted(
+    partitions: TopicPartition[],
+    generation: Generation,
+  ): Promise<PartitionStart[]> {
     if (partitions.length === 0) return [];
-    const { offsets } = await this.context.cluster.request('OffsetFetch', (broker) =>
-      broker.group<'fetch-offsets'>({ kind: 'fetch-offsets', groupId, partitions }),
-    );
-    const byPartition = new PartitionMap<(typeof offsets)[number]>();
+    const offsets = await this.stableOffsets(partitions, generation);
+    const byPartition = new PartitionMap<CommittedOffset>();
     for (const committed of offsets) byPartition.set(committed, committed);
     return partitions.map((tp) => {
       const { offset, leaderEpoch, metadata: note = '' } = byPartition.get(tp) ?? {};
@@ -272,6 +301,30 @@ export class GroupOwnership implements Ownership {
       const epoch = leaderEpoch === undefined ? {} : { lastEpoch: leaderEpoch as Term };
       return { tp, start: { offset, ...epoch }, committed: offset, note };
     });
+  }
+
+  /** To start before an offset that a transaction is about to commit would repeat its work. Gives up with the generation. */
+  private async stableOffsets(
+    partitions: TopicPartition[],
+    generation: Generation,
+  ): Promise<readonly CommittedOffset[]> {
+    const { groupId } = this;
+    const { cluster, logger, platform } = this.context;
+    for (let isFirst = true; this.adopting === generation; isFirst = false) {
+      const { offsets } = await cluster.request('OffsetFetch', (broker) =>
+        broker.group<'fetch-offsets'>({ kind: 'fetch-offsets', groupId, partitions }),
+      );
+      const unstable = offsets.filter(({ isUnstable }) => isUnstable);
+      if (unstable.length === 0) return offsets;
+      if (isFirst) {
+        logger.warn('Waiting for an open transaction that has offsets of the group', {
+          groupId,
+          partitions: groupByTopic(unstable),
+        });
+      }
+      await sleep(platform.clock, UNSTABLE_PAUSE_MS);
+    }
+    return [];
   }
 
   private async assign(
@@ -319,9 +372,7 @@ export class GroupOwnership implements Ownership {
   }
 
   private async send(mine: Generation, offsets: readonly OffsetToCommit[]): Promise<void> {
-    const { groupId, generationId, memberId, groupInstanceId } = mine;
-    const instance = groupInstanceId === undefined ? {} : { groupInstanceId };
-    const identity = { groupId, generationId, memberId, ...instance };
+    const { groupId, generationId, memberId } = mine;
     try {
       await this.context.cluster.request('OffsetCommit', async (broker) => {
         // Check before each attempt, because a retry may come after the generation has ended.
@@ -333,16 +384,14 @@ export class GroupOwnership implements Ownership {
         }
         const answer = await broker.group<'commit-offsets'>({
           kind: 'commit-offsets',
-          ...identity,
+          ...identityOf(mine),
           offsets,
         });
         const refused = answer.partitions.find(({ error }) => error !== undefined);
         if (refused) throw new BrokerError(refused.error!);
       });
     } catch (error) {
-      if (error instanceof KafkaJSError && MEMBER_ERRORS.has(typeOf(error))) {
-        this.member.fenced(generationId, error);
-      }
+      this.refused(mine, error);
       throw error;
     }
     const payload = {
@@ -352,6 +401,12 @@ export class GroupOwnership implements Ownership {
       topics: topicsOf(offsets),
     };
     this.context.emitter.emit('consumer.commit_offsets', payload);
+  }
+
+  private refused({ generationId }: Generation, error: unknown): void {
+    if (error instanceof KafkaJSError && MEMBER_ERRORS.has(typeOf(error))) {
+      this.member.fenced(generationId, error);
+    }
   }
 
   private commitFailed(error: unknown): void {
@@ -382,6 +437,16 @@ export class GroupOwnership implements Ownership {
   private nowMs(): number {
     return this.context.platform.clock.monotonic();
   }
+}
+
+function identityOf({
+  groupId,
+  generationId,
+  memberId,
+  groupInstanceId,
+}: Generation): MemberIdentity {
+  const instance = groupInstanceId === undefined ? {} : { groupInstanceId };
+  return { groupId, generationId, memberId, ...instance };
 }
 
 function topicsOf(offsets: readonly OffsetToCommit[]): Offsets['topics'] {

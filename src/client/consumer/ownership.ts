@@ -18,6 +18,8 @@ export interface OwnershipHost {
   takeSeek(tp: TopicPartition): FeedStart | undefined;
   /** Begins to consume. `progressed`: there may be something to commit. */
   consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption;
+  /** The handlers at work on a partition, also those that earlier assignments gave up. */
+  handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
   failed(error: Error): void;
 }
 

@@ -47,6 +47,7 @@ export interface FeedOptions {
   readonly creditRecords: number;
   readonly gapPolicy: GapPolicy;
   readonly resetTo: 'earliest' | 'latest';
+  readonly readUncommitted?: boolean;
   readonly clock: Clock;
   /** The pause before the n-th retry in a row, counted from 1. */
   readonly backOffMs: (retry: number) => number;
@@ -183,7 +184,7 @@ export class PartitionFeed {
   }
 
   private subscribe(link: FeedLink): void {
-    const { tp, clock, creditBytes, creditRecords } = this.options;
+    const { tp, clock, creditBytes, creditRecords, readUncommitted } = this.options;
     const askedMs = clock.monotonic();
     this.leftBytes = Math.max(creditBytes - this.usedBytes, 0);
     this.leftRecords = Math.max(creditRecords - this.usedRecords, 0);
@@ -199,6 +200,7 @@ export class PartitionFeed {
     const subscription = link.subscribe({
       ...tp,
       ...this.place(),
+      ...(readUncommitted ? { readUncommitted } : {}),
       creditBytes: this.leftBytes,
       creditRecords: this.leftRecords,
       onRecords: (batches, info) => whenStarted(() => this.receive(batches, info)),

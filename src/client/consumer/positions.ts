@@ -19,6 +19,10 @@ interface Entry {
   noted: number;
   /** How many were finished when the commit on its way was made. */
   noting: number;
+  /** The open transaction that has an offset for the partition. A commit of the consumer would replace that offset. */
+  transaction: object | undefined;
+  /** What a transaction has committed. The consumer commits nothing below it. */
+  floor: number;
 }
 
 export class Positions {
@@ -35,6 +39,8 @@ export class Positions {
       note,
       noted: 0,
       noting: 0,
+      transaction: undefined,
+      floor: 0,
     });
   }
 
@@ -59,6 +65,7 @@ export class Positions {
     const { resolved, committed, records } = entry;
     if (end === 'earliest' && (resolved ?? committed ?? records) === undefined) return false;
     entry.records = undefined;
+    entry.floor = 0;
     this.resolve(tp, at);
     return true;
   }
@@ -94,16 +101,44 @@ export class Positions {
     }
   }
 
+  /** From now on the consumer leaves the partition's offset to this transaction. */
+  lend(tp: TopicPartition, transaction: object): void {
+    const entry = this.entries.get(tp);
+    if (entry) entry.transaction = transaction;
+  }
+
+  /** The transaction has ended. `committed` is undefined if it aborted. */
+  takeBack(tp: TopicPartition, transaction: object, committed: number | undefined): void {
+    const entry = this.entries.get(tp);
+    if (entry?.transaction !== transaction) return;
+    entry.transaction = undefined;
+    if (committed === undefined) return;
+    entry.committed = committed;
+    entry.countedFrom = committed;
+    entry.floor = committed;
+  }
+
+  /** The application seeks, so its position may lie before what a transaction has committed. */
+  mayGoBack(tp: TopicPartition): void {
+    const entry = this.entries.get(tp);
+    if (entry) entry.floor = 0;
+  }
+
+  /** What the consumer may commit by itself. */
+  toCommit(): OffsetToCommit[] {
+    return this.uncommitted().filter((one) => this.entries.get(one)!.transaction === undefined);
+  }
+
   uncommitted(): OffsetToCommit[] {
     return this.entries.values().flatMap((entry) => {
-      const { tp, resolved, leaderEpoch, committed, records, note } = entry;
+      const { tp, resolved, leaderEpoch, committed, records, note, floor } = entry;
       if (records !== undefined) {
         entry.noting = records.count;
         const progress = records.progress();
         const isKnown = progress.offset === committed && progress.metadata === note;
         return isKnown ? [] : [{ ...tp, ...progress }];
       }
-      if (resolved === undefined || resolved === committed) return [];
+      if (resolved === undefined || resolved === committed || resolved < floor) return [];
       const epoch = leaderEpoch === undefined ? {} : { leaderEpoch };
       return [{ ...tp, offset: resolved, ...epoch, metadata: '' }];
     });

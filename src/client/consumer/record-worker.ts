@@ -276,6 +276,8 @@ export class RecordWorker implements Worker {
     records.leave(end);
     this.order.add(jobs, (job) => this.isBusy(job));
     if (open.unfinished === 0) this.close(open);
+    // No handler will end for the marker of a transaction, and the group would lag behind it.
+    if (messages.length === 0) this.options.progressed();
   }
 
   private follow(records: FinishedRecords): FinishedRecords {

@@ -2,7 +2,8 @@
 import type { ProducerIdentity } from '../../broker/api.ts';
 import { type LaneOptions, PartitionLane } from './partition-lane.ts';
 
-export type LanesOptions = Omit<LaneOptions, 'identify'>;
+/** Without `identify`, the lanes ask a broker for their producer id. */
+export type LanesOptions = Omit<LaneOptions, 'identify'> & Partial<Pick<LaneOptions, 'identify'>>;
 
 export class Lanes {
   private readonly options: LaneOptions;
@@ -10,7 +11,7 @@ export class Lanes {
   private identity: Promise<ProducerIdentity> | undefined;
 
   constructor(options: LanesOptions) {
-    this.options = { ...options, identify: (spentId) => this.identify(spentId) };
+    this.options = { identify: (spentId) => this.identify(spentId), ...options };
   }
 
   to(topic: string, partition: number): PartitionLane {

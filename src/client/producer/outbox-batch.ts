@@ -4,6 +4,7 @@
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Acks } from '../../broker/api.ts';
+import type { TransactionClaim } from '../../model/transactions.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import type { BatchProducer } from '../../record/batch-header.ts';
 import type { CompressionTypes } from '../constants.ts';
@@ -19,6 +20,8 @@ export interface SendOptions {
   readonly isIdempotent: boolean;
   /** The receipt is to say where the time went. Records with and without this share batches. */
   readonly isTraced?: boolean;
+  /** The same for all batches of a lane: each transaction has its own lanes. */
+  readonly transaction?: TransactionClaim;
 }
 
 export class OutboxBatch {
@@ -61,7 +64,9 @@ export class OutboxBatch {
     this.openedAt = openedAt;
     this.timedFrom = openedAt;
     this.bytesMax = bytesMax;
-    this.builder = new BatchBuilder({ capacityBytes });
+    this.builder = new BatchBuilder(
+      options.transaction ? { capacityBytes, kind: 'transactional' } : { capacityBytes },
+    );
   }
 
   get recordsCount(): number {

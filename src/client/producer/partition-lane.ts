@@ -12,6 +12,8 @@
  * 0 (KIP-360), which also rejects late copies. Batches after the gap cannot have been written and are sent again. The
  * exception: if the outcome of the failed batch is unknown, later batches with an unknown outcome fail with it, because
  * resending them could write them twice.
+ *
+ * In a transaction the epoch belongs to the coordinator. There a gap ends the lane: all later batches fail.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { ProduceReceipt, ProducerIdentity } from '../../broker/api.ts';
@@ -175,9 +177,10 @@ export class PartitionLane {
     batch.isAwaitingAnswer = true;
     batch.sentAt = this.options.cluster.options.platform.clock.monotonic();
     const { topic, partition } = this;
-    const { acks, timeoutMs } = batch.options;
+    const { acks, timeoutMs, transaction } = batch.options;
     const { isTraced: trace } = batch;
-    const request = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace };
+    const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace };
+    const request = transaction ? { ...plain, transaction } : plain;
     this.options.cluster
       .send('Produce', connection, (broker) => broker.produce(request), {
         about: showTopicPartition(this),
@@ -310,7 +313,9 @@ export class PartitionLane {
       const parts = await this.partsOf(head);
       if (parts.length > 1) this.sent.unshift(...parts);
       else this.settle(head, { kind: 'failed', error: head.error! });
-      if (head.isSealed && head.options.isIdempotent) this.beginBehind(head);
+      if (!head.isSealed || !head.options.isIdempotent) continue;
+      if (head.options.transaction) this.goOnInTransaction(head, parts.length > 1);
+      else this.beginBehind(head);
     }
   }
 
@@ -333,6 +338,9 @@ export class PartitionLane {
       const hidesDoubt = head.isInDoubt && !verdict.leavesInDoubt(error);
       const last = hidesDoubt ? outcomeUnknown(error) : error;
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
+    } else if (head.options.transaction) {
+      // Out of order may only mean that the batch overtook the one before, so it goes again as it is.
+      if (verdict.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
     } else if (isSequence && head.isInDoubt && !verdict.isBehindLoss(error, head.options.acks)) {
       head.refuse(outcomeUnknown(error));
     } else if (isSequence) {
@@ -364,6 +372,16 @@ export class PartitionLane {
         this.sent.push(batch);
       }
     }
+  }
+
+  /**
+   * The parts of a batch that was split fill its place, so later batches get the same sequences again. Behind a gap they ask
+   * for another producer id, which a transaction refuses.
+   */
+  private goOnInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
+    if (wasSplit) this.sequencer.rewindTo(dropped);
+    else this.sequencer.startNewProducer();
+    for (const batch of this.sent) this.startAnew(batch);
   }
 
   /** A definite refusal stays one. */

@@ -1,3 +1,4 @@
+import { checkName } from '../admin/checks.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../numbers.ts';
 import { RETRIES, retryOptions } from '../retry.ts';
@@ -16,6 +17,8 @@ export interface ProducerSettings {
   readonly bufferBytesMax: number;
   readonly bufferWaitMsMax: number;
   readonly deliveryTimeoutMs: number;
+  readonly transactionalId: string | undefined;
+  readonly transactionTimeout: number;
 }
 
 /**
@@ -39,6 +42,7 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
       'An idempotent producer must be allowed to retry; set retry.retries to 1 or more, or idempotent: false.',
     );
   }
+  if (config.transactionalId) checkName('transactionalId', config.transactionalId);
   const maxInFlight = optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
   return {
     isIdempotent,
@@ -51,5 +55,7 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
     bufferBytesMax: optionalNumber(config, 'bufferBytesMax', 32 * 1024 * 1024),
     bufferWaitMsMax: optionalNumber(config, 'bufferWaitMsMax', 60_000),
     deliveryTimeoutMs: optionalNumber(config, 'deliveryTimeoutMs', 120_000),
+    transactionalId: config.transactionalId || undefined,
+    transactionTimeout: Math.ceil(optionalNumber(config, 'transactionTimeout', 60_000)),
   };
 }

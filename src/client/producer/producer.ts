@@ -1,29 +1,18 @@
 /** kafkajs's producer. */
-import { CompressionTypes } from '../constants.ts';
 import type { ClientContext, ClientParts } from '../context.ts';
 import { createParts } from '../context.ts';
-import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from '../errors.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../events.ts';
-import { optionalNumber, wholeNumber } from '../numbers.ts';
 import type { Abortable } from '../types/config.ts';
-import type {
-  Producer,
-  ProducerBatch,
-  ProducerConfig,
-  ProducerEvents,
-  ProducerRecord,
-  RecordMetadata,
-  TopicMessages,
-} from '../types/producer.ts';
+import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
+import { CheckedSender } from './checked-sender.ts';
 import { bytesInside } from './encode-message.ts';
-import type { SendOptions } from './outbox-batch.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
 import { RecordSender } from './record-sender.ts';
+import { Transactions } from './transaction/transactions.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
-const TIMEOUT_MS = 30_000;
-const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
 
 /** Functions without `this`, which may be handed on one by one, as kafkajs's may. */
 export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
@@ -32,19 +21,15 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
   return {
     connect: (options) => producer.connect(options),
     disconnect: () => producer.disconnect(),
-    send: (record) => producer.send(record),
-    sendBatch: (batch) => producer.sendBatch(batch),
-    flush: () => producer.sender.flush(),
+    send: (record) => producer.checked.send(record),
+    sendBatch: (batch) => producer.checked.sendBatch(batch),
+    flush: () => producer.flush(),
     get ready() {
       return producer.sender.buffer.ready();
     },
     isIdempotent: () => producer.settings.isIdempotent,
-    transaction: () =>
-      Promise.reject(
-        new KafkaJSNotImplemented(
-          'Transactions are not supported yet; an idempotent producer writes each record once without them.',
-        ),
-      ),
+    transaction: <Result>(work?: (transaction: Transaction) => Result | Promise<Result>) =>
+      producer.transaction(work),
     on: (type, listener) => emitter.on(type, listener),
     events: PRODUCER_EVENTS,
     logger: () => logger,
@@ -57,6 +42,8 @@ class FlotillaProducer {
   readonly settings: ProducerSettings;
   readonly parts: ClientParts<'producer', object>;
   readonly sender: RecordSender;
+  readonly checked: CheckedSender;
+  private readonly transactions: Transactions | undefined;
   private disconnecting: Promise<void> | undefined;
   private state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected';
 
@@ -72,7 +59,15 @@ class FlotillaProducer {
       custom === undefined
         ? defaultPartitioner(random)
         : ({ message, ...args }) => custom({ ...args, message: bytesInside(message, toBytes) });
-    this.sender = new RecordSender(this.parts.cluster, this.settings, partitioner);
+    const { settings } = this;
+    const { cluster } = this.parts;
+    this.sender = new RecordSender(cluster, settings, partitioner);
+    const sending = { sender: this.sender, settings, checkState: () => this.checkState() };
+    this.checked = new CheckedSender(sending);
+    const { transactionalId } = settings;
+    if (transactionalId === undefined) return;
+    const { members } = context;
+    this.transactions = new Transactions({ ...sending, cluster, transactionalId, members });
   }
 
   async connect(options: Abortable = {}): Promise<void> {
@@ -82,6 +77,7 @@ class FlotillaProducer {
       throw new KafkaJSNonRetriableError('The producer was disconnected while it was connecting.');
     }
     this.sender.open();
+    this.transactions?.open();
     this.state = 'connected';
     this.parts.emitter.emit(PRODUCER_EVENTS.CONNECT, null);
   }
@@ -102,76 +98,33 @@ class FlotillaProducer {
     const { platform, requestTimeoutMs } = cluster.options;
     await new Promise<void>((resolve) => {
       const timer = platform.clock.setTimer(requestTimeoutMs, resolve);
-      void this.sender.flush().then(() => {
+      void Promise.all([this.sender.flush(), this.transactions?.finish()]).then(() => {
         timer.cancel();
         resolve();
       });
     });
-    this.sender.close(
-      new KafkaJSNonRetriableError('The producer was disconnected in the meantime.'),
-    );
+    const error = new KafkaJSNonRetriableError('The producer was disconnected in the meantime.');
+    this.sender.close(error);
+    this.transactions?.close(error);
     await cluster.disconnect();
     this.state = 'disconnected';
     emitter.emit(PRODUCER_EVENTS.DISCONNECT, null);
   }
 
-  /** Not `async`: for a single record that would cost as much as the record. */
-  send(record: ProducerRecord): Promise<RecordMetadata[]> {
-    try {
-      const options = this.check([record], record);
-      return this.sender.send(record.topic, record.messages, options, record.signal);
-    } catch (error) {
-      return Promise.reject(error);
-    }
-  }
-
-  async sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]> {
-    const { topicMessages = [], signal } = batch;
-    if ('messages' in batch) {
+  async transaction<Result>(
+    work?: (transaction: Transaction) => Result | Promise<Result>,
+  ): Promise<Transaction | Result> {
+    if (this.transactions === undefined) {
       throw new KafkaJSNonRetriableError(
-        'sendBatch expects topicMessages; for a single topic, call send.',
+        'Must provide transactional id for transactional producer; set transactionalId.',
       );
     }
-    const options = this.check(topicMessages, batch);
-    // All of them first: nothing is sent if one cannot be.
-    const prepared = mergeTopics(topicMessages).map(({ topic, messages }) => {
-      for (const { partition } of messages) wholeNumber('partition', partition ?? 0, 0);
-      return this.sender.prepare(topic, messages, options);
-    });
-    const [first, ...more] = prepared.map((one) => this.sender.sendPrepared(one, signal));
-    if (first === undefined || more.length === 0) return first ?? [];
-    return (await Promise.all([first, ...more])).flat();
-  }
-
-  private check(
-    topicMessages: readonly TopicMessages[],
-    batch: ProducerBatch | ProducerRecord,
-  ): SendOptions {
-    for (const one of topicMessages) checkMessages(one);
-    const options = this.sendOptions(batch);
     this.checkState();
-    return options;
+    return work ? this.transactions.run(work) : this.transactions.begin();
   }
 
-  private sendOptions(batch: ProducerBatch | ProducerRecord): SendOptions {
-    const acks = optionalNumber(batch, 'acks', -1, -1);
-    const timeoutMs = optionalNumber(batch, 'timeout', TIMEOUT_MS);
-    const compression = batch.compression ?? CompressionTypes.None;
-    if (acks !== -1 && acks !== 0 && acks !== 1) {
-      throw new KafkaJSNonRetriableError('acks must be -1 (all), 1 (the leader) or 0 (none).');
-    }
-    if (this.settings.isIdempotentByName && acks !== -1) {
-      throw new KafkaJSNonRetriableError(
-        'A producer with idempotent: true requires acks -1; remove one of the two settings.',
-      );
-    }
-    if (!KNOWN_COMPRESSIONS.has(compression)) {
-      throw new KafkaJSNonRetriableError(
-        `Unknown compression ${compression}; use one of CompressionTypes.`,
-      );
-    }
-    const isIdempotent = this.settings.isIdempotent && acks === -1;
-    return { acks, timeoutMs, compression, isIdempotent, isTraced: batch.trace === true };
+  async flush(): Promise<void> {
+    await Promise.all([this.sender.flush(), this.transactions?.flush()]);
   }
 
   private checkState(): void {
@@ -182,28 +135,4 @@ class FlotillaProducer {
         : 'The producer is disconnected; call connect() first.',
     );
   }
-}
-
-function checkMessages({ topic, messages }: TopicMessages): void {
-  if (!topic) throw new KafkaJSNonRetriableError('send needs a topic.');
-  if (!Array.isArray(messages)) {
-    throw new KafkaJSNonRetriableError(`The messages for topic "${topic}" must be an array.`);
-  }
-  for (const message of messages) {
-    if (message?.value !== undefined) continue;
-    throw new KafkaJSNonRetriableError(
-      `A message for topic "${topic}" has no value; set it to null to write a tombstone.`,
-    );
-  }
-}
-
-/** A topic that is named twice is sent as one, in the order given. */
-function mergeTopics(topicMessages: readonly TopicMessages[]): TopicMessages[] {
-  if (topicMessages.length < 2) return [...topicMessages];
-  const merged = new Map<string, TopicMessages>();
-  for (const { topic, messages } of topicMessages) {
-    const before = merged.get(topic)?.messages ?? [];
-    merged.set(topic, { topic, messages: [...before, ...messages] });
-  }
-  return [...merged.values()];
 }

@@ -2,17 +2,18 @@
  * From `send` to the lanes: the partition of each message, room in the buffer, and a lane for each partition. Sends to a
  * topic take their places in the order of the calls, also while its partitions are still being looked up.
  */
+import type { ProducerIdentity } from '../../model/transactions.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
-import { KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
+import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
 import { wholeNumber } from '../numbers.ts';
 import { retry, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
 import { bytesMaxOf } from './batch-queue.ts';
 import { Delivery } from './delivery.ts';
 import { encodeMessage } from './encode-message.ts';
-import { Lanes } from './lanes.ts';
+import { Lanes, type LanesOptions } from './lanes.ts';
 import type { SendOptions } from './outbox-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
@@ -26,6 +27,12 @@ interface Sending extends Queued {
   readonly messages: readonly Message[];
   readonly records: readonly NewRecord[];
   readonly options: SendOptions;
+}
+
+/** What a sender for a transaction does not make itself. */
+interface Given {
+  readonly buffer: SendBuffer;
+  readonly lanes: Pick<LanesOptions, 'identify'>;
 }
 
 /** Retries for a topic that is not there, or not there yet. */
@@ -43,15 +50,23 @@ export class RecordSender {
   /** Aborted by `close`. */
   private life = new AbortController();
 
-  constructor(cluster: Cluster, settings: ProducerSettings, partitioner: Partitioner) {
+  constructor(
+    cluster: Cluster,
+    settings: ProducerSettings,
+    partitioner: Partitioner,
+    given?: Given,
+  ) {
     this.cluster = cluster;
     this.settings = settings;
     this.partitioner = partitioner;
     const { clock, toBytes } = cluster.options.platform;
     const { bufferBytesMax, bufferWaitMsMax } = settings;
-    this.buffer = new SendBuffer({ clock, bytesMax: bufferBytesMax, waitMsMax: bufferWaitMsMax });
+    this.buffer =
+      given?.buffer ??
+      new SendBuffer({ clock, bytesMax: bufferBytesMax, waitMsMax: bufferWaitMsMax });
     this.lanes = new Lanes({
       ...settings,
+      ...given?.lanes,
       cluster,
       compress: (type, batch) => compressBatch(type, batch, toBytes),
       decompress: (batch) => decompressBatch(batch, toBytes),
@@ -60,6 +75,22 @@ export class RecordSender {
         return this.partitionsOf(topic);
       },
     });
+  }
+
+  /**
+   * A sender for one transaction. Its sequences begin at 0, and it shares the buffer of this one. It calls `writes` before the
+   * first batch of each partition leaves.
+   */
+  inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
+    const { cluster, settings, partitioner, buffer } = this;
+    const identify = async (spentId: number | undefined): Promise<ProducerIdentity> => {
+      writes();
+      if (spentId === undefined) return identity;
+      throw new KafkaJSNonRetriableError(
+        'Earlier records of this transaction have failed; abort it.',
+      );
+    };
+    return new RecordSender(cluster, settings, partitioner, { buffer, lanes: { identify } });
   }
 
   /**

@@ -1,7 +1,12 @@
 /** The producer's identity towards one partition, and the sequence of what it writes there (KIP-98). */
 import { invariant } from '../../base/invariant.ts';
 import type { ProducerIdentity } from '../../broker/api.ts';
-import { PRODUCER_EPOCH_MAX, SEQUENCE_COUNT, stampProducer } from '../../record/batch-header.ts';
+import {
+  baseSequenceAt,
+  PRODUCER_EPOCH_MAX,
+  SEQUENCE_COUNT,
+  stampProducer,
+} from '../../record/batch-header.ts';
 import type { OutboxBatch } from './outbox-batch.ts';
 
 export class Sequencer {
@@ -36,6 +41,11 @@ export class Sequencer {
     batch.isSealed = true;
   }
 
+  /** The next batch takes the place of this one, which no log has. */
+  rewindTo(batch: OutboxBatch): void {
+    this.nextSequence = baseSequenceAt(batch.bytes!);
+  }
+
   /** Everything sealed before is shut out as soon as a batch of the new epoch is in the log. */
   startNewEpoch(): void {
     if (this.identity === undefined) return;
@@ -46,7 +56,7 @@ export class Sequencer {
   }
 
   startNewProducer(): void {
-    this.spentId = this.identity?.id;
+    this.spentId = this.identity?.id ?? this.spentId;
     this.identity = undefined;
   }
 }

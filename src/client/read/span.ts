@@ -7,7 +7,7 @@ import type { WantedRecords } from './wanted-records.ts';
 /** What is to be read of a partition. */
 export interface Span {
   readonly start: FeedStart;
-  /** Exclusive: where the partition ends now. 0 if nobody needs to know. */
+  /** Exclusive: where the partition ends now, or its first open transaction begins. 0 if nobody needs to know. */
   readonly end: number;
 }
 
@@ -19,7 +19,11 @@ export async function spanOf(
 ): Promise<Span> {
   const list = async (at: ListOffsetsRequest['at']): Promise<number | undefined> => {
     const ask = () =>
-      cluster.request('ListOffsets', (broker) => broker.listOffsets({ ...tp, at }), { signal });
+      cluster.request(
+        'ListOffsets',
+        (broker) => broker.listOffsets({ ...tp, at, readCommitted: true }),
+        { signal },
+      );
     return (await ask()).offset;
   };
   const isTime = since.kind === 'time';

@@ -65,14 +65,17 @@ export interface ConsumerConfig {
    * @default true
    */
   allowAutoTopicCreation?: boolean;
+  /**
+   * Also read the records of open and aborted transactions.
+   * @default false
+   */
+  readUncommitted?: boolean;
   /** No effect: the broker pushes records. */
   minBytes?: number;
   /** No effect: the broker pushes records. */
   maxWaitTimeInMs?: number;
   /** No effect: the broker pushes records. */
   maxInFlightRequests?: number | null;
-  /** No effect: there are no transactions. */
-  readUncommitted?: boolean;
   /** No effect. */
   rackId?: string;
 }

@@ -74,7 +74,12 @@ export interface ProducerConfig {
    * @default true
    */
   idempotent?: boolean;
+  /** Allows `transaction()`. Use the same id after a restart, and another one for each producer that runs beside this one. */
   transactionalId?: string;
+  /**
+   * Ms from the first write of a transaction until the brokers abort it.
+   * @default 60000
+   */
   transactionTimeout?: number;
   /**
    * Batches in flight per partition, 1 to 5.
@@ -176,8 +181,8 @@ export interface Offsets {
 }
 
 export interface Sender {
-  send(record: ProducerRecord): Promise<RecordMetadata[]>;
-  sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]>;
+  send(this: void, record: ProducerRecord): Promise<RecordMetadata[]>;
+  sendBatch(this: void, batch: ProducerBatch): Promise<RecordMetadata[]>;
 }
 
 export type ProducerEvents = ClientEventsOf<'producer'>;
@@ -185,7 +190,7 @@ type ProducerPayloads = ClientPayloadsOf<'producer'>;
 
 export interface Producer extends Sender {
   connect(options?: Abortable): Promise<void>;
-  /** Sends what is still queued first. */
+  /** Sends what is still queued first, and aborts an open transaction. */
   disconnect(): Promise<void>;
   isIdempotent(): boolean;
   readonly events: ProducerEvents;
@@ -193,7 +198,12 @@ export interface Producer extends Sender {
     eventName: Type,
     listener: (event: InstrumentationEvent<ProducerPayloads[Type]>) => void,
   ): RemoveInstrumentationEventListener<Type>;
+  /** Begins a transaction. A producer has one at a time. */
   transaction(): Promise<Transaction>;
+  /** Ours: commits when `work` returns, and aborts when it throws. Waits for earlier calls of this form. */
+  transaction<Result>(
+    work: (transaction: Transaction) => Result | Promise<Result>,
+  ): Promise<Result>;
   logger(): Logger;
 
   /** Ours: when everything that was sent before has its answer, good or bad. Cuts lingering short. */
@@ -205,8 +215,12 @@ export interface Producer extends Sender {
 }
 
 export interface Transaction extends Sender {
-  sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
-  commit(): Promise<void>;
-  abort(): Promise<void>;
-  isActive(): boolean;
+  /** The group's offsets move when the transaction commits. Each names the next record to read. */
+  sendOffsets(this: void, offsets: Offsets & { consumerGroupId: string }): Promise<void>;
+  /** Waits for sends under way, and refuses if one failed. Only `FlotillaOutcomeUnknown` leaves the outcome open. */
+  commit(this: void): Promise<void>;
+  /** Resolves only if the transaction has not committed and never will. */
+  abort(this: void): Promise<void>;
+  /** Whether the transaction still waits for `commit` or `abort`. */
+  isActive(this: void): boolean;
 }

@@ -11,8 +11,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 56 * KIB,
-  browser: 64.5 * KIB,
+  light: 61.5 * KIB,
+  browser: 70.5 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {

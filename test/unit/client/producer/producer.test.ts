@@ -187,9 +187,9 @@ describe('what an application gets wrong', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('transactions', async () => {
-    const producer = await world.producer({ transactionalId: 'tx' });
-    await expect(producer.transaction()).rejects.toMatchObject({ name: 'KafkaJSNotImplemented' });
+  it('a transaction without a transactional id', async () => {
+    const producer = await world.producer();
+    await expect(producer.transaction()).rejects.toThrow(/set transactionalId/);
   });
 });
 

@@ -1,0 +1,26 @@
+/** What a transaction knows of the consumers that run in a group, and come from the same Kafka object as its producer. */
+import type { MemberIdentity } from '../group/requests.ts';
+import type { TopicPartition } from '../model/topic-partition.ts';
+import type { Committer } from './consumer/committer.ts';
+import type { Positions } from './consumer/positions.ts';
+
+export interface LocalMember {
+  readonly groupId: string;
+  /** Undefined between two generations. */
+  readonly turn: MemberTurn | undefined;
+  /** Its records finish in any order, so no single offset says which ones are done. */
+  readonly isByRecord: boolean;
+  reads(topic: string): boolean;
+  /** Whether a handler of an earlier generation is still at work on the partition. */
+  hasZombie(tp: TopicPartition): boolean;
+}
+
+/** One generation of a member. */
+export interface MemberTurn {
+  readonly identity: MemberIdentity;
+  readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
+  readonly committer: Pick<Committer, 'settled' | 'soon'>;
+  owns(tp: TopicPartition): boolean;
+  /** The group refused offsets of this generation. The member joins again if the error says that it is over. */
+  refused(error: unknown): void;
+}

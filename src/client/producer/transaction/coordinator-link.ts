@@ -1,0 +1,150 @@
+/**
+ * A producer's side of its transactional id: the identity that the coordinator gave it, and the requests that change it.
+ * Each transaction has its own epoch (KIP-890), so a request may be repeated, and nothing late reaches the next transaction.
+ */
+import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
+import type { ProducerIdentity, TransactionOutcome } from '../../../model/transactions.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ApiName } from '../../cluster/request-observer.ts';
+import {
+  FlotillaOutcomeUnknown,
+  KafkaJSNumberOfRetriesExceeded,
+  KafkaJSProtocolError,
+} from '../../errors.ts';
+import type { FlotillaConnection } from '../../open-connection.ts';
+import { isRetriable, retry } from '../../retry.ts';
+import type { ProducerSettings } from '../producer-settings.ts';
+import { typeOf } from '../verdict.ts';
+
+export class CoordinatorLink {
+  readonly transactionalId: string;
+  private readonly cluster: Cluster;
+  private readonly settings: ProducerSettings;
+  /** Undefined before the first transaction. */
+  private identity: ProducerIdentity | undefined;
+  /** The identity has written nothing, and the coordinator has nothing open for it. */
+  private isFresh = false;
+  /** Another producer has the id. To ask for it again would fence that one. */
+  private fenced: Error | undefined;
+  private life = new AbortController();
+
+  constructor(cluster: Cluster, settings: ProducerSettings, transactionalId: string) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.transactionalId = transactionalId;
+  }
+
+  open(): void {
+    if (this.life.signal.aborted) this.life = new AbortController();
+  }
+
+  /** Ends all retries. */
+  close(error: Error): void {
+    this.life.abort(error);
+  }
+
+  /** The identity for the next transaction. The coordinator first ends whatever is still open under the id. */
+  async next(): Promise<ProducerIdentity> {
+    if (this.fenced) throw this.fenced;
+    if (!this.isFresh) await this.init().catch((error: Error) => this.refused(error));
+    return this.identity!;
+  }
+
+  /** The transaction is about to write. */
+  use(): void {
+    this.isFresh = false;
+  }
+
+  /** Rejects with FlotillaOutcomeUnknown, or the transaction has not committed. `wasTried`: a call before did that. */
+  async commit(wasTried: boolean): Promise<void> {
+    if (this.isFresh) return;
+    let tries = wasTried ? 1 : 0;
+    try {
+      this.adopt(await this.end('commit', () => (tries += 1)));
+    } catch (cause) {
+      const error = cause as Error;
+      if (tries === 0 || (tries === 1 && !wasTried && isRefusal(error))) throw error;
+      // An earlier try may have committed. Then this abort fails; after a time-out it succeeds.
+      if (isRefusal(error) && (await this.abortsNow())) throw error;
+      throw new FlotillaOutcomeUnknown(
+        `The transaction may or may not have committed; call commit() again to find out, or go on from the committed offsets. ${error.message}`,
+        { cause },
+      );
+    }
+  }
+
+  async abort(): Promise<void> {
+    if (this.isFresh) return;
+    try {
+      this.adopt(await this.end('abort'));
+    } catch (error) {
+      if (typeOf(error as Error) !== 'INVALID_PRODUCER_ID_MAPPING') this.refused(error as Error);
+      // The id has expired while the producer was idle, unless the coordinator now says that another one has it.
+      await this.next();
+    }
+  }
+
+  /** Tries again as a send does: through fail-overs, until `deliveryTimeoutMs` has passed. */
+  request<T>(api: ApiName, call: (broker: FlotillaConnection) => Promise<T>): Promise<T> {
+    const { cluster, settings } = this;
+    const { platform } = cluster.options;
+    const { signal } = this.life;
+    const deadlineMs = platform.clock.monotonic() + settings.deliveryTimeoutMs;
+    const checked = (broker: FlotillaConnection): Promise<T> => {
+      if (broker.hello.features.includes('transactions')) return call(broker);
+      throw new BrokerError(
+        'UNSUPPORTED_VERSION',
+        'This broker does not support transactions; upgrade the cluster.',
+      );
+    };
+    const attempt = (retryCount: number): Promise<T> =>
+      cluster.request(api, checked, { retry: false, signal }).catch((error: unknown) => {
+        if (!isRetriable(error) || platform.clock.monotonic() < deadlineMs) throw error;
+        throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime: 0 });
+      });
+    return retry(platform, settings.retry, attempt, signal);
+  }
+
+  private async init(): Promise<void> {
+    const { transactionalId, identity } = this;
+    const timeoutMs = Math.min(this.settings.transactionTimeout, 2 ** 31 - 1);
+    const current = identity === undefined ? {} : { current: identity };
+    this.adopt(
+      await this.request('InitProducerId', (broker) =>
+        broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...current }),
+      ),
+    );
+  }
+
+  private end(outcome: TransactionOutcome, leaving?: () => void): Promise<ProducerIdentity> {
+    const producer = { ...this.identity!, transactionalId: this.transactionalId };
+    return this.request('EndTxn', (broker) => {
+      leaving?.();
+      return broker.transaction<'end'>({ kind: 'end', ...producer, outcome, raisesEpoch: true });
+    });
+  }
+
+  /** Keeps the identity, so that the application's abort is a repetition of this one. */
+  private abortsNow(): Promise<boolean> {
+    return this.end('abort').then(
+      () => true,
+      () => false,
+    );
+  }
+
+  private adopt({ producerId, producerEpoch }: ProducerIdentity): void {
+    this.identity = { producerId, producerEpoch };
+    this.isFresh = true;
+  }
+
+  /** Not for a commit: that also gets PRODUCER_FENCED after a time-out. */
+  private refused(error: Error): never {
+    if (typeOf(error) === 'PRODUCER_FENCED') this.fenced = error;
+    throw error;
+  }
+}
+
+/** The coordinator has answered, and this try has changed nothing. */
+function isRefusal(error: Error): boolean {
+  return error instanceof KafkaJSProtocolError && ERRORS[errorNameOf(error.code)].written === 'no';
+}

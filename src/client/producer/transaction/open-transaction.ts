@@ -1,0 +1,108 @@
+/**
+ * One transaction, from `producer.transaction()` to its end.
+ *
+ *   open -- commit --> committing --> ended; or open with a failure, so that only abort is left; or in doubt
+ *   open -- abort --> ended
+ *   in doubt -- commit --> committing, until the next transaction begins
+ */
+import type { ProducerIdentity } from '../../../model/transactions.ts';
+import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
+import type { LocalMember } from '../../local-members.ts';
+import type { Transaction } from '../../types/producer.ts';
+import { CheckedSender, type CheckedSenderOptions } from '../checked-sender.ts';
+import type { RecordSender } from '../record-sender.ts';
+import type { CoordinatorLink } from './coordinator-link.ts';
+import { SentOffsets } from './sent-offsets.ts';
+
+export interface TransactionOptions extends CheckedSenderOptions {
+  readonly members: ReadonlySet<LocalMember>;
+}
+
+export class OpenTransaction {
+  /** Functions without `this`, as kafkajs's are. */
+  readonly methods: Transaction;
+  readonly sender: RecordSender;
+  state: 'open' | 'committing' | 'in-doubt' | 'ended' = 'open';
+  /** Resolves when every `commit` and `abort` so far has its answer, good or bad. */
+  settled: Promise<unknown> = Promise.resolve();
+  private readonly link: CoordinatorLink;
+  private readonly offsets: SentOffsets;
+  private readonly underWay = new Set<Promise<void>>();
+  /** Why it cannot commit. */
+  private failure: Error | undefined;
+  /** Why nobody knows whether it has committed. */
+  private doubt: Error | undefined;
+
+  constructor(link: CoordinatorLink, identity: ProducerIdentity, options: TransactionOptions) {
+    const transaction = { transactionalId: link.transactionalId, addsPartition: true };
+    this.link = link;
+    this.sender = options.sender.inEpoch(identity, () => link.use());
+    this.offsets = new SentOffsets(link, { ...transaction, ...identity }, options.members);
+    const checked = new CheckedSender({ ...options, sender: this.sender, transaction });
+    this.methods = {
+      send: (record) => this.track(() => checked.send(record)),
+      sendBatch: (batch) => this.track(() => checked.sendBatch(batch)),
+      sendOffsets: (offsets) => this.track(() => this.offsets.send(offsets)),
+      commit: () => this.ending(this.commit()),
+      abort: () => this.ending(this.abort()),
+      isActive: () => this.state === 'open',
+    };
+  }
+
+  /** Nobody has to await a send: `commit` reports its failure. */
+  private track<T>(start: () => Promise<T>): Promise<T> {
+    if (this.state !== 'open') return Promise.reject(this.notOpen());
+    const work = this.failure ? Promise.reject(onlyAbort(this.failure)) : start();
+    const done = work
+      .catch((error: unknown) => {
+        this.failure ??= error instanceof Error ? error : new Error(String(error));
+      })
+      .then(() => void this.underWay.delete(done));
+    this.underWay.add(done);
+    return work;
+  }
+
+  private async ending(work: Promise<void>): Promise<void> {
+    this.settled = Promise.allSettled([this.settled, work]).then(() => undefined);
+    await work;
+  }
+
+  private async commit(): Promise<void> {
+    if (this.state !== 'open' && this.state !== 'in-doubt') throw this.notOpen();
+    this.state = 'committing';
+    try {
+      if (!this.failure) await Promise.all([this.sender.flush(), ...this.underWay]);
+      if (this.failure) throw onlyAbort(this.failure);
+      await this.link.commit(this.doubt !== undefined);
+    } catch (error) {
+      this.doubt = error instanceof FlotillaOutcomeUnknown ? error : undefined;
+      if (!this.doubt) this.failure ??= error as Error;
+      this.state = this.doubt ? 'in-doubt' : 'open';
+      throw error;
+    }
+    this.doubt = undefined;
+    this.state = 'ended';
+    this.offsets.ended(true);
+  }
+
+  /** Does not wait for sends: the new epoch shuts them out. */
+  private async abort(): Promise<void> {
+    if (this.state !== 'open') throw this.notOpen();
+    this.state = 'ended';
+    this.sender.close(new KafkaJSNonRetriableError('The transaction was aborted.'));
+    this.offsets.ended(false);
+    await this.link.abort();
+  }
+
+  private notOpen(): Error {
+    return (
+      this.doubt ?? new KafkaJSNonRetriableError('Cannot continue to use transaction once ended')
+    );
+  }
+}
+
+function onlyAbort(cause: Error): Error {
+  return new KafkaJSNonRetriableError(`The transaction cannot commit; abort it. ${cause.message}`, {
+    cause,
+  });
+}

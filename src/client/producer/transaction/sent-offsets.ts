@@ -1,0 +1,142 @@
+/**
+ * The offsets of one transaction. If a consumer of the same Kafka object reads the topic in that group, they go in its name:
+ * the group then refuses them once the partition belongs to another member (KIP-447). That consumer commits nothing for
+ * these partitions until the transaction ends, because a plain commit would replace the transaction's offset.
+ */
+import type { MemberIdentity, OffsetToCommit } from '../../../group/requests.ts';
+import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
+import type { ProducerIdentity, TransactionClaim } from '../../../model/transactions.ts';
+import { checkName } from '../../admin/checks.ts';
+import { commitsOf } from '../../consumer/offsets.ts';
+import { PartitionMap } from '../../consumer/partition-map.ts';
+import { protocolError } from '../../error-mapping.ts';
+import { KafkaJSNonRetriableError } from '../../errors.ts';
+import type { LocalMember, MemberTurn } from '../../local-members.ts';
+import type { Offsets } from '../../types/producer.ts';
+import type { CoordinatorLink } from './coordinator-link.ts';
+
+export class SentOffsets {
+  private readonly link: CoordinatorLink;
+  private readonly transaction: TransactionClaim & ProducerIdentity;
+  /** The generation of each member when the transaction began. */
+  private readonly firstTurns: ReadonlyMap<LocalMember, MemberTurn | undefined>;
+  private readonly members: ReadonlySet<LocalMember>;
+  private readonly lent = new Map<MemberTurn, PartitionMap<OffsetToCommit>>();
+  /** A retry must not overtake the offsets of a later call. */
+  private last: Promise<unknown> = Promise.resolve();
+  private hasEnded = false;
+
+  constructor(
+    link: CoordinatorLink,
+    transaction: TransactionClaim & ProducerIdentity,
+    members: ReadonlySet<LocalMember>,
+  ) {
+    this.link = link;
+    this.transaction = transaction;
+    this.members = members;
+    this.firstTurns = new Map(Array.from(members, (member) => [member, member.turn]));
+  }
+
+  async send({
+    consumerGroupId: groupId,
+    topics,
+  }: Offsets & { consumerGroupId: string }): Promise<void> {
+    checkName('consumerGroupId', groupId);
+    const byTurn = new Map<MemberTurn | undefined, OffsetToCommit[]>();
+    for (const offset of offsetsOf(topics)) {
+      const turn = this.ownerOf(groupId, offset);
+      if (turn) this.borrow(turn, offset);
+      const offsets = byTurn.get(turn) ?? [];
+      byTurn.set(turn, offsets);
+      offsets.push(offset);
+    }
+    for (const [turn, offsets] of byTurn) {
+      this.link.use();
+      const member = turn?.identity ?? { groupId, generationId: -1, memberId: '' };
+      this.last = this.last.then(() => this.commit(member, offsets, turn));
+    }
+    await this.last;
+  }
+
+  /** The outcome is known, so the consumers commit by themselves again. */
+  ended(hasCommitted: boolean): void {
+    this.hasEnded = true;
+    for (const [{ positions, committer }, offsets] of this.lent) {
+      for (const one of offsets.values()) {
+        positions.takeBack(one, this, hasCommitted ? one.offset : undefined);
+      }
+      committer.soon();
+    }
+    this.lent.clear();
+  }
+
+  /** Undefined if no consumer here reads the topic in this group. */
+  private ownerOf(groupId: string, tp: TopicPartition): MemberTurn | undefined {
+    const readers = [...this.firstTurns.keys(), ...this.members].filter(
+      (member) => member.groupId === groupId && member.reads(tp.topic),
+    );
+    if (readers.length === 0) return undefined;
+    if (readers.some(({ isByRecord }) => isByRecord)) {
+      throw new KafkaJSNonRetriableError(
+        'With concurrency or retryLater, records finish in any order and the consumer commits by itself; remove them to use sendOffsets.',
+      );
+    }
+    // The transaction may hold records from an earlier generation, and the new owner reads them too.
+    const isStale = readers.some((member) => {
+      const first = this.firstTurns.get(member);
+      return member.hasZombie(tp) || (first !== member.turn && first?.owns(tp));
+    });
+    const owner = readers.find(({ turn }) => turn?.owns(tp));
+    if (owner && !isStale) return owner.turn;
+    throw protocolError(
+      'REBALANCE_IN_PROGRESS',
+      `Group ${groupId} has rebalanced, and ${showTopicPartition(tp)} is read again from its committed offset; abort the transaction.`,
+    );
+  }
+
+  private borrow(turn: MemberTurn, offset: OffsetToCommit): void {
+    const offsets = this.lent.get(turn) ?? new PartitionMap<OffsetToCommit>();
+    this.lent.set(turn, offsets);
+    offsets.set(offset, offset);
+    turn.positions.lend(offset, this);
+  }
+
+  private async commit(
+    member: MemberIdentity,
+    offsets: readonly OffsetToCommit[],
+    turn: MemberTurn | undefined,
+  ): Promise<void> {
+    const { transaction } = this;
+    await turn?.committer.settled();
+    try {
+      await this.link.request('TxnOffsetCommit', async (broker) => {
+        if (this.hasEnded) throw new KafkaJSNonRetriableError('The transaction was aborted.');
+        const { partitions } = await broker.group<'commit-offsets'>({
+          kind: 'commit-offsets',
+          ...member,
+          offsets,
+          transaction,
+        });
+        const refused = partitions.find(({ error }) => error !== undefined);
+        if (refused === undefined) return;
+        const reason = `The group refused the offset of ${showTopicPartition(refused)}: ${refused.error}.`;
+        // No retry brings a topic back.
+        throw Object.assign(protocolError(refused.error!, reason), { retriable: false });
+      });
+    } catch (error) {
+      turn?.refused(error);
+      throw error;
+    }
+  }
+}
+
+function offsetsOf(topics: Offsets['topics']): OffsetToCommit[] {
+  if (!Array.isArray(topics) || topics.some((one) => !Array.isArray(one?.partitions))) {
+    throw new KafkaJSNonRetriableError(
+      'sendOffsets needs topics: [{ topic, partitions: [{ partition, offset }] }].',
+    );
+  }
+  return commitsOf(
+    topics.flatMap(({ topic, partitions }) => partitions.map((one) => ({ ...one, topic }))),
+  );
+}

@@ -1,0 +1,131 @@
+// Goal: an application that consumes, transforms and produces gives each input exactly one output, through 20 kills of leaders,
+// coordinators and itself. Method: whole simulated brokers, and two instances of the program in docs/client.md. Each kill
+// follows a request of a transaction by a random moment. FLOTILLA_RUNS=100 tries more seeds.
+import { expect, test } from 'vitest';
+import { deferred } from '../../src/client/deferred.ts';
+import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../src/model/topic-partition.ts';
+import { committedOffset } from '../support/group-member.ts';
+import { pause } from '../support/sim-broker.ts';
+import { clientIn } from '../support/sim-clients.ts';
+import {
+  anyBroker,
+  killLeader,
+  offsetOf,
+  producerOf,
+  restart,
+  to,
+  type TransactionWorld,
+  until,
+  withTopics,
+} from '../support/transaction-clients.ts';
+import { valuesIn } from '../support/transaction-world.ts';
+
+const GROUP = 'copy';
+const PARTITIONS = [0, 1];
+const KILLS = 20;
+const INPUTS_A_KILL = 6;
+const VICTIMS = ['app-1', 'out', TRANSACTIONS_TOPIC, 'app-2', GROUPS_TOPIC];
+const SEEDS = Array.from({ length: Number(process.env['FLOTILLA_RUNS'] ?? 2) }, (_, at) => at + 1);
+
+/** An instance that ends with an error starts again, as under a supervisor. */
+async function startApplication(world: TransactionWorld, host: string): Promise<void> {
+  const kafka = clientIn(world, { host });
+  const producer = await producerOf(kafka, { transactionalId: host, transactionTimeout: 20_000 });
+  await producer.transaction(() => undefined);
+  const consumer = kafka.consumer({
+    groupId: GROUP,
+    sessionTimeout: 6000,
+    heartbeatInterval: 1000,
+  });
+  consumer.on(consumer.events.CRASH, ({ payload }) => {
+    if (!payload.restart) replace(world, host);
+  });
+  await consumer.connect();
+  await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+  await consumer.run({
+    eachMessage: ({ topic, partition, message }) =>
+      producer.transaction(async ({ send, sendOffsets }) => {
+        // Two partitions, so that half a transaction would show.
+        await Promise.all(
+          PARTITIONS.map((one) =>
+            send(to({ topic: 'out', partition: one }, String(message.value))),
+          ),
+        );
+        await sendOffsets(offsetOf(GROUP, { topic, partition }, Number(message.offset) + 1));
+      }),
+  });
+}
+
+function replace(world: TransactionWorld, host: string): void {
+  world.simulation.killNode(host);
+  startApplication(world, host).catch(() => replace(world, host));
+}
+
+test.each(SEEDS)(
+  'each input has exactly one output after 20 kills (seed %i)',
+  (seed) =>
+    withTopics(
+      async (world) => {
+        const { simulation } = world;
+        const random = simulation.random('kills');
+        const source = await producerOf(world.kafka, { transactionalId: 'source' });
+        await Promise.all(['app-1', 'app-2'].map((host) => startApplication(world, host)));
+        const inputs: string[] = [];
+        for (let kill = 0; kill < KILLS; kill += 1) {
+          const moment = deferred<void>();
+          let left = random.integer(1, 3 * INPUTS_A_KILL);
+          world.meddler = (request, pass) => {
+            const name = 'transaction' in request ? request.transaction : request;
+            const isOfApplication =
+              name && 'transactionalId' in name && name.transactionalId !== 'source';
+            if (isOfApplication && (left -= 1) === 0) moment.resolve();
+            return pass();
+          };
+          const values = Array.from({ length: INPUTS_A_KILL }, (_, at) => `${kill}.${at}`);
+          inputs.push(...values);
+          await source.transaction(({ send }) =>
+            send({ topic: 'in', messages: values.map((value) => ({ value })) }),
+          );
+          await moment.promise;
+          await pause(simulation, random.integer(0, 4));
+          const victim = VICTIMS[kill % VICTIMS.length]!;
+          if (victim.startsWith('app')) replace(world, victim);
+          else {
+            const id = await killLeader(world, victim);
+            await pause(simulation, random.integer(200, 2000));
+            await restart(world, id);
+          }
+        }
+        const hasNoLag = async (partition: number): Promise<boolean> => {
+          const broker = anyBroker(world);
+          const { offset } = await broker.listOffsets({
+            topic: 'in',
+            partition,
+            at: { kind: 'latest' },
+          });
+          return (await committedOffset(broker, GROUP, 'in', partition)) === offset;
+        };
+        for (const partition of PARTITIONS)
+          await until(world, () => hasNoLag(partition).catch(() => false));
+        await until(world, async () => {
+          const phases = ['Ongoing', 'PrepareCommit', 'PrepareAbort'] as const;
+          const listed = anyBroker(world).transaction({ kind: 'list', phases, producerIds: [] });
+          return listed.then(
+            ({ transactions }) => transactions.length === 0,
+            () => false,
+          );
+        });
+        let aborted = 0;
+        for (const partition of PARTITIONS) {
+          const tp = { topic: 'out', partition };
+          expect((await valuesIn(anyBroker(world), tp)).toSorted()).toEqual(inputs.toSorted());
+          aborted +=
+            (await valuesIn(anyBroker(world), tp, { readUncommitted: true })).length -
+            inputs.length;
+        }
+        expect(aborted, 'kills that met an open transaction').toBeGreaterThan(0);
+      },
+      { seed, partitionCount: PARTITIONS.length, virtualMsMax: 900_000 },
+    ),
+  120_000,
+);

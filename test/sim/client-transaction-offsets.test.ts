@@ -1,0 +1,234 @@
+// Goal: offsets that a transaction sends agree with its records, whatever the consumer beside it and the group do.
+// Method: a simulated broker and the client as applications have it; tests delay requests between door and broker.
+import { expect, test } from 'vitest';
+import { deferred } from '../../src/client/deferred.ts';
+import type { Kafka } from '../../src/client/kafka.ts';
+import type { Consumer, ConsumerRunConfig, Producer } from '../../src/client/types.ts';
+import { committedOffset } from '../support/group-member.ts';
+import { pause } from '../support/sim-broker.ts';
+import { clientIn } from '../support/sim-clients.ts';
+import {
+  anyBroker,
+  IN,
+  lostAnswer,
+  offsetOf,
+  OUT,
+  producerOf,
+  to,
+  type TransactionWorld,
+  until,
+  withTopics,
+} from '../support/transaction-clients.ts';
+import { valuesIn } from '../support/transaction-world.ts';
+
+// Nothing can be loaded in virtual time.
+await import('../../src/client/consumer/by-record.ts');
+
+const ONE = { brokers: 1 };
+const GROUP = 'billing';
+
+const committed = (world: TransactionWorld) => committedOffset(anyBroker(world), GROUP, 'in');
+
+async function running(kafka: Kafka, run: ConsumerRunConfig): Promise<Consumer> {
+  const consumer = kafka.consumer({ groupId: GROUP, sessionTimeout: 6000, heartbeatInterval: 500 });
+  await consumer.connect();
+  await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+  await consumer.run(run);
+  return consumer;
+}
+
+/** Writes `value`, and moves the group behind `offset`. */
+function copy(producer: Producer, value: string, offset: string): Promise<void> {
+  return producer.transaction(async ({ send, sendOffsets }) => {
+    await send(to(OUT, value));
+    await sendOffsets(offsetOf(GROUP, IN, Number(offset) + 1));
+  });
+}
+
+test('offsets count with the commit, in the order of the calls, also after a retry', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    const transaction = await producer.transaction();
+    world.meddler = () => {
+      world.meddler = undefined;
+      return Promise.reject(lostAnswer());
+    };
+    await Promise.all([3, 5].map((next) => transaction.sendOffsets(offsetOf(GROUP, IN, next))));
+    expect(await committed(world)).toBeUndefined();
+    await transaction.commit();
+    await producer.transaction(({ sendOffsets, abort }) =>
+      sendOffsets(offsetOf(GROUP, IN, 9)).then(abort),
+    );
+    expect(await committed(world)).toBe(5);
+  }, ONE));
+
+test.each([
+  [offsetOf('', IN, 1), /consumerGroupId/],
+  [offsetOf(GROUP, IN, -1), /negative/],
+  [offsetOf(GROUP, { ...IN, topic: 'none' }, 1), /none.*UNKNOWN_TOPIC/],
+  [{ consumerGroupId: GROUP } as never, /needs topics/],
+])('offsets that cannot be committed end the transaction: %j', (offsets, reason) =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    const failing = producer.transaction(async ({ send, sendOffsets }) => {
+      await send(to(OUT, 'a'));
+      void sendOffsets(offsets);
+    });
+    await expect(failing).rejects.toThrow(reason);
+    expect(await valuesIn(anyBroker(world), OUT)).toEqual([]);
+  }, ONE),
+);
+
+test.each([
+  ['commit', ['b']],
+  ['abort', ['a', 'b']],
+] as const)('a consumer waits for the %s of a transaction that has its offset', (end, expected) =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'a', 'b'));
+    const transaction = await producer.transaction();
+    await transaction.sendOffsets(offsetOf(GROUP, IN, 1));
+    const seen: string[] = [];
+    const started = running(clientIn(world, { host: 'other' }), {
+      eachMessage: async ({ message }) => void seen.push(String(message.value)),
+    });
+    await pause(world.simulation, 15_000);
+    expect(seen).toEqual([]);
+    await transaction[end]();
+    await started;
+    await until(world, () => seen.includes('b'));
+    expect(seen).toEqual(expected);
+  }, ONE),
+);
+
+test.each([
+  'is on its way',
+  'is due while the transaction is open',
+  'is due after the transaction',
+])('a commit of the consumer that %s does not undercut the transaction', (moment) =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'skipped', 'copied'));
+    const waitIf = (now: string) => pause(world.simulation, moment.includes(now) ? 1500 : 0);
+    world.meddler = async (request, pass) => {
+      if (request.kind === 'commit-offsets' && !request.transaction) await waitIf('on its way');
+      return pass();
+    };
+    const done = deferred<void>();
+    await running(world.kafka, {
+      eachMessage: async ({ message: { offset } }) => {
+        if (offset === '0') return;
+        await waitIf('on its way');
+        await producer.transaction(async ({ sendOffsets }) => {
+          await sendOffsets(offsetOf(GROUP, IN, 2));
+          await waitIf('is open');
+        });
+        await pause(world.simulation, 3000);
+        done.resolve();
+        // The application dies here, before the consumer has resolved the record.
+        await new Promise(() => undefined);
+      },
+    });
+    await done.promise;
+    expect(await committed(world)).toBe(2);
+  }, ONE),
+);
+
+test('the consumer commits by itself again after a transaction, and after a seek', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'copied', 'aborted'));
+    const consumer = await running(world.kafka, {
+      eachMessage: async ({ message: { offset } }) => {
+        if (offset === '0') return copy(producer, 'a', offset);
+        await producer.transaction(({ sendOffsets, abort }) =>
+          sendOffsets(offsetOf(GROUP, IN, 7)).then(abort),
+        );
+      },
+    });
+    await until(world, async () => (await committed(world)) === 2);
+    consumer.pause([{ topic: 'in' }]);
+    consumer.seek({ ...IN, offset: '0' });
+    await until(world, async () => (await committed(world)) === 0);
+  }, ONE));
+
+test('the group refuses the offsets of a member that does not know yet that it was replaced', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'a'));
+    const [replaced, outcome] = [deferred<void>(), deferred<void>()];
+    await running(world.kafka, {
+      eachMessage: async ({ message }) => {
+        await replaced.promise;
+        await copy(producer, 'zombie', message.offset).then(outcome.resolve, outcome.reject);
+      },
+    });
+    let silent: string | undefined;
+    world.meddler = (request, pass) => {
+      if (request.kind !== 'heartbeat') return pass();
+      silent ??= request.memberId;
+      return request.memberId === silent ? Promise.resolve({ kind: 'heartbeat' }) : pass();
+    };
+    await until(world, () => silent !== undefined);
+    const other = clientIn(world, { host: 'other' });
+    const second = await producerOf(other, { transactionalId: 'second' });
+    await running(other, { eachMessage: ({ message }) => copy(second, 'a', message.offset) });
+    await until(world, async () => (await committed(world)) === 1);
+    replaced.resolve();
+    await expect(outcome.promise).rejects.toMatchObject({ type: 'UNKNOWN_MEMBER_ID' });
+    expect(await valuesIn(anyBroker(world), OUT)).toEqual(['a']);
+  }, ONE));
+
+/** The group forgets the member, which joins again and gets the same partition. */
+async function rejoin(world: TransactionWorld, consumer: Consumer): Promise<void> {
+  const joined = deferred<void>();
+  consumer.on(consumer.events.GROUP_JOIN, () => joined.resolve());
+  const [{ memberId }] = (await consumer.describeGroup()).members as [never];
+  await anyBroker(world).group({ kind: 'leave', groupId: GROUP, members: [{ memberId }] });
+  await joined.promise;
+}
+
+test('a handler that outlives its generation cannot send offsets in the name of the next', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'a'));
+    const rejoined = deferred<void>();
+    let calls = 0;
+    const consumer = await running(world.kafka, {
+      eachMessage: async ({ message }) => {
+        calls += 1;
+        await rejoined.promise;
+        await copy(producer, `call ${calls}`, message.offset);
+      },
+    });
+    await until(world, () => calls === 1);
+    await rejoin(world, consumer);
+    rejoined.resolve();
+    await until(world, async () => calls === 2 && (await committed(world)) === 1);
+    await consumer.stop();
+    expect(await valuesIn(anyBroker(world), OUT)).toEqual(['call 2']);
+  }, ONE));
+
+test('a transaction that began before a rebalance cannot send offsets after it', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    const consumer = await running(world.kafka, {
+      autoCommit: false,
+      eachMessage: async () => undefined,
+    });
+    const transaction = await producer.transaction();
+    await rejoin(world, consumer);
+    await expect(transaction.sendOffsets(offsetOf(GROUP, IN, 1))).rejects.toMatchObject({
+      type: 'REBALANCE_IN_PROGRESS',
+    });
+    await transaction.abort();
+    await copy(producer, 'a', '0');
+    expect(await committed(world)).toBe(1);
+  }, ONE));
+
+test('offsets of a consumer whose records finish in any order are refused', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await running(world.kafka, { concurrency: 2, eachMessage: async () => undefined });
+    await expect(copy(producer, 'a', '0')).rejects.toThrow(/With concurrency or retryLater/);
+  }, ONE));

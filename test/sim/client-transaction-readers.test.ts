@@ -1,0 +1,153 @@
+// Goal: every way to read sees committed transactions only, ends at the first open one, and gets past markers.
+// Method: a simulated broker and the client as applications have it, in virtual time.
+import { expect, test } from 'vitest';
+import type {
+  ConsumerRunConfig,
+  KafkaMessage,
+  ReadOptions,
+  Transaction,
+} from '../../src/client/types.ts';
+import { committedOffset } from '../support/group-member.ts';
+import { pause } from '../support/sim-broker.ts';
+import {
+  anyBroker,
+  OUT,
+  producerOf,
+  to,
+  type TransactionWorld,
+  until,
+  withTopics,
+} from '../support/transaction-clients.ts';
+
+// Nothing can be loaded in virtual time.
+await import('../../src/client/consumer/by-record.ts');
+
+const ONE = { brokers: 1 };
+/** Where the transaction of `withOpenTransaction` begins. */
+const STABLE = 4;
+
+/** 0 kept, 1 marker, 2 aborted, 3 marker, 4 open, 5 plain. Keys are the values. */
+async function withOpenTransaction({ kafka }: TransactionWorld): Promise<Transaction> {
+  const keyed = (value: string) => ({ topic: 'out', messages: [{ key: value, value }] });
+  const producer = await producerOf(kafka);
+  await producer.transaction(({ send }) => send(keyed('kept')));
+  await producer.transaction(({ send, abort }) => send(keyed('aborted')).then(abort));
+  const open = await producer.transaction();
+  await open.send(keyed('open'));
+  await producer.send(keyed('plain'));
+  return open;
+}
+
+type Handle = (messages: readonly KafkaMessage[]) => Promise<void>;
+
+test.each<[string, (handle: Handle) => ConsumerRunConfig]>([
+  ['eachMessage', (handle) => ({ eachMessage: ({ message }) => handle([message]) })],
+  ['eachBatch', (handle) => ({ eachBatch: ({ batch }) => handle(batch.messages) })],
+  [
+    'eachBatch that resolves by itself',
+    (handle) => ({
+      eachBatchAutoResolve: false,
+      eachBatch: async ({ batch, resolveOffset }) => {
+        await handle(batch.messages.slice(0, 1));
+        resolveOffset(batch.messages[0]!.offset);
+      },
+    }),
+  ],
+  [
+    'concurrency, without a timer for commits',
+    (handle) => ({
+      concurrency: 2,
+      autoCommitThreshold: 100,
+      eachMessage: ({ message }) => handle([message]),
+    }),
+  ],
+])('a consumer with %s skips what aborted, and commits past the last marker', (_, configOf) =>
+  withTopics(async (world) => {
+    const open = await withOpenTransaction(world);
+    const consumer = world.kafka.consumer({ groupId: 'g' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['out'], fromBeginning: true });
+    const seen: string[] = [];
+    let fetches = 0;
+    consumer.on(consumer.events.FETCH, () => (fetches += 1));
+    await consumer.run(
+      configOf(async (messages) => void seen.push(...messages.map(({ value }) => String(value)))),
+    );
+    const isAt = (offset: number) => async () =>
+      (await committedOffset(anyBroker(world), 'g', 'out')) === offset;
+    await until(world, isAt(STABLE));
+    const before = fetches;
+    await pause(world.simulation, 3000);
+    expect([seen, fetches]).toEqual([['kept'], before]);
+    await open.commit();
+    await until(world, isAt(7));
+    const other = await producerOf(world.kafka, { transactionalId: 'other' });
+    await other.transaction(({ send, abort }) => send(to(OUT, 'aborted')).then(abort));
+    await until(world, isAt(9));
+    expect(seen).toEqual(['kept', 'open', 'plain']);
+  }, ONE),
+);
+
+test('readUncommitted gives open and aborted records, and no markers', () =>
+  withTopics(async (world) => {
+    await withOpenTransaction(world);
+    const consumer = world.kafka.consumer({ readUncommitted: true });
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['out'], fromBeginning: true });
+    const seen: string[] = [];
+    await consumer.run({
+      eachMessage: async ({ message }) => void seen.push(String(message.value)),
+    });
+    await until(world, () => seen.includes('plain'));
+    expect(seen).toEqual(['kept', 'aborted', 'open', 'plain']);
+  }, ONE));
+
+test('a consumer that begins at the end gets all of a transaction that is open', () =>
+  withTopics(async (world) => {
+    const open = await withOpenTransaction(world);
+    const consumer = world.kafka.consumer({ groupId: 'g' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['out'] });
+    const seen: string[] = [];
+    await consumer.run({
+      eachMessage: async ({ message }) => void seen.push(String(message.value)),
+    });
+    await until(
+      world,
+      async () => (await committedOffset(anyBroker(world), 'g', 'out')) === STABLE,
+    );
+    await open.commit();
+    await until(world, () => seen.includes('plain'));
+    expect(seen).toEqual(['open', 'plain']);
+  }, ONE));
+
+test('read, table and admin end before an open transaction, and behind the last marker', () =>
+  withTopics(async (world) => {
+    const { kafka } = world;
+    const read = async (options: ReadOptions = {}): Promise<string[]> => {
+      const values: string[] = [];
+      for await (const { value } of kafka.read('out', { until: 'now', ...options }))
+        values.push(String(value));
+      return values;
+    };
+    const open = await withOpenTransaction(world);
+    const admin = kafka.admin();
+    await admin.connect();
+    const table = kafka.table('out');
+    await table.ready;
+    expect([...table.keys()]).toEqual(['kept']);
+    expect(await read()).toEqual(['kept']);
+    expect(await read({ since: '1h' })).toEqual(['kept']);
+    expect(await read({ since: { 0: '1' } })).toEqual([]);
+    expect(await read({ key: 'aborted' })).toEqual([]);
+    expect(await admin.fetchTopicOffsets('out')).toMatchObject([{ offset: '4', high: '4' }]);
+    expect(await admin.fetchTopicOffsetsByTimestamp('out')).toEqual([
+      { partition: 0, offset: '4' },
+    ]);
+    await open.abort();
+    expect(await read()).toEqual(['kept', 'plain']);
+    expect(await read({ key: 'kept' })).toEqual(['kept']);
+    await until(world, () => table.has('plain'));
+    expect([...table.keys()]).toEqual(['kept', 'plain']);
+    expect(await admin.fetchTopicOffsets('out')).toMatchObject([{ high: '7' }]);
+  }, ONE));
