@@ -93,6 +93,11 @@ export class Producers {
     return this.table.transactions;
   }
 
+  /** Nobody knows yet which records from here on count: a transaction is open, or the table has not heard of their commit. */
+  get firstUndecidedOffset(): number {
+    return Math.min(this.transactions.firstOpenOffset, this.table.committedTo);
+  }
+
   /** As `judge`, for all that a batch says about its producer. */
   judgeAppend(sequence: Sequence, append: Append): ProducedBatch | undefined {
     const { transactionalId } = append;
@@ -176,6 +181,11 @@ export class Producers {
   truncated(to: Position): void {
     invariant(to.nextOffset >= this.presumedTo, 'a truncation takes back few batches');
     this.table.truncate(to.nextOffset);
+  }
+
+  /** The part of `committed` that readers depend on. */
+  settle({ nextOffset }: Position): void {
+    if (nextOffset > this.table.committedTo) this.table.commit(nextOffset);
   }
 
   committed(commitIndex: Position): void {

@@ -166,7 +166,7 @@ export class Replica {
 
   /** Every transaction with records below it has ended. Retention may have removed the first records of one that has not. */
   get lastStableOffset(): Offset {
-    const firstOpen = this.producers?.transactions.firstOpenOffset ?? Infinity;
+    const firstOpen = this.producers?.firstUndecidedOffset ?? Infinity;
     if (firstOpen >= this.highWatermark) return this.highWatermark;
     return offset(Math.min(Math.max(firstOpen, this.log.logStartOffset), this.highWatermark));
   }
@@ -190,6 +190,8 @@ export class Replica {
     try {
       this.watchRoom();
       this.raft.step(input);
+      // A read may come before the effects run. Only a leader's table has all that its core has.
+      if (this.isLeader) this.producers?.settle(this.commitIndex);
     } catch (error) {
       return this.caught(error);
     }

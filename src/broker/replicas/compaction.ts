@@ -119,7 +119,7 @@ export class Compaction {
     const need = needOf(replica.log.rewriter, wanted, {
       nowMs: clock.now() - skippedTime.since(0),
       committed: replica.commitIndex,
-      firstOpenOffset: replica.producers?.transactions.firstOpenOffset,
+      firstOpenOffset: replica.producers?.firstUndecidedOffset,
       cleanEverywhere: replica.compaction.cleanEverywhere.offset,
       idleMs: nowMs - known.sinceMs,
     });

@@ -1,0 +1,53 @@
+// Goal: no moment between two steps of a replica shows a reader an open transaction, or hides one that has committed.
+// Method: whole simulated brokers. A test reads right after a step of the consensus core, before the effects of that step run.
+import { expect, test } from 'vitest';
+import { partitionKey } from '../../src/model/topic-partition.ts';
+import { readNow, type ReadBatches } from '../../src/partition/reader.ts';
+import { iterateRecords } from '../../src/record/records.ts';
+import { inWorld, leaderOf, pause } from '../support/sim-broker.ts';
+import { ScriptedProducer } from '../support/transaction-world.ts';
+
+const A = { topic: 'orders', partition: 0 };
+
+test('a read in the turn that commits a batch knows what the batch does to its transaction', () =>
+  inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
+    const broker = cluster.broker(1);
+    const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });
+    await pause(simulation, 200);
+    const producer = await ScriptedProducer.start(broker, 'pay');
+    const { replicas } = cluster.node((await leaderOf(broker, A.topic))!);
+    const replica = replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+    const reads: Promise<ReadBatches>[] = [];
+    const step = replica.step.bind(replica);
+    replica.step = (input) => {
+      const before = replica.highWatermark;
+      step(input);
+      if (replica.highWatermark > before) reads.push(readNow(replica, { offset: 0, bytesMax: 1 }));
+    };
+    await producer.send(A, 'a1');
+    await producer.end('commit');
+    const counts = (await Promise.all(reads)).map(
+      ({ batches }) => batches.flatMap((batch) => [...iterateRecords(batch)]).length,
+    );
+    expect(counts).toEqual([0, 1]);
+  }));
+
+test('a follower shows nothing of a transaction whose commit its table has not heard of', () =>
+  inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
+    const broker = cluster.broker(1);
+    const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });
+    await pause(simulation, 200);
+    const producer = await ScriptedProducer.start(broker, 'pay');
+    const { replicas } = cluster.node(((await leaderOf(broker, A.topic))! % 3) + 1);
+    const replica = replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+    const stable = new Set<number>();
+    const step = replica.step.bind(replica);
+    replica.step = (input) => {
+      step(input);
+      stable.add(replica.lastStableOffset);
+    };
+    await producer.send(A, 'a1');
+    await pause(simulation, 1000);
+    expect(replica.highWatermark).toBe(1);
+    expect([...stable]).toEqual([0]);
+  }));
