@@ -25,6 +25,7 @@ import { steadyDates } from './steady-dates.ts';
 import { ToldDeletion } from './told-deletion.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/admissions.ts';
+import { neededMarkers, type IsMarkerNeeded } from './transactions/needed-markers.ts';
 import type { TransactionTable } from './transactions/transaction-table.ts';
 
 export interface ProducersOptions {
@@ -169,6 +170,14 @@ export class Producers {
       for (let i = 0; i < committed; i += 1) offsets.add(batches[i]!.baseOffset);
     }
     return offsets;
+  }
+
+  /** Call this before compaction removes markers. An old checkpoint may need some that the table has forgotten. */
+  async neededMarkers(commitIndex: Position): Promise<IsMarkerNeeded> {
+    const atBase = decodeProducerTable(this.modules.log.baseState, this.options.expirationMs);
+    const isNeeded = neededMarkers(this.transactions, atBase);
+    if (!this.transactions.isEmpty) await this.storeCheckpoint(commitIndex);
+    return isNeeded;
   }
 
   /** Adds a stamped batch that is next in the log. Adding the same batch twice has no effect. */

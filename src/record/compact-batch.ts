@@ -6,7 +6,7 @@
  * and writes the end of that time into baseTimestamp, as Kafka does. So all timestamp deltas change with it.
  *
  * A pass removes the records of aborted transactions, and makes plain batches of the others. So nothing below the clean end of
- * a replica depends on a marker, and markers can go as soon as that holds for every replica.
+ * a replica depends on a marker, and markers can go as soon as that holds for every replica and no stored table needs them.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
@@ -19,6 +19,7 @@ import {
   LOG_APPEND_TIME_BIT,
   NONE,
   outsideTransaction,
+  producerIdAt,
   recordsCountAt,
   writeLeftBatch,
 } from './batch-header.ts';
@@ -46,6 +47,8 @@ export interface CompactionRules {
   readonly isRemembered: (baseOffset: number) => boolean;
   /** The batch belongs to an aborted transaction. Undefined: none does. */
   readonly isAborted?: (baseOffset: number) => boolean;
+  /** A stored table of transactions may depend on this marker. Undefined: none does. */
+  readonly isMarkerNeeded?: (producerId: number, baseOffset: number) => boolean;
   /** A batch that grows may have so many bytes. */
   readonly batchBytesMax: number;
 }
@@ -64,7 +67,8 @@ export function leftOfBatch(batch: Uint8Array, rules: CompactionRules): LeftBatc
   const baseOffset = baseOffsetAt(batch);
   if (baseOffset >= rules.before) return { bytes: batch };
   if (isTransactionMarker(batch)) {
-    return { bytes: baseOffset < rules.cleanEverywhere ? undefined : batch };
+    const isNeeded = rules.isMarkerNeeded?.(producerIdAt(batch), baseOffset) === true;
+    return { bytes: isNeeded || baseOffset >= rules.cleanEverywhere ? batch : undefined };
   }
   if (!isInTransaction(batch)) return leftOfPlain(batch, rules);
   if (rules.isAborted?.(baseOffset) !== true) return leftOfPlain(outsideTransaction(batch), rules);

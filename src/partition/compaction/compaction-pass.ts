@@ -79,11 +79,12 @@ export class CompactionPass {
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end.nextOffset);
     if (before === undefined) return false;
+    const isMarkerNeeded = await this.replica.producers!.neededMarkers(this.replica.commitIndex);
     const { clock, skippedSince = () => 0 } = this.modules;
     const { batchBytesMax, deleteRetentionMs } = this.options;
     const nowMs = Math.floor(clock.now());
     const left = await this.copy(end, {
-      ...{ before, batchBytesMax },
+      ...{ before, batchBytesMax, isMarkerNeeded },
       newestOf: (bytes, keyStart, keyEnd) => newest.get(bytes, keyStart, keyEnd),
       nowMs: nowMs - skippedSince(0),
       newHorizonMs: nowMs + deleteRetentionMs,

@@ -1,0 +1,85 @@
+// Goal: compaction takes away nothing that a replica needs later to know how a transaction ended.
+// Method: whole simulated brokers, whose own compaction is at work. Replicas crash, or begin anew, after markers could go.
+import { expect, test } from 'vitest';
+import { movePartitions } from '../../src/broker/operations.ts';
+import { offset } from '../../src/model/ids.ts';
+import { partitionKey } from '../../src/model/topic-partition.ts';
+import type { Replica } from '../../src/partition/replica.ts';
+import { isTransactionMarker } from '../../src/record/transaction-marker.ts';
+import { inWorld, keyedBatchOf, pause, type World } from '../support/sim-broker.ts';
+import { ScriptedProducer, valuesIn } from '../support/transaction-world.ts';
+
+const A = { topic: 'table', partition: 0 };
+const OPTIONS = {
+  settings: { 'log.cleaner.backoff.ms': 1000, 'producer.id.expiration.ms': 5000 },
+  virtualMsMax: 3_600_000,
+};
+
+async function begin({ cluster }: World, brokers: number[]): Promise<(id: number) => Replica> {
+  const { topicId } = await cluster.broker(1).createTopic({
+    ...{ name: A.topic, placed: [brokers] },
+    configs: {
+      ...{ 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
+      ...{ 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' },
+    },
+  });
+  return (id) => cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+}
+
+/** Each write brings another pass. */
+async function severalPasses({ simulation, cluster }: World): Promise<void> {
+  for (let round = 0; round < 4; round += 1) {
+    const records = keyedBatchOf(['z', 'z']);
+    await cluster.broker(1).produce({ ...A, acks: -1, timeoutMs: 5000, records });
+    await pause(simulation, 20_000);
+  }
+}
+
+async function markersIn({ log, highWatermark }: Replica): Promise<number> {
+  let count = 0;
+  for (let at = log.logStartOffset; at < highWatermark; at = offset(at + 1)) {
+    const batches = await log.readBatches(at, offset(at + 1), 1);
+    count += batches.filter(isTransactionMarker).length;
+  }
+  return count;
+}
+
+test('a transaction that was open at the last checkpoint is not open again after a crash', () =>
+  inWorld({ ...OPTIONS, brokers: 1 }, async (world) => {
+    const { simulation, cluster } = world;
+    const replica = await begin(world, [1]);
+    const producer = await ScriptedProducer.start(cluster.broker(1), 'pay');
+    await producer.send(A, 'a=1');
+    await replica(1).producers!.storeCheckpoint(replica(1).commitIndex);
+    await producer.end('commit');
+    await severalPasses(world);
+    cluster.kill(1);
+    await cluster.startBroker(1);
+    await pause(simulation, 3000);
+    expect(await valuesIn(cluster.broker(1), A)).toEqual(['a=1', 'z']);
+  }));
+
+test('a transaction that was open when the log start moved is not open on a new replica', () =>
+  inWorld({ ...OPTIONS, brokers: 3 }, async (world) => {
+    const { simulation, cluster } = world;
+    const replica = await begin(world, [1]);
+    const broker = cluster.broker(1);
+    await severalPasses(world);
+    const producer = await ScriptedProducer.start(broker, 'pay');
+    const { baseOffset } = await producer.send(A, 'a=1');
+    await broker.own.deleteRecords({ ...A, beforeOffset: baseOffset });
+    await producer.end('commit');
+    for (const value of ['a=2', 'a=3']) {
+      await producer.send(A, value);
+      await producer.end('commit');
+    }
+    await severalPasses(world);
+    // This forgets the markers of idle producers.
+    await replica(1).producers!.storeCheckpoint(replica(1).commitIndex);
+    await severalPasses(world);
+    expect(await markersIn(replica(1))).toBeLessThanOrEqual(1);
+    await broker.ask(movePartitions, { moves: [{ ...A, replicas: [1, 2] }], reason: 'test' });
+    await pause(simulation, 10_000);
+    expect(replica(2).highWatermark).toBe(replica(1).highWatermark);
+    expect(replica(2).lastStableOffset).toBe(replica(2).highWatermark);
+  }));
