@@ -60,13 +60,17 @@ export class TransactionGate {
   private async work(replica: Replica, lane: Held[], close: () => void): Promise<void> {
     while (lane.length > 0) {
       const { question } = lane[0]!;
+      const askedFor = lane.length;
       try {
         if (replica.producers?.admissions.has(question) !== true) await this.ask(replica, lane[0]!);
         lane.shift()!.pass();
       } catch (error) {
-        // The batches behind it would leave a gap.
-        while (lane.length > 0 && isSameWriter(lane[0]!.question, question))
+        // The batches behind it would leave a gap. But a final refusal says nothing about a batch that came after the
+        // question: it may belong to the next transaction.
+        let left = error instanceof BrokerError && error.retriable ? lane.length : askedFor;
+        for (; left > 0 && isSameWriter(lane[0]!.question, question); left -= 1) {
           lane.shift()!.refuse(error);
+        }
       }
     }
     close();
