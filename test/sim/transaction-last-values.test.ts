@@ -1,0 +1,101 @@
+// Goal: compaction keeps the last committed value of each key, and in the end nothing else of a transaction.
+// Method: whole simulated brokers that compact small segments by themselves, with a map for ten keys.
+import { expect, test } from 'vitest';
+import { keysIn } from '../../src/partition/compaction/newest-offsets.ts';
+import { A, onStage, type Stage, type StageOptions } from '../support/transaction-stage.ts';
+
+const MAP_BYTES = 280;
+const COMPACTED = {
+  settings: {
+    'journal.bytes': 0,
+    'log.cleaner.backoff.ms': 100,
+    'log.cleaner.dedupe.buffer.size': MAP_BYTES,
+  },
+  limits: { host: { cleanEndsMs: 200 }, swapIntervalMs: 10 },
+  configs: {
+    'cleanup.policy': 'compact',
+    'segment.bytes': '1024',
+    'min.cleanable.dirty.ratio': '0',
+    'max.compaction.lag.ms': '500',
+    'delete.retention.ms': '0',
+  },
+} satisfies StageOptions;
+const UNCOMMITTED = { readUncommitted: true };
+const KEYS = Array.from({ length: 25 }, (_, n) => `k${n}`);
+
+/** Markers go with the pass after the one that cleaned their batches, and only new records cause a pass. */
+function untilOnly(stage: Stage, values: readonly string[]): Promise<void> {
+  return stage.until(async () => {
+    await stage.plain(A, 'tick=');
+    const all = await stage.values(A, { ...UNCOMMITTED, takesMarkers: true });
+    return all.filter((value) => value !== 'tick=');
+  }, [...values]);
+}
+
+test.each([10_000, 1])(
+  'aborted records over three segments displace nothing, with a list of %i',
+  (abortedTransactionsMax) => {
+    const limits = {
+      ...COMPACTED.limits,
+      host: { ...COMPACTED.limits.host, abortedTransactionsMax },
+    };
+    return onStage({ ...COMPACTED, brokers: 1, limits }, async (stage) => {
+      expect(keysIn(MAP_BYTES)).toBe(10);
+      const producer = await stage.producer();
+      const write = async (text: string, outcome: 'commit' | 'abort'): Promise<string[]> => {
+        const values = KEYS.map((key) => `${key}=${text}`.padEnd(60, '.'));
+        for (const value of values) await producer.send(A, value);
+        await producer.end(outcome);
+        return values;
+      };
+      await write('old', 'commit');
+      const last = await write('last', 'commit');
+      for (const text of ['aborted', 'aborted too']) await write(text, 'abort');
+      await untilOnly(stage, last);
+      await stage.blackout();
+      expect(await stage.values(A)).toEqual(expect.arrayContaining(last));
+    });
+  },
+);
+
+test('a record of an open transaction displaces nothing', () =>
+  onStage({ ...COMPACTED, brokers: 1 }, async (stage) => {
+    const producer = await stage.producer();
+    await stage.plain(A, 'k=committed');
+    await producer.send(A, 'k=open');
+    for (let n = 0; n < 10; n += 1) await stage.plain(A, `tick=`);
+    await stage.pause(3000);
+    expect(await stage.values(A)).toEqual(['k=committed']);
+    await producer.end('abort');
+    await untilOnly(stage, ['k=committed']);
+  }));
+
+test("a user's key that looks like that of a marker is a key like any other", () =>
+  onStage({ ...COMPACTED, brokers: 1 }, async (stage) => {
+    const values = ['\0\0\0\u0001=like a commit', '\0\0\0\0=like an abort'];
+    const producer = await stage.producer();
+    await producer.send(A, ...values);
+    await producer.end('commit');
+    await producer.send(A, 'k=aborted');
+    await producer.end('abort');
+    await untilOnly(stage, values);
+  }));
+
+test('markers stay for a replica that was away, and go when it has compacted too', () =>
+  onStage(COMPACTED, async (stage) => {
+    const [kept, lost] = [await stage.producer('kept'), await stage.producer('lost')];
+    await kept.send(A, 'k=committed');
+    await lost.send(A, 'k=aborted');
+    await stage.until<number>(async () => (await stage.replica(A, 3)).highWatermark, 2);
+    await stage.cluster.stopBroker(3);
+    await Promise.all([kept.end('commit'), lost.end('abort')]);
+    for (let n = 0; n < 4; n += 1) {
+      await stage.plain(A, 'tick=');
+      await stage.pause(700);
+    }
+    expect(await stage.values(A, UNCOMMITTED)).toEqual(['k=committed', 'tick=']);
+    await stage.cluster.startBroker(3);
+    await stage.lead(A, 3);
+    expect(await stage.values(A)).toEqual(['k=committed', 'tick=']);
+    await untilOnly(stage, ['k=committed']);
+  }));
