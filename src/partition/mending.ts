@@ -3,6 +3,7 @@
  * goes on, and this writes what is missing again, as another replica has it. While none has it, this tries again with
  * growing pauses.
  */
+import type { LogEntry } from '../model/log-entry.ts';
 import { isSamePosition, later, showPosition, type Position } from '../model/position.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
@@ -19,6 +20,8 @@ export interface MendingModules {
   readonly gatherElsewhere: GatherElsewhere;
   /** Entries from there on may come from another replica. Resolves when this is durable. */
   readonly restoring: (from: Position) => Promise<void>;
+  /** These entries are written next. Resolves when what must be known of them is durable. */
+  readonly rewriting?: (entries: readonly LogEntry[]) => Promise<void> | undefined;
   /** Something can be read again. */
   readonly mended: () => void;
   /** Something cannot be read for now. */
@@ -99,7 +102,7 @@ export class Mending {
   }
 
   private async mendFrom(from: Position): Promise<void> {
-    const { log, restoring, gatherElsewhere } = this.modules;
+    const { log, restoring, rewriting, gatherElsewhere } = this.modules;
     for (let last: Position | undefined; ;) {
       const stretch = await log.mender.firstUnreadable(from);
       if (stretch === undefined) return;
@@ -111,6 +114,7 @@ export class Mending {
       gathered.add(await log.mender.readableOf(stretch));
       await restoring(stretch.from);
       await gatherElsewhere(gathered);
+      await rewriting?.(gathered.all ?? []);
       // A pass of compaction may have ended meanwhile.
       await restoring(stretch.from);
       await log.mender.mend(gathered.all ?? []);

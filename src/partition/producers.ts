@@ -7,11 +7,12 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import { offset, type Offset } from '../model/ids.ts';
+import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, position, type Position } from '../model/position.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import { producerIdAt } from '../record/batch-header.ts';
-import { isTransactionMarker } from '../record/transaction-marker.ts';
+import { isInTransaction, isTransactionMarker } from '../record/transaction-marker.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 import type { Append } from './append.ts';
 import { Newcomers } from './newcomers.ts';
@@ -185,6 +186,18 @@ export class Producers {
     if (!this.table.append(batch, this.dates)) return;
     this.bytesSinceCheckpoint += batch.length;
     if (isTransactionMarker(batch)) this.admissions.ended(producerIdAt(batch));
+  }
+
+  /**
+   * Another replica has sent these old entries. The table may come from a log that was compacted further, and then it lacks
+   * their aborted transactions. So readers must look for the markers, which stay until every replica has compacted.
+   */
+  async restoring(entries: readonly LogEntry[], commitIndex: Position): Promise<void> {
+    if (!entries.some((entry) => entry.kind === 'batch' && isInTransaction(entry.bytes))) return;
+    const { committedTo } = this.table;
+    this.transactions.aborted.forgotten = { before: committedTo, spanMax: committedTo };
+    this.checkpointAt = undefined;
+    await this.storeCheckpoint(commitIndex);
   }
 
   truncated(to: Position): void {

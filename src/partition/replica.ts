@@ -86,6 +86,7 @@ export class Replica {
     this.mending = new Mending({
       ...modules,
       restoring: (from) => this.compaction.setBack(this.log.rewriter, from.nextOffset),
+      rewriting: (entries) => this.producers?.restoring(entries, this.commitIndex),
       mended: () => this.applier?.goOn(),
       notMended: (fault) => this.notMended(fault),
     });

@@ -6,21 +6,28 @@ import { offset } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { isTransactionMarker } from '../../src/record/transaction-marker.ts';
+import { iterateRecords } from '../../src/record/records.ts';
+import { hostOf } from '../../src/sim/cluster.ts';
 import { inWorld, keyedBatchOf, pause, type World } from '../support/sim-broker.ts';
 import { ScriptedProducer, valuesIn } from '../support/transaction-world.ts';
 
 const A = { topic: 'table', partition: 0 };
+const FIRST_BATCH_BYTE = 401;
 const OPTIONS = {
   settings: { 'log.cleaner.backoff.ms': 1000, 'producer.id.expiration.ms': 5000 },
   virtualMsMax: 3_600_000,
 };
 
-async function begin({ cluster }: World, brokers: number[]): Promise<(id: number) => Replica> {
+async function begin(
+  { cluster }: World,
+  brokers: number[],
+  segmentMs = 1000,
+): Promise<(id: number) => Replica> {
   const { topicId } = await cluster.broker(1).createTopic({
     ...{ name: A.topic, placed: [brokers] },
     configs: {
       ...{ 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
-      ...{ 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' },
+      ...{ 'segment.ms': String(segmentMs), 'min.cleanable.dirty.ratio': '0' },
     },
   });
   return (id) => cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
@@ -83,3 +90,43 @@ test('a transaction that was open when the log start moved is not open on a new 
     expect(replica(2).highWatermark).toBe(replica(1).highWatermark);
     expect(replica(2).lastStableOffset).toBe(replica(2).highWatermark);
   }));
+
+test('a replica that mends its log from a less compacted one shows no aborted record', () => {
+  const settingsOf = (id: number) => (id === 1 ? {} : { 'log.cleaner.backoff.ms': 3_000_000 });
+  return inWorld({ ...OPTIONS, brokers: 3, settingsOf }, async (world) => {
+    const { simulation, cluster } = world;
+    const replica = await begin(world, [1, 2, 3], 15_000);
+    const producer = await ScriptedProducer.start(cluster.broker(1), 'pay');
+    await cluster.stopBroker(3);
+    await pause(simulation, 3000);
+    await cluster
+      .broker(1)
+      .produce({
+        ...A,
+        acks: -1,
+        timeoutMs: 5000,
+        records: keyedBatchOf(['k', 'first'], ['long', 'x'.repeat(1000)]),
+      });
+    await producer.send(A, 'a=aborted');
+    await producer.end('abort');
+    await severalPasses(world);
+    // It gets the compacted log, in which no batch belongs to a transaction.
+    await cluster.startBroker(3);
+    await pause(simulation, 10_000);
+    await cluster.stopBroker(3);
+    await cluster.startBroker(3);
+    await cluster.stopBroker(1);
+    await pause(simulation, 5000);
+    simulation.disk(hostOf(3)).corrupt('/data/table-0/00000000000000000000.log', FIRST_BATCH_BYTE);
+    const request = { ...A, offset: 0, bytesMin: 1, bytesMax: 1 << 20, waitMsMax: 0 };
+    expect(await cluster.broker(3).own.fetchKnown(request)).toBeUndefined();
+    await pause(simulation, 5000);
+    expect(replica(3).compaction.setbacks).toBeGreaterThan(0);
+    const { batches } = (await cluster.broker(3).own.fetchKnown(request))!;
+    const values = batches.flatMap((batch) =>
+      [...iterateRecords(batch)].map(({ value }) => new TextDecoder().decode(value)),
+    );
+    expect(values).toContain('first');
+    expect(values).not.toContain('a=aborted');
+  });
+});
