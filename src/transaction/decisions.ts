@@ -3,7 +3,7 @@
  * is a BrokerError, and changes nothing.
  */
 import { BrokerError } from '../model/errors.ts';
-import { showTopicPartition } from '../model/topic-partition.ts';
+import { partitionKey, showTopicPartition } from '../model/topic-partition.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../model/transactions.ts';
 import { PRODUCER_EPOCH_MAX } from '../record/batch-header.ts';
 import type {
@@ -71,7 +71,7 @@ export function add(
 ): Step<number> {
   const state = stateOfCurrent(known, producer);
   if (isEnding(state)) return WAIT;
-  const added = wanted.filter((partition) => !has(state, partition));
+  const added = missingIn(state, wanted);
   if (added.length === 0) return { kind: 'answer', answer: state.transactionNumber };
   if (state.partitions.length + added.length > PARTITIONS_MAX) {
     throw new BrokerError(
@@ -239,6 +239,16 @@ function has({ partitions }: TransactionState, wanted: TransactionPartition): bo
   return partitions.some(
     ({ topicId, partition }) => partition === wanted.partition && topicId === wanted.topicId,
   );
+}
+
+/** A write asks for one partition, and a search is faster than an index then. */
+function missingIn(
+  state: TransactionState,
+  wanted: readonly TransactionPartition[],
+): TransactionPartition[] {
+  if (wanted.length === 1) return wanted.filter((partition) => !has(state, partition));
+  const known = new Set(state.partitions.map(partitionKey));
+  return wanted.filter((partition) => !known.has(partitionKey(partition)));
 }
 
 function fenced(): BrokerError {

@@ -1,0 +1,23 @@
+// Goal: the work of a coordinator grows with the number of partitions in a transaction, and not with its square.
+// Method: partitions that count how often their number is read.
+import { expect, test } from 'vitest';
+import { uuid } from '../../../src/model/ids.ts';
+import { add, init } from '../../../src/transaction/decisions.ts';
+
+test('adding partitions again looks at each only a few times', () => {
+  const context = { nowMs: 0, freshProducerId: 7 };
+  const producer = { transactionalId: 'pay', producerId: 7, producerEpoch: 0 };
+  let reads = 0;
+  const partitions = Array.from({ length: 1000 }, (_, partition) => ({
+    topic: 'orders',
+    topicId: uuid('AAAAAAAAAAAAAAAAAAAAAQ'),
+    get partition() {
+      reads += 1;
+      return partition;
+    },
+  }));
+  const empty = init(undefined, { kind: 'init', transactionalId: 'pay', timeoutMs: 1000 }, context);
+  const { state } = add(empty.state, producer, partitions, context);
+  expect(add(state, producer, partitions, context)).toEqual({ kind: 'answer', answer: 1 });
+  expect(reads).toBeLessThan(10 * partitions.length);
+});
