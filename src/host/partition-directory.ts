@@ -46,18 +46,20 @@ export class PartitionDirectories {
   /**
    * Returns the directory of this partition. Partitions that may want the same name are handled one after the other.
    */
-  async prepare(topic: string, id: PartitionId, generation = 0): Promise<PreparedDirectory> {
+  prepare(topic: string, id: PartitionId, generation = 0): Promise<PreparedDirectory> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
+    return this.inTurn(wanted, () => preparePartitionDirectory(this.disk, wanted, id, generation));
+  }
+
+  private async inTurn<T>(wanted: string, work: () => Promise<T>): Promise<T> {
     const name = wanted.toLowerCase();
     const before = this.preparing.get(name) ?? Promise.resolve();
-    const prepared = before.then(() =>
-      preparePartitionDirectory(this.disk, wanted, id, generation),
-    );
-    const ended = prepared.catch(() => undefined);
+    const done = before.then(work);
+    const ended = done.catch(() => undefined);
     this.preparing.set(name, ended);
     await ended;
     if (this.preparing.get(name) === ended) this.preparing.delete(name);
-    return prepared;
+    return done;
   }
 
   /** The generation of the replica of this partition here. Undefined if there is none. */
@@ -70,9 +72,13 @@ export class PartitionDirectories {
     return undefined;
   }
 
-  delete(topic: string, id: PartitionId): Promise<void> {
+  async delete(topic: string, id: PartitionId): Promise<void> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
-    return deletePartitionDirectory(this.disk, wanted, id);
+    await deletePartitionDirectory(this.disk, wanted, id);
+    // A directory that was never finished names no owner. One that a successor is just making looks the same.
+    await this.inTurn(wanted, async () => {
+      if ((await readOwner(this.disk, wanted)) === undefined) await removeUnused(this.disk, wanted);
+    });
   }
 }
 

@@ -75,6 +75,18 @@ describe('the files of a deleted topic', () => {
     });
   });
 
+  test('go, though the disk failed while their directory was made', async () => {
+    await inWorld({ brokers: 3, limits }, async (world) => {
+      world.simulation.disk(hostOf(3)).failAll('write', 'orders-0/partition.metadata', 'io');
+      await world.cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
+      await pause(world.simulation, 200);
+      expect(await left(world)).toEqual(['orders-0']);
+      await world.cluster.broker(1).deleteTopic(TOPIC);
+      await pause(world.simulation, 1000);
+      expect(await left(world)).toEqual([]);
+    });
+  });
+
   test('are found, though their successor could not be opened when the broker looked', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
