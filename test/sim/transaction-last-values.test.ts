@@ -8,6 +8,8 @@ const MAP_BYTES = 280;
 const COMPACTED = {
   settings: {
     'journal.bytes': 0,
+    // The last marker of a producer stays as long as the producer is remembered.
+    'producer.id.expiration.ms': 1000,
     'log.cleaner.backoff.ms': 100,
     'log.cleaner.dedupe.buffer.size': MAP_BYTES,
   },
