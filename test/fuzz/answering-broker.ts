@@ -13,6 +13,7 @@ import { CLUSTER_ID, RECEIPT, TOPIC_ID } from '../unit/gateway/broker.ts';
 import { localBroker } from '../unit/gateway/kafka/session-world.ts';
 import { LogBroker } from '../unit/gateway/log-broker.ts';
 import { simpleBatch } from '../unit/record/samples.ts';
+import { TRANSACTION_RESPONSES } from '../support/transaction-samples.ts';
 
 const BROKER = {
   kafkaPort: 9092,
@@ -100,7 +101,12 @@ const METHODS: Partial<BrokerApi> = {
   initProducerId: () => Promise.resolve({ producerId: 7, producerEpoch: 0 }),
   findCoordinator: () => Promise.resolve(BROKER),
   group: answerGroup,
+  transaction: answerTransaction,
 };
+
+function answerTransaction({ kind }: { readonly kind: string }): Promise<never> {
+  return Promise.resolve(TRANSACTION_RESPONSES.find((one) => one.kind === kind) as never);
+}
 
 /** Fetches of a subscription wait on the clock, as those of a real broker do. */
 export function answeringBroker(clock: Clock): LocalBroker {
@@ -136,6 +142,7 @@ export function answeringBroker(clock: Clock): LocalBroker {
       }),
       describeConfig: () => [ENTRY],
       group: answerGroup,
+      transaction: answerTransaction,
     },
     METHODS,
   );

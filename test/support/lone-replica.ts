@@ -34,11 +34,12 @@ const WINDOWS = {
 interface LoneOptions {
   readonly stateMachine?: StateMachine;
   readonly snapshotEveryBytes?: number;
+  readonly abortedMax?: number;
 }
 
 /** Leads, and has committed its term-start. */
 export async function loneReplica(
-  { snapshotEveryBytes = 1 << 20, ...options }: LoneOptions = {},
+  { snapshotEveryBytes = 1 << 20, abortedMax, ...options }: LoneOptions = {},
   world: SimulatedWorld = simulatedWorld(),
 ): Promise<LoneReplica> {
   const { clock } = world;
@@ -46,7 +47,7 @@ export async function loneReplica(
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const producers = await Producers.load(
-    { expirationMs: PRODUCER_EXPIRATION_MS, checkpointEveryBytes: 1 << 20 },
+    { expirationMs: PRODUCER_EXPIRATION_MS, checkpointEveryBytes: 1 << 20, abortedMax },
     { log, clock, logger: SILENT },
   );
   const replica = new Replica(

@@ -37,6 +37,12 @@ import {
   topicConfig,
   yamlConfig,
 } from './text.ts';
+import {
+  transactionMarker,
+  transactionRequest,
+  transactionResponse,
+  transactionSnapshot,
+} from './transactions.ts';
 
 export const TARGETS: readonly Target[] = [
   kafkaRequest,
@@ -66,6 +72,10 @@ export const TARGETS: readonly Target[] = [
   offsetsRecord,
   offsetsSnapshot,
   producerTable,
+  transactionRequest,
+  transactionResponse,
+  transactionSnapshot,
+  transactionMarker,
   logFiles,
   indexFiles,
   journalFile,

@@ -31,38 +31,20 @@ import {
   decodeSnapshot as decodeMetadataSnapshot,
   encodeSnapshot as encodeMetadataSnapshot,
 } from '../../../src/metadata/snapshot.ts';
-import { nodeId } from '../../../src/model/ids.ts';
+import { nodeId, offset } from '../../../src/model/ids.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,
 } from '../../../src/partition/producer-table-codec.ts';
+import { stampBatch } from '../../../src/record/batch-header.ts';
 import { goldenBytes } from '../../support/golden-bytes.ts';
+import { markerBatch, transactionalBatch } from '../../support/transaction-samples.ts';
 import { Metadata } from '../../unit/metadata/samples.ts';
-import { protobufMarks } from '../marks.ts';
-import { requireProportion, requireSame } from '../oracle.ts';
+import { requireSame } from '../oracle.ts';
 import { seedOf, type Seed } from '../seed.ts';
-import { accepted, refused, type Target, type Verdict } from '../target.ts';
+import { accepted, refused, type Target } from '../target.ts';
 import { frameSeeds } from './door-frames.ts';
-
-/** A decoder and the encoder of the same thing. */
-interface CodecPair<T> {
-  readonly decode: (bytes: Uint8Array) => T;
-  readonly encode: (value: T) => Uint8Array;
-  readonly kindOf?: (value: T) => string;
-}
-
-function roundTrip<T>({ decode, encode, kindOf }: CodecPair<T>): (input: Uint8Array) => Verdict {
-  return (input) => {
-    const value = decode(input);
-    requireProportion(value, input);
-    requireSame(value, decode(encode(value)), 'what was decoded');
-    return accepted(kindOf?.(value) ?? 'taken');
-  };
-}
-
-function kindOf(value: { readonly kind: string }): string {
-  return value.kind;
-}
+import { kindOf, roundTrip, withMarks } from './round-trip.ts';
 
 const EXPIRATION_MS = 1000;
 
@@ -71,13 +53,32 @@ export const producerTable: Target = {
   what: 'decodeProducerTable; encoded again it is the same',
   refusals: [MalformedBytes],
   weight: 60,
-  seeds: () => [seedOf(new Uint8Array(0)), seedOf(goldenBytes('../storage/producer-state'))],
+  seeds: () => [
+    seedOf(new Uint8Array(0)),
+    seedOf(goldenBytes('../storage/producer-state')),
+    seedOf(stateWithTransactions()),
+  ],
   run: roundTrip({
     // What the table says of itself is what it was read from.
     decode: (bytes) => encodeProducerTable(decodeProducerTable(bytes, EXPIRATION_MS)),
     encode: (bytes) => bytes,
   }),
 };
+
+function stateWithTransactions(): Uint8Array {
+  const table = decodeProducerTable(new Uint8Array(), EXPIRATION_MS);
+  const batches = [
+    transactionalBatch(1, 'a'),
+    transactionalBatch(2, 'b'),
+    markerBatch(1, 'abort', 1),
+  ];
+  for (const [at, batch] of batches.entries()) {
+    stampBatch(batch, at, 1);
+    table.append(batch, { now: () => 5 });
+  }
+  table.commit(offset(batches.length));
+  return encodeProducerTable(table);
+}
 
 const SUBSCRIPTION = encodeMemberMetadata({ version: 1, topics: ['orders', 'payments'] });
 const ASSIGNMENT = encodeMemberAssignment({
@@ -146,17 +147,16 @@ export const offsetsSnapshot: Target = {
     image.replay(encodeOffsetKey(OFFSET_KEY), encodeOffsetValue(OFFSET));
     image.replay(encodeOffsetKey({ ...OFFSET_KEY, partition: 0 }), encodeOffsetValue(OFFSET));
     image.replay(encodeGenerationKey('g'), encodeGenerationValue(GENERATION));
-    return [withMarks(image.snapshot())];
+    const plain = image.snapshot();
+    image.replayPending(7, encodeOffsetKey(OFFSET_KEY), encodeOffsetValue(OFFSET));
+    image.apply(markerBatch(8, 'commit', 3));
+    return [withMarks(plain), withMarks(image.snapshot())];
   },
   run: roundTrip({
     decode: (bytes) => GroupImage.fromSnapshot(bytes).snapshot(),
     encode: (bytes) => bytes,
   }),
 };
-
-function withMarks(bytes: Uint8Array): Seed {
-  return seedOf(bytes, protobufMarks(bytes));
-}
 
 export const groupRequest: Target = {
   name: 'group-request',
