@@ -55,9 +55,9 @@ export class SyncedJournal {
     this.seenVersion = disk.syncedVersion;
     const nodes = disk.syncedFiles(directory);
     const names = journalFileNames([...nodes.keys()]);
-    const isAsBefore = this.files.every(({ node, rewrites, parsedBytes }, i) => {
-      const name = names[i];
-      const isThere = name !== undefined && nodes.get(name.text) === node;
+    const isAsBefore = this.files.every(({ name, node, rewrites, parsedBytes }, i) => {
+      // The journal uses a file again under another name, which says where its frames begin.
+      const isThere = names[i]?.text === name.text && nodes.get(name.text) === node;
       // What follows there was zeros before.
       return isThere && node.changedSince(rewrites) >= parsedBytes;
     });
