@@ -1,8 +1,10 @@
 /**
  * The lines of `flotilla log dump`. Each has a text for people and the same facts as plain data for `--format json`.
  */
+import { MalformedBytes } from '../base/byte-reader.ts';
 import type { Configuration, LogEntry } from '../model/log-entry.ts';
 import { showPosition, type Position } from '../model/position.ts';
+import type { TransactionMarker } from '../model/transactions.ts';
 import {
   attributesAt,
   baseSequenceAt,
@@ -16,6 +18,7 @@ import {
   TRANSACTIONAL_BIT,
 } from '../record/batch-header.ts';
 import { iterateRecords } from '../record/records.ts';
+import { decodeTransactionMarker, isTransactionMarker } from '../record/transaction-marker.ts';
 import type { SealedRun } from './sealed-run.ts';
 
 export interface DumpLine {
@@ -74,6 +77,7 @@ function dumpBatch(
   const { bytes } = entry;
   const lastOffset = entry.end.nextOffset - 1;
   const producerId = producerIdAt(bytes);
+  const marker = isIntact ? markerIn(bytes) : undefined;
   const fields = {
     baseOffset: entry.prev.nextOffset,
     lastOffset,
@@ -86,16 +90,34 @@ function dumpBatch(
     baseSequence: baseSequenceAt(bytes),
     attributes: attributesAt(bytes),
     crcIsTrue: isIntact,
+    ...(marker && { outcome: marker.outcome }),
   };
   const producer =
     producerId < 0
       ? ''
-      : ` producer ${producerId}/${fields.producerEpoch} sequence ${fields.baseSequence}`;
+      : ` producer ${producerId}/${fields.producerEpoch} ${marker?.outcome ?? `sequence ${fields.baseSequence}`}`;
   const text =
     `  batch ${fields.baseOffset}..${lastOffset}^${entry.term} records ${fields.records} bytes ${bytes.length} ` +
     `time ${showTime(fields.maxTimestampMs)}${showAttributes(fields.attributes)}${producer}`;
   if (isIntact) sheet.line('batch', `${text} crc ok`, fields);
   else sheet.fault(`${text.trim()} crc bad`, fields);
+}
+
+/** Undefined also for one that cannot be read: the dump then shows its bytes. */
+function markerIn(batch: Uint8Array): TransactionMarker | undefined {
+  try {
+    return isTransactionMarker(batch) ? decodeTransactionMarker(batch) : undefined;
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}
+
+function showTransactionMarker(marker: TransactionMarker): string {
+  const { outcome, producerId, transactionNumber, coordinatorEpoch } = marker;
+  return transactionNumber === undefined
+    ? `an operator ${outcome}s the transaction of producer ${producerId}`
+    : `the coordinator of epoch ${coordinatorEpoch} ${outcome}s transaction ${transactionNumber} of producer ${producerId}`;
 }
 
 function dumpMarker(sheet: DumpSheet, entry: Exclude<LogEntry, { kind: 'batch' }>): void {
@@ -115,14 +137,20 @@ function dumpMarker(sheet: DumpSheet, entry: Exclude<LogEntry, { kind: 'batch' }
 /** Shows the records of an intact batch. If they cannot be read, that is a fault of the batch, and the dump goes on. */
 export function dumpRecords(sheet: DumpSheet, batch: Uint8Array): void {
   try {
+    const marker = markerIn(batch);
     for (const record of iterateRecords(batch)) {
       const { offset, timestampMs, key, value } = record;
       const headers = record.headers.length === 0 ? '' : ` headers ${record.headers.length}`;
-      sheet.line(
-        'record',
-        `    ${offset} time ${showTime(timestampMs)} key ${showBytes(key)} value ${showBytes(value)}${headers}`,
-        { offset, timestampMs, key: showBytes(key), value: showBytes(value) },
-      );
+      const content = marker
+        ? showTransactionMarker(marker)
+        : `key ${showBytes(key)} value ${showBytes(value)}${headers}`;
+      sheet.line('record', `    ${offset} time ${showTime(timestampMs)} ${content}`, {
+        offset,
+        timestampMs,
+        key: showBytes(key),
+        value: showBytes(value),
+        ...marker,
+      });
     }
   } catch (error) {
     sheet.fault(

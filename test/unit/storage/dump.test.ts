@@ -5,9 +5,12 @@ import {
   partitionDirectory,
   preparePartitionDirectory,
 } from '../../../src/host/partition-directory.ts';
-import { nodeId, term, uuid } from '../../../src/model/ids.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
+import { position } from '../../../src/model/position.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
+import { encodeTransactionMarker } from '../../../src/record/transaction-marker.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
+import { dumpEntry, dumpRecords, DumpSheet } from '../../../src/storage/dump-lines.ts';
 import { dumpLog, type DumpLine } from '../../../src/storage/dump.ts';
 import { openHardStateStore } from '../../../src/storage/hard-state-store.ts';
 import { formatDirectory } from '../../../src/storage/meta-properties.ts';
@@ -38,6 +41,27 @@ async function closedLog(): Promise<LogRig> {
 }
 
 describe('log dump', () => {
+  it('shows the end of a transaction in words', () => {
+    const lines: string[] = [];
+    const sheet = new DumpSheet('file', ({ text }) => lines.push(text));
+    const producer = { producerId: 7, producerEpoch: 2, coordinatorEpoch: 3 };
+    for (const marker of [
+      { ...producer, outcome: 'commit', transactionNumber: 5 },
+      { ...producer, outcome: 'abort', transactionNumber: undefined },
+    ] as const) {
+      const bytes = encodeTransactionMarker(marker, 1000);
+      const place = { prev: position(offset(0), 0), end: position(offset(1), 0) };
+      dumpEntry(sheet, { kind: 'batch', ...place, term: term(1), bytes }, true);
+      dumpRecords(sheet, bytes);
+    }
+    expect(lines).toEqual([
+      expect.stringContaining('transactional control producer 7/2 commit crc ok'),
+      expect.stringContaining('the coordinator of epoch 3 commits transaction 5 of producer 7'),
+      expect.stringContaining('producer 7/2 abort crc ok'),
+      expect.stringContaining('an operator aborts the transaction of producer 7'),
+    ]);
+  });
+
   it('shows a sound partition', async () => {
     const rig = await closedLog();
     const { faults, text } = await dump(rig.disk, DIRECTORY, { deep: true });
