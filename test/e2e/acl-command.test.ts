@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Resource } from '../../src/broker/guard/access.ts';
+import type { Operation, Resource } from '../../src/broker/guard/access.ts';
 import { refusal } from '../../src/broker/guard/acl/refusal.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { builtCommand } from '../support/built-command.ts';
@@ -60,6 +60,15 @@ describe('flotilla acl', () => {
     expect(await acl('remove bob write topic later')).toContain(
       `User:bob may still write topic later.\nThis rule decides: User:bob all topic '*'\n`,
     );
+  });
+
+  it('lists the rules that apply to a transactional id', async () => {
+    await acl('add dan write transactional-id billing- --prefix');
+    await acl('add dan describe transactional-id other');
+    expect((await acl('list --transactional-id billing-7')).split('\n').slice(1)).toEqual([
+      expect.stringMatching(/^User:dan +allow +write +transactional-id +prefixed +billing- /),
+      '',
+    ]);
   });
 
   it('prints JSON', async () => {
@@ -135,10 +144,15 @@ describe('the line in a refusal', () => {
   const cases: Resource[] = [
     { kind: 'topic', name: 'orders' },
     { kind: 'group', name: "it's $HOME" },
+    { kind: 'transactional-id', name: 'pay 1' },
     { kind: 'cluster' },
   ];
+  const operations: Partial<Record<Resource['kind'], Operation>> = {
+    cluster: 'alter',
+    'transactional-id': 'write',
+  };
   it.each(cases)('allows it when pasted: $kind', async (resource) => {
-    const operation = resource.kind === 'cluster' ? 'alter' : 'read';
+    const operation = operations[resource.kind] ?? 'read';
     const { message } = refusal(alice, { operation, resource, isDenied: false });
     const line = message.slice(message.indexOf('npx flotilla '));
     const paste = line.replace('npx flotilla', `${process.execPath} ${await builtCommand()}`);

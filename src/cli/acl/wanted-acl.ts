@@ -43,7 +43,7 @@ export function wantedTarget(
   if (!isResource(resource)) {
     throw new CliError(
       `There are no permissions on "${resource}".`,
-      'name a topic, a group or the cluster: topic NAME, group NAME, or cluster.',
+      'name one of these: topic NAME, group NAME, transactional-id NAME, or cluster.',
     );
   }
   const name = nameOf(resource, isShort ? first : second);

@@ -46,8 +46,8 @@ function addTarget(command: Command): Command {
       new Argument('<user>', 'such as User:alice; User:* is everyone').argParser(parsePrincipal),
     )
     .argument('<operation>', 'read, write, create, delete, alter, describe, ..., or all')
-    .argument('<resource>', 'topic, group or cluster')
-    .argument('[name]', "name of the topic or group; '*' is every one");
+    .argument('<resource>', 'topic, group, transactional-id or cluster')
+    .argument('[name]', "name of the topic, group or transactional id; '*' is every one");
 }
 
 function addRuleOptions(command: Command): Command {
@@ -110,6 +110,7 @@ function registerRemove(command: Command): void {
 interface ListOptions extends ReadingOptions {
   readonly topic?: string;
   readonly group?: string;
+  readonly transactionalId?: string;
 }
 
 function registerList(command: Command): void {
@@ -118,7 +119,8 @@ function registerList(command: Command): void {
     .description('list the rules')
     .addArgument(new Argument('[user]', 'only rules for this user').argParser(parsePrincipal))
     .option('--topic <name>', 'only rules that apply to this topic')
-    .option('--group <name>', 'only rules that apply to this group');
+    .option('--group <name>', 'only rules that apply to this group')
+    .option('--transactional-id <name>', 'only rules that apply to this transactional id');
   addReadingOptions(list).action(async (principal: string | undefined, options: ListOptions) => {
     const filters = filtersOf(options).map((one) => ({
       ...one,
@@ -132,10 +134,14 @@ function registerList(command: Command): void {
   });
 }
 
-function filtersOf({ topic, group }: ListOptions): AclFilter[] {
-  const ofTopic = { resource: 'topic', pattern: 'match', name: topic! } as const;
-  const ofGroup = { resource: 'group', pattern: 'match', name: group! } as const;
-  const asked = [...(topic ? [ofTopic] : []), ...(group ? [ofGroup] : [])];
+function filtersOf({ topic, group, transactionalId }: ListOptions): AclFilter[] {
+  const on = (resource: Acl['resource'], name: string | undefined): AclFilter[] =>
+    name ? [{ resource, pattern: 'match', name }] : [];
+  const asked = [
+    ...on('topic', topic),
+    ...on('group', group),
+    ...on('transactional-id', transactionalId),
+  ];
   return asked.length === 0 ? [{}] : asked;
 }
 

@@ -18,6 +18,14 @@ import { aclsOf, targetText, type Rule } from './rules.ts';
 
 type Resource = keyof typeof OPERATIONS_ON;
 
+/** What is ticked at first. */
+const USUAL: Readonly<Record<Resource, AclOperation>> = {
+  topic: 'read',
+  group: 'read',
+  'transactional-id': 'write',
+  cluster: 'describe',
+};
+
 export function NewRule({
   principal,
   onClose,
@@ -82,11 +90,12 @@ export function NewRule({
             value={resource.value}
             onChange={({ currentTarget }) => {
               resource.value = currentTarget.value as Resource;
-              operations.value = [currentTarget.value === 'cluster' ? 'describe' : 'read'];
+              operations.value = [USUAL[resource.value]];
             }}
           >
             <option value="topic">topics</option>
             <option value="group">consumer groups</option>
+            <option value="transactional-id">transactional ids</option>
             <option value="cluster">the cluster</option>
           </select>
         </label>

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { AclOperation } from '../../../src/model/acl.ts';
 import { isGranted, keyPrefixesOf } from '../../../src/model/grants.ts';
 import type { Grant } from '../../../src/model/principal.ts';
+import { readGrants } from '../../../src/security/token-grants.ts';
 
 const orders = { kind: 'topic', name: 'orders' } as const;
 const payments = { kind: 'topic', name: 'payments' } as const;
@@ -35,6 +36,18 @@ it.each<[Grant[] | undefined, AclOperation, Parameters<typeof isGranted>[2], boo
   [[{ operations: ['all'], keyPrefix: 'a' }], 'alter', cluster, false],
 ])('%o: %s on %o is %s', (grants, operation, resource, isAllowed) => {
   expect(isGranted(grants, operation, resource)).toBe(isAllowed);
+});
+
+it('a token grants only the transactional ids that it names', () => {
+  const grants = readGrants([
+    { operations: ['write'], topic: '*' },
+    { operations: ['write'], transactionalId: 'pay-*' },
+  ]);
+  const id = (name: string) => ({ kind: 'transactional-id', name }) as const;
+  expect(isGranted(grants, 'write', id('pay-1'))).toBe(true);
+  expect(isGranted(grants, 'describe', id('pay-1'))).toBe(true);
+  expect(isGranted(grants, 'write', id('refund-1'))).toBe(false);
+  expect(isGranted(grants!.slice(1), 'write', { kind: 'topic', name: 'pay-1' })).toBe(false);
 });
 
 it('asks for the prefix of a key unless a grant is for all of them', () => {
