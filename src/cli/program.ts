@@ -11,6 +11,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Register>>> = {
   leaders: async () => (await import('./commands/leaders.ts')).registerLeaders,
   topic: async () => (await import('./commands/topic.ts')).registerTopic,
   group: async () => (await import('./commands/group.ts')).registerGroup,
+  txn: async () => (await import('./commands/txn.ts')).registerTxn,
   parked: async () => (await import('./commands/parked.ts')).registerParked,
   quota: async () => (await import('./commands/quota.ts')).registerQuota,
   acl: async () => (await import('./commands/acl.ts')).registerAcl,

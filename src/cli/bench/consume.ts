@@ -172,7 +172,8 @@ async function fill(
 async function endsOf({ topic, lanes }: Target<Connected>): Promise<number[]> {
   const ends = await Promise.all(
     lanes.map(async ({ connection, partition }) => {
-      const listed = await connection.listOffsets({ topic, partition, at: { kind: 'latest' } });
+      const at = { kind: 'latest' } as const;
+      const listed = await connection.listOffsets({ topic, partition, at, readCommitted: true });
       return listed.offset ?? 0;
     }),
   );

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../broker/api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/records.ts';
 import { mayReadAgain } from '../cluster-client.ts';
 
@@ -71,9 +72,10 @@ export class TailReader {
       for (const record of iterateRecords(batch)) {
         // The first batch may begin before the wanted offset.
         if (record.offset < this.offset) continue;
-        this.offset = record.offset + 1;
         if (record.value !== null) this.handlers.arrived(record.value);
       }
+      // A header without records stands for markers and aborted records.
+      this.offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
     }
   }
 }

@@ -22,6 +22,7 @@ interface Options extends BrokerOption {
   readonly exitAtEnd?: boolean;
   readonly table?: boolean;
   readonly raw?: boolean;
+  readonly uncommitted?: boolean;
   readonly group?: string;
   readonly template?: RecordWriter;
   readonly format: 'text' | 'json';
@@ -48,6 +49,7 @@ export function registerConsume(program: Command): void {
     .option('-p, --partition <n>', 'read only this partition', parsePartition)
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
     .option('--table', 'print the last value of each key, sorted by key, and stop')
+    .option('--uncommitted', 'also print the records of open and aborted transactions')
     .option('--raw', 'print keys and values as they are, also those with a schema in the registry')
     .option(
       '-f, --template <format>',
@@ -73,6 +75,7 @@ export function registerConsume(program: Command): void {
           ...(options.exitAtEnd === undefined ? {} : { exitAtEnd: options.exitAtEnd }),
           ...(options.table === undefined ? {} : { isTable: options.table }),
           ...(options.raw === undefined ? {} : { isRaw: options.raw }),
+          readUncommitted: options.uncommitted === true,
           format: chooseWriter(options),
         },
         interrupted: interruption(),
@@ -112,6 +115,7 @@ async function consumeInGroup(topic: string, groupId: string, options: Options):
         isFromStart: offset.kind === 'start',
         ...(count === undefined ? {} : { count }),
         ...(raw === undefined ? {} : { isRaw: raw }),
+        readUncommitted: options.uncommitted === true,
         format,
       },
       interrupted: interruption(),

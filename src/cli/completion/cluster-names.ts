@@ -2,7 +2,7 @@
 import type { BrokerApi } from '../../broker/api.ts';
 import { withCluster, type BrokerOption } from '../broker-urls.ts';
 
-export type NameKind = 'topics' | 'partitions' | 'groups' | 'brokers';
+export type NameKind = 'topics' | 'partitions' | 'groups' | 'brokers' | 'transactional-ids';
 
 /** After that, Tab would seem to be broken. */
 const ANSWER_MS_MAX = 700;
@@ -17,6 +17,10 @@ const READ: Readonly<Record<NameKind, (broker: BrokerApi) => Promise<string[]>>>
   groups: async (broker) => {
     const { groups } = await broker.group({ kind: 'list' });
     return groups.map(({ groupId }) => groupId);
+  },
+  'transactional-ids': async (broker) => {
+    const listed = await broker.transaction({ kind: 'list', phases: [], producerIds: [] });
+    return listed.transactions.map(({ transactionalId }) => transactionalId);
   },
   brokers: async (broker) =>
     (await broker.describeCluster()).brokers.map(({ nodeId }) => String(nodeId)),

@@ -18,8 +18,14 @@ const CONNECTION_OPTIONS: readonly string[] = [...['broker', 'user', 'passwordFi
 const ARGUMENTS: Readonly<Record<string, NameKind>> = {
   ...{ topic: 'topics', 'topic/partition': 'partitions', group: 'groups' },
   ...{ node: 'brokers', old: 'brokers', new: 'brokers', broker: 'brokers' },
+  'transactional-id': 'transactional-ids',
 };
-const OPTIONS: Readonly<Record<string, NameKind>> = { '--topic': 'topics', '--group': 'groups' };
+const OPTIONS: Readonly<Record<string, NameKind>> = {
+  '--topic': 'topics',
+  '--group': 'groups',
+  '--transactional-id': 'transactional-ids',
+  '--hanging': 'partitions',
+};
 
 /** `words`: those behind `flotilla`; the last one is unfinished and may be empty. */
 export async function complete(

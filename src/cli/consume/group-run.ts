@@ -24,6 +24,7 @@ export interface GroupConsumeOptions {
   readonly count?: number;
   /** See ConsumeOptions. */
   readonly isRaw?: boolean;
+  readonly readUncommitted?: boolean;
   readonly format: RecordWriter;
 }
 
@@ -66,10 +67,10 @@ export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
 }
 
 async function createConsumer({ client, connector, options }: GroupConsumeRun): Promise<Consumer> {
-  const { groupId } = options;
+  const { groupId, readUncommitted = false } = options;
   const { Kafka } = await import('../../client/node/kafka.ts');
   const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
-  const consumer = kafka.consumer({ groupId });
+  const consumer = kafka.consumer({ groupId, readUncommitted });
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     const count = Object.values(payload.memberAssignment).flat().length;
     tell(`Joined group ${groupId} as ${payload.memberId}: ${countOf(count, 'partition')}.`);

@@ -3,7 +3,9 @@
  * connections. The next fetch is under way while the records of the last one are written.
  */
 import type { FetchResult } from '../../broker/api.ts';
+import { OVERDUE_MS } from '../../broker/health/transaction-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { Isolation } from '../../partition/reader.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/records.ts';
 import {
@@ -20,7 +22,7 @@ import type { RecordOutput } from './record-output.ts';
 /** A topic that is unknown for so long was deleted meanwhile. */
 const UNKNOWN_MS_MAX = 3_000;
 
-export interface PartitionReaderOptions {
+export interface PartitionReaderOptions extends Isolation {
   readonly use: UseBroker;
   readonly output: RecordOutput;
   /** Exclusive; undefined: follow for ever. */
@@ -35,12 +37,15 @@ export interface PartitionReaderOptions {
   readonly decode?: DecodeRecord | undefined;
   /** After each try in vain, with how long that goes on. */
   readonly hindered?: (partition: TopicPartition, error: unknown, waitedMs: number) => void;
+  /** Once for each open transaction that it has long been waiting for. */
+  readonly held?: (partition: TopicPartition, offset: number) => void;
 }
 
 export class PartitionReader {
   private readonly partition: TopicPartition;
   private readonly options: PartitionReaderOptions;
   private nextOffset: number;
+  private waitsFor: { readonly offset: number; noticeAtMs: number } | undefined;
 
   constructor(partition: TopicPartition, start: number, options: PartitionReaderOptions) {
     this.partition = partition;
@@ -62,9 +67,21 @@ export class PartitionReader {
       fetching?.catch(() => undefined);
       await this.emit(fetched, startsAt);
       this.nextOffset = after;
+      this.noticeWait(fetched);
       if (this.isOver()) fetching = undefined;
     }
     await output.flush();
+  }
+
+  private noticeWait({ lastStableOffset: offset }: FetchResult): void {
+    const { held, readUncommitted = false } = this.options;
+    if (offset === undefined || offset > this.nextOffset || readUncommitted) return;
+    const nowMs = performance.now();
+    if (this.waitsFor?.offset !== offset)
+      this.waitsFor = { offset, noticeAtMs: nowMs + OVERDUE_MS };
+    if (nowMs < this.waitsFor.noticeAtMs) return;
+    this.waitsFor.noticeAtMs = Infinity;
+    held?.(this.partition, offset);
   }
 
   private isOver(): boolean {
@@ -90,12 +107,12 @@ export class PartitionReader {
   }
 
   private async fetch(offset: number): Promise<FetchResult> {
-    const { fetchBytesMax, waitMsMax, silenceMsMax, signal } = this.options;
+    const { fetchBytesMax, waitMsMax, silenceMsMax, signal, readUncommitted } = this.options;
     const request = { ...this.partition, bytesMin: 1, bytesMax: fetchBytesMax, waitMsMax };
     const startedMs = performance.now();
     try {
       return await retrying(
-        () => this.options.use((broker) => broker.fetch({ ...request, offset })),
+        () => this.options.use((broker) => broker.fetch({ ...request, offset, readUncommitted })),
         {
           giveUpAfterMs: silenceMsMax,
           mayRepeat: unlessUnknownFor(UNKNOWN_MS_MAX, (error) => {

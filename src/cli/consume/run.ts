@@ -25,6 +25,8 @@ export interface ConsumeOptions {
   readonly isTable?: boolean;
   /** Keys and values as they are, also where the brokers know their schemas. */
   readonly isRaw?: boolean;
+  /** Also the records of open and aborted transactions. */
+  readonly readUncommitted?: boolean;
   readonly format: RecordWriter;
 }
 
@@ -59,6 +61,7 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const stop = new AbortController();
   run.interrupted.addEventListener('abort', () => stop.abort(), { once: true });
   const hindered = outageNotice();
+  const held = heldNotice();
   const use = <T>(call: (broker: BrokerApi) => Promise<T>): Promise<T> => client.use(call);
   const decode = options.isRaw === true ? undefined : decodesRecords(use);
   const readers = [...ranges].map(async ([partition, range]) => {
@@ -73,9 +76,13 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
       signal: stop.signal,
       tell,
       hindered,
+      held,
+      readUncommitted: options.readUncommitted,
     });
     await reader.run();
     if (output.isComplete) stop.abort();
+    else if (range.heldBack !== undefined && !stop.signal.aborted)
+      held({ topic, partition }, range.end);
   });
   let isReaderGone = false;
   try {
@@ -106,6 +113,18 @@ function outageNotice(): NonNullable<PartitionReaderOptions['hindered']> {
   };
 }
 
+/** Otherwise the output would seem complete. One line is enough: a transaction mostly has several partitions. */
+function heldNotice(): NonNullable<PartitionReaderOptions['held']> {
+  let againAtMs = 0;
+  return ({ topic, partition }, offset) => {
+    if (performance.now() < againAtMs) return;
+    againAtMs = performance.now() + NOTICE_AGAIN_MS;
+    tell(
+      `${topic}/${partition}: an open transaction holds back the records from offset ${offset} on. Print them with --uncommitted, or see which it is: npx flotilla txn list`,
+    );
+  };
+}
+
 async function readRanges(
   client: ClusterClient,
   topic: string,
@@ -119,7 +138,10 @@ async function readRanges(
         : [options.partition];
     const ranges = partitions.map(
       async (partition) =>
-        [partition, await resolveRange(broker, { topic, partition }, options.startAt)] as const,
+        [
+          partition,
+          await resolveRange(broker, { topic, partition }, options.startAt, options),
+        ] as const,
     );
     return new Map(await Promise.all(ranges));
   };

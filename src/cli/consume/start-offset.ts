@@ -1,5 +1,6 @@
 import type { BrokerApi, ListOffsetsRequest } from '../../broker/api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { Isolation } from '../../partition/reader.ts';
 import { CliError } from '../cli-error.ts';
 import type { StartAt } from './start-argument.ts';
 
@@ -7,6 +8,8 @@ export interface ReadRange {
   readonly start: number;
   /** What was committed when the question was asked; exclusive. */
   readonly end: number;
+  /** The offsets from `end` on that an open transaction keeps from the reader. Absent: none. */
+  readonly heldBack?: number;
 }
 
 /** Where reading a partition starts, and where it ends if it is to end where the partition ends now. */
@@ -14,21 +17,27 @@ export async function resolveRange(
   broker: BrokerApi,
   partition: TopicPartition,
   startAt: StartAt,
+  { readUncommitted = false }: Isolation = {},
 ): Promise<ReadRange> {
-  const list = async (at: ListOffsetsRequest['at']) =>
-    (await broker.listOffsets({ ...partition, at })).offset;
+  const list = async (at: ListOffsetsRequest['at'], readCommitted = !readUncommitted) =>
+    (await broker.listOffsets({ ...partition, at, readCommitted })).offset;
   const earliest = (await list({ kind: 'earliest' })) ?? 0;
-  const latest = (await list({ kind: 'latest' })) ?? earliest;
+  // In this order, so that records which come between the two questions do not seem held back.
+  const latest = (await list({ kind: 'latest' }, false)) ?? earliest;
+  const end = readUncommitted
+    ? latest
+    : Math.min(latest, (await list({ kind: 'latest' })) ?? latest);
+  const ending = end < latest ? { end, heldBack: latest - end } : { end };
   switch (startAt.kind) {
     case 'start':
-      return { start: earliest, end: latest };
+      return { start: earliest, ...ending };
     case 'end':
-      return { start: latest, end: latest };
+      return { start: end, ...ending };
     case 'last':
-      return { start: Math.max(earliest, latest - startAt.count), end: latest };
+      return { start: Math.max(earliest, end - startAt.count), ...ending };
     case 'time': {
       const found = await list({ kind: 'timestamp', timestampMs: startAt.timestampMs });
-      return { start: found ?? latest, end: latest };
+      return { start: found ?? end, ...ending };
     }
     case 'offset':
       if (startAt.offset < earliest || startAt.offset > latest) {
@@ -37,6 +46,6 @@ export async function resolveRange(
           'read from the start with: -o start',
         );
       }
-      return { start: startAt.offset, end: latest };
+      return { start: startAt.offset, ...ending };
   }
 }

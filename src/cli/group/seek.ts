@@ -23,6 +23,9 @@ export interface SeekStep extends TopicPartition {
   readonly to: number;
 }
 
+/** Nobody knows here what the group's consumers read, so `end` is the end that `group describe` shows. */
+const WHOLE_LOG = { readUncommitted: true };
+
 /** Refuses while the group has members: they would go on from where they are, and commit over it. */
 export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise<SeekStep[]> {
   const { groupId, to } = request;
@@ -41,7 +44,7 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
       ? offsets.filter(({ offset }) => offset !== undefined)
       : await partitionsOf(broker, request.topics, request.partition);
   return await eachOf(partitions.toSorted(byTopicAndPartition), async ({ topic, partition }) => {
-    const { start } = await resolveRange(broker, { topic, partition }, to);
+    const { start } = await resolveRange(broker, { topic, partition }, to, WHOLE_LOG);
     return { topic, partition, from: committed.get(`${topic}/${partition}`), to: start };
   });
 }

@@ -9,6 +9,7 @@ const NAMES: Readonly<Record<NameKind, readonly string[]>> = {
   partitions: ['orders/0'],
   groups: ['billing', 'with space', 'tab\tand:colon'],
   brokers: ['1', '2'],
+  'transactional-ids': ['pay'],
 };
 
 async function offered(line: string, names = NAMES): Promise<string[]> {
@@ -38,6 +39,7 @@ test.each([
   ['flotilla group delete billing b', ['billing']],
   ['flotilla group seek billing --topic p', ['payments']],
   ['flotilla group describe ', ['billing']],
+  ['flotilla txn abort ', ['pay']],
   ['flotilla broker replace 1 ', ['1', '2']],
   ['flotilla broker start --config ', []],
   ['flotilla nonsense --what ', []],

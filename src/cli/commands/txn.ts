@@ -1,0 +1,97 @@
+/** `txn list`, `describe` and `abort`: the transactions that readers wait for. */
+import type { Command } from 'commander';
+import { viewTransactions } from '../../broker/health/transaction-view.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { parseInteger, parseTopicPartition } from '../arguments.ts';
+import { CliError } from '../cli-error.ts';
+import { addYesOption } from '../confirm.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../reading.ts';
+import { tell, writeOutput } from '../stdout.ts';
+import { renderJson } from '../table.ts';
+import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';
+import { askAboutTransactions, findTransaction, idleIds } from '../txn/find.ts';
+import { noticesOf, renderList, renderTransaction } from '../txn/show.ts';
+
+export function registerTxn(program: Command): void {
+  const txn = program.command('txn').description('inspect and abort transactions');
+  registerList(txn);
+  registerDescribe(txn);
+  registerAbort(txn);
+}
+
+interface ListOptions extends ReadingOptions {
+  readonly topic?: string;
+  readonly all?: boolean;
+}
+
+function registerList(txn: Command): void {
+  const command = txn
+    .command('list')
+    .description('list the open transactions, the oldest first')
+    .option('--topic <name>', 'only those that have records in this topic')
+    .option('--all', 'also the transactional ids that have nothing open');
+  addReadingOptions(command).action(async (options: ListOptions) => {
+    const { topic, all = false, format } = options;
+    if (all && topic !== undefined) {
+      throw new CliError(
+        '--all cannot be combined with --topic: only an open transaction has topics.',
+        'remove one of them.',
+      );
+    }
+    const { view, idle } = await readFromCluster(options, async (broker) => ({
+      view: await askAboutTransactions(viewTransactions(broker, topic)),
+      idle: all ? await idleIds(broker) : [],
+    }));
+    const rows = [...view.transactions, ...idle];
+    await writeOutput(format === 'json' ? renderJson(rows) : renderList(rows));
+    for (const notice of noticesOf(view)) tell(notice);
+  });
+}
+
+function registerDescribe(txn: Command): void {
+  const command = txn
+    .command('describe')
+    .description('show the open or the last transaction of an id, and its partitions')
+    .argument('<transactional-id>');
+  addReadingOptions(command).action(async (id: string, options: ReadingOptions) => {
+    const view = await readFromCluster(options, (broker) => findTransaction(broker, id));
+    await writeOutput(options.format === 'json' ? renderJson(view) : renderTransaction(view));
+  });
+}
+
+interface Options extends AbortOptions {
+  readonly hanging?: TopicPartition;
+  readonly producerId?: number;
+}
+
+function registerAbort(txn: Command): void {
+  const command = txn
+    .command('abort')
+    .description('abort an open transaction, so that readers go on; its producer is fenced')
+    .argument('[transactional-id]')
+    .option(
+      '--hanging <topic/partition>',
+      'abort the transaction in this partition that no coordinator knows',
+      parseTopicPartition,
+    )
+    .option(
+      '--producer-id <id>',
+      'with --hanging: which one, if there are several',
+      parseInteger(0, Number.MAX_SAFE_INTEGER),
+    );
+  addReadingOptions(addYesOption(command)).action(
+    async (id: string | undefined, options: Options) => {
+      const { hanging, producerId } = options;
+      if (id === undefined && hanging !== undefined) {
+        return await abortHanging({ ...hanging, producerId }, options);
+      }
+      if (id !== undefined && hanging === undefined && producerId === undefined) {
+        return await abortById(id, options);
+      }
+      throw new CliError(
+        'Name either a transactional id, or a partition with --hanging.',
+        'see what is open with: npx flotilla txn list',
+      );
+    },
+  );
+}

@@ -1,0 +1,90 @@
+/** `txn abort`: looks at the transaction, asks, and then ends it. */
+import { shellWord } from '../../base/shell-word.ts';
+import type { BrokerApi } from '../../broker/api.ts';
+import { viewTransactions, type TransactionView } from '../../broker/health/transaction-view.ts';
+import { commandOn, wordsFor } from '../../broker/health/transaction-words.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { CliError } from '../cli-error.ts';
+import { confirm, type ConfirmOptions } from '../confirm.ts';
+import { changeCluster, readFromCluster, type ReadingOptions } from '../reading.ts';
+import { writeOutput } from '../stdout.ts';
+import { oneLine, renderJson } from '../table.ts';
+import { findTopic } from '../topics.ts';
+import { askAboutTransactions, findTransaction } from './find.ts';
+
+export type AbortOptions = ReadingOptions & ConfirmOptions;
+
+export async function abortById(transactionalId: string, options: AbortOptions): Promise<void> {
+  const id = shellWord(transactionalId);
+  const view = await readFromCluster(options, (broker) => findTransaction(broker, transactionalId));
+  if (view.state === 'PrepareCommit') {
+    throw new CliError(
+      `Transaction ${id} is committed, and nobody can abort it any more.`,
+      `see which partitions still lack its marker with: ${commandOn('describe', transactionalId)}`,
+    );
+  }
+  let isAborted = false;
+  if (view.state === 'Ongoing') {
+    await ask(view, 'Abort it, discard its records and fence its producer?', options);
+    const answer = await changeCluster(options, (broker) =>
+      broker.transaction({ kind: 'terminate', transactionalId }),
+    );
+    isAborted = answer.wasOpen;
+  }
+  const text = isAborted
+    ? `Aborted transaction ${id}. Its producer is fenced, and must start again.`
+    : `${id} has no transaction to abort.`;
+  await print({ transactionalId, isAborted }, text, options);
+}
+
+interface Wanted extends TopicPartition {
+  /** Undefined: the only one that hangs there. */
+  readonly producerId: number | undefined;
+}
+
+export async function abortHanging(wanted: Wanted, options: AbortOptions): Promise<void> {
+  const view = await readFromCluster(options, (broker) => findHanging(broker, wanted));
+  await ask(view, 'Abort it, and discard its records?', options);
+  const { topic, partition, producerId, producerEpoch } = view.holds[0]!;
+  const place = { topic, partition, producerId, producerEpoch };
+  await changeCluster(options, (broker) => broker.transaction({ kind: 'abort-hanging', ...place }));
+  const text = `Aborted the hanging transaction of producer ${producerId} in ${showTopicPartition(place)}.`;
+  await print({ ...place, isAborted: true }, text, options);
+}
+
+/** Refuses any other: its coordinator could still commit it in its other partitions. */
+async function findHanging(broker: BrokerApi, wanted: Wanted): Promise<TransactionView> {
+  const { topic, partition, producerId } = wanted;
+  await findTopic(broker, topic, partition);
+  const { transactions } = await askAboutTransactions(viewTransactions(broker, topic));
+  const open = transactions
+    .filter((one) => one.holds.some((held) => held.partition === partition))
+    .filter((one) => producerId === undefined || one.producerId === producerId);
+  const hanging = open.filter(({ state }) => state === 'Hanging');
+  if (hanging.length === 1) return hanging[0]!;
+  const name = showTopicPartition(wanted);
+  const list = `npx flotilla txn list --topic ${shellWord(topic)}`;
+  if (hanging.length > 1) {
+    throw new CliError(
+      `${hanging.length} transactions hang in ${name}.`,
+      `choose one with --producer-id; list them with: ${list}`,
+    );
+  }
+  const known = open.find(({ state }) => state === 'Ongoing')?.transactionalId;
+  const whose = producerId === undefined ? '' : ` of producer ${producerId}`;
+  throw new CliError(
+    `No transaction${whose} is known to hang in ${name}.`,
+    known === undefined
+      ? `see what is open with: ${list}`
+      : `a coordinator knows the one that is open there; abort it with: ${commandOn('abort', known)}`,
+  );
+}
+
+function ask(view: TransactionView, question: string, options: ConfirmOptions): Promise<void> {
+  const text = `${oneLine(wordsFor(view).text)}\n${question}`;
+  return confirm(text, { ...options, refused: 'Nothing was aborted.' });
+}
+
+function print(value: object, text: string, { format }: ReadingOptions): Promise<void> {
+  return writeOutput(format === 'json' ? renderJson(value) : `${text}\n`);
+}

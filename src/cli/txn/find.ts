@@ -1,0 +1,47 @@
+/** What `flotilla txn` asks a cluster, with refusals in the words of the command. */
+import { shellWord } from '../../base/shell-word.ts';
+import type { BrokerApi } from '../../broker/api.ts';
+import {
+  viewOf,
+  viewTransaction,
+  type TransactionView,
+} from '../../broker/health/transaction-view.ts';
+import { CliError } from '../cli-error.ts';
+import { isBrokerError } from '../cluster-client.ts';
+
+/** An older broker only says that it does not know the request. */
+export async function askAboutTransactions<T>(asked: Promise<T>): Promise<T> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (!isBrokerError(error) || error.errorName !== 'UNSUPPORTED_VERSION') throw error;
+    throw new CliError(
+      'This broker runs an older version, which has no transactions.',
+      'see how far the upgrade is with: npx flotilla cluster upgrade',
+    );
+  }
+}
+
+export async function findTransaction(
+  broker: BrokerApi,
+  transactionalId: string,
+): Promise<TransactionView> {
+  try {
+    return await askAboutTransactions(viewTransaction(broker, transactionalId));
+  } catch (error) {
+    if (!isBrokerError(error) || error.errorName !== 'TRANSACTIONAL_ID_NOT_FOUND') throw error;
+    throw new CliError(
+      `There is no transactional id ${shellWord(transactionalId)}.`,
+      'list the ids with: npx flotilla txn list --all',
+    );
+  }
+}
+
+/** The ids that have nothing open, by name. */
+export async function idleIds(broker: BrokerApi): Promise<TransactionView[]> {
+  const phases = ['Empty', 'CompleteCommit', 'CompleteAbort'] as const;
+  const { transactions } = await broker.transaction({ kind: 'list', phases, producerIds: [] });
+  return transactions
+    .toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+    .map((one) => viewOf(one, []));
+}

@@ -1,0 +1,71 @@
+/** Transactions as people read them on a terminal. */
+import { showDuration, showPartitions } from '../../broker/groups/finding.ts';
+import type { TransactionsView, TransactionView } from '../../broker/health/transaction-view.ts';
+import { isEnding, wordsFor } from '../../broker/health/transaction-words.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { showCount } from '../show.ts';
+import { oneLine, renderTable, type Column } from '../table.ts';
+
+/** Further ones are in the table. */
+const EXPLAINED_MAX = 5;
+
+const COLUMNS: readonly Column<TransactionView>[] = [
+  { head: 'TRANSACTIONAL-ID', cell: (one) => one.transactionalId },
+  { head: 'STATE', cell: (one) => one.state },
+  { head: 'PRODUCER', cell: (one) => one.producerId },
+  { head: 'EPOCH', cell: (one) => one.producerEpoch },
+  { head: 'AGE', cell: (one) => durationOf(one.openMs) },
+  { head: 'TIME-OUT', cell: (one) => durationOf(one.timeoutMs) },
+];
+
+const LIST_COLUMNS: readonly Column<TransactionView>[] = [
+  ...COLUMNS,
+  {
+    head: 'WAITING',
+    cell: ({ holds }) =>
+      holds.length === 0 ? undefined : holds.reduce((sum, one) => sum + one.waiting, 0),
+  },
+  { head: 'PARTITIONS', cell: (one) => showPartitions(one.partitions.map(showTopicPartition)) },
+];
+
+function durationOf(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : showDuration(ms);
+}
+
+export function renderList(views: readonly TransactionView[]): string {
+  const overdue = views.filter(({ isOverdue }) => isOverdue).slice(0, EXPLAINED_MAX);
+  return [renderTable(LIST_COLUMNS, views), ...overdue.map(renderAdvice)].join('\n');
+}
+
+/** What the list lacks. */
+export function noticesOf({ omitted, notAsked, coordinatorsProblem }: TransactionsView): string[] {
+  return [
+    ...(omitted > 0 ? [`${showCount(omitted)} younger ones are not shown; try --topic.`] : []),
+    ...notAsked.map(
+      ({ nodeId, reason }) => `The partitions that broker ${nodeId} leads are missing: ${reason}`,
+    ),
+    ...(coordinatorsProblem === undefined
+      ? []
+      : [`The transactional ids are missing: ${coordinatorsProblem}`]),
+  ].map(oneLine);
+}
+
+export function renderTransaction(view: TransactionView): string {
+  const holds = new Map(view.holds.map((one) => [showTopicPartition(one), one]));
+  const columns: readonly Column<TopicPartition>[] = [
+    { head: 'TOPIC', cell: (tp) => tp.topic },
+    { head: 'PARTITION', cell: (tp) => tp.partition },
+    { head: 'FIRST-OFFSET', cell: (tp) => holds.get(showTopicPartition(tp))?.firstOffset },
+    { head: 'WAITING', cell: (tp) => holds.get(showTopicPartition(tp))?.waiting },
+    ...(isEnding(view) ? [{ head: 'MARKER', cell: () => 'missing' }] : []),
+  ];
+  const parts = [renderTable(COLUMNS, [view])];
+  if (view.partitions.length > 0) parts.push(renderTable(columns, view.partitions));
+  if (view.isOverdue || isEnding(view)) parts.push(renderAdvice(view));
+  return parts.join('\n');
+}
+
+function renderAdvice(view: TransactionView): string {
+  const { text, next, command } = wordsFor(view);
+  return `${oneLine(text)}\n  Next: ${oneLine(next)}\n  $ ${oneLine(command)}\n`;
+}

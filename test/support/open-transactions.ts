@@ -1,0 +1,49 @@
+/** A test cluster with transactions of every kind, for the commands and pages that show them. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { BrokerApi } from '../../src/broker/api.ts';
+import type { TopicPartition } from '../../src/model/topic-partition.ts';
+import type { BrokerSlot } from '../../src/testing/broker-slot.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { persistently } from './group-member.ts';
+import { batchOf } from './sim-broker.ts';
+import { leaveHanging, ScriptedProducer } from './transaction-world.ts';
+
+export const ORDERS = { topic: 'orders', partition: 0 };
+export const REFUNDS = { topic: 'refunds', partition: 0 };
+export const HANGING_PRODUCER = 777_777;
+
+/** No test lasts as long as the time-out. */
+export function producerOf(broker: BrokerApi, transactionalId: string): Promise<ScriptedProducer> {
+  const options = { timeoutMs: 900_000 };
+  return persistently(() => ScriptedProducer.start(broker, transactionalId, options), sleep);
+}
+
+/**
+ * `orders` has a committed record, an aborted one, an open one of `transactionalId` at offset 4, and a plain one. `refunds` has
+ * one that hangs, and a plain one. Both transactions are overdue.
+ */
+export async function startWithTransactions(transactionalId: string): Promise<TestCluster> {
+  const cluster = await startCluster({
+    ...{ brokers: 1, topics: { orders: 1, refunds: 1 } },
+    config: {
+      'console.writes': true,
+      'transaction.state.log.num.partitions': 1,
+      'group.initial.rebalance.delay.ms': 0,
+    },
+  });
+  const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
+  const plain = (tp: TopicPartition) =>
+    broker.produce({ ...tp, acks: -1, timeoutMs: 60_000, records: batchOf('plain') });
+  const producer = await producerOf(broker, transactionalId);
+  await producer.send(ORDERS, 'a=committed');
+  await producer.end('commit');
+  await producer.send(ORDERS, 'a=aborted');
+  await producer.end('abort');
+  await producer.send(ORDERS, 'a=open');
+  await plain(ORDERS);
+  const hanging = { producerId: HANGING_PRODUCER, producerEpoch: 3 };
+  await leaveHanging(broker.own.replicaOf(REFUNDS), hanging);
+  await plain(REFUNDS);
+  await cluster.advance(20_000);
+  return cluster;
+}
