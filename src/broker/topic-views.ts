@@ -18,6 +18,8 @@ export interface TopicSummary {
   readonly underReplicated: number;
   /** Whether compaction removes records, so that `records` is only the most that there can be. */
   readonly isCompacted: boolean;
+  /** Likewise, because markers and aborted records take offsets. Absent: none are known. */
+  readonly hasTransactions?: true;
   readonly records: number | null;
   /** Records that were ever written: how fast it grows is the rate. */
   readonly written: number | null;
@@ -26,6 +28,8 @@ export interface TopicSummary {
   readonly retentionMs: number | null;
   readonly retentionBytes: number | null;
 }
+
+type Transactional = Pick<TopicSummary, 'hasTransactions'>;
 
 export async function showTopicSummaries(broker: BrokerApi): Promise<object> {
   const topics = await broker.describeTopics();
@@ -48,6 +52,7 @@ export async function showTopicSummaries(broker: BrokerApi): Promise<object> {
       replicationFactor: Math.max(0, ...partitions.map(({ replicas }) => replicas.length)),
       ...healthOf(topic),
       isCompacted: isCompacted(configs),
+      ...transactionsIn([size]),
       records: isKnown ? size.records : null,
       written: isKnown ? size.written : null,
       sizeBytes: isKnown ? size.sizeBytes : null,
@@ -81,6 +86,7 @@ export async function showTopic(broker: BrokerApi, name: string): Promise<object
   return {
     ...{ name, topicId: topic.topicId, isInternal: isOwnTopic(name), partitions },
     isCompacted: isCompacted(configs.entries),
+    ...transactionsIn(sizes),
     ...{ configs: configs.entries, configsRefusal: configs.refusal },
     notAsked,
   };
@@ -89,6 +95,10 @@ export async function showTopic(broker: BrokerApi, name: string): Promise<object
 function isCompacted(configs: readonly ConfigEntry[] | null | undefined): boolean {
   const policy = configs?.find(({ name }) => name === 'cleanup.policy');
   return policy?.value.includes('compact') === true;
+}
+
+function transactionsIn(sizes: readonly (Transactional | undefined)[]): Transactional {
+  return sizes.some((one) => one?.hasTransactions) ? { hasTransactions: true } : {};
 }
 
 function healthOf({ partitions }: TopicDescription) {
@@ -119,9 +129,17 @@ async function sizesByName(
 ): Promise<TopicSize[]> {
   const asked = topics.slice(0, ASKED_BY_NAME_MAX).map(async ({ name: topic }) => {
     const found = await orNothing(partitionSizes(broker, topic));
-    return (found?.sizes ?? []).map(({ startOffset, endOffset, sizeBytes }) => {
+    return (found?.sizes ?? []).map((size) => {
+      const { startOffset, endOffset, sizeBytes } = size;
       const records = endOffset - startOffset;
-      return { topic, partitions: 1, records, written: endOffset, sizeBytes };
+      return {
+        topic,
+        partitions: 1,
+        records,
+        written: endOffset,
+        sizeBytes,
+        ...transactionsIn([size]),
+      };
     });
   });
   return (await Promise.all(asked)).flat();
@@ -134,6 +152,7 @@ function sumOf(a: TopicSize, b: TopicSize): TopicSize {
     records: a.records + b.records,
     written: a.written + b.written,
     sizeBytes: a.sizeBytes + b.sizeBytes,
+    ...transactionsIn([a, b]),
   };
 }
 

@@ -16,6 +16,11 @@ export const PAGES: readonly PageEntry[] = [
   page('/topics/:topic', undefined, async () => (await import('./pages/topic.tsx')).Topic),
   page('/groups', 'Groups', async () => (await import('./pages/groups.tsx')).Groups),
   page('/groups/:groupId', undefined, async () => (await import('./pages/group.tsx')).Group),
+  page(
+    '/transactions',
+    'Transactions',
+    async () => (await import('./pages/transactions.tsx')).Transactions,
+  ),
   page('/leaders', 'Leaders', async () => (await import('./pages/leaders.tsx')).Leaders),
   page(
     '/topics/:topic/:partition',

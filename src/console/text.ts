@@ -16,9 +16,9 @@ export function count(value: number | null | undefined): string {
   return value === null || value === undefined ? UNKNOWN : WHOLE.format(value);
 }
 
-/** `≤ 12,345` where compaction has removed some of them. */
-export function countOfMessages(most: number | null, isCompacted: boolean): string {
-  return isCompacted && most !== null && most > 0 ? `≤ ${count(most)}` : count(most);
+/** `≤ 12,345` where some offsets have no message: compaction has removed it, or a transaction took the offset. */
+export function countOfMessages(most: number | null, hasGaps: boolean): string {
+  return hasGaps && most !== null && most > 0 ? `≤ ${count(most)}` : count(most);
 }
 
 /** `1 broker`, `2 brokers`. */

@@ -61,5 +61,5 @@ function heldBy({ holds }: TransactionView): string {
   if (holds.length === 0) return '';
   const waiting = holds.reduce((sum, one) => sum + one.waiting, 0);
   const from = holds.length === 1 ? ` at offset ${holds[0]!.firstOffset}` : '';
-  return ` It holds back readers of ${showPartitions(holds.map(showTopicPartition))}${from}: ${counted(waiting, 'offset')} ${waiting === 1 ? 'waits' : 'wait'}.`;
+  return ` It holds back readers of ${showPartitions(holds.map(showTopicPartition))}${from}, and ${counted(waiting, 'offset')} ${waiting === 1 ? 'waits' : 'wait'}.`;
 }

@@ -28,6 +28,8 @@ export interface PartitionSize {
   readonly sizeBytes: number;
   /** Absent: the topic is not compacted, or its leader runs an older version. */
   readonly compaction?: CompactionView;
+  /** Its leader knows of transactions here, whose markers and aborted records take offsets. */
+  readonly hasTransactions?: true;
 }
 
 /** The sum of a topic's partitions that one broker leads. */
@@ -38,6 +40,7 @@ export interface TopicSize {
   /** Records that were ever written: how fast it grows is the rate. */
   readonly written: number;
   readonly sizeBytes: number;
+  readonly hasTransactions?: true;
 }
 
 /** The sizes of what one broker leads. */
@@ -129,9 +132,11 @@ function partitionSizesOf(led: Led, topic: string): PartitionSize[] {
 function topicSizesOf(led: Led): TopicSize[] {
   const byTopic = new Map<string, TopicSize>();
   for (const { topic, replica } of led) {
-    const { startOffset, endOffset, sizeBytes } = sizeOf(replica);
+    const { startOffset, endOffset, sizeBytes, hasTransactions } = sizeOf(replica);
     const before = byTopic.get(topic) ?? NOTHING;
     byTopic.set(topic, {
+      ...before,
+      ...(hasTransactions && { hasTransactions }),
       topic,
       partitions: before.partitions + 1,
       records: before.records + endOffset - startOffset,
@@ -153,5 +158,6 @@ function sizeOf(replica: Replica): PartitionSize {
     endOffset: highWatermark,
     sizeBytes: log.sizeBytes,
     ...(compaction && { compaction }),
+    ...(replica.producers?.transactions.isEmpty === false && { hasTransactions: true }),
   };
 }

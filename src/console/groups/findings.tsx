@@ -12,7 +12,7 @@ const SIGNS: Readonly<Record<Finding['level'], readonly [sign: string, name: str
   fine: ['✓', 'Fine'],
 };
 
-export function Findings({ findings, notAsked }: ExplanationView) {
+export function Findings({ findings, notAsked }: Pick<ExplanationView, 'findings' | 'notAsked'>) {
   return (
     <ul class="group-findings">
       {findings.map((finding) => (

@@ -1,7 +1,7 @@
 /** `#/topics/NAME/0`: the Raft group of a partition, live and in the past. */
 import { useMemo } from 'preact/hooks';
 import type { RaftGroup } from '../../broker/operations/raft-group.ts';
-import { METADATA_TOPIC } from '../../model/topic-partition.ts';
+import { isOwnTopic, METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { Empty, Show } from '../components/states.tsx';
 import { UserText } from '../components/user-text.tsx';
 import { useView } from '../live/use-view.ts';
@@ -17,6 +17,7 @@ import { Legend } from '../raft-picture/legend.tsx';
 import { LogView } from '../raft-picture/log-view.tsx';
 import { RingView } from '../raft-picture/ring-view.tsx';
 import { href, parameter, setParameter } from '../router.ts';
+import { HeldBack } from '../transactions/held-back.tsx';
 import '../raft-picture/raft-picture.css';
 import '../raft-live/partition.css';
 
@@ -73,6 +74,7 @@ function Group({ group, path }: { readonly group: RaftGroup; readonly path: stri
   return (
     <>
       <Headline group={group} />
+      {!isOwnTopic(group.topic) && <HeldBack topic={group.topic} partition={group.partition} />}
       <section class="raft-picture raft-with-past" aria-label="Raft group">
         <Timeline {...{ moments, leaderships, at, onMove }} />
         {moment === undefined ? (

@@ -11,6 +11,7 @@ import { ReadBy, ReadersTable, useReaders, type Readers } from '../topics/reader
 import { Settings } from '../topics/settings.tsx';
 import type { TopicView } from '../topics/shapes.ts';
 import { TopicActions } from '../topics/topic-actions.tsx';
+import { HeldBack } from '../transactions/held-back.tsx';
 
 export function Topic({ topic: name }: { readonly topic: string }) {
   const view = useView<TopicView>(`/v1/topics/${encodeURIComponent(name)}`);
@@ -36,6 +37,7 @@ export function Topic({ topic: name }: { readonly topic: string }) {
           <TopicActions key={topic.topicId} topic={topic} />
         )}
       </header>
+      {!isGone && topic?.isInternal === false && <HeldBack topic={name} />}
       {isGone ? (
         <div class="state">
           {topic === undefined

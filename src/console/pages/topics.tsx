@@ -8,6 +8,7 @@ import { now } from '../components/time.tsx';
 import { useView } from '../live/use-view.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { bytes, count, countOfMessages, UNKNOWN } from '../text.ts';
+import { hasGaps } from '../topics/contents.ts';
 import { CreateTopic } from '../topics/create-topic.tsx';
 import { DeleteFromList } from '../topics/delete-from-list.tsx';
 import { Rates } from '../topics/rates.ts';
@@ -93,7 +94,7 @@ const COLUMNS: readonly Column<Line>[] = [
   {
     title: 'Messages',
     value: ({ records }) => records,
-    cell: ({ records, isCompacted }) => countOfMessages(records, isCompacted),
+    cell: (topic) => countOfMessages(topic.records, hasGaps(topic)),
     isNumber: true,
     weight: 1.3,
   },

@@ -8,18 +8,30 @@ export interface Contents {
   readonly sizeBytes: number | null;
   /** Then some of the records may be gone. */
   readonly isCompacted: boolean;
+  /** Then some of the offsets are no messages. */
+  readonly hasTransactions?: true | undefined;
+}
+
+export function hasGaps(topic: Pick<Contents, 'isCompacted' | 'hasTransactions'>): boolean {
+  return topic.isCompacted || topic.hasTransactions === true;
 }
 
 /** `12 messages`, or what can be said. */
-export function messagesIn({ records, isCompacted }: Contents): string {
+export function messagesIn(contents: Contents): string {
+  const { records } = contents;
   if (records === null) return 'all messages';
-  return `${isCompacted && records > 0 ? 'up to ' : ''}${counted(records, 'message')}`;
+  return `${hasGaps(contents) && records > 0 ? 'up to ' : ''}${counted(records, 'message')}`;
 }
 
 /** The sums of all partitions. */
-export function contentsOf({ name, partitions, isCompacted }: TopicView): Contents {
+export function contentsOf({
+  name,
+  partitions,
+  isCompacted,
+  hasTransactions,
+}: TopicView): Contents {
   return {
-    ...{ name, isCompacted },
+    ...{ name, isCompacted, hasTransactions },
     records: sumOf(partitions, ({ startOffset, endOffset }) =>
       startOffset === null || endOffset === null ? null : endOffset - startOffset,
     ),

@@ -5,7 +5,13 @@ import type { Contents } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';
 
 /** Appears at the row of the topic; its page has the same for everybody. */
-export function DeleteFromList({ name, records, sizeBytes, isCompacted }: Contents) {
+export function DeleteFromList({
+  name,
+  records,
+  sizeBytes,
+  isCompacted,
+  hasTransactions,
+}: Contents) {
   const isOpen = useSignal(false);
   if (!canWrite.value) return null;
   return (
@@ -20,7 +26,7 @@ export function DeleteFromList({ name, records, sizeBytes, isCompacted }: Conten
       </Button>
       {isOpen.value && (
         <DeleteTopic
-          {...{ name, records, sizeBytes, isCompacted }}
+          {...{ name, records, sizeBytes, isCompacted, hasTransactions }}
           onClose={() => (isOpen.value = false)}
         />
       )}

@@ -4,6 +4,7 @@ import { Table, type Column } from '../components/table.tsx';
 import { Age } from '../components/time.tsx';
 import { href } from '../router.ts';
 import { bytes, count, countOfMessages, dateTime, UNKNOWN } from '../text.ts';
+import { hasGaps } from './contents.ts';
 import type { PartitionView, TopicView } from './shapes.ts';
 
 export function Partitions({ topic }: { readonly topic: TopicView }) {
@@ -25,7 +26,7 @@ export function Partitions({ topic }: { readonly topic: TopicView }) {
   );
 }
 
-const columnsOf = ({ isCompacted }: TopicView): readonly Column<PartitionView>[] => [
+const columnsOf = (topic: TopicView): readonly Column<PartitionView>[] => [
   { title: 'Partition', value: ({ partition }) => partition },
   {
     title: 'Leader',
@@ -40,7 +41,7 @@ const columnsOf = ({ isCompacted }: TopicView): readonly Column<PartitionView>[]
   {
     title: 'Messages',
     value: offsetsIn,
-    cell: (partition) => countOfMessages(offsetsIn(partition), isCompacted),
+    cell: (partition) => countOfMessages(offsetsIn(partition), hasGaps(topic)),
     isNumber: true,
   },
   {
@@ -62,7 +63,7 @@ const columnsOf = ({ isCompacted }: TopicView): readonly Column<PartitionView>[]
     isNumber: true,
     isExtra: true,
   },
-  ...(isCompacted ? COMPACTION : []),
+  ...(topic.isCompacted ? COMPACTION : []),
 ];
 
 const COMPACTION: readonly Column<PartitionView>[] = [

@@ -18,6 +18,7 @@ export interface TopicView {
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionView[];
   readonly isCompacted: boolean;
+  readonly hasTransactions?: true;
   /** Null with the reason in `configsRefusal`. */
   readonly configs: readonly Shown<ConfigEntry>[] | null;
   readonly configsRefusal: string | null;

@@ -134,7 +134,7 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
     const subscription = broker.subscribe({
       ...{ topic, partition, start: { offset: from }, creditBytes },
       creditRecords: CREDIT_RECORDS,
-      onRecords: (batches, { highWatermark }) => {
+      onRecords: (batches, { highWatermark, lastStableOffset: end = highWatermark }) => {
         const startsAt = reached;
         const last = batches.at(-1);
         if (last !== undefined) reached = Math.max(reached, endOf(last));
@@ -144,7 +144,7 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
           const records = batches.reduce((sum, batch) => sum + recordsCountAt(batch), 0);
           subscription.addCredit(bytes, records);
         });
-        if (highWatermark - reached > BEHIND_MAX) finish(highWatermark - GO_ON_BEFORE_END);
+        if (end - reached > BEHIND_MAX) finish(end - GO_ON_BEFORE_END);
       },
       onEnded: (error, nextOffset) => {
         if (error.retriable) return finish(Math.max(reached, nextOffset));

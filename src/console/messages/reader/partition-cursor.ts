@@ -146,13 +146,15 @@ export class PartitionCursor<Item extends Kept> {
     this.adaptStep(before - from, bytes);
   }
 
-  /** Steps back over what compaction has removed, to at most a step behind the last record before `end`. */
+  /** Steps back over what compaction has removed or a transaction aborted, to at most a step behind the last record before `end`. */
   private async skipGap(end: number): Promise<number> {
     let [low, high] = [this.logStart, end];
     while (high - low > STEP_MAX) {
       const middle = low + Math.floor((high - low) / 2);
       const [batch] = (await this.fetch(middle, end, 1)).batches;
-      if (baseOffsetAt(batch!) >= high || recordsCountAt(batch!) === 0) high = middle;
+      // Within a large aborted transaction, a header without records may end before `high`.
+      const isEmpty = recordsCountAt(batch!) === 0 && endOf(batch!) >= high;
+      if (baseOffsetAt(batch!) >= high || isEmpty) high = middle;
       else low = endOf(batch!);
     }
     return high;
@@ -181,7 +183,10 @@ export class PartitionCursor<Item extends Kept> {
       throw new BrokerError('LEADER_NOT_AVAILABLE');
     });
     this.logStart = fetched.logStartOffset;
-    this.logEnd = Math.min(fetched.highWatermark, this.options.stopAt ?? Infinity);
+    this.logEnd = Math.min(
+      fetched.lastStableOffset ?? fetched.highWatermark,
+      this.options.stopAt ?? Infinity,
+    );
     return fetched;
   }
 
@@ -189,7 +194,7 @@ export class PartitionCursor<Item extends Kept> {
   private async returnToLog(): Promise<void> {
     const { source, partition, direction } = this.options;
     const offsetAt = async (kind: 'earliest' | 'latest'): Promise<number> => {
-      const at = { topic: source.topic, partition, at: { kind } };
+      const at = { topic: source.topic, partition, at: { kind }, readCommitted: true };
       return (await source.use((broker) => broker.listOffsets(at))).offset ?? 0;
     };
     [this.logStart, this.logEnd] = [await offsetAt('earliest'), await offsetAt('latest')];

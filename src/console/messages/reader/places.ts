@@ -10,7 +10,7 @@ export interface PartitionPlace extends Range {
   readonly before?: number;
 }
 
-/** A time leads to the first record that is as young; an offset outside of the log to its nearest end. */
+/** A time leads to the first record that is as young; an offset outside of the log to its nearest end. The log ends at an open transaction. */
 export async function findPlace(
   { topic, use }: TopicSource,
   partitions: readonly number[],
@@ -21,7 +21,7 @@ export async function findPlace(
       const tp = { topic, partition };
       const [earliest, latest, found] = await Promise.all([
         broker.listOffsets({ ...tp, at: { kind: 'earliest' } }),
-        broker.listOffsets({ ...tp, at: { kind: 'latest' } }),
+        broker.listOffsets({ ...tp, at: { kind: 'latest' }, readCommitted: true }),
         place.kind === 'time'
           ? broker.listOffsets({ ...tp, at: { kind: 'timestamp', timestampMs: place.timestampMs } })
           : undefined,

@@ -18,7 +18,8 @@ const FAR = 1e9;
 const END = 3 * FAR;
 const OFFSETS = [5, 6, 7, FAR, FAR + 1, FAR + 300_000, 2 * FAR];
 
-function sparseLog() {
+/** `skippedMax`: a broker ends a read after so many aborted records. */
+function sparseLog(skippedMax: number) {
   const batches = OFFSETS.map((at) => {
     const batch = batchOf(String(at));
     stampBatch(batch, at, 1);
@@ -30,7 +31,9 @@ function sparseLog() {
     const behind = batches.filter(
       (batch) => baseOffsetAt(batch) + lastOffsetDeltaAt(batch) >= from,
     );
-    const left = behind.length > 0 ? behind : [emptyBatchBefore(END, 1)];
+    const reached = Math.min(END, from + skippedMax);
+    const isFound = behind.length > 0 && baseOffsetAt(behind[0]!) < reached;
+    const left = isFound ? behind : [emptyBatchBefore(reached, 1)];
     return {
       batches: from === END ? [] : left.slice(0, bytesMax === 1 ? 1 : 2),
       ...{ highWatermark: offset(END), logStartOffset: offset(0), leaderEpoch: term(1) },
@@ -39,11 +42,12 @@ function sparseLog() {
   return Object.assign(log, { source: { fetch } as unknown as Source });
 }
 
-it.each<[Direction, number]>([
-  ['newer', 0],
-  ['older', END],
-])('reads %s records across long gaps with few requests', async (direction, at) => {
-  const log = sparseLog();
+it.each<[Direction, number, number]>([
+  ['newer', 0, END],
+  ['older', END, END],
+  ['older', END, 300_000_000],
+])('reads %s records across long gaps with few requests: %#', async (direction, at, skippedMax) => {
+  const log = sparseLog(skippedMax);
   const cursor = new PartitionCursor({
     source: { topic: 'table', use: (call) => call(log.source) },
     ...{ partition: 0, direction, at, logStart: 0, logEnd: END, itemsMax: 10 },
@@ -51,7 +55,7 @@ it.each<[Direction, number]>([
   });
   const found: number[] = [];
   while (!cursor.isAtEnd || cursor.items.length > 0) {
-    expect(log.fetches).toBeLessThan(250);
+    expect(log.fetches).toBeLessThan(skippedMax === END ? 250 : 1000);
     found.push(...cursor.items.splice(0).map((record) => record.offset));
     if (!cursor.isAtEnd) await cursor.fill();
   }

@@ -1,0 +1,124 @@
+/** `#/transactions`: the open transactions, and which of them hold readers back. */
+import { useSignal } from '@preact/signals';
+import { useMemo } from 'preact/hooks';
+import { showPartitions } from '../../broker/groups/finding.ts';
+import { Badge, type Tone } from '../components/badge.tsx';
+import { Empty, Show } from '../components/states.tsx';
+import { Table, type Column } from '../components/table.tsx';
+import { nameOf } from '../groups/shapes.ts';
+import { useView } from '../live/use-view.ts';
+import { count, counted, duration } from '../text.ts';
+import { AbortButton, AbortTransaction } from '../transactions/abort-transaction.tsx';
+import { Overdue } from '../transactions/held-back.tsx';
+import { keyOf, type TransactionRow, type TransactionsView } from '../transactions/shapes.ts';
+
+const WORDS: Partial<Record<TransactionRow['state'], string>> = {
+  Ongoing: 'open',
+  PrepareCommit: 'committing',
+  PrepareAbort: 'aborting',
+  Hanging: 'hanging',
+};
+
+function wordOf({ state }: TransactionRow): string {
+  return WORDS[state] ?? 'unknown';
+}
+
+function toneOf({ state, isOverdue }: TransactionRow): Tone {
+  if (state === 'Hanging') return 'bad';
+  return isOverdue ? 'wait' : 'plain';
+}
+
+function waitingOf({ holds }: TransactionRow): number {
+  return holds.reduce((sum, { waiting }) => sum + waiting, 0);
+}
+
+function columnsWith(choose: (row: TransactionRow) => void): readonly Column<TransactionRow>[] {
+  return [
+    {
+      title: 'Transaction',
+      value: ({ transactionalId, producerId }) => transactionalId ?? `producer ${producerId}`,
+      weight: 2.6,
+    },
+    {
+      title: 'State',
+      value: wordOf,
+      cell: (row) => <Badge tone={toneOf(row)}>{wordOf(row)}</Badge>,
+      weight: 1.7,
+    },
+    {
+      title: 'Partitions',
+      value: ({ partitions }) => showPartitions(partitions.map(nameOf)),
+      ...{ isExtra: true, weight: 3 },
+    },
+    {
+      title: 'Producer',
+      value: ({ producerId }) => producerId,
+      cell: ({ producerId }) => String(producerId),
+      ...{ isNumber: true, isExtra: true },
+    },
+    {
+      title: 'Offsets that wait',
+      value: waitingOf,
+      cell: (row) => count(waitingOf(row)),
+      ...{ isNumber: true, isExtra: true, weight: 1.5 },
+    },
+    {
+      title: 'Age',
+      value: ({ openMs }) => openMs,
+      cell: ({ openMs }) => duration(openMs),
+      ...{ isNumber: true, weight: 1.1 },
+    },
+    {
+      title: 'Time-out',
+      value: ({ timeoutMs }) => timeoutMs,
+      cell: ({ timeoutMs }) => duration(timeoutMs),
+      ...{ isNumber: true, isExtra: true },
+    },
+    {
+      title: 'Action',
+      value: () => undefined,
+      cell: (row) => <AbortButton row={row} onClick={() => choose(row)} />,
+      weight: 1.1,
+    },
+  ];
+}
+
+export function Transactions() {
+  const view = useView<TransactionsView>('/v1/transactions', 2000);
+  // The dialog keeps what the user saw: the list changes under it.
+  const chosen = useSignal<TransactionRow | undefined>(undefined);
+  const columns = useMemo(() => columnsWith((row) => (chosen.value = row)), [chosen]);
+  return (
+    <>
+      <h1>Open transactions</h1>
+      <Show view={view}>
+        {(shown) => (
+          <>
+            <Overdue rows={shown.transactions} />
+            <Missing {...shown} />
+            <Table
+              label="Open transactions"
+              noun="transaction"
+              rows={shown.transactions}
+              columns={columns}
+              keyOf={keyOf}
+              empty={<Empty>No transaction is open, so no reader waits for one.</Empty>}
+            />
+          </>
+        )}
+      </Show>
+      {chosen.value !== undefined && (
+        <AbortTransaction row={chosen.value} onClose={() => (chosen.value = undefined)} />
+      )}
+    </>
+  );
+}
+
+function Missing({ omitted, notAsked, coordinatorsProblem }: TransactionsView) {
+  const sentences = [
+    ...(omitted > 0 ? [`The list leaves out ${counted(omitted, 'younger transaction')}.`] : []),
+    ...notAsked.map(({ nodeId }) => `The partitions that broker ${nodeId} leads are missing.`),
+    ...(coordinatorsProblem === null ? [] : [`The ids are missing: ${coordinatorsProblem}`]),
+  ];
+  return sentences.length === 0 ? null : <p class="stale">{sentences.join(' ')}</p>;
+}

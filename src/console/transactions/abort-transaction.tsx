@@ -1,0 +1,73 @@
+/** Asks before it aborts a transaction. */
+import { shellWord } from '../../base/shell-word.ts';
+import { Button } from '../components/button.tsx';
+import { FormDialog } from '../components/form-dialog.tsx';
+import { UserText } from '../components/user-text.tsx';
+import { obstacleTo } from '../live/obstacles.ts';
+import { write } from '../live/write.ts';
+import type { TransactionRow } from './shapes.ts';
+
+/** Nothing for a transaction whose outcome is decided, or whose coordinator is not known. */
+export function AbortButton({
+  row: { state, transactionalId, producerId, mayAbort },
+  onClick,
+}: {
+  readonly row: TransactionRow;
+  readonly onClick: () => void;
+}) {
+  if (state !== 'Ongoing' && state !== 'Hanging') return null;
+  const [operation, target] =
+    transactionalId === null
+      ? ['alter', 'cluster']
+      : ['write', `transactional-id ${shellWord(transactionalId)}`];
+  return (
+    <Button
+      kind="link"
+      label={`Abort the transaction of ${transactionalId ?? `producer ${producerId}`}`}
+      whyNot={obstacleTo(operation, target, mayAbort ? [operation] : [])}
+      onClick={onClick}
+    >
+      Abort
+    </Button>
+  );
+}
+
+export function AbortTransaction({
+  row,
+  onClose,
+}: {
+  readonly row: TransactionRow;
+  readonly onClose: () => void;
+}) {
+  const { transactionalId, text } = row;
+  return (
+    <FormDialog
+      title={`Abort ${transactionalId ?? 'the hanging transaction'}?`}
+      action="Abort the transaction"
+      kind="danger"
+      onClose={onClose}
+      submit={() => abort(row)}
+    >
+      <p>
+        <UserText text={text} />
+      </p>
+      <p>
+        Readers of committed messages will never get its messages.
+        {transactionalId !== null && ' Its producer is fenced, and must start again.'}
+      </p>
+    </FormDialog>
+  );
+}
+
+async function abort({ transactionalId, holds: [first] }: TransactionRow): Promise<void> {
+  if (transactionalId === null) {
+    const { topic, partition, producerId, producerEpoch } = first!;
+    const place = { topic, partition, producerId, producerEpoch };
+    await write((broker) => broker.transaction({ kind: 'abort-hanging', ...place }));
+    return;
+  }
+  const { wasOpen } = await write((broker) =>
+    broker.transaction({ kind: 'terminate', transactionalId }),
+  );
+  if (!wasOpen) throw new Error('The transaction has ended meanwhile, so nothing was aborted.');
+}

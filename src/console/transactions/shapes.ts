@@ -1,0 +1,28 @@
+/** What `/v1/transactions` holds. */
+import type { TransactionView } from '../../broker/health/transaction-view.ts';
+import type { TransactionWords } from '../../broker/health/transaction-words.ts';
+import type { SilentBroker } from '../../broker/operations/broker-answer.ts';
+
+export interface TransactionRow
+  extends
+    TransactionWords,
+    Pick<TransactionView, 'state' | 'producerId' | 'partitions' | 'holds' | 'isOverdue'> {
+  readonly transactionalId: string | null;
+  readonly openMs: number | null;
+  readonly timeoutMs: number | null;
+  readonly mayAbort: boolean;
+}
+
+export interface TransactionsView {
+  readonly transactions: readonly TransactionRow[];
+  readonly omitted: number;
+  readonly notAsked: readonly SilentBroker[];
+  readonly coordinatorsProblem: string | null;
+}
+
+/** A producer can hang in several partitions, and have an open transaction beside. */
+export function keyOf({ state, producerId, holds: [first] }: TransactionRow): string {
+  return state === 'Hanging'
+    ? `${producerId} ${first!.topic}/${first!.partition}`
+    : `${producerId}`;
+}

@@ -1,0 +1,54 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { listAcls } from '../../../src/broker/operations.ts';
+import type { TestCluster } from '../../../src/testing/index.ts';
+import { HANGING_PRODUCER, startWithTransactions } from '../../support/open-transactions.ts';
+import type { ConsoleCases } from './console.test.ts';
+
+const ID = 'pay<img src=x onerror=alert(1)>';
+
+export const cases: ConsoleCases = (rig) => {
+  let cluster: TestCluster;
+
+  beforeAll(async () => {
+    cluster = await startWithTransactions(ID);
+  }, 120_000);
+  afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+  it('shows what holds readers back, and aborts it after a question', async () => {
+    const page = await rig().open('/topics/orders', { url: cluster.url });
+    const go = (address: string) => page.evaluate(`location.hash = '${address}'`);
+    const hint = page.getByRole('region', { name: 'Transactions that hold readers back' });
+    await hint.getByText('It holds back readers of orders/0 at offset 4').waitFor();
+    await page.getByText('up to 6 messages').waitFor();
+    await page.getByText('a=committed').waitFor();
+    expect(await page.getByText(/a=aborted|a=open/).count()).toBe(0);
+    await go('/topics/refunds/0');
+    await hint.getByText('no coordinator knows it').waitFor();
+
+    await go('/transactions');
+    await page.getByRole('gridcell', { name: ID, exact: true }).waitFor();
+    await rig().check(page);
+    for (const name of [ID, `producer ${HANGING_PRODUCER}`]) {
+      await page.getByRole('button', { name: `Abort the transaction of ${name}` }).click();
+      const dialog = page.getByRole('dialog');
+      await dialog.getByRole('button', { name: 'Abort the transaction' }).click();
+      await dialog.waitFor({ state: 'detached' });
+    }
+    await page.getByText('No transaction is open').waitFor();
+    await go('/topics/orders');
+    await page.getByText('plain', { exact: true }).waitFor();
+    expect(rig().errorsOf(page)).toEqual([]);
+  });
+
+  it('allows a user a transactional id', async () => {
+    const page = await rig().open('/access/User:ada', { url: cluster.url });
+    await page.getByRole('button', { name: 'New permission' }).click();
+    await page.getByRole('combobox', { name: /^On/ }).selectOption('transactional ids');
+    await page.getByRole('textbox', { name: 'Name' }).fill('pay');
+    await page.getByRole('button', { name: 'Allow' }).click();
+    await page.getByRole('gridcell', { name: 'transactional-id pay', exact: true }).waitFor();
+    expect(await (await cluster.client()).ask(listAcls, {})).toMatchObject([
+      { principal: 'User:ada', operation: 'write', resource: 'transactional-id', name: 'pay' },
+    ]);
+  });
+};
