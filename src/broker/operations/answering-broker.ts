@@ -11,7 +11,7 @@ import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts
 import type { ConfigEntry } from '../../model/topics.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { BrokerApi } from '../api.ts';
+import type { TransactionRequestOf, TransactionResponseOf } from '../../transaction/requests.ts';
 import type { AclAuthorizer } from '../guard/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../history/history-reader.ts';
 import type { Offices } from '../history/offices.ts';
@@ -57,7 +57,9 @@ export interface AnsweringBroker {
     request: TopicPartition & { readonly beforeOffset: number },
   ) => Promise<unknown>;
   /** Asks the coordinators, whatever the client may see. */
-  readonly transaction: BrokerApi['transaction'];
+  readonly transaction: <Kind extends 'list' | 'describe'>(
+    request: TransactionRequestOf<Kind>,
+  ) => Promise<TransactionResponseOf<Kind>>;
   /** Each of these brokers, or every one of the cluster. */
   readonly askEach: <Asked, Own>(
     question: BrokerQuestion<Asked, Own>,
