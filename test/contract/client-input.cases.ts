@@ -3,7 +3,7 @@
  * sense of a value, our client does the same with it; what both refuse leaves nothing behind.
  */
 import { inspect } from 'node:util';
-import type { Admin, Consumer, Kafka, KafkaMessage, Producer } from 'kafkajs';
+import type { Admin, Consumer, ConsumerConfig, Kafka, KafkaMessage, Producer } from 'kafkajs';
 import { describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 
@@ -11,7 +11,7 @@ import { deferred } from '../../src/client/deferred.ts';
 export interface ContractRig {
   newAdmin(): Promise<Admin>;
   newProducer(config?: Parameters<Kafka['producer']>[0]): Promise<Producer>;
-  newConsumer(groupId?: string): Promise<Consumer>;
+  newConsumer(groupId?: string, config?: Partial<ConsumerConfig>): Promise<Consumer>;
   newTopic(numPartitions?: number): Promise<string>;
   /** Of partition 0. */
   committed(groupId: string, topic: string): Promise<string>;

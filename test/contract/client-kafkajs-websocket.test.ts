@@ -11,8 +11,8 @@ class QuietKafka extends Kafka {
   }
 }
 
-clientCases('kafkajs over WebSocket', async () => {
-  const cluster = await startCluster({ brokers: 3 });
+clientCases('kafkajs over WebSocket', async (brokerCount) => {
+  const cluster = await startCluster({ brokers: brokerCount });
   return {
     client: () =>
       new QuietKafka({

@@ -10,8 +10,8 @@ class QuietKafka extends Kafka {
   }
 }
 
-clientCases('kafkajs over TCP', async () => {
-  const cluster = await startCluster({ brokers: 3 });
+clientCases('kafkajs over TCP', async (brokerCount) => {
+  const cluster = await startCluster({ brokers: brokerCount });
   const brokers = [...cluster.kafkaAddresses];
   return {
     client: () => new QuietKafka({ brokers, logLevel: logLevel.NOTHING }),

@@ -3,10 +3,19 @@
  * Consumers have client-consumer.cases.ts; here one reads back what was written.
  */
 import { randomUUID } from 'node:crypto';
-import type { Consumer, Kafka, KafkaMessage, Message, Producer, RecordMetadata } from 'kafkajs';
+import type {
+  Consumer,
+  ConsumerConfig,
+  Kafka,
+  KafkaMessage,
+  Message,
+  Producer,
+  RecordMetadata,
+} from 'kafkajs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import { inputCases } from './client-input.cases.ts';
+import { transactionCases } from './client-transactions.cases.ts';
 
 export type ContractClient = Kafka;
 
@@ -20,14 +29,17 @@ const GZIP = 1;
 
 const inOrder = (numbers: readonly number[]): number[] => numbers.toSorted((a, b) => a - b);
 
-export function clientCases(name: string, start: () => Promise<ContractCluster>): void {
+export function clientCases(
+  name: string,
+  start: (brokerCount: number) => Promise<ContractCluster>,
+): void {
   describe(`producers and admins of ${name}`, () => {
     let cluster: ContractCluster;
     let client: ContractClient;
     const ends: (() => Promise<void>)[] = [];
 
     beforeAll(async () => {
-      cluster = await start();
+      cluster = await start(3);
       client = cluster.client();
     });
     afterAll(() => cluster.close());
@@ -49,9 +61,12 @@ export function clientCases(name: string, start: () => Promise<ContractCluster>)
       ends.push(() => producer.disconnect());
       return producer;
     };
-    const newConsumer = async (groupId = `g-${randomUUID()}`): Promise<Consumer> => {
+    const newConsumer = async (
+      groupId = `g-${randomUUID()}`,
+      config: Partial<ConsumerConfig> = {},
+    ): Promise<Consumer> => {
       // kafkajs waits for its last fetch when it disconnects.
-      const consumer = client.consumer({ groupId, maxWaitTimeInMs: 100 });
+      const consumer = client.consumer({ groupId, maxWaitTimeInMs: 100, ...config });
       ends.push(() => consumer.disconnect());
       await consumer.connect();
       return consumer;
@@ -400,6 +415,20 @@ export function clientCases(name: string, start: () => Promise<ContractCluster>)
       });
     });
 
-    inputCases({ newAdmin, newProducer, newConsumer, newTopic, committed, readBack });
+    const rig = { newAdmin, newProducer, newConsumer, newTopic, committed, readBack };
+    inputCases(rig);
+
+    // kafkajs gives a transaction up when its coordinator changes, and a busy machine may cause an election.
+    describe('on one broker', () => {
+      beforeAll(async () => {
+        const single = await start(1);
+        client = single.client();
+        return async () => {
+          client = cluster.client();
+          await single.close();
+        };
+      });
+      transactionCases(rig);
+    });
   });
 }

@@ -3,8 +3,8 @@ import { Kafka } from '../../src/client/node/kafka.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { clientCases, type ContractClient } from './client.cases.ts';
 
-clientCases('flotilla/client', async () => {
-  const cluster = await startCluster({ brokers: 3 });
+clientCases('flotilla/client', async (brokerCount) => {
+  const cluster = await startCluster({ brokers: brokerCount });
   return {
     // kafkajs's assigners may ask for more of the cluster than ours are given; nothing else differs.
     client: () => new Kafka({ brokers: cluster.urls, logLevel: 0 }) as unknown as ContractClient,

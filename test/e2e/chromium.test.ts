@@ -16,7 +16,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
   let page: Page;
 
   beforeAll(async () => {
-    cluster = await startCluster({ brokers: 3, topics: { demo: 2 } });
+    cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1 } });
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     page = await browser.newPage({ bypassCSP: true });
     // A page of the broker's own origin, as its console would be; its other pages run no scripts.
@@ -68,6 +68,26 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     );
     expect(seen.kind).toBe('[object Uint8Array]');
     expect(seen.groups).toContain('page');
+  });
+
+  it('commits one transaction, aborts another, and reads the first', async () => {
+    const values = await page.evaluate(async (brokers) => {
+      const kafka = new (globalThis as unknown as { flotilla: typeof Full }).flotilla.Kafka({
+        brokers,
+      });
+      const producer = kafka.producer({ transactionalId: 'page' });
+      await producer.connect();
+      const aborted = await producer.transaction();
+      await aborted.send({ topic: 'paid', messages: [{ value: 'aborted' }] });
+      await aborted.abort();
+      await producer.transaction(({ send }) =>
+        send({ topic: 'paid', messages: [{ value: 'committed' }] }),
+      );
+      await producer.disconnect();
+      for await (const { value } of kafka.read('paid')) return [String(value)];
+      return [];
+    }, cluster.urls as string[]);
+    expect(values).toEqual(['committed']);
   });
 
   it('produces and reads over one connection with the core build', async () => {

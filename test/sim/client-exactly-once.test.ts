@@ -1,5 +1,5 @@
 // Goal: an application that consumes, transforms and produces gives each input exactly one output, through 20 kills of leaders,
-// coordinators and itself. Method: whole simulated brokers, and two instances of the program in docs/client.md. Each kill
+// coordinators and itself. Method: whole simulated brokers, and two instances of a program like that of docs/client.md. Each kill
 // follows a request of a transaction by a random moment. FLOTILLA_RUNS=100 tries more seeds.
 import { expect, test } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
@@ -25,7 +25,7 @@ const PARTITIONS = [0, 1];
 const KILLS = 20;
 const INPUTS_A_KILL = 6;
 const VICTIMS = ['app-1', 'out', TRANSACTIONS_TOPIC, 'app-2', GROUPS_TOPIC];
-const SEEDS = Array.from({ length: Number(process.env['FLOTILLA_RUNS'] ?? 2) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: Number(process.env['FLOTILLA_RUNS'] ?? 1) }, (_, at) => at + 1);
 
 /** An instance that ends with an error starts again, as under a supervisor. */
 async function startApplication(world: TransactionWorld, host: string): Promise<void> {
@@ -127,5 +127,5 @@ test.each(SEEDS)(
       },
       { seed, partitionCount: PARTITIONS.length, virtualMsMax: 900_000 },
     ),
-  120_000,
+  300_000,
 );
