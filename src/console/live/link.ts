@@ -6,6 +6,7 @@
  */
 import { computed, signal } from '@preact/signals';
 import { connect } from '../../client/browser-connect.ts';
+import { transactionCodec } from '../../client/transaction-codec.ts';
 import type { FlotillaConnection } from '../../client/open-connection.ts';
 import type { LoginOptions } from '../../client/types/login.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -44,7 +45,11 @@ let retry: ReturnType<typeof setTimeout> | undefined;
 export async function open(): Promise<void> {
   clearTimeout(retry);
   try {
-    const connection = await connect(brokerUrl, { ...login, clientName: CLIENT_NAME });
+    const connection = await connect(brokerUrl, {
+      ...login,
+      clientName: CLIENT_NAME,
+      transactionCodec,
+    });
     pauseMs = PAUSE_MS_FIRST;
     link.value = { state: 'open', connection, isDraining: false };
     connection.onDraining(() => (link.value = { state: 'open', connection, isDraining: true }));

@@ -12,6 +12,8 @@ import { flotilla as generatedFlotilla } from '../../../src/protocol/generated/f
 import { flotilla as compactFlotilla } from '../../../src/protocol/generated/flotilla-table.ts';
 import { flotilla as compactGroup } from '../../../src/protocol/generated/group-table.ts';
 import { flotilla as generatedGroup } from '../../../src/protocol/generated/group.js';
+import { flotilla as compactTransaction } from '../../../src/protocol/generated/transaction-table.ts';
+import { flotilla as generatedTransaction } from '../../../src/protocol/generated/transaction.js';
 
 const SOURCE = path.resolve(import.meta.dirname, '../../../src/protocol');
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -22,6 +24,12 @@ const FILES = [
   ['flotilla', 'flotilla.v1', compactFlotilla.v1, generatedFlotilla.v1],
   ['group', 'flotilla.group.v1', compactGroup.group.v1, generatedGroup.group.v1],
   ['cluster', 'flotilla.cluster.v1', compactCluster.cluster.v1, generatedCluster.cluster.v1],
+  [
+    'transaction',
+    'flotilla.transaction.v1',
+    compactTransaction.transaction.v1,
+    generatedTransaction.transaction.v1,
+  ],
 ] as const;
 
 const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
