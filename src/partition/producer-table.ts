@@ -218,14 +218,12 @@ export class ProducerTable {
 
   commit(upTo: Offset): void {
     this.transactions.commit(upTo);
+    const from = this.head;
     while (this.uncommittedCount > 0 && endOffsetOf(this.uncommitted[this.head]!) <= upTo) {
-      const producer = this.producers.get(this.uncommitted[this.head]!.producerId)!;
+      this.producerAt(this.head).committed += 1;
       this.head += 1;
-      producer.committed += 1;
-      if (producer.committed <= REMEMBERED_BATCHES) continue;
-      producer.batches.shift();
-      producer.committed -= 1;
     }
+    for (let at = from; at < this.head; at += 1) forgetOldest(this.producerAt(at));
     this.committedOffset = later(this.committedOffset, upTo);
     this.endOffset = later(this.endOffset, upTo);
     if (this.head < 64 || this.head * 2 < this.uncommitted.length) return;
@@ -237,6 +235,10 @@ export class ProducerTable {
   forgetExpired(nowMs: number): void {
     this.transactions.forgetMarkersBefore(nowMs - this.expirationMs);
     this.forgetSilent(IDLE_PRODUCERS_KEPT, (producer) => this.isExpired(producer, nowMs));
+  }
+
+  private producerAt(index: number): KnownProducer {
+    return this.producers.get(this.uncommitted[index]!.producerId)!;
   }
 
   private committedCount(): number {
@@ -263,6 +265,15 @@ export class ProducerTable {
   private isExpired(producer: KnownProducer, nowMs: number): boolean {
     return nowMs - producer.seenMs >= this.expirationMs;
   }
+}
+
+/** All at once: after a start a producer may have very many batches, and each removal moves them all. */
+function forgetOldest(producer: KnownProducer): void {
+  const surplus = producer.committed - REMEMBERED_BATCHES;
+  if (surplus <= 0) return;
+  if (surplus === 1) producer.batches.shift();
+  else producer.batches.splice(0, surplus);
+  producer.committed = REMEMBERED_BATCHES;
 }
 
 function later(a: Offset, b: Offset): Offset {

@@ -35,6 +35,13 @@ interface Change {
   readonly isAbort: boolean;
 }
 
+/** The uncommitted changes of one producer. */
+interface Changes {
+  /** In log order. It also has committed ones, until they are half of it: removing the first moves all the others. */
+  readonly all: Change[];
+  left: number;
+}
+
 /** About 240 KB in a checkpoint. */
 export const ABORTED_MAX = 10_000;
 /** Only a request that is still under way needs a marker, so the oldest can go. */
@@ -48,7 +55,7 @@ export class TransactionTable {
   readonly aborted: AbortedTransactions;
   /** In log order. */
   private readonly uncommitted: Change[] = [];
-  private readonly uncommittedOf = new Map<number, Change[]>();
+  private readonly uncommittedOf = new Map<number, Changes>();
 
   constructor(aborted = new AbortedTransactions(ABORTED_MAX)) {
     this.aborted = aborted;
@@ -68,13 +75,13 @@ export class TransactionTable {
 
   /** At the end of the log, committed or not. */
   openOf(producerId: number): OpenTransaction | undefined {
-    const change = this.uncommittedOf.get(producerId)?.at(-1);
+    const change = this.uncommittedOf.get(producerId)?.all.at(-1);
     return change === undefined ? this.open.get(producerId) : change.open;
   }
 
   /** At the end of the log, committed or not. */
   markerOf(producerId: number): LastMarker | undefined {
-    const change = this.uncommittedOf.get(producerId)?.at(-1);
+    const change = this.uncommittedOf.get(producerId)?.all.at(-1);
     return change === undefined ? this.markers.get(producerId) : change.marker;
   }
 
@@ -99,8 +106,8 @@ export class TransactionTable {
     while (this.uncommitted.length > 0 && this.uncommitted.at(-1)!.offset >= to) {
       const { producerId } = this.uncommitted.pop()!;
       const own = this.uncommittedOf.get(producerId)!;
-      own.pop();
-      if (own.length === 0) this.uncommittedOf.delete(producerId);
+      own.all.pop();
+      this.countDown(producerId, own);
     }
   }
 
@@ -108,9 +115,7 @@ export class TransactionTable {
     if (this.uncommitted.length === 0) return;
     const end = this.uncommitted.findIndex((change) => change.offset >= upTo);
     for (const change of this.uncommitted.splice(0, end === -1 ? Infinity : end)) {
-      const own = this.uncommittedOf.get(change.producerId)!;
-      own.shift();
-      if (own.length === 0) this.uncommittedOf.delete(change.producerId);
+      this.countDown(change.producerId, this.uncommittedOf.get(change.producerId)!);
       this.settle(change);
     }
   }
@@ -123,9 +128,16 @@ export class TransactionTable {
 
   private note(change: Change): void {
     this.uncommitted.push(change);
-    const own = this.uncommittedOf.get(change.producerId);
-    if (own === undefined) this.uncommittedOf.set(change.producerId, [change]);
-    else own.push(change);
+    const own = this.uncommittedOf.get(change.producerId) ?? { all: [], left: 0 };
+    own.all.push(change);
+    own.left += 1;
+    this.uncommittedOf.set(change.producerId, own);
+  }
+
+  private countDown(producerId: number, own: Changes): void {
+    own.left -= 1;
+    if (own.left === 0) this.uncommittedOf.delete(producerId);
+    else if (own.all.length > 2 * own.left) own.all.splice(0, own.all.length - own.left);
   }
 
   private settle({ producerId, offset: markerOffset, open, marker, isAbort }: Change): void {

@@ -1,13 +1,13 @@
 // Goal: a reader of committed records gets exactly those of committed transactions, however few aborted ones the partition
 // lists. Method: random logs of producers that overlap, compared with what their markers say.
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,
 } from '../../../src/partition/producer-table-codec.ts';
-import { ProducerTable } from '../../../src/partition/producer-table.ts';
+import { ProducerTable, type KnownProducer } from '../../../src/partition/producer-table.ts';
 import { readNow } from '../../../src/partition/reader.ts';
 import { AbortedTransactions } from '../../../src/partition/transactions/aborted-transactions.ts';
 import { stampBatch } from '../../../src/record/batch-header.ts';
@@ -131,4 +131,19 @@ test('a full list of aborted transactions keeps the long ones, so that readers n
   expect(list.has(1, 10_000 * 50 - 9000)).toBe(true);
   list.dropBefore(10_000 * 1000 + 1);
   expect([list.all, list.forgotten.before]).toEqual([[], 0]);
+});
+
+test('the commit of a long log after a start does not move a list for each of its batches', () => {
+  const count = 2000;
+  const steps = Array.from(
+    { length: count },
+    (_, at) => ({ producer: 1, does: at % 2 === 0 ? 'write' : 'commit' }) as const,
+  );
+  const table = new ProducerTable(60_000);
+  for (const batch of batchesOf(steps)) table.append(batch, { now: () => 1000 });
+  table.commit(offset(1));
+  const [[, { batches }]] = [...table.committedProducers()] as [[number, KnownProducer]];
+  const shift = vi.spyOn(batches, 'shift');
+  table.commit(offset(count));
+  expect([batches.length, shift.mock.calls.length]).toEqual([5, 0]);
 });
