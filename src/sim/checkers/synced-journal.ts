@@ -17,7 +17,7 @@ import type { SimDisk } from '../disk.ts';
 import { cutSynced, nameOf, type SyncedEntry } from './synced-entry.ts';
 
 interface FileRead {
-  readonly name: JournalFileName;
+  readonly name: JournalFileName & { readonly text: string };
   readonly node: FileNode;
   rewrites: number;
   size: number;

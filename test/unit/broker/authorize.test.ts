@@ -1,6 +1,7 @@
 // Goal: no operation gets past `authorize`, and who is refused learns nothing. Method: a broker that writes down what it is
 // asked, behind an authorize that refuses.
 import { describe, expect, it } from 'vitest';
+import { InvariantViolation } from '../../../src/base/invariant.ts';
 import type { Access, Resource } from '../../../src/broker/guard/access.ts';
 import { guarded } from '../../../src/broker/guard/authorize.ts';
 import type { LocalBroker, OwnReplicas, ReadOutcome } from '../../../src/broker/local-api.ts';
@@ -46,7 +47,10 @@ async function reached(access: Access): Promise<Set<string>> {
       try {
         await (operation as (...all: readonly unknown[]) => Promise<unknown>)(...given);
       } catch (error) {
-        if (!(error instanceof BrokerError) && !(error instanceof TypeError)) throw error;
+        const isExpected = [BrokerError, TypeError, InvariantViolation].some(
+          (kind) => error instanceof kind,
+        );
+        if (!isExpected) throw error;
       }
     }
   };
@@ -66,10 +70,11 @@ describe('a guarded broker', () => {
     expect(await reached(allowAll)).toEqual(new Set(all(localBroker())));
   });
 
-  it('does nothing that is refused; names of topics and groups are filtered from answers', async () => {
+  it('does nothing that is refused; names of topics, groups and transactions are filtered from answers', async () => {
     expect(await reached(refuse)).toEqual(
       new Set([
         ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'group'],
+        ...['hasTransactions', 'transaction', 'own.transaction'],
         ...['own.topicName', 'own.metadataCaughtUp', 'own.read', 'own.openReader', 'own.group'],
       ]),
     );

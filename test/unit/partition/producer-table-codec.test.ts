@@ -86,9 +86,9 @@ describe('a producer table as bytes', () => {
 
   test('of a later version says so', () => {
     const bytes = goldenBytes('../storage/producer-state');
-    bytes[1] = 2;
+    bytes[1] = 3;
     expect(() => decodeProducerTable(bytes, 0)).toThrow(
-      'producer state has version 2, but this version of Flotilla reads 1',
+      'producer state has version 3, but this version of Flotilla reads 2',
     );
   });
 });
