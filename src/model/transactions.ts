@@ -14,6 +14,8 @@ export interface TransactionClaim {
   readonly transactionalId: string;
   /** The write adds its partition to the transaction (KIP-890). Otherwise the client has added it before. */
   readonly addsPartition: boolean;
+  /** The client may use the sequence numbers of an aborted batch again, as kafkajs does. */
+  readonly reusesSequences?: boolean;
 }
 
 /** Ends the transaction of a producer in one partition. */

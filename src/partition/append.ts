@@ -11,6 +11,8 @@ export interface Append {
   readonly sequence?: Sequence | undefined;
   /** Only for a batch of a transaction. */
   readonly transactionalId?: string | undefined;
+  /** As in `TransactionClaim`. */
+  readonly reusesSequences?: boolean | undefined;
   /** The producer may have written to an earlier topic with this name. */
   readonly hasPast?: boolean;
   /** The producer has already used these sequence numbers for other records (renumbered.ts), so this is not a retry. */

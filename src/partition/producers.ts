@@ -107,7 +107,8 @@ export class Producers {
     this.table.refuseFenced(sequence);
     if (transactionalId === undefined) this.refuseWithinTransaction(sequence);
     else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
-    if (append.isRenumbered === true || this.repeatsAborted(sequence)) return undefined;
+    if (append.isRenumbered === true) return undefined;
+    if (append.reusesSequences === true && this.repeatsAborted(sequence)) return undefined;
     return this.judge(sequence, append.hasPast);
   }
 
@@ -121,11 +122,10 @@ export class Producers {
 
   /**
    * kafkajs uses the numbers of a failed send again in its next transaction. If the first batch was written and aborted, a
-   * receipt for it would lose the records of the second.
+   * receipt for it would lose the records of the second. From any other client, such a batch is a late copy.
    */
   private repeatsAborted(sequence: Sequence): boolean {
     const { aborted } = this.transactions;
-    if (aborted.all.length === 0) return false;
     const earlier = this.table.lastFrom(sequence);
     return earlier !== undefined && aborted.has(sequence.producerId, earlier.baseOffset);
   }

@@ -31,12 +31,12 @@ class Client {
     this.raw = raw;
   }
 
-  static async connect({ simulation }: World): Promise<Client> {
+  static async connect({ simulation }: World, { isKafkajs = false } = {}): Promise<Client> {
     const connection = await simulation.network
       .node('client')
       .connect({ host: 'broker-1', port: KAFKA_PORT });
     const client = new Client(new RawKafkaClient(connection));
-    await client.raw.ask('ApiVersions', 3, SOFTWARE);
+    await client.raw.ask('ApiVersions', isKafkajs ? 2 : 3, SOFTWARE);
     return client;
   }
 
@@ -291,6 +291,22 @@ test('an EndTxn that is late on an old connection does not end the next transact
     expect(await client.end(producer, false, 3)).toBe('ok');
     expect(await world.committed()).toEqual(['first']);
   }));
+
+test.each([
+  ['is written anew for kafkajs, which uses the numbers of a failed send again', true, ['a']],
+  ['is a late copy from any other client', false, []],
+])('the batch of an aborted transaction within the next one %s', (_, isKafkajs, values) =>
+  withClient(async (_other, world) => {
+    const client = await Client.connect(world, { isKafkajs });
+    const producer = await client.start('pay');
+    for (const commits of [false, true]) {
+      await client.add(producer);
+      expect(await client.write(producer, 'a', { version: 7 })).toBe('ok');
+      await client.end(producer, commits, 1);
+    }
+    expect(await world.committed()).toEqual(values);
+  }),
+);
 
 test("Kafka's tools find an open transaction in a partition, and abort it", () =>
   withClient(async (client) => {

@@ -160,6 +160,7 @@ export class PartitionService {
       offsetCount: header.lastOffsetDelta + 1,
       sequence,
       transactionalId,
+      reusesSequences: request.transaction?.reusesSequences,
       isRenumbered: looksRepeated === true && (await isRenumbered(replica, sequence, records)),
       hasPast: header.producerId < (rules.producersBefore ?? 0),
       wait: waitsForSync(replica, acks)

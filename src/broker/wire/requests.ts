@@ -59,6 +59,7 @@ export const produceRequest = {
       trace: request.trace === true,
       transactionalId: request.transaction?.transactionalId ?? null,
       addsPartition: request.transaction?.addsPartition ?? null,
+      reusesSequences: request.transaction?.reusesSequences ?? null,
       records: request.records,
     };
   },
@@ -73,7 +74,11 @@ export const produceRequest = {
       trace: wire.trace || undefined,
       transaction:
         typeof wire.transactionalId === 'string'
-          ? { transactionalId: wire.transactionalId, addsPartition: wire.addsPartition ?? false }
+          ? {
+              transactionalId: wire.transactionalId,
+              addsPartition: wire.addsPartition ?? false,
+              ...(wire.reusesSequences ? { reusesSequences: true } : {}),
+            }
           : undefined,
       records: wire.records ?? NO_BYTES,
     };

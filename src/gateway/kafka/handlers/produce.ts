@@ -13,6 +13,7 @@ import { CLOSE } from '../../close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
+import { mayBeKafkajs } from '../one-leader.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { inOlderWords } from '../transactions.ts';
 
@@ -41,7 +42,13 @@ export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
   const timeoutMs = Math.min(Math.max(body.timeoutMs, 0), at.limits.produceTimeoutMsMax);
   const hints = new LeaderHints(at, version >= HINTS_FROM);
   const transaction =
-    transactionalId === null ? undefined : { transactionalId, addsPartition: version >= ADDS_FROM };
+    transactionalId === null
+      ? undefined
+      : {
+          transactionalId,
+          addsPartition: version >= ADDS_FROM,
+          reusesSequences: mayBeKafkajs(at.client),
+        };
   const writing = { at, version, acks, timeoutMs, hints, transaction };
   const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, writing)));
   if (acks !== 0) return { responses, nodeEndpoints: hints.endpoints };
