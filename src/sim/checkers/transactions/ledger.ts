@@ -18,14 +18,16 @@ export interface LedgerRecord {
   readonly value: string | null;
 }
 
+/** Above the start of any log: a coordinator answers with that start in place of an offset below it. */
+const FIRST_SERIAL = 100_000;
+
 export class TransactionLedger {
-  /** By serial. */
   readonly entries: LedgerEntry[] = [];
   private readonly partitions = new Map<string, Map<number, LedgerRecord>>();
   private readonly groups = new Map<string, LedgerEntry[]>();
 
   begin(): LedgerEntry {
-    const entry: LedgerEntry = { serial: this.entries.length, told: 'open' };
+    const entry: LedgerEntry = { serial: FIRST_SERIAL + this.entries.length, told: 'open' };
     this.entries.push(entry);
     return entry;
   }

@@ -12,8 +12,8 @@ function after(...outcomes: readonly LedgerEntry['told'][]) {
     hasCompaction: true,
   });
   const { ledger } = checkers;
-  for (const told of outcomes) {
-    const transaction = Object.assign(ledger.begin(), { told });
+  for (const [serial, told] of outcomes.entries()) {
+    const transaction = Object.assign(ledger.begin(), { told, serial });
     for (const offset of [2 * transaction.serial, 2 * transaction.serial + 1]) {
       ledger.recordsIn('p').set(offset, { transaction, key: 'k', value: `v${offset}` });
     }
