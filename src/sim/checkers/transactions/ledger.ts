@@ -18,8 +18,8 @@ export interface LedgerRecord {
   readonly value: string | null;
 }
 
-/** Above the start of any log: a coordinator answers with that start in place of an offset below it. */
-const FIRST_SERIAL = 100_000;
+/** Not 0: a coordinator answers with the start of the log in place of that offset. */
+const FIRST_SERIAL = 1;
 
 export class TransactionLedger {
   readonly entries: LedgerEntry[] = [];
