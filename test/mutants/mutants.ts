@@ -4,6 +4,7 @@ import { GROUP_MUTANTS } from './group-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { STORAGE_MUTANTS } from './storage-mutants.ts';
+import { TRANSACTION_MUTANTS } from './transaction-mutants.ts';
 
 /** All of them, by name. */
 export const MUTANTS: Mutants = {
@@ -12,4 +13,5 @@ export const MUTANTS: Mutants = {
   ...BROKER_MUTANTS,
   ...GROUP_MUTANTS,
   ...COMPACTION_MUTANTS,
+  ...TRANSACTION_MUTANTS,
 };

@@ -43,6 +43,12 @@ export const KNOWN_FAULTS = {
   'unloaded-coordinator': 'A coordinator answers before it has read its log.',
   'expired-offsets': 'The offsets of a living group expire.',
   'deleted-records-return': 'Records or topics that were deleted come back, or stay on a disk.',
+  'hanging-transaction': 'A transaction never ends, and holds its readers back for ever.',
+  'torn-transaction': 'A late request ends or changes the next transaction.',
+  'aborted-read': 'A reader of committed records gets open or aborted ones.',
+  'half-transaction': 'A part of a committed transaction is lost: a record or an offset.',
+  'failed-producer': 'A transactional producer gets an error that it cannot handle.',
+  'endless-id': 'A transactional id never expires.',
 } as const;
 
 export type KnownFault = keyof typeof KNOWN_FAULTS;

@@ -1,0 +1,338 @@
+/** Bugs of transactions. Most of them were in Kafka or Redpanda; the titles of their tests name the reports. */
+import type { Finder, Mutants } from './mutant.ts';
+
+const tests = (file: string, title: string): Finder => ({ kind: 'tests', file, title });
+const traps = (title: string): Finder => tests('sim/transaction-traps.test.ts', title);
+const events = (title: string): Finder => tests('sim/transaction-events.test.ts', title);
+const expiry = (title: string): Finder => tests('sim/transaction-expiry.test.ts', title);
+const lastValues = (title: string): Finder => tests('sim/transaction-last-values.test.ts', title);
+/** Each begins with the first seed that has what it needs. */
+const SWARM: Finder = { kind: 'swarm', firstSeed: 40_008, seedsMax: 40 };
+const COMPACTING_SWARM: Finder = { kind: 'swarm', firstSeed: 40_012, seedsMax: 40 };
+
+export const TRANSACTION_MUTANTS: Mutants = {
+  'unverified-write': {
+    what: 'a partition takes a write of an old client that belongs to no open transaction',
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'transaction/decisions.ts',
+        search: "if (state.phase === 'Ongoing' && has(state, partition)) {",
+        replace: 'if (true) {',
+      },
+      {
+        file: 'partition/transactions/admissions.ts',
+        search: 'if (transactionNumber <= ended) return;',
+        replace: '',
+      },
+    ],
+    finders: [traps('after the abort'), SWARM],
+  },
+  'overtaken-admission': {
+    what: "the coordinator's word counts although the marker has overtaken it",
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'partition/transactions/admissions.ts',
+        search: 'if (transactionNumber <= ended) return;',
+        replace: '',
+      },
+    ],
+    finders: [traps('the marker overtakes')],
+  },
+  'admission-outlives-marker': {
+    what: 'a producer may write on after its marker without asking the coordinator',
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'partition/transactions/admissions.ts',
+        search: 'this.admitted.delete(producerId);',
+        replace: '',
+      },
+    ],
+    finders: [traps('after the abort'), SWARM],
+  },
+  'late-marker': {
+    what: 'a repeated marker ends whatever its producer has open',
+    faults: ['torn-transaction'],
+    edits: [
+      {
+        file: 'partition/transactions/write-marker.ts',
+        search: 'last !== undefined && marker.transactionNumber <= last.transactionNumber',
+        replace:
+          'last !== undefined && table.openOf(marker.producerId) === undefined && marker.transactionNumber <= last.transactionNumber',
+      },
+    ],
+    finders: [traps('in a partition or a group')],
+  },
+  'late-marker-in-group': {
+    what: 'a repeated marker ends the offsets of the next transaction',
+    faults: ['torn-transaction'],
+    edits: [
+      {
+        file: 'group/image.ts',
+        search: 'if (this.pending.hasEnded(producerId, transactionNumber)) return;',
+        replace: '',
+      },
+    ],
+    finders: [traps('in a partition or a group')],
+  },
+  'late-end': {
+    what: 'an EndTxn on an old connection ends the next transaction',
+    faults: ['torn-transaction'],
+    edits: [
+      {
+        file: 'gateway/kafka/handlers/end-txn.ts',
+        search: '!raisesEpoch && at.endings.isLate(producer)',
+        replace: 'false',
+      },
+    ],
+    finders: [tests('sim/kafka-transactions.test.ts', 'late on an old connection')],
+  },
+  'repeated-marker-refused': {
+    what: 'a partition refuses a marker that it already has',
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'partition/transactions/write-marker.ts',
+        search:
+          'return replica.awaitWritten({ ...last, baseOffset: last.offset, count: 1 }, wait);',
+        replace: "throw new BrokerError('INVALID_PRODUCER_EPOCH');",
+      },
+    ],
+    finders: [traps('answer to its marker was lost'), SWARM],
+  },
+  'epoch-overflow': {
+    what: 'a producer gets the last epoch, and none is left to fence it',
+    faults: ['failed-producer'],
+    edits: [
+      {
+        file: 'transaction/decisions.ts',
+        search: 'const FENCING_EPOCH = PRODUCER_EPOCH_MAX;',
+        replace: 'const FENCING_EPOCH = PRODUCER_EPOCH_MAX + 1;',
+      },
+    ],
+    finders: [traps('epochs run out')],
+  },
+  'stable-offset-ahead': {
+    what: 'the last stable offset passes a transaction whose marker is not committed yet',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/transactions/transaction-table.ts',
+        search: 'return this.open.values().next().value!.firstOffset;',
+        replace:
+          'return [...this.open.values()].find((one) => this.openOf(one.producerId) === one)?.firstOffset ?? Infinity;',
+      },
+    ],
+    finders: [traps('around an election'), SWARM],
+  },
+  'stable-offset-lags': {
+    what: 'the table of transactions hears of a commit one step late',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/producer-table.ts',
+        search: 'this.transactions.commit(upTo);',
+        replace: 'this.transactions.commit(this.committedOffset);',
+      },
+    ],
+    finders: [traps('around an election'), SWARM],
+  },
+  'snapshot-without-open': {
+    what: 'checkpoints and snapshots of a partition leave out its open transactions',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/transactions/transaction-table-codec.ts',
+        search: 'const { open, markers, aborted } = table;',
+        replace: 'const { markers, aborted } = table;\n  const { open } = new TransactionTable();',
+      },
+    ],
+    finders: [events('InstallSnapshot'), SWARM],
+  },
+  'snapshot-without-pending': {
+    what: 'snapshots of groups leave out the offsets of open transactions',
+    faults: ['half-transaction'],
+    edits: [
+      {
+        file: 'group/snapshot.ts',
+        search: 'pending: [...pending],',
+        replace: 'pending: [],',
+      },
+    ],
+    finders: [events('all brokers start from')],
+  },
+  'batches-overtake': {
+    what: 'each batch asks the coordinator for itself, and waits for no earlier one',
+    faults: ['failed-producer'],
+    edits: [
+      {
+        file: 'broker/transactions/transaction-gate.ts',
+        search: 'if (waiting !== undefined) return void waiting.push(held);',
+        replace: '',
+      },
+    ],
+    finders: [traps('five batches')],
+  },
+  'refusal-inherited': {
+    what: 'a write gets the refusal of the late copy that it waits behind',
+    faults: ['failed-producer'],
+    edits: [
+      {
+        file: 'broker/transactions/transaction-gate.ts',
+        search: '? lane.length : askedFor;',
+        replace: '? lane.length : lane.length;',
+      },
+    ],
+    finders: [traps('refusal of a late copy')],
+  },
+  'fenced-as-abortable': {
+    what: 'a fenced producer hears that its partition is not in the transaction',
+    faults: ['failed-producer'],
+    edits: [
+      {
+        file: 'transaction/decisions.ts',
+        search:
+          "const state = stateOfCurrent(known, producer);\n  if (state.phase === 'Ongoing' && has(",
+        replace:
+          "const state = known!;\n  if (isCurrent(producer, state) && state.phase === 'Ongoing' && has(",
+      },
+    ],
+    finders: [traps('hears just that')],
+  },
+  'marker-expires-early': {
+    what: 'a partition forgets the last marker of a producer whose next transaction is open',
+    faults: ['torn-transaction'],
+    edits: [
+      {
+        file: 'partition/transactions/transaction-table.ts',
+        search: 'seenMs < dateMs && !this.open.has(producerId)',
+        replace: 'seenMs < dateMs',
+      },
+    ],
+    finders: [traps('was idle for longer')],
+  },
+  'pending-offset-expires': {
+    what: 'an offset expires, and takes along the pending one of its partition',
+    faults: ['half-transaction'],
+    edits: [
+      {
+        file: 'group/expire-offsets.ts',
+        search: 'if (turn.state.ahead.pending.hasGroup(group.id)) return true;',
+        replace: '',
+      },
+    ],
+    finders: [expiry('does not expire under')],
+  },
+  'pending-group-deleted': {
+    what: 'a group that has only pending offsets counts as unused',
+    faults: ['half-transaction'],
+    edits: [
+      {
+        file: 'group/expire-offsets.ts',
+        search: 'if (turn.state.ahead.pending.hasGroup(group.id)) return true;',
+        replace:
+          'if (turn.state.ahead.pending.hasGroup(group.id) && [...turn.state.ahead.offsetsOf(group.id)].length > 0) return true;',
+      },
+    ],
+    finders: [expiry('only pending offsets')],
+  },
+  'state-before-record': {
+    what: 'a coordinator keeps an id whose first record it could not write',
+    faults: ['endless-id'],
+    edits: [
+      {
+        file: 'broker/transactions/transaction-office.ts',
+        search: 'this.refuseWithoutRoom(before, step.state);',
+        replace:
+          'if (before === undefined) this.states.set(transactionalId, step.state);\n    this.refuseWithoutRoom(before, step.state);',
+      },
+    ],
+    finders: [expiry('first record cannot be written')],
+  },
+  'prepare-not-finished': {
+    what: 'a new coordinator does not send the markers that the last one owed',
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'broker/transactions/transaction-office.ts',
+        search: 'this.keep(transactionalId, state);\n      this.committed(transactionalId, state);',
+        replace: 'this.keep(transactionalId, state);',
+      },
+    ],
+    finders: [events('finished by the next coordinator'), SWARM],
+  },
+  'aborted-offsets-count': {
+    what: 'the offsets of an aborted transaction count',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'group/image.ts',
+        search: "this.pending.end(producerId, outcome === 'commit')",
+        replace: 'this.pending.end(producerId, true)',
+      },
+    ],
+    finders: [SWARM],
+  },
+  'forgotten-abort-shown': {
+    what: 'an aborted transaction counts as committed once the list has forgotten it',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/transactions/outcomes.ts',
+        search: 'return lookAhead(replica, range, undecided, aborted);',
+        replace: 'return aborted;',
+      },
+    ],
+    finders: [events('list has forgotten'), SWARM],
+  },
+  'forgotten-aborts-not-stored': {
+    what: 'a checkpoint does not say that the list has forgotten aborted transactions',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/transactions/transaction-table-codec.ts',
+        search: 'writer.int64(aborted.forgotten.before).int64(aborted.forgotten.spanMax);',
+        replace: 'writer.int64(0).int64(0);',
+      },
+    ],
+    finders: [events('list has forgotten')],
+  },
+  'aborted-key-displaces': {
+    what: 'compaction takes an aborted record for the newest of its key',
+    faults: ['half-transaction'],
+    edits: [
+      {
+        file: 'partition/compaction/compaction-pass.ts',
+        search: 'else if (!isTransactionMarker(batch)) {',
+        replace: 'if (!isTransactionMarker(batch)) {',
+      },
+    ],
+    finders: [lastValues('three segments'), COMPACTING_SWARM],
+  },
+  'compaction-passes-open': {
+    what: 'compaction goes beyond the first record of an open transaction',
+    faults: ['aborted-read'],
+    edits: [
+      {
+        file: 'partition/compaction/compaction-need.ts',
+        search: 'to.nextOffset <= firstOpenOffset &&',
+        replace: '',
+      },
+    ],
+    finders: [lastValues('of an open transaction'), COMPACTING_SWARM],
+  },
+  'marker-goes-early': {
+    what: 'a marker goes while a replica that is away still needs it',
+    faults: ['hanging-transaction'],
+    edits: [
+      {
+        file: 'record/compact-batch.ts',
+        search: 'isNeeded || baseOffset >= rules.cleanEverywhere ? batch : undefined',
+        replace: 'isNeeded ? batch : undefined',
+      },
+    ],
+    finders: [lastValues('replica that was away')],
+  },
+};
