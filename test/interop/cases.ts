@@ -45,7 +45,10 @@ export async function runCases(
     },
     'describes and deletes a group': async () => {
       const group = `group-${client.name}`;
-      assert.equal((await client.call('describeGroup', { group })).toLowerCase(), 'empty');
+      const isEmpty = async (): Promise<boolean> =>
+        (await client.call('describeGroup', { group })).toLowerCase() === 'empty';
+      // Some clients do not wait for the answer when they leave.
+      if (!(await isEmpty())) await cluster.until('the group is empty', isEmpty);
       await client.call('deleteGroup', { group });
       const left = await client.call('listGroups', {});
       assert.ok(!left.includes(group), 'the group is gone');
@@ -100,13 +103,15 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
   const topic = `made-${client.name}`;
   await client.call('createTopic', { topic, partitions: 3, replicas: 3, configs: {} });
   await cluster.waitLed(topic);
-  assert.ok((await client.call('listTopics', {})).includes(topic), 'the topic is listed');
+  // The client may ask a broker whose metadata is a moment behind.
+  await cluster.until('the topic is listed', async () =>
+    (await client.call('listTopics', {})).includes(topic),
+  );
   // A replica is in sync when it has shown that it is.
   const shown = await cluster.until('all replicas are in sync', async () => {
     const partitions = await client.call('describeTopic', { topic });
-    return partitions.every(({ isr }) => isr.length === 3) && partitions;
+    return partitions.length === 3 && partitions.every(({ isr }) => isr.length === 3) && partitions;
   });
-  assert.equal(shown.length, 3);
   for (const { leader, replicas, isr } of shown) {
     assert.ok(ALL_BROKERS.has(leader), `the leader is ${leader}`);
     assert.deepEqual([new Set(replicas), new Set(isr)], [ALL_BROKERS, ALL_BROKERS]);
@@ -118,8 +123,9 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
     }),
   );
   await client.call('createPartitions', { topic, count: 5 });
-  await cluster.waitLed(topic);
-  assert.equal((await client.call('describeTopic', { topic })).length, 5);
+  await cluster.until('the topic has five partitions', async () => {
+    return (await client.call('describeTopic', { topic })).length === 5;
+  });
   await client.call('deleteTopic', { topic });
   await cluster.until(`${client.name} does not list the topic any more`, async () => {
     const left = await client.call('listTopics', {});
@@ -132,7 +138,9 @@ async function administersConfigs(client: InteropClient, cluster: ClusterProcess
   const configs = { 'retention.ms': '86400000' };
   await client.call('createTopic', { topic, partitions: 1, replicas: 3, configs });
   await cluster.waitLed(topic);
-  const before = await client.call('describeConfigs', { topic });
+  const before = await cluster.until('the configs are described', () =>
+    client.call('describeConfigs', { topic }),
+  );
   assert.equal(before['retention.ms'], '86400000');
   assert.equal(before['max.message.bytes'], '1048588');
   await client.call('alterConfig', { topic, name: 'max.message.bytes', value: '2000000' });

@@ -77,6 +77,29 @@ export interface Operations {
   readFrom: [{ topic: string; offset: number }, string];
   /** From the beginning until the client itself stands at the end of the log, `end`: the offsets of the records. */
   readToEnd: [{ topic: string; end: number }, number[]];
+  /**
+   * Leaves a transaction open, with an acknowledged value in each of the first partitions. The producer of that name stays
+   * between calls. With a group, the transaction also has the group's offset for partition 0 of `input`.
+   */
+  beginTransaction: [
+    {
+      producer: string;
+      transactionalId: string;
+      topic: string;
+      values: readonly string[];
+      group?: string;
+      input?: string;
+      offset?: number;
+    },
+    unknown,
+  ];
+  endTransaction: [{ producer: string; commit: boolean }, unknown];
+  closeProducer: [{ producer: string }, unknown];
+  /**
+   * With read_committed, from the beginning until the client itself stands at `end`: the values. A client that does not tell
+   * where it stands reads `count` records, and what came with them.
+   */
+  readCommitted: [{ topic: string; end: number; count: number }, string[]];
   /** Of kafka-python: what it takes the broker for. */
   inferredVersion: [Record<string, never>, string];
 }

@@ -29,8 +29,10 @@ const CONFIGS = {
 };
 /** The brokers look for something to compact so often. */
 export const COMPACTS_OFTEN = { 'log.cleaner.backoff.ms': 200 };
-/** To start, to find the end, and long polls. */
+/** To start, and to find the end. */
 const FETCHES_SPARE = 12;
+/** A client at the end of the log fetches once in this time, however long the machine takes to stop it. */
+const LONG_POLL_MS = 100;
 
 const isKept = (offset: number): boolean => offset % APART < KEPT_EACH;
 
@@ -96,13 +98,15 @@ export async function runCompactedCases(
 ): Promise<void> {
   for (const { topic, offsets } of topics) {
     await results.try(`${client.name} reads a compacted topic, ${topic}, to its end`, async () => {
+      const beganMs = performance.now();
       const before = await fetchesOf(cluster);
       const found = await client.call('readToEnd', { topic, end: RECORDS });
       const fetches = (await fetchesOf(cluster)) - before;
       const wrong = found.find((offset, at) => offset !== offsets[at]);
       assert.equal(wrong, undefined, `it got offset ${wrong}`);
       assert.equal(found.length, offsets.length);
-      assert.ok(fetches <= FETCHES_SPARE, `it took ${fetches} fetches`);
+      const longPolls = (performance.now() - beganMs) / LONG_POLL_MS;
+      assert.ok(fetches <= FETCHES_SPARE + longPolls, `it took ${fetches} fetches`);
       return `${found.length} records, ${fetches} fetches`;
     });
   }

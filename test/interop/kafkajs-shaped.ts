@@ -28,6 +28,7 @@ import {
   versionOf,
   withoutNullHeaders,
 } from './client.ts';
+import { kafkajsTransactions } from './kafkajs-transactions.ts';
 import { type Bytes, type InteropRecord, readCorpus, type Shown, shown } from './records.ts';
 
 const TOPIC: ConfigResourceTypes = 2;
@@ -210,7 +211,9 @@ class KafkajsShaped {
         const [ends] = await admin.fetchTopicOffsets(topic);
         return first!.offset === ends!.high ? -1 : Number(first!.offset);
       }),
-    readToEnd: (wanted) => this.readToEnd(wanted),
+    readToEnd: async (wanted) => (await this.readToEnd(wanted)).map(({ offset }) => Number(offset)),
+    readCommitted: async (wanted) =>
+      (await this.readToEnd(wanted)).map(({ value }) => String(value)),
     readFrom: async ({ topic, offset }) => {
       let value = '';
       const groupId = `seek-${randomUUID()}`;
@@ -227,11 +230,12 @@ class KafkajsShaped {
     },
   };
 
-  private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<number[]> {
+  /** Both clients read committed records only, unless they are told otherwise. */
+  private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<KafkaMessage[]> {
     const consumer = this.kafka.consumer({ groupId: `end-${randomUUID()}`, maxWaitTimeInMs: 100 });
     await using _ = await connected(consumer);
     await consumer.subscribe({ topics: [topic], fromBeginning: true });
-    const found: number[] = [];
+    const found: KafkaMessage[] = [];
     const atEnd = deferred<void>();
     let last = '';
     const complain = (): void => atEnd.reject(new Error(`it stands behind ${last} of ${end}`));
@@ -242,7 +246,7 @@ class KafkajsShaped {
     });
     try {
       await consumer.run({
-        eachMessage: async ({ message }) => void found.push(Number(message.offset)),
+        eachMessage: async ({ message }) => void found.push(message),
       });
       await atEnd.promise;
     } finally {
@@ -324,9 +328,17 @@ const THEIR_TRAITS = {
   writable: (record: InteropRecord) => TRAITS.writable(withoutNullHeaders(record)),
 };
 
+function handlersOf(kafka: Kafka): Handlers {
+  return { ...new KafkajsShaped(kafka).handlers, ...kafkajsTransactions(kafka) };
+}
+
 export function kafkajsClient(brokers: string[]): InteropClient {
   plugIn();
-  const kafka = new TheirKafka({ brokers, logLevel: logLevel.NOTHING });
+  const kafka = new TheirKafka({
+    brokers,
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: PATIENCE_MS,
+  });
   const traits = { ...THEIR_TRAITS, name: 'kafkajs', version: versionOf('kafkajs') };
   const logIn = topicsOf(({ kafka: address, ...login }) => {
     const { ssl, sasl } = secured(login);
@@ -335,7 +347,7 @@ export function kafkajsClient(brokers: string[]): InteropClient {
       ...{ ssl, sasl: sasl as SASLOptions },
     });
   });
-  return localClient(traits, { ...new KafkajsShaped(kafka).handlers, logIn });
+  return localClient(traits, { ...handlersOf(kafka), logIn });
 }
 
 export function flotillaClient(urls: string[]): InteropClient {
@@ -345,7 +357,7 @@ export function flotillaClient(urls: string[]): InteropClient {
     const ours = new OurKafka({ brokers: [webSocket], logLevel: 0, ...secured(login) });
     return ours as unknown as Kafka;
   });
-  return localClient(traits, { ...new KafkajsShaped(kafka).handlers, logIn });
+  return localClient(traits, { ...handlersOf(kafka), logIn });
 }
 
 type Login = Arguments<'logIn'>;

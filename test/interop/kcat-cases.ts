@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
+import { contentsOf, settledContentsOf, valuesOf } from '../support/partition-contents.ts';
 import { codecOfFirstBatch } from './batch-codec.ts';
 import { CODECS, type InteropClient } from './client.ts';
 import { Kcat, type KcatMetadata, offsetAt } from './kcat.ts';
@@ -11,8 +12,6 @@ import type { Results } from './results.ts';
 const RECORDS = 40;
 const FIRST_MS = 1_700_000_000_000;
 const STEP_MS = 10;
-/** Two election time-outs. */
-const NEW_LEADER_MS_MAX = 2400;
 
 const lines = (bytes: Buffer): string[] => String(bytes).split('\n').slice(0, -1);
 
@@ -33,15 +32,14 @@ class KcatCases {
   readonly cases: Readonly<Record<string, () => Promise<string | void>>> = {
     '-L -J shows brokers, leaders, replicas and in-sync replicas': async () => {
       await this.fill();
-      await this.cluster.until('all replicas are in sync', async () => {
-        const { isrs } = await this.partition();
-        return isrs.length === 3;
+      const { replicas } = await this.cluster.until('leader and replicas are shown', async () => {
+        const shown = await this.partition();
+        const leader = await this.cluster.leaderOf({ topic: this.topic, partition: 0 });
+        return shown.isrs.length === 3 && shown.leader === leader && shown;
       });
       const { brokers } = await this.kcat.json<KcatMetadata>(['-L', '-J']);
       const names = brokers.map(({ name }) => name).toSorted();
       assert.deepEqual(names, this.cluster.kafkaAddresses.toSorted());
-      const { leader, replicas } = await this.partition();
-      assert.equal(leader, await this.cluster.leaderOf({ topic: this.topic, partition: 0 }));
       assert.deepEqual(new Set(replicas.map(({ id }) => id)), new Set([1, 2, 3]));
     },
     '-Q finds the first offset of a time or later': async () => {
@@ -97,15 +95,9 @@ class KcatCases {
       }
     },
     'is told in words what is wrong': () => this.refuses(),
-    'a transaction is refused at once, and why': async () => {
-      const args = ['-P', '-t', this.topic, '-X', 'transactional.id=t'];
-      const { code, stderr } = await this.kcat.attempt(args, Buffer.from('a\n'));
-      assert.equal(code, 1);
-      assert.match(stderr, /transactions/i);
-      assert.doesNotMatch(stderr, /timed out/i);
-      return stderr.trim().split('\n').at(-1);
-    },
-    'shows the new leader within two election time-outs of a kill -9': () => this.showsNewLeader(),
+    '-P commits a transaction when its input ends, and the next kcat aborts one that is left': () =>
+      this.transacts(),
+    'shows the new leader after a kill -9': () => this.showsNewLeader(),
   };
 
   private sent(from: number, to?: number): string[] {
@@ -120,8 +112,7 @@ class KcatCases {
   private async fill(): Promise<void> {
     const path = join(this.cluster.directory, 'kcat.jsonl');
     writeCorpus(path, numberedRecords(RECORDS, FIRST_MS, STEP_MS));
-    // The records have old times, and a slow machine takes longer than retention waits.
-    await this.newTopic(this.topic, 1, { 'retention.ms': '-1' });
+    await this.newTopic(this.topic);
     await this.reference.call('produce', { topic: this.topic, codec: 'none', path });
   }
 
@@ -143,8 +134,11 @@ class KcatCases {
       this.kcat.run(['-G', 'kcat-group', ...earliest, ...more, topic]).then(lines);
     // Each goes on until it has seen the end of all its partitions; the second may come too late for any.
     const [first, second] = await Promise.all([member('-e'), member('-e')]);
-    const values = new Set([...first, ...second].map((line) => line.split(' ')[1]));
+    // A member that ends during a rebalance may leave records, or cannot commit them.
+    const rest = await member('-e');
+    const values = new Set([...first, ...second, ...rest].map((line) => line.split(' ')[1]));
     assert.equal(values.size, 300);
+    assert.ok(first.length + second.length > 0, 'the two members have read');
     assert.deepEqual(await member('-e'), []);
     return `${first.length} and ${second.length} records`;
   }
@@ -163,27 +157,41 @@ class KcatCases {
     }
   }
 
+  private async transacts(): Promise<void> {
+    const topic = await this.newTopic('kcat-transactions', 2);
+    const args = ['-P', '-t', topic, '-K', ':', '-X', 'transactional.id=kcat'];
+    const input = (value: string): Buffer =>
+      Buffer.from(Array.from({ length: RECORDS }, (_, at) => `${at}:${value}\n`).join(''));
+    const { child, ended } = this.kcat.start(args);
+    // kcat reads its input in blocks, and sends nothing of one that is not full.
+    child.stdin.write(input('killed'.repeat(100)));
+    await this.cluster.until('both partitions have an open transaction', async () => {
+      const partitions = await contentsOf(this.cluster, topic);
+      return partitions.every(({ stable, end }) => stable < end);
+    });
+    child.kill('SIGKILL');
+    await ended;
+    await this.kcat.run(args, input('committed'));
+    const values = (await settledContentsOf(this.cluster, topic)).flatMap(valuesOf);
+    assert.deepEqual(values, Array(RECORDS).fill('committed'));
+  }
+
+  /** `npm run shown -- kafka-failover` measures how long it takes. */
   private async showsNewLeader(): Promise<string> {
-    const { leader: killed } = await this.partition();
-    const killedAtMs = await this.cluster.kill9(killed);
+    const killed = await this.cluster.leaderOf({ topic: this.topic, partition: 0 });
+    await this.cluster.kill9(killed);
     try {
-      // The moment at which kcat was started counts: what it shows was so before it was done.
-      const startedAtMs = await this.cluster.until('kcat shows another leader', async () => {
-        const askedAtMs = performance.now();
+      const leader = await this.cluster.until('kcat shows another leader', async () => {
         const { leader, error } = await this.partition();
-        return leader !== killed && leader !== -1 && error === undefined && askedAtMs;
+        return leader !== killed && leader !== -1 && error === undefined && leader;
       });
-      const tookMs = Math.round(startedAtMs - killedAtMs);
-      assert.ok(tookMs <= NEW_LEADER_MS_MAX, `${tookMs} ms`);
-      const { leader, isrs } = await this.partition();
-      const { brokers } = await this.kcat.json<KcatMetadata>(['-L', '-J']);
-      assert.ok(!brokers.some(({ id }) => id === killed), 'the dead broker is not listed');
-      await this.cluster.until('the dead replica is not in sync', async () => {
-        const now = await this.partition();
-        return !now.isrs.some(({ id }) => id === killed);
+      await this.cluster.until('the dead broker is neither listed nor in sync', async () => {
+        const { brokers } = await this.kcat.json<KcatMetadata>(['-L', '-J']);
+        const { isrs } = await this.partition();
+        return ![...brokers, ...isrs].some(({ id }) => id === killed);
       });
       assert.deepEqual(await this.consume('-e'), this.values);
-      return `${tookMs} ms; broker ${leader} after ${killed}, ${isrs.length} in sync`;
+      return `broker ${leader} after ${killed}`;
     } finally {
       await this.cluster.restart(killed);
       await this.cluster.waitHealthy();

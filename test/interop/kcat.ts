@@ -1,5 +1,5 @@
 /** kcat: a program that is started for every question. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import {
   type Arguments,
   type Codec,
@@ -11,6 +11,8 @@ import {
 import { type Bytes, type InteropRecord, readCorpus, type Shown, shown } from './records.ts';
 
 const RUN_MS_MAX = 40_000;
+/** Its own 5 s are too few for a busy machine. */
+const METADATA_SECONDS_MAX = 30;
 /** Between records, and between key and value: nothing that is in a record by chance. */
 const RECORD_END = '<|record|>';
 const KEY_END = '<|key|>';
@@ -22,6 +24,11 @@ interface Ran {
   readonly code: number | null;
 }
 
+interface Started {
+  readonly child: ChildProcessWithoutNullStreams;
+  readonly ended: Promise<Ran>;
+}
+
 export class Kcat {
   readonly brokers: string;
 
@@ -30,19 +37,28 @@ export class Kcat {
   }
 
   /** Whatever its exit code is. */
-  async attempt(args: readonly string[], input?: Uint8Array): Promise<Ran> {
-    const child = spawn('kcat', ['-b', this.brokers, ...args], { timeout: RUN_MS_MAX });
+  attempt(args: readonly string[], input?: Uint8Array): Promise<Ran> {
+    const { child, ended } = this.start(args);
+    child.stdin.end(input);
+    return ended;
+  }
+
+  /** Its standard input stays open. */
+  start(args: readonly string[]): Started {
+    const common = ['-b', this.brokers, '-m', String(METADATA_SECONDS_MAX)];
+    const child = spawn('kcat', [...common, ...args], { timeout: RUN_MS_MAX });
     const out: Buffer[] = [];
     const err: Buffer[] = [];
     child.stdout.on('data', (bytes: Buffer) => out.push(bytes));
     child.stderr.on('data', (bytes: Buffer) => err.push(bytes));
     child.stdin.on('error', () => undefined);
-    child.stdin.end(input);
-    const code = await new Promise<number | null>((resolve, reject) => {
+    const ended = new Promise<Ran>((resolve, reject) => {
       child.once('error', reject);
-      child.once('close', resolve);
+      child.once('close', (code) => {
+        resolve({ stdout: Buffer.concat(out), stderr: String(Buffer.concat(err)), code });
+      });
     });
-    return { stdout: Buffer.concat(out), stderr: String(Buffer.concat(err)), code };
+    return { child, ended };
   }
 
   async run(args: readonly string[], input?: Uint8Array): Promise<Buffer> {
@@ -145,6 +161,13 @@ export function parseFormat(out: Buffer): Shown[] {
 }
 
 function handlersOf(kcat: Kcat): Handlers {
+  // librdkafka reads committed records only, unless it is told otherwise.
+  const linesToEnd = async (topic: string, format: string): Promise<string[]> => {
+    const args = ['-C', '-q', '-e', '-t', topic, '-p', '0', '-o', 'beginning', '-f', `${format}\n`];
+    return String(await kcat.run(args))
+      .split('\n')
+      .slice(0, -1);
+  };
   return {
     produce: async ({ topic, codec, path, maxBytes, idempotent }) => {
       if (idempotent) throw new Unsupported('shown with the other cases of kcat');
@@ -171,13 +194,9 @@ function handlersOf(kcat: Kcat): Handlers {
       String(
         await kcat.run(['-C', '-q', '-t', topic, '-o', String(offset), '-c', '1', '-f', '%s']),
       ),
-    readToEnd: async ({ topic }) => {
-      const args = ['-C', '-q', '-e', '-t', topic, '-p', '0', '-o', 'beginning', '-f', '%o\n'];
-      return String(await kcat.run(args))
-        .split('\n')
-        .slice(0, -1)
-        .map(Number);
-    },
+    readToEnd: async ({ topic }) => (await linesToEnd(topic, '%o')).map(Number),
+    readCommitted: ({ topic }) => linesToEnd(topic, '%s'),
+    beginTransaction: () => Promise.reject(new Unsupported('shown with the other cases of kcat')),
     listTopics: async () =>
       (await kcat.json<KcatMetadata>(['-L', '-J'])).topics.map(({ topic }) => topic),
     describeTopic: async ({ topic }) => {

@@ -52,8 +52,12 @@ export async function runLoginCases(
     for (const mechanism of SASL_MECHANISMS) {
       await results.try(`${client.name} logs in with ${mechanism}`, async () => {
         const [right, wrong] = await loginsWith(mechanism);
-        assert.ok((await client.call('logIn', right)).includes(TOPIC), 'the topic is listed');
-        return refusalOf(client, wrong);
+        const refusal = await refusalOf(client, wrong);
+        // The clients give up within seconds, so that a wrong secret ends soon. A busy machine can take longer.
+        await cluster.until(`${client.name} lists the topic`, async () =>
+          (await client.call('logIn', right)).includes(TOPIC),
+        );
+        return refusal;
       });
     }
   };

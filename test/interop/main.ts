@@ -9,13 +9,22 @@ import type { InteropClient } from './client.ts';
 import { COMPACTS_OFTEN, makeCompactedTopics, runCompactedCases } from './compacted-cases.ts';
 import { CLIENTS, startClients } from './clients.ts';
 import { installClients } from './install.ts';
-import { flotillaClient } from './kafkajs-shaped.ts';
+import { flotillaClient, kafkajsClient } from './kafkajs-shaped.ts';
 import { runKcatCases } from './kcat-cases.ts';
 import { runLoginCases } from './login-cases.ts';
 import { runMatrix } from './matrix.ts';
 import { Results } from './results.ts';
+import { runTransactionCases } from './transaction-cases.ts';
 
 const WAIT_MS_MAX = 90_000;
+/** The records have old times. Retention would delete them between a write and a read. */
+const KEEPS_RECORDS = { 'log.retention.ms': -1 };
+
+/** A busy machine must not start an election: a producer without sequences would write its batch twice. */
+const KEEPS_LEADERS = {
+  'raft.election.timeout.min.ms': 4000,
+  'raft.election.timeout.max.ms': 6000,
+};
 
 const tell = (line: string): void => console.log(line);
 
@@ -39,7 +48,7 @@ async function main(): Promise<number> {
   }
   const results = new Results(tell);
   await using cluster = await ClusterProcesses.start({
-    settings: COMPACTS_OFTEN,
+    settings: { ...COMPACTS_OFTEN, ...KEEPS_RECORDS, ...KEEPS_LEADERS },
     waitMsMax: WAIT_MS_MAX,
   });
   const clients = await startClients(only, cluster, results);
@@ -62,11 +71,17 @@ async function runAll(
   tell('\nrecords');
   await runMatrix({ cluster, clients, reference, results, tell });
   const compacted = await makeCompactedTopics(cluster, reference);
+  const writer = kafkajsClient(cluster.kafkaAddresses);
   for (const client of clients) {
     tell(`\n${client.name}`);
     await runCases(client, cluster, results);
     await runCompactedCases(client, compacted, { cluster, results });
-    if (client.name === 'kcat') await runKcatCases(cluster, reference, results);
+    await runTransactionCases(client, { cluster, writer, results });
+  }
+  // These come last, because one kills a broker, and leaders keep moving for a while after that.
+  if (clients.some(({ name }) => name === 'kcat')) {
+    tell('\nkcat by itself');
+    await runKcatCases(cluster, reference, results);
   }
   tell('\nlogins over TLS');
   await runLoginCases(clients, results);

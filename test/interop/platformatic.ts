@@ -12,6 +12,7 @@ import {
   localClient,
   versionOf,
 } from './client.ts';
+import { platformaticTransactions } from './platformatic-transactions.ts';
 import { type InteropRecord, readCorpus, type Shown, shown } from './records.ts';
 
 type Taken = Message;
@@ -160,7 +161,9 @@ class Platformatic {
       high: await this.offsetAt(topic, LATEST),
     }),
     offsetForTime: ({ topic, timestamp }) => this.offsetAt(topic, BigInt(timestamp)),
-    readToEnd: (wanted) => this.readToEnd(wanted),
+    readToEnd: async (wanted) => (await this.readToEnd(wanted)).map(({ offset }) => Number(offset)),
+    readCommitted: async (wanted) =>
+      (await this.readToEnd(wanted)).map(({ value }) => String(value)),
     readFrom: async ({ topic, offset }) => {
       let value = '';
       const offsets = [{ topic, partition: 0, offset: BigInt(offset) }];
@@ -176,19 +179,20 @@ class Platformatic {
     await this.admin.close();
   }
 
-  private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<number[]> {
+  /** It reads committed records only, unless it is told otherwise. */
+  private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<Taken[]> {
     const { bootstrapBrokers, library } = this;
     const groupId = `end-${randomUUID()}`;
     const consumer = new library.Consumer({ clientId: 'interop', groupId, bootstrapBrokers });
     const mode = library.MessagesStreamModes.EARLIEST;
     const options = { topics: [topic], mode, autocommit: false, maxWaitTime: 100, ...SESSION };
     const stream = await consumer.consume(options);
-    const found: number[] = [];
-    stream.on('data', ({ offset }) => found.push(Number(offset)));
+    const found: Taken[] = [];
+    stream.on('data', (message) => found.push(message));
     const position = (): number => Number(stream.offsetsToFetch.get(`${topic}:0`) ?? 0);
     const deadlineMs = performance.now() + PATIENCE_MS;
     try {
-      while (position() < end) {
+      while (position() < end || stream.readableLength > 0) {
         if (performance.now() > deadlineMs) {
           throw new Error(`it stands at ${position()} of ${end}`);
         }
@@ -295,7 +299,7 @@ export async function platformaticClient(
       snappy: BARE_SNAPPY,
       close: () => client.close(),
     },
-    client.handlers,
+    { ...client.handlers, ...platformaticTransactions(library, brokers) },
   );
 }
 

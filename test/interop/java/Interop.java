@@ -56,6 +56,7 @@ public class Interop {
 
     private final String bootstrap;
     private final Admin admin;
+    private final Map<String, KafkaProducer<byte[], byte[]>> transactional = new HashMap<>();
     private KafkaProducer<byte[], byte[]> kept;
 
     private Interop(String bootstrap) {
@@ -96,7 +97,11 @@ public class Interop {
         all.put("consumeGroup", this::consumeGroup);
         all.put("consumePattern", this::consumePattern);
         all.put("readFrom", this::readFrom);
-        all.put("readToEnd", this::readToEnd);
+        all.put("readToEnd", args -> readToEnd(args, "read_uncommitted").stream().map(ConsumerRecord::offset).toList());
+        all.put("readCommitted", args -> readToEnd(args, "read_committed").stream().map(Interop::text).toList());
+        all.put("beginTransaction", this::beginTransaction);
+        all.put("endTransaction", this::endTransaction);
+        all.put("closeProducer", this::closeProducer);
         all.put("offsets", this::offsets);
         all.put("offsetForTime", this::offsetForTime);
         all.put("committed", this::committed);
@@ -148,6 +153,42 @@ public class Interop {
         return null;
     }
 
+    private Object beginTransaction(JsonNode args) throws Exception {
+        var producer = transactional.computeIfAbsent(args.get("producer").asText(), name -> {
+            var bytes = new ByteArraySerializer();
+            Map<String, Object> settings = Map.of(
+                "bootstrap.servers", bootstrap, "transactional.id", args.get("transactionalId").asText());
+            var made = new KafkaProducer<>(settings, bytes, bytes);
+            made.initTransactions();
+            return made;
+        });
+        producer.beginTransaction();
+        int partition = 0;
+        for (JsonNode value : args.get("values")) {
+            byte[] bytes = value.asText().getBytes(StandardCharsets.UTF_8);
+            producer.send(new ProducerRecord<>(args.get("topic").asText(), partition++, null, bytes)).get();
+        }
+        if (!args.has("group")) return null;
+        var at = new TopicPartition(args.get("input").asText(), 0);
+        var offsets = Map.of(at, new OffsetAndMetadata(args.get("offset").asLong()));
+        try (var consumer = consumer(args.get("group").asText())) {
+            producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+        }
+        return null;
+    }
+
+    private Object endTransaction(JsonNode args) {
+        var producer = transactional.get(args.get("producer").asText());
+        if (args.get("commit").asBoolean()) producer.commitTransaction();
+        else producer.abortTransaction();
+        return null;
+    }
+
+    private Object closeProducer(JsonNode args) {
+        transactional.remove(args.get("producer").asText()).close();
+        return null;
+    }
+
     private static ProducerRecord<byte[], byte[]> recordOf(String topic, JsonNode record) {
         List<Header> headers = new ArrayList<>();
         for (JsonNode header : record.get("h"))
@@ -194,7 +235,12 @@ public class Interop {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String group) {
+        return consumer(group, "read_uncommitted");
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer(String group, String isolation) {
         Map<String, Object> settings = new HashMap<>();
+        settings.put("isolation.level", isolation);
         settings.put("bootstrap.servers", bootstrap);
         settings.put("group.id", group == null ? "java-" + UUID.randomUUID() : group);
         settings.put("enable.auto.commit", false);
@@ -342,16 +388,16 @@ public class Interop {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    private Object readToEnd(JsonNode args) {
+    private List<ConsumerRecord<byte[], byte[]>> readToEnd(JsonNode args, String isolation) {
         var at = List.of(new TopicPartition(args.get("topic").asText(), 0));
         long end = args.get("end").asLong();
         long deadlineMs = System.currentTimeMillis() + PATIENCE_MS;
-        List<Long> found = new ArrayList<>();
-        try (var consumer = consumer(null)) {
+        List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
+        try (var consumer = consumer(null, isolation)) {
             consumer.assign(at);
             consumer.seekToBeginning(at);
             while (consumer.position(at.get(0)) < end) {
-                consumer.poll(Duration.ofMillis(200)).forEach(record -> found.add(record.offset()));
+                consumer.poll(Duration.ofMillis(200)).forEach(found::add);
                 if (System.currentTimeMillis() > deadlineMs)
                     throw new IllegalStateException("it stands at " + consumer.position(at.get(0)) + " of " + end);
             }

@@ -202,6 +202,15 @@ def read_from(topic, offset):
 
 
 def read_to_end(topic, end):
+    return [message.offset() for message in messages_to_end(topic, end)]
+
+
+def read_committed(topic, end, count):
+    return [message.value().decode() for message in messages_to_end(topic, end)]
+
+
+def messages_to_end(topic, end):
+    """librdkafka reads committed records only, unless it is told otherwise."""
     source = consumer(**{'enable.partition.eof': True})
     source.assign([TopicPartition(topic, 0, 0)])
     found = []
@@ -211,13 +220,44 @@ def read_to_end(topic, end):
         if message is None:
             continue
         if not message.error():
-            found.append(message.offset())
+            found.append(message)
         elif message.error().code() != KafkaError._PARTITION_EOF:
             raise KafkaException(message.error())
         elif message.offset() == end:
             source.close()
             return found
     raise TimeoutError('it did not say that it is at the end')
+
+
+TRANSACTIONAL = {}
+
+
+def begin_transaction(producer, transactionalId, topic, values, group=None, input=None, offset=None):
+    if producer not in TRANSACTIONAL:
+        TRANSACTIONAL[producer] = Producer({'bootstrap.servers': BOOTSTRAP, 'transactional.id': transactionalId})
+        TRANSACTIONAL[producer].init_transactions(PATIENCE_S)
+    sink = TRANSACTIONAL[producer]
+    # Otherwise it looks for the leaders of a new topic only once a second.
+    sink.list_topics(topic, PATIENCE_S)
+    sink.begin_transaction()
+    for partition, value in enumerate(values):
+        sink.produce(topic, value, partition=partition)
+    if sink.flush(PATIENCE_S) > 0:
+        raise TimeoutError('not all records were delivered')
+    if group is not None:
+        source = consumer(group)
+        sink.send_offsets_to_transaction([TopicPartition(input, 0, offset)],
+                                         source.consumer_group_metadata(), PATIENCE_S)
+        source.close()
+
+
+def end_transaction(producer, commit):
+    sink = TRANSACTIONAL[producer]
+    (sink.commit_transaction if commit else sink.abort_transaction)(PATIENCE_S)
+
+
+def close_producer(producer):
+    del TRANSACTIONAL[producer]
 
 
 def log_in(kafka, webSocket, caFile, mechanism, user, secret):
@@ -263,4 +303,8 @@ serve({
     'offsetForTime': offset_for_time,
     'readFrom': read_from,
     'readToEnd': read_to_end,
+    'readCommitted': read_committed,
+    'beginTransaction': begin_transaction,
+    'endTransaction': end_transaction,
+    'closeProducer': close_producer,
 })

@@ -25,6 +25,9 @@ CODECS = ['none'] + [name for name in ('gzip', 'snappy', 'lz4', 'zstd')
 
 def settings(api_version=None):
     common = {'bootstrap_servers': BOOTSTRAP}
+    # Release 2 gives up its guess after 2 s, which is too soon for a busy machine.
+    if kafka.__version__.startswith('2.'):
+        common['api_version_auto_timeout_ms'] = PATIENCE_S * 1000
     return common if api_version is None else {**common, 'api_version': tuple(api_version)}
 
 
@@ -197,14 +200,17 @@ def read_from(topic, offset):
 
 
 def read_to_end(topic, end):
-    source = consumer()
+    return [record.offset for record in records_to_end(consumer(), topic, end)]
+
+
+def records_to_end(source, topic, end):
     at = TopicPartition(topic, 0)
     source.assign([at])
     source.seek_to_beginning()
     found = []
     deadline = time.monotonic() + PATIENCE_S
     while source.position(at) < end:
-        found += [record.offset for batch in source.poll(200).values() for record in batch]
+        found += [record for batch in source.poll(200).values() for record in batch]
         if time.monotonic() > deadline:
             raise TimeoutError('it stands at %d of %d' % (source.position(at), end))
     source.close()

@@ -1,8 +1,10 @@
-"""kafka-python 3 as a client of `npm run interop`: it negotiates versions, and its admin client has other names and results
+"""kafka-python 3 as a client of `npm run interop`: it negotiates versions, knows transactions, and its admin client has other names and results
 than that of 2.0."""
+from kafka import KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType
+from kafka.structs import OffsetAndMetadata
 
-from kafka_python import HANDLERS, admin
+from kafka_python import HANDLERS, PATIENCE_S, admin, consumer, records_to_end, settings
 from lines import serve
 
 
@@ -32,6 +34,31 @@ def delete_group(group):
         raise RuntimeError('the group was not deleted: %s' % (answer,))
 
 
+TRANSACTIONAL = {}
+
+
+def begin_transaction(producer, transactionalId, topic, values, group=None, input=None, offset=None):
+    if producer not in TRANSACTIONAL:
+        TRANSACTIONAL[producer] = KafkaProducer(transactional_id=transactionalId, **settings())
+        TRANSACTIONAL[producer].init_transactions()
+    sink = TRANSACTIONAL[producer]
+    sink.begin_transaction()
+    for partition, value in enumerate(values):
+        sink.send(topic, value.encode(), partition=partition).get(PATIENCE_S)
+    if group is not None:
+        sink.send_offsets_to_transaction({TopicPartition(input, 0): OffsetAndMetadata(offset, '')}, group)
+
+
+def end_transaction(producer, commit):
+    sink = TRANSACTIONAL[producer]
+    (sink.commit_transaction if commit else sink.abort_transaction)()
+
+
+def read_committed(topic, end, count):
+    source = consumer(isolation_level='read_committed')
+    return [record.value.decode() for record in records_to_end(source, topic, end)]
+
+
 serve({
     **{name: run for name, run in HANDLERS.items() if name != 'inferredVersion'},
     'describeTopic': describe_topic,
@@ -39,4 +66,8 @@ serve({
     'listGroups': list_groups,
     'describeGroup': describe_group,
     'deleteGroup': delete_group,
+    'beginTransaction': begin_transaction,
+    'endTransaction': end_transaction,
+    'closeProducer': lambda producer: TRANSACTIONAL.pop(producer).close(),
+    'readCommitted': read_committed,
 })

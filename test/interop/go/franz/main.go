@@ -22,6 +22,7 @@ import (
 )
 
 const patience = 30 * time.Second
+const fetchWait = 100 * time.Millisecond
 
 var brokers = strings.Split(os.Args[1], ",")
 
@@ -38,7 +39,7 @@ func background() (context.Context, context.CancelFunc) {
 }
 
 func client(options ...kgo.Opt) (*kgo.Client, error) {
-	common := []kgo.Opt{kgo.SeedBrokers(brokers...), kgo.FetchMaxWait(100 * time.Millisecond)}
+	common := []kgo.Opt{kgo.SeedBrokers(brokers...), kgo.FetchMaxWait(fetchWait)}
 	return kgo.NewClient(append(common, options...)...)
 }
 
@@ -292,19 +293,23 @@ func main() {
 			version := lines.Version("github.com/twmb/franz-go")
 			return map[string]any{"version": version, "writes": lines.Codecs, "reads": lines.Codecs}, nil
 		},
-		"produce":         produce,
-		"read":            read,
-		"consumeGroup":    consumeGroup,
-		"consumePattern":  consumePattern,
-		"readFrom":        readFrom,
-		"createTopic":     asAdmin(createTopic),
-		"describeTopic":   asAdmin(describeTopic),
-		"describeConfigs": asAdmin(describeConfigs),
-		"alterConfig":     asAdmin(alterConfig),
-		"committed":       asAdmin(committed),
-		"offsets":         asAdmin(offsets),
-		"offsetForTime":   asAdmin(offsetForTime),
-		"logIn":           logIn,
+		"produce":          produce,
+		"read":             read,
+		"consumeGroup":     consumeGroup,
+		"consumePattern":   consumePattern,
+		"readFrom":         readFrom,
+		"readCommitted":    readCommitted,
+		"beginTransaction": beginTransaction,
+		"endTransaction":   endTransaction,
+		"closeProducer":    closeProducer,
+		"createTopic":      asAdmin(createTopic),
+		"describeTopic":    asAdmin(describeTopic),
+		"describeConfigs":  asAdmin(describeConfigs),
+		"alterConfig":      asAdmin(alterConfig),
+		"committed":        asAdmin(committed),
+		"offsets":          asAdmin(offsets),
+		"offsetForTime":    asAdmin(offsetForTime),
+		"logIn":            logIn,
 		"listTopics": asAdmin(func(within context.Context, admin *kadm.Client, _ lines.Args) (any, error) {
 			topics, err := admin.ListTopics(within)
 			return topics.Names(), err

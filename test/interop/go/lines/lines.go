@@ -40,6 +40,13 @@ type Args struct {
 	Mechanism  string
 	User       string
 	Secret     string
+
+	Producer        string
+	TransactionalID string
+	Values          []string
+	Input           string
+	Commit          bool
+	End             int64
 }
 
 type Header struct {

@@ -256,15 +256,19 @@ func main() {
 			version := lines.Version("github.com/IBM/sarama")
 			return map[string]any{"version": version, "writes": lines.Codecs, "reads": lines.Codecs}, nil
 		},
-		"produce":         produce,
-		"read":            read,
-		"readFrom":        readFrom,
-		"consumeGroup":    consumeGroup,
-		"createTopic":     asAdmin(createTopic),
-		"describeTopic":   asAdmin(describeTopic),
-		"describeConfigs": asAdmin(describeConfigs),
-		"alterConfig":     asAdmin(alterConfig),
-		"committed":       asAdmin(committed),
+		"produce":          produce,
+		"read":             read,
+		"readFrom":         readFrom,
+		"readCommitted":    readCommitted,
+		"beginTransaction": beginTransaction,
+		"endTransaction":   endTransaction,
+		"closeProducer":    closeProducer,
+		"consumeGroup":     consumeGroup,
+		"createTopic":      asAdmin(createTopic),
+		"describeTopic":    asAdmin(describeTopic),
+		"describeConfigs":  asAdmin(describeConfigs),
+		"alterConfig":      asAdmin(alterConfig),
+		"committed":        asAdmin(committed),
 		"offsets": func(args lines.Args) (any, error) {
 			low, err := offsetAt(args.Topic, sarama.OffsetOldest)
 			if err != nil {

@@ -1,0 +1,69 @@
+/** What the partitions of a topic hold, for checks of transactions. */
+import type { BrokerApi } from '../../src/broker/api.ts';
+import type { TopicPartition } from '../../src/model/topic-partition.ts';
+import { iterateRecords } from '../../src/record/records.ts';
+import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
+import type { ClusterProcesses } from './cluster-processes.ts';
+
+export interface Held {
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
+
+export interface Contents {
+  readonly records: readonly Held[];
+  /** The last stable offset. */
+  readonly stable: number;
+  /** The high watermark. */
+  readonly end: number;
+}
+
+const LIMITS = { bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
+
+/** One entry for each partition. The batches must not be compressed. */
+export function contentsOf(
+  cluster: ClusterProcesses,
+  topic: string,
+  { readUncommitted = false } = {},
+): Promise<Contents[]> {
+  return cluster.until(`${topic} is read`, () =>
+    cluster.ask(async (broker) => {
+      const [described] = await broker.describeTopics([topic]);
+      if (described!.error !== undefined) return undefined;
+      const reads = described!.partitions.map(({ partition }) =>
+        read(broker, { topic, partition, readUncommitted }),
+      );
+      return await Promise.all(reads);
+    }),
+  );
+}
+
+/** Waits until no transaction is open in the topic: markers follow the answer to a commit. */
+export function settledContentsOf(cluster: ClusterProcesses, topic: string): Promise<Contents[]> {
+  return cluster.until(`no transaction is open in ${topic}`, async () => {
+    const partitions = await contentsOf(cluster, topic);
+    return partitions.every(({ stable, end }) => stable === end) && partitions;
+  });
+}
+
+export function valuesOf({ records }: Contents): string[] {
+  return records.map(({ value }) => String(value));
+}
+
+async function read(
+  broker: BrokerApi,
+  wanted: TopicPartition & { readonly readUncommitted: boolean },
+): Promise<Contents> {
+  const records: Held[] = [];
+  for (let offset = 0; ;) {
+    const fetched = await broker.fetch({ ...wanted, offset, ...LIMITS });
+    for (const batch of fetched.batches) {
+      for (const { key, value } of iterateRecords(batch)) {
+        records.push({ key: Buffer.from(key ?? []), value: Buffer.from(value ?? []) });
+      }
+      offset = endOffsetOf(batch);
+    }
+    const { highWatermark: end, lastStableOffset: stable = end } = fetched;
+    if (offset >= (wanted.readUncommitted ? end : stable)) return { records, stable, end };
+  }
+}
