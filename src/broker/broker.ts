@@ -439,6 +439,10 @@ export class Broker implements LocalBroker {
     return nodeId === this.options.self || this.proxies.has(nodeId);
   }
 
+  lostMsAgo(nodeId: NodeId): number | undefined {
+    return this.modules.host.peers.lostMsAgo(nodeId);
+  }
+
   async limitCopies(rate: number | undefined): Promise<void> {
     await this.modules.admin.changeEntries(copyRateChange(this.options.self, rate));
   }

@@ -49,6 +49,8 @@ export interface LocalBroker extends BrokerApi {
   limitCopies(rate: number | undefined): Promise<void>;
   /** Whether that broker also accepts requests of Kafka clients for any partition. Undefined if not known yet. */
   isLeaderProxy(nodeId: NodeId): boolean | undefined;
+  /** Since the connection to that broker last closed. Undefined if it never did. */
+  lostMsAgo(nodeId: NodeId): number | undefined;
   /** Creates the topic of the transactions if it does not exist yet. */
   findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
   /** Whether the whole cluster knows transactions, as far as this broker has heard. */

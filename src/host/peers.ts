@@ -99,6 +99,7 @@ export class Peers {
   private listener: Listener | undefined;
   private theirReason: string | undefined;
   private readonly absent = new Map<NodeId, string>();
+  private readonly lostAtMs = new Map<NodeId, number>();
   private readonly shownRefusals = new Set<string>();
 
   constructor(options: PeersOptions, modules: PeersModules) {
@@ -239,6 +240,12 @@ export class Peers {
     return peer === this.options.self.nodeId || this.links.get(peer)?.isOpen === true;
   }
 
+  /** Since the link to a peer last closed. Undefined if it never did. */
+  lostMsAgo(peer: NodeId): number | undefined {
+    const atMs = this.lostAtMs.get(peer);
+    return atMs === undefined ? undefined : this.modules.clock.monotonic() - atMs;
+  }
+
   get hasOpenLink(): boolean {
     return [...this.links.values()].some((link) => link.isOpen);
   }
@@ -333,6 +340,7 @@ export class Peers {
       },
       closed: (node, reason) => {
         logger.warn('peer-disconnected', { peer: node, reason });
+        this.lostAtMs.set(node, this.modules.clock.monotonic());
         this.whereabouts.closed(node);
         this.forwarded.disconnected(node);
         this.tunnels.disconnected(node);

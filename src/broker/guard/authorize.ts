@@ -51,6 +51,7 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
     limitCopies: (rate) =>
       change('alter-configs', CLUSTER, () => broker.limitCopies(rate), { copyRate: rate }),
     isLeaderProxy: (nodeId) => broker.isLeaderProxy(nodeId),
+    lostMsAgo: (nodeId) => broker.lostMsAgo(nodeId),
     findTransactionCoordinator: (transactionalId) =>
       guardOf(access)('describe', transactionalIdOf({ transactionalId }), () =>
         broker.findTransactionCoordinator(transactionalId),

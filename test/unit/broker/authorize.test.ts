@@ -73,7 +73,7 @@ describe('a guarded broker', () => {
   it('does nothing that is refused; names of topics, groups and transactions are filtered from answers', async () => {
     expect(await reached(refuse)).toEqual(
       new Set([
-        ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'group'],
+        ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],
         ...['hasTransactions', 'transaction', 'own.transaction'],
         ...['own.topicName', 'own.metadataCaughtUp', 'own.read', 'own.openReader', 'own.group'],
       ]),

@@ -12,6 +12,7 @@ import { operationsOn } from '../authorized-operations.ts';
 import { controllerIdOf, kafkaNodes, type KafkaNode } from '../brokers.ts';
 import { Disconnect, type CallContext, type Handler } from '../call.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
+import { lostNodes } from '../lost-brokers.ts';
 import { oneLeaderFor } from '../one-leader.ts';
 import { isNameHidden } from '../topic-ids.ts';
 import { describedPartition } from '../topic-metadata.ts';
@@ -41,7 +42,7 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
       ? { topicAuthorizedOperations: operationsOn({ kind: 'topic', name }, at.access) }
       : {};
   return {
-    brokers: nodes,
+    brokers: [...nodes, ...lostNodes(cluster, version, at)],
     clusterId: cluster.clusterId,
     controllerId: controllerIdOf(cluster, nodes),
     topics: topics.map((topic) => ({ ...topic, ...operationsOf(topic.name ?? '') })),

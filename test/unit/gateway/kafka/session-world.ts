@@ -36,6 +36,7 @@ export function localBroker(
     limitCopies: others.limitCopies ?? refuse,
     changeTopicConfig: others.changeTopicConfig ?? refuse,
     isLeaderProxy: others.isLeaderProxy ?? (() => true),
+    lostMsAgo: others.lostMsAgo ?? (() => undefined),
     findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,
     hasTransactions: others.hasTransactions ?? (() => true),
     own: {

@@ -1,0 +1,28 @@
+/**
+ * From 2.10 on, librdkafka forgets a broker that Metadata does not list. If that broker coordinated a group, a producer then
+ * waits for it for ever in `send_offsets_to_transaction` (librdkafka#5511). Kafka lists a dead broker until its session ends, and
+ * the producer finds the next coordinator in that time. So these clients get the same time here.
+ */
+import type { ClusterDescription } from '../../broker/api.ts';
+import type { KafkaNode } from './brokers.ts';
+import type { CallContext } from './call.ts';
+
+/** Kafka's `broker.session.timeout.ms`. */
+const LISTED_MS = 9000;
+/** Of Metadata: librdkafka 2.10 was the first to ask with it. */
+const FORGETS_FROM = 13;
+/** Its bindings give names of their own. */
+const LIBRDKAFKA = /rdkafka|^confluent-kafka/;
+
+/** The brokers that are down, and that Metadata still lists for this client. */
+export function lostNodes(
+  { brokers }: ClusterDescription,
+  version: number,
+  { client, broker, nodeOf }: CallContext,
+): KafkaNode[] {
+  if (version < FORGETS_FROM || !LIBRDKAFKA.test(client.softwareName)) return [];
+  return brokers
+    .filter(({ isConnected }) => !isConnected)
+    .filter(({ nodeId }) => (broker.lostMsAgo(nodeId) ?? Infinity) < LISTED_MS)
+    .flatMap((lost) => nodeOf(lost) ?? []);
+}
