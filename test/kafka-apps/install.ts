@@ -16,7 +16,7 @@ const PIP = ['faust-streaming==0.15.3', 'aiokafka==0.14.0', 'quixstreams==3.28.1
 
 export async function installApps(tell: (line: string) => void): Promise<void> {
   const steps = [
-    fromMaven('Kafka Connect, Kafka Streams and Debezium', POM, APPS_CLASS_PATH),
+    fromMaven('Kafka Connect, Kafka Streams, the tools and Debezium', POM, APPS_CLASS_PATH),
     { what: 'a virtual environment', command: 'python3', args: ['-m', 'venv', ENVIRONMENT] },
     {
       what: 'Faust and Quix Streams',

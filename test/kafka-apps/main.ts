@@ -1,5 +1,5 @@
 /**
- * `npm run kafka-apps`: programs that need compacted topics, unchanged, against three broker processes. Without Java,
+ * `npm run kafka-apps`: programs that need compacted topics or transactions, unchanged, against three broker processes. Without Java,
  * Python or the programs it skips them by name. Exit code 1 when one fails.
  */
 import { execFile } from 'node:child_process';
@@ -15,15 +15,19 @@ import { APPS_CLASS_PATH, APPS_PYTHON, installApps } from './install.ts';
 import { showFaust, showQuix } from './python-tables.ts';
 import { showRegistry } from './registry.ts';
 import { showStreams } from './streams.ts';
+import { showTransactionsTool } from './transactions-tool.ts';
+import { showWordCount } from './word-count.ts';
 
 interface App {
   readonly runtime: 'java' | 'python3';
-  readonly show: (cluster: ClusterProcesses) => Promise<string>;
+  readonly show: (cluster: ClusterProcesses, tell: (line: string) => void) => Promise<string>;
 }
 
 const APPS: Readonly<Record<string, App>> = {
   'kafka-connect': { runtime: 'java', show: showConnect },
   'kafka-streams': { runtime: 'java', show: showStreams },
+  'word-count': { runtime: 'java', show: showWordCount },
+  'kafka-transactions': { runtime: 'java', show: showTransactionsTool },
   'schema-registry': { runtime: 'java', show: showRegistry },
   debezium: { runtime: 'java', show: showDebezium },
   faust: { runtime: 'python3', show: showFaust },
@@ -73,7 +77,7 @@ async function main(): Promise<number> {
         waitMsMax: WAIT_MS_MAX,
         settings: COMPACTS_OFTEN,
       });
-      return await app.show(cluster);
+      return await app.show(cluster, (line) => tell(`        ${line}`));
     });
   }
   for (const line of results.summary()) tell(line);

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Programs that need compacted topics: Kafka Connect with its file connectors, Kafka Streams, and Debezium's engine. -->
+  <!-- Kafka Connect with its file connectors, Kafka Streams with its examples, Kafka's tools, and Debezium's engine. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>flotilla</groupId>
   <artifactId>kafka-apps</artifactId>
@@ -23,6 +23,16 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams-examples</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
       <version>4.3.1</version>
     </dependency>
     <dependency>

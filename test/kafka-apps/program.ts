@@ -10,7 +10,7 @@ const SMALL_JVM = [
 ];
 const LOG_SHOWN_CHARACTERS = 1500;
 
-class Program implements AsyncDisposable {
+export class Program implements AsyncDisposable {
   private readonly child: ChildProcess;
   private readonly logPath: string;
   private readonly ended: Promise<void>;
@@ -87,10 +87,14 @@ class Program implements AsyncDisposable {
   }
 }
 
+/** `classPath` is a file that Maven wrote. */
+export function javaOptions(classPath = APPS_CLASS_PATH): string[] {
+  return [...SMALL_JVM, '-cp', readFileSync(classPath, 'utf8')];
+}
+
 export class JavaProcess extends Program {
   constructor(args: readonly string[], logPath: string) {
-    const classPath = readFileSync(APPS_CLASS_PATH, 'utf8');
-    super(['java', ...SMALL_JVM, '-cp', classPath, ...args], logPath);
+    super(['java', ...javaOptions(), ...args], logPath);
   }
 }
 

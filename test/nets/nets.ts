@@ -87,7 +87,7 @@ export const NETS: Readonly<Record<string, Net>> = {
   },
   'kafka-apps': {
     finds: 'what stops Kafka Connect or Kafka Streams, or loses their records; downloads them',
-    takes: '5 min',
+    takes: '10 min',
     isByHand: true,
     scripts: ['kafka-apps'],
   },

@@ -5,6 +5,7 @@
 import { showBigMove } from './big-move.ts';
 import { showConsole } from './console.ts';
 import { showDisconnects } from './disconnects.ts';
+import { showExactlyOnce } from './exactly-once/show.ts';
 import { showGroup } from './group.ts';
 import { showIdleConnections } from './idle-connections.ts';
 import { showIdleConsumers } from './idle-consumers.ts';
@@ -53,6 +54,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'kafka-failover': showKafkaFailover,
   'kafka-idempotent': showKafkaIdempotent,
   'kafkajs-moves': showKafkajsMoves,
+  'exactly-once': showExactlyOnce,
   members: showMembers,
   'big-move': showBigMove,
   upgrade: showUpgrade,

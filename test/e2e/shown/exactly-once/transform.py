@@ -1,0 +1,40 @@
+"""Copies each record of "input" to "output" in a transaction, with librdkafka. After a failure it starts over with new
+clients, and prints a line. Argument: the brokers."""
+import sys
+import time
+
+from confluent_kafka import Consumer, KafkaException, Producer
+
+GROUP = 'transform'
+PARTITIONS = 3
+# So that most kills meet an open transaction.
+WORK_S = 0.03
+COMMON = {'bootstrap.servers': sys.argv[1], 'log_level': 0}
+
+
+def work(consumer):
+    producer = Producer({**COMMON, 'transactional.id': GROUP})
+    producer.init_transactions()
+    consumer.subscribe(['input'])
+    while True:
+        messages = [one for one in consumer.consume(500, 0.05) if not one.error()]
+        if not messages:
+            continue
+        producer.begin_transaction()
+        for one in messages:
+            producer.produce('output', b'copy of ' + one.value(), partition=one.offset() % PARTITIONS)
+        producer.flush()
+        producer.send_offsets_to_transaction(consumer.position(consumer.assignment()),
+                                             consumer.consumer_group_metadata())
+        time.sleep(WORK_S)
+        producer.commit_transaction()
+
+
+while True:
+    member = Consumer({**COMMON, 'group.id': GROUP, 'group.instance.id': 'only', 'enable.auto.commit': False,
+                       'auto.offset.reset': 'earliest', 'fetch.wait.max.ms': 100})
+    try:
+        work(member)
+    except KafkaException as error:
+        print(error, flush=True)
+        member.close()

@@ -1,0 +1,74 @@
+/**
+ * The word count of Kafka Streams' examples with exactly_once_v2, through 20 kills. It writes every step of every count, so a
+ * word that was counted twice or not at all shows in the output.
+ */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Feeder, PARTITIONS } from '../e2e/shown/exactly-once/feeder.ts';
+import { KillRounds } from '../e2e/shown/exactly-once/kill-rounds.ts';
+import type { ClusterProcesses } from '../support/cluster-processes.ts';
+import { contentsOf, settledContentsOf, valuesOf } from '../support/partition-contents.ts';
+import { JavaProcess } from './program.ts';
+
+const MAIN = 'org.apache.kafka.streams.examples.wordcount.WordCountDemo';
+/** The example has chosen them. */
+const NAMES = {
+  group: 'streams-wordcount',
+  input: 'streams-plaintext-input',
+  output: 'streams-wordcount-output',
+};
+
+const lineOf = (n: number): string => `all few${n % 7} many${n % 101}`;
+
+export async function showWordCount(
+  cluster: ClusterProcesses,
+  tell: (line: string) => void,
+): Promise<string> {
+  const { input, output } = NAMES;
+  for (const topic of [input, output]) await cluster.createTopic(topic, PARTITIONS);
+  const args = [MAIN, writeSettings(cluster)];
+  const start = (): JavaProcess => new JavaProcess(args, join(cluster.directory, 'count.log'));
+  await using feeder = new Feeder(cluster, input, lineOf);
+  await using rounds = new KillRounds(cluster, { ...NAMES, start });
+  const kills = await rounds.run(tell);
+  await feeder.stop();
+  const lines = (await contentsOf(cluster, input)).flatMap(valuesOf);
+  const words = lines.flatMap((line) => line.split(' '));
+  const counted = await cluster.until('every word is counted', async () => {
+    if ((await rounds.consumed()) < lines.length) return undefined;
+    const records = (await settledContentsOf(cluster, output)).flatMap((one) => one.records);
+    return records.length >= words.length && records;
+  });
+  const counts = new Map<string, number>();
+  for (const { key, value } of counted) {
+    const count = add(counts, String(key));
+    assert.equal(Number(value.readBigInt64BE()), count, `step ${count} of "${String(key)}"`);
+  }
+  const expected = new Map<string, number>();
+  for (const word of words) add(expected, word);
+  assert.deepEqual(counts, expected);
+  const written = await contentsOf(cluster, output, { readUncommitted: true });
+  const aborted = written.flatMap((one) => one.records).length - counted.length;
+  return `${kills}; ${words.length} words, all ${counts.size} counts exact at every step; ${aborted} aborted records`;
+}
+
+function add(counts: Map<string, number>, word: string): number {
+  const count = (counts.get(word) ?? 0) + 1;
+  counts.set(word, count);
+  return count;
+}
+
+/** Gives the path of the file. */
+function writeSettings(cluster: ClusterProcesses): string {
+  const path = join(cluster.directory, 'count.properties');
+  const lines = [
+    `bootstrap.servers=${cluster.kafkaAddresses.join(',')}`,
+    `state.dir=${join(cluster.directory, 'state')}`,
+    'processing.guarantee=exactly_once_v2',
+    // The group does not wait for the session of a killed application to end.
+    'group.instance.id=only',
+  ];
+  writeFileSync(path, `${lines.join('\n')}\n`);
+  return path;
+}
