@@ -3,7 +3,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { logLevel } from './constants.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './events.ts';
-import type { LocalMember } from './local-members.ts';
+import type { LocalMembers } from './local-members.ts';
 import { createLogger } from './logger.ts';
 import { optionalNumber } from './numbers.ts';
 import { REQUEST_TIMEOUT_MS } from './open-connection.ts';
@@ -24,7 +24,7 @@ export interface ClientContext {
   readonly requestTimeoutMs: number;
   readonly retry: RetryOptions;
   /** The consumers of this Kafka object that run in a group. */
-  readonly members: Set<LocalMember>;
+  readonly members: LocalMembers;
 }
 
 export interface ClientParts<Namespace extends string, Payloads extends object> {
@@ -102,7 +102,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     connectionTimeoutMs: optionalNumber(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
     requestTimeoutMs: optionalNumber(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
     retry: retryOptions(config.retry),
-    members: new Set(),
+    members: { running: new Set(), histories: new Set() },
   };
 }
 

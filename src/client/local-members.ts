@@ -4,6 +4,12 @@ import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Committer } from './consumer/committer.ts';
 import type { Positions } from './consumer/positions.ts';
 
+export interface LocalMembers {
+  readonly running: Set<LocalMember>;
+  /** One for each open transaction. Every generation that begins is entered in all of them. */
+  readonly histories: Set<Map<MemberTurn, LocalMember>>;
+}
+
 export interface LocalMember {
   readonly groupId: string;
   /** Undefined between two generations. */

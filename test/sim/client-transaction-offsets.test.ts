@@ -232,3 +232,36 @@ test('offsets of a consumer whose records finish in any order are refused', () =
     await running(world.kafka, { concurrency: 2, eachMessage: async () => undefined });
     await expect(copy(producer, 'a', '0')).rejects.toThrow(/With concurrency or retryLater/);
   }, ONE));
+
+test.each(['a rebalance', 'a restart'])(
+  'a transaction that began before its consumer cannot send offsets after %s',
+  (cause) =>
+    withTopics(async (world) => {
+      const producer = await producerOf(world.kafka);
+      await producer.send(to(IN, 'a'));
+      const transaction = await producer.transaction();
+      let copies = 0;
+      const run: ConsumerRunConfig = {
+        autoCommit: false,
+        eachMessage: () => transaction.send(to(OUT, 'a')).then(() => void (copies += 1)),
+      };
+      const consumer = await running(world.kafka, run);
+      await until(world, () => copies === 1);
+      if (cause === 'a rebalance') await rejoin(world, consumer);
+      else await consumer.stop().then(() => consumer.run(run));
+      await until(world, () => copies === 2);
+      await expect(transaction.sendOffsets(offsetOf(GROUP, IN, 1))).rejects.toMatchObject({
+        type: 'REBALANCE_IN_PROGRESS',
+      });
+    }, ONE),
+);
+
+test('a transaction that began before its consumer sends offsets of the first generation', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    const transaction = await producer.transaction();
+    await running(world.kafka, { autoCommit: false, eachMessage: async () => undefined });
+    await transaction.sendOffsets(offsetOf(GROUP, IN, 1));
+    await transaction.commit();
+    expect(await committed(world)).toBe(1);
+  }, ONE));

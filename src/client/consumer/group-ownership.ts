@@ -123,7 +123,7 @@ export class GroupOwnership implements Ownership, LocalMember {
   }
 
   start(): Promise<void> {
-    this.context.client.members.add(this);
+    this.context.client.members.running.add(this);
     this.joiningSinceMs = this.nowMs();
     this.member.start();
     return this.firstTurn.promise;
@@ -209,6 +209,7 @@ export class GroupOwnership implements Ownership, LocalMember {
       owns: (tp) => consumption.owns(tp),
       refused: (error) => this.refused(generation, error),
     };
+    for (const history of context.client.members.histories) history.set(this.turn, this);
     for (const { tp, start } of sought) {
       if (typeof start === 'object') positions.resolve(tp, start.offset);
     }
@@ -231,7 +232,7 @@ export class GroupOwnership implements Ownership, LocalMember {
   private async finish(): Promise<void> {
     this.adopting = undefined;
     await this.endTurn();
-    this.context.client.members.delete(this);
+    this.context.client.members.running.delete(this);
     await this.member.leave();
     this.firstTurn.resolve();
   }

@@ -7,7 +7,7 @@
  */
 import type { ProducerIdentity } from '../../../model/transactions.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
-import type { LocalMember } from '../../local-members.ts';
+import type { LocalMembers } from '../../local-members.ts';
 import type { Transaction } from '../../types/producer.ts';
 import { CheckedSender, type CheckedSenderOptions } from '../checked-sender.ts';
 import type { RecordSender } from '../record-sender.ts';
@@ -15,7 +15,7 @@ import type { CoordinatorLink } from './coordinator-link.ts';
 import { SentOffsets } from './sent-offsets.ts';
 
 export interface TransactionOptions extends CheckedSenderOptions {
-  readonly members: ReadonlySet<LocalMember>;
+  readonly members: LocalMembers;
 }
 
 export class OpenTransaction {
@@ -63,6 +63,7 @@ export class OpenTransaction {
   }
 
   private async ending(work: Promise<void>): Promise<void> {
+    this.offsets.close();
     this.settled = Promise.allSettled([this.settled, work]).then(() => undefined);
     await work;
   }

@@ -11,16 +11,16 @@ import { commitsOf } from '../../consumer/offsets.ts';
 import { PartitionMap } from '../../consumer/partition-map.ts';
 import { protocolError } from '../../error-mapping.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
-import type { LocalMember, MemberTurn } from '../../local-members.ts';
+import type { LocalMember, LocalMembers, MemberTurn } from '../../local-members.ts';
 import type { Offsets } from '../../types/producer.ts';
 import type { CoordinatorLink } from './coordinator-link.ts';
 
 export class SentOffsets {
   private readonly link: CoordinatorLink;
   private readonly transaction: TransactionClaim & ProducerIdentity;
-  /** The generation of each member when the transaction began. */
-  private readonly firstTurns: ReadonlyMap<LocalMember, MemberTurn | undefined>;
-  private readonly members: ReadonlySet<LocalMember>;
+  /** The generations whose records the transaction may hold. */
+  private readonly history = new Map<MemberTurn, LocalMember>();
+  private readonly members: LocalMembers;
   private readonly lent = new Map<MemberTurn, PartitionMap<OffsetToCommit>>();
   /** A retry must not overtake the offsets of a later call. */
   private last: Promise<unknown> = Promise.resolve();
@@ -29,12 +29,13 @@ export class SentOffsets {
   constructor(
     link: CoordinatorLink,
     transaction: TransactionClaim & ProducerIdentity,
-    members: ReadonlySet<LocalMember>,
+    members: LocalMembers,
   ) {
     this.link = link;
     this.transaction = transaction;
     this.members = members;
-    this.firstTurns = new Map(Array.from(members, (member) => [member, member.turn]));
+    for (const member of members.running) if (member.turn) this.history.set(member.turn, member);
+    members.histories.add(this.history);
   }
 
   async send({
@@ -58,6 +59,11 @@ export class SentOffsets {
     await this.last;
   }
 
+  /** No more offsets will be sent. */
+  close(): void {
+    this.members.histories.delete(this.history);
+  }
+
   /** The outcome is known, so the consumers commit by themselves again. */
   ended(hasCommitted: boolean): void {
     this.hasEnded = true;
@@ -72,7 +78,7 @@ export class SentOffsets {
 
   /** Undefined if no consumer here reads the topic in this group. */
   private ownerOf(groupId: string, tp: TopicPartition): MemberTurn | undefined {
-    const readers = [...this.firstTurns.keys(), ...this.members].filter(
+    const readers = [...this.history.values(), ...this.members.running].filter(
       (member) => member.groupId === groupId && member.reads(tp.topic),
     );
     if (readers.length === 0) return undefined;
@@ -81,13 +87,13 @@ export class SentOffsets {
         'With concurrency or retryLater, records finish in any order and the consumer commits by itself; remove them to use sendOffsets.',
       );
     }
-    // The transaction may hold records from an earlier generation, and the new owner reads them too.
-    const isStale = readers.some((member) => {
-      const first = this.firstTurns.get(member);
-      return member.hasZombie(tp) || (first !== member.turn && first?.owns(tp));
-    });
     const owner = readers.find(({ turn }) => turn?.owns(tp));
-    if (owner && !isStale) return owner.turn;
+    // The transaction may hold records from an earlier generation, and their new owner reads them too.
+    const isStale = [...this.history].some(
+      ([turn, member]) =>
+        turn !== member.turn && readers.includes(member) && (member === owner || turn.owns(tp)),
+    );
+    if (owner && !isStale && !readers.some((member) => member.hasZombie(tp))) return owner.turn;
     throw protocolError(
       'REBALANCE_IN_PROGRESS',
       `Group ${groupId} has rebalanced, and ${showTopicPartition(tp)} is read again from its committed offset; abort the transaction.`,
