@@ -265,3 +265,60 @@ test('a transaction that began before its consumer sends offsets of the first ge
     await transaction.commit();
     expect(await committed(world)).toBe(1);
   }, ONE));
+
+/** Another program takes over the partition, and copies its record. */
+async function copyElsewhere(world: TransactionWorld): Promise<void> {
+  const other = clientIn(world, { host: 'other' });
+  const second = await producerOf(other, { transactionalId: 'second' });
+  await running(other, { eachMessage: ({ message }) => copy(second, 'a', message.offset) });
+  await until(world, async () => (await committed(world)) === 1);
+}
+
+test('the loop of a stream cannot send offsets after its consumer has stopped', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(world.kafka);
+    await producer.send(to(IN, 'a'));
+    const consumer = world.kafka.consumer({ groupId: GROUP });
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+    for await (const batch of consumer.stream()) {
+      await consumer.disconnect();
+      await copyElsewhere(world);
+      await expect(copy(producer, 'zombie', batch.lastOffset())).rejects.toMatchObject({
+        type: 'REBALANCE_IN_PROGRESS',
+      });
+    }
+    expect(await valuesIn(anyBroker(world), OUT)).toEqual(['a']);
+    // Without work of the consumer, the offsets are the application's own business again.
+    await copy(producer, 'b', '1');
+    expect(await committed(world)).toBe(2);
+  }, ONE));
+
+test('a handler that outlives its consumer cannot send offsets, but one of the next run can', () =>
+  withTopics(
+    async (world) => {
+      const producer = await producerOf(world.kafka);
+      await producer.send(to(IN, 'a'));
+      const [started, released] = [deferred<void>(), deferred<void>()];
+      const consumer = await running(world.kafka, {
+        eachMessage: () => (started.resolve(), released.promise),
+      });
+      await started.promise;
+      await rejoin(world, consumer);
+      await consumer.stop();
+      await expect(copy(producer, 'zombie', '0')).rejects.toMatchObject({
+        type: 'REBALANCE_IN_PROGRESS',
+      });
+      const second = { ...IN, partition: 1 };
+      await producer.send(to(second, 'b'));
+      const outcome = deferred<void>();
+      await consumer.run({
+        eachMessage: () =>
+          producer
+            .transaction(({ sendOffsets }) => sendOffsets(offsetOf(GROUP, second, 1)))
+            .then(outcome.resolve, outcome.reject),
+      });
+      await outcome.promise;
+    },
+    { ...ONE, partitionCount: 2 },
+  ));

@@ -33,6 +33,8 @@ type Result = IteratorResult<StreamBatch, undefined>;
 const OVER: Result = { done: true, value: undefined };
 
 export class BatchStream implements AsyncIterableIterator<StreamBatch> {
+  /** Resolves when the loop is done with the last batch that it took, also after the end of the stream. */
+  looping: Deferred<void> | undefined;
   private readonly source: StreamSource;
   private readonly signal: AbortSignal | undefined;
   private readonly abort = (): void => this.aborted();
@@ -52,6 +54,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   async next(): Promise<Result> {
     if (this.waiting) throw new KafkaJSNonRetriableError('Request one batch at a time.');
     if (this.state === 'new') this.open();
+    this.looping?.resolve();
     const { inHand } = this;
     this.inHand = undefined;
     inHand?.worker.resolve(inHand.batch.endOffset);
@@ -69,6 +72,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
 
   /** The loop was left. Its last batch is not resolved, so the next reader gets it again. */
   async return(): Promise<Result> {
+    this.looping?.resolve();
     if (this.state === 'new') this.end();
     else if (this.state !== 'over') await this.source.stop();
     return OVER;
@@ -117,6 +121,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   private take(offer: Offer): Result {
     this.offers.delete(offer);
     this.inHand = offer;
+    this.looping = deferred();
     const commit = async (): Promise<void> => {
       if (this.inHand === offer) offer.worker.resolve(offer.batch.endOffset);
       await this.source.commitResolved(offer.worker);

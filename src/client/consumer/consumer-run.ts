@@ -34,6 +34,8 @@ export interface RunOptions {
   readonly seeks: PartitionMap<FeedStart>;
   /** Handlers at work, also those that earlier runs gave up. */
   readonly handlers: PartitionMap<Set<Promise<void>>>;
+  /** The loop of a stream, while it has a batch. */
+  readonly looping: () => Promise<void> | undefined;
   readonly failed: (error: Error) => void;
 }
 
@@ -76,6 +78,7 @@ export class ConsumerRun {
         takeSeek: (tp) => this.takeSeek(tp),
         consume: (partitions, progressed) => this.consume(partitions, progressed),
         handlersOf: (tp) => options.handlers.get(tp) ?? [],
+        atWork: () => [options.looping(), ...options.handlers.values().flatMap((all) => [...all])],
         failed: (error) => this.fail(error),
       },
     });

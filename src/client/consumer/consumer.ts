@@ -197,6 +197,7 @@ export class FlotillaConsumer {
       assigned,
       seeks,
       handlers,
+      looping: () => this.streaming?.looping?.promise,
       paused: this.pauses,
       failed: (error) => void this.crash(error, started, run),
     });

@@ -71,6 +71,8 @@ export class GroupOwnership implements Ownership, LocalMember {
   /** The generation whose committed offsets are being fetched. */
   private adopting: Generation | undefined;
   private stopping: Promise<void> | undefined;
+  /** What was still at work when it stopped. Later handlers belong to the next run. */
+  private leftOver: (Promise<void> | undefined)[] | undefined;
 
   constructor(options: OwnershipOptions) {
     this.options = options;
@@ -119,7 +121,9 @@ export class GroupOwnership implements Ownership, LocalMember {
   }
 
   hasZombie(tp: TopicPartition): boolean {
-    return [...this.host.handlersOf(tp)].some((one) => !this.consumption?.isHandling(one));
+    return [...this.host.handlersOf(tp)].some(
+      (one) => this.leftOver?.includes(one) ?? !this.consumption?.isHandling(one),
+    );
   }
 
   start(): Promise<void> {
@@ -232,7 +236,9 @@ export class GroupOwnership implements Ownership, LocalMember {
   private async finish(): Promise<void> {
     this.adopting = undefined;
     await this.endTurn();
-    this.context.client.members.running.delete(this);
+    // Without this member, the group would take the offsets of that work unchecked, though others read the same records.
+    this.leftOver = this.host.atWork();
+    void Promise.all(this.leftOver).then(() => this.context.client.members.running.delete(this));
     await this.member.leave();
     this.firstTurn.resolve();
   }

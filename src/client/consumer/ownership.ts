@@ -20,6 +20,8 @@ export interface OwnershipHost {
   consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption;
   /** The handlers at work on a partition, also those that earlier assignments gave up. */
   handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
+  /** The handlers of all partitions, and the loop of a stream. */
+  atWork(): (Promise<void> | undefined)[];
   failed(error: Error): void;
 }
 
