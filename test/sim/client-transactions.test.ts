@@ -1,6 +1,7 @@
 // Goal: `producer.transaction()` writes all or nothing, and tells the application the truth about which it was.
 // Method: whole simulated brokers and the client as applications have it; tests lose and delay requests between door and broker.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { CompressionCodecs } from '../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../src/client/constants.ts';
 import { deferred } from '../../src/client/deferred.ts';
 import type { ProducerConfig } from '../../src/client/types.ts';
@@ -122,6 +123,28 @@ describe('a transaction', () => {
       await anyBroker(world).alterTopicConfig('out', { 'max.message.bytes': '1100' });
       const producer = await producerOf(world.kafka, { batchBytes: 3000 });
       const values = Array.from({ length: 60 }, (_, at) => String(at).padEnd(200, '.'));
+      await producer.transaction(({ send }) => send(to(OUT, ...values)));
+      expect(await written(world)).toEqual(values);
+    }, ONE));
+
+  test('that is aborted while a batch is being split fails its send, and frees the buffer', () =>
+    withTopics(async (world) => {
+      await anyBroker(world).alterTopicConfig('out', { 'max.message.bytes': '1100' });
+      const [splitting, aborted] = [deferred<void>(), deferred<void>()];
+      let plain!: Buffer;
+      CompressionCodecs[CompressionTypes.LZ4] = () => ({
+        compress: async ({ buffer }) => (plain = Buffer.from(buffer)).subarray(1),
+        decompress: () => (splitting.resolve(), aborted.promise.then(() => plain)),
+      });
+      onTestFinished(() => void delete CompressionCodecs[CompressionTypes.LZ4]);
+      const producer = await producerOf(world.kafka, { bufferBytesMax: 3000 });
+      const transaction = await producer.transaction();
+      const values = ['a', 'b'].map((letter) => letter.repeat(900));
+      const sent = transaction.send({ ...to(OUT, ...values), compression: CompressionTypes.LZ4 });
+      await splitting.promise;
+      await transaction.abort();
+      aborted.resolve();
+      await expect(sent).rejects.toThrow();
       await producer.transaction(({ send }) => send(to(OUT, ...values)));
       expect(await written(world)).toEqual(values);
     }, ONE));

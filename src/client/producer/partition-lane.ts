@@ -356,7 +356,8 @@ export class PartitionLane {
     const isTooLarge = verdict.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
     if (!isTooLarge || batch.isInDoubt || batch.recordsCount < 2) return [];
     const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
-    if (plain === undefined) return [];
+    // A lane that was closed meanwhile would neither send nor fail the parts.
+    if (plain === undefined || this.life.signal.aborted) return [];
     this.queue.limitTo(Math.ceil(plain.length / 2));
     return splitBatch(batch, plain);
   }
