@@ -34,8 +34,8 @@ export interface RunOptions {
   readonly seeks: PartitionMap<FeedStart>;
   /** Handlers at work, also those that earlier runs gave up. */
   readonly handlers: PartitionMap<Set<Promise<void>>>;
-  /** The loop of a stream, while it has a batch. */
-  readonly looping: () => Promise<void> | undefined;
+  /** Resolves when no loop of a stream has a batch. */
+  readonly looping: () => Promise<void>;
   readonly failed: (error: Error) => void;
 }
 

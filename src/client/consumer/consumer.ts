@@ -197,7 +197,7 @@ export class FlotillaConsumer {
       assigned,
       seeks,
       handlers,
-      looping: () => this.streaming?.looping?.promise,
+      looping: () => this.streaming?.looping?.promise ?? Promise.resolve(),
       paused: this.pauses,
       failed: (error) => void this.crash(error, started, run),
     });

@@ -72,7 +72,7 @@ export class GroupOwnership implements Ownership, LocalMember {
   private adopting: Generation | undefined;
   private stopping: Promise<void> | undefined;
   /** What was still at work when it stopped. Later handlers belong to the next run. */
-  private leftOver: (Promise<void> | undefined)[] | undefined;
+  private leftOver: Promise<void>[] | undefined;
 
   constructor(options: OwnershipOptions) {
     this.options = options;

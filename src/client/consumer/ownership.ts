@@ -21,7 +21,7 @@ export interface OwnershipHost {
   /** The handlers at work on a partition, also those that earlier assignments gave up. */
   handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
   /** The handlers of all partitions, and the loop of a stream. */
-  atWork(): (Promise<void> | undefined)[];
+  atWork(): Promise<void>[];
   failed(error: Error): void;
 }
 
