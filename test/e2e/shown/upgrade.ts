@@ -1,7 +1,7 @@
 /**
  * A cluster goes from an earlier release to this one and back, one broker at a time, while producers and readers work. Then
- * the upgrade is finished: a partition moves, which the first release could not do, a topic is compacted, and the earlier release
- * refuses the data. `UPGRADE_FROM` chooses one of the earlier releases.
+ * the upgrade is finished: a partition moves, which the first release could not do, a topic is compacted, transactions
+ * work, and the earlier release refuses the data. `UPGRADE_FROM` chooses one of the earlier releases.
  */
 import { spawnSync } from 'node:child_process';
 import { listMoves, movePartitions } from '../../../src/broker/operations.ts';
@@ -12,6 +12,7 @@ import { History } from '../history.ts';
 import { compactTable, refuseCompaction } from './compaction.ts';
 import { assertNone, showCount } from './figures.ts';
 import { commandOf, type Release } from './released.ts';
+import { refuseTransactions, runTransactions } from './transactions.ts';
 
 interface OldRelease extends Release {
   /** Before the upgrade is finished, it refuses what the first release did not know. */
@@ -67,6 +68,7 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
     if (!refusal.includes('cluster upgrade --finalize')) throw new Error(refusal);
   }
   await refuseCompaction(cluster);
+  await refuseTransactions(cluster, tell);
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
@@ -74,6 +76,7 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   await cluster.until('the partition has moved', async () => {
     return (await (await cluster.client()).ask(listMoves, {})).length === 0;
   });
+  const transacted = await runTransactions(cluster);
   const compacted = await compactTable(cluster);
   await history.progress(300);
   await history.stopProducers();
@@ -92,6 +95,6 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   }
   return (
     `three brokers from ${commit} to this release, back, and up again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; once the upgrade was finished, a partition moved, and ${compacted}`
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; once the upgrade was finished, a partition moved, ${transacted}, and ${compacted}`
   );
 }
