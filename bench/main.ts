@@ -33,7 +33,9 @@ const tell = (line: string): void => console.error(line);
 
 const command = new Command('npm run bench --')
   .description('Measures Flotilla beside other systems on this machine, one system at a time.')
-  .option('--rows <names>', 'only these, with commas between them', (text) => text.split(','))
+  .option('--rows <names>', 'only these, with commas between them; * ends a prefix', (text) =>
+    text.split(','),
+  )
   .option('--seconds <s>', 'of each run, after its warm-up', parseAmount(1, 600), 10)
   .option('--rounds <n>', 'of all rows', parseInteger(1, 100), 3)
   .option('--minutes <n>', 'then no further system is started', parseAmount(1, 6000), 60)

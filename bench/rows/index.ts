@@ -7,11 +7,13 @@ import { MOCK_BROKER } from './mock-broker.ts';
 import { NATS } from './nats.ts';
 import { PRODUCE } from './produce.ts';
 import { READ } from './read.ts';
+import { TRANSACTIONS } from './transactions.ts';
 
 /** In the order of the table. */
 export const CHAPTERS: readonly Chapter[] = [
   [...PRODUCE, ...LATENCY],
   READ,
+  TRANSACTIONS,
   FAILOVER,
   IDLE,
   NATS,

@@ -2,20 +2,24 @@
 import { CliError } from '../../src/cli/cli-error.ts';
 import type { Chapter, Row } from './row.ts';
 
-/** Without names, all. */
+/** Without names, all. A name that ends with `*` stands for all that begin so. */
 export function chooseRows(
   chapters: readonly Chapter[],
   names: readonly string[] | undefined,
 ): Chapter[] {
   const known = chapters.flat().map(({ name }) => name);
-  const stranger = names?.find((name) => !known.includes(name));
+  const stranger = names?.find((wanted) => !known.some((name) => matches(wanted, name)));
   if (stranger !== undefined) {
     throw new CliError(
       `There is no row "${stranger}".`,
       'see the rows with: npm run bench -- --list',
     );
   }
-  return keepRows(chapters, ({ name }) => names === undefined || names.includes(name));
+  return keepRows(chapters, ({ name }) => names?.some((wanted) => matches(wanted, name)) ?? true);
+}
+
+function matches(wanted: string, name: string): boolean {
+  return wanted.endsWith('*') ? name.startsWith(wanted.slice(0, -1)) : name === wanted;
 }
 
 export interface Possible {

@@ -74,6 +74,11 @@ describe('the choice', () => {
     expect(() => chooseRows([[row('x')]], ['x', 'z'])).toThrow('There is no row "z".');
   });
 
+  it('takes all rows that begin like a name with a star', () => {
+    const chosen = chooseRows([[row('x-1'), row('y'), row('x-2')]], ['x*']);
+    expect(chosen.flat().map(({ name }) => name)).toEqual(['x-1', 'x-2']);
+  });
+
   it('skips the rows of a missing peer, and says so when nothing is left', () => {
     const possible = withoutMissing([[row('x')], [row('y', absent)]]);
     expect(possible.chapters.flat().map(({ name }) => name)).toEqual(['x']);
