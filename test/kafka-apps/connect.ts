@@ -1,11 +1,14 @@
 /**
  * Kafka Connect, distributed: two workers carry the lines of one file to another. Whatever dies on the way, every line
- * arrives; some may come twice, as Connect promises. Its three topics have to be compacted, or it does not start.
+ * arrives. The source writes each exactly once; the sink may repeat some, as Connect promises. Its three topics have to be
+ * compacted, or it does not start.
  */
+import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { freePorts, HOST } from '../support/free-ports.ts';
+import { settledContentsOf, valuesOf } from '../support/partition-contents.ts';
 import { compact } from './compaction.ts';
 import { JavaProcess } from './program.ts';
 
@@ -20,6 +23,7 @@ class Worker extends JavaProcess {
     const settings = {
       'bootstrap.servers': cluster.kafkaAddresses.join(','),
       'group.id': 'connect',
+      'exactly.once.source.support': 'enabled',
       'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
       'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
       ...{ 'config.storage.topic': TOPICS[0], 'offset.storage.topic': TOPICS[1] },
@@ -84,7 +88,12 @@ export async function showConnect(cluster: ClusterProcesses): Promise<string> {
   await cluster.until('the second worker answers', async () => !!(await second.get('/connectors')));
   const files = 'org.apache.kafka.connect.file.FileStream';
   const source = { 'connector.class': `${files}SourceConnector`, file: from, topic: 'lines' };
-  const sink = { 'connector.class': `${files}SinkConnector`, file: to, topics: 'lines' };
+  const sink = {
+    'connector.class': `${files}SinkConnector`,
+    file: to,
+    topics: 'lines',
+    'consumer.override.isolation.level': 'read_committed',
+  };
   await cluster.until('the source is there', () => first.connect('source', source));
   await cluster.until('the sink is there', () => first.connect('sink', sink));
   await arrive('at first');
@@ -101,5 +110,7 @@ export async function showConnect(cluster: ClusterProcesses): Promise<string> {
   await cluster.until('the worker is back', async () => !!(await again.get('/connectors/source')));
   await left.kill();
   await arrive('with the worker that came back alone');
-  return `${written} lines; one worker and one broker killed, then the other worker; ${compacted}`;
+  const committed = (await settledContentsOf(cluster, 'lines')).flatMap(valuesOf);
+  assert.deepEqual(committed, readFileSync(from, 'utf8').split('\n').slice(0, -1));
+  return `${written} lines, each once in the topic; one worker and one broker killed, then the other worker; ${compacted}`;
 }
