@@ -86,10 +86,10 @@ describe('the choice', () => {
     expect(() => withoutMissing([[row('y', absent)]])).toThrow('C is not installed.');
   });
 
-  it('fits all rows into an hour by default', () => {
+  it('fits all rows into the 75 minutes that a run may take by default', () => {
     const sessions = planSessions({ chapters: CHAPTERS, rounds: 3, isDone: () => false });
     const seconds = estimateSeconds(sessions, { warmupMs: 4000, measureMs: 10_000 });
-    expect(seconds).toBeLessThan(3600);
+    expect(seconds).toBeLessThan(75 * 60);
   });
 
   it('has a name for every row, and each only once', () => {
