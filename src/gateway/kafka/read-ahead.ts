@@ -191,12 +191,14 @@ export class ReadAhead {
     if (place.isPolled || place.refusal !== undefined || isFull(place)) return;
     place.isPolled = true;
     place.polledAtMs = this.modules.clock.monotonic();
-    const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax: POLL_MS };
+    // The first poll does not wait: the client learns from the first answer where the log ends.
+    const waitMsMax = place.state === undefined ? 0 : POLL_MS;
+    const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax };
     this.modules.fetches.fetch(request).then(
       (result) => {
         this.arrived(place, result);
         // One that ends early would be a loop.
-        if (result.batches.length === 0) this.pause(place);
+        if (result.batches.length === 0 && waitMsMax > 0) this.pause(place);
         else this.polled(place);
       },
       (error: unknown) => {

@@ -91,6 +91,16 @@ describe('a fetch over several leaders', () => {
     expect(seen.map((offsets) => [...offsets])).toEqual([[0, 1, 2], [0, 1, 2], [0]]);
   });
 
+  it('tells a reader at the end where the log ends, before the first poll is over', async () => {
+    const world = new World(2);
+    world.logs[0]!.append(3);
+    world.offsets[0] = 3;
+    const reading = world.read();
+    await settle();
+    world.clock.pass(WAIT_MS);
+    expect(await reading).toMatchObject([{ highWatermark: 3, batches: [] }, { highWatermark: 0 }]);
+  });
+
   it('waits for its time when nothing comes, and its polls wait on for the next one', async () => {
     const world = new World(2);
     for (let round = 0; round < 4; round += 1) {
@@ -101,7 +111,8 @@ describe('a fetch over several leaders', () => {
       world.clock.pass(1);
       expect(world.take(await reading)).toEqual([[], []]);
     }
-    expect(world.logs.map(({ fetched }) => fetched.length)).toEqual([1, 1]);
+    // One look at the end of the log, and one poll.
+    expect(world.logs.map(({ fetched }) => fetched.length)).toEqual([2, 2]);
     const quick = world.read();
     await settle();
     world.logs[1]!.append();
