@@ -24,6 +24,8 @@ const TICK_MICROS = 10_000;
 /** For a thousand partitions on a busy machine. */
 const WAIT_MS_MAX = 300_000;
 
+const signal = interruption();
+
 interface Flags {
   readonly rounds: number;
   readonly seconds: number;
@@ -112,7 +114,7 @@ function producing(load: {
       durationMs: seconds * 1000,
       ceilMs: 0,
       durability: 'fsync',
-      signal: interruption(),
+      signal,
     } as const;
     const report = await runBench('produce', openProduceSender, options, await quietModules());
     return known(report.brokers).cpuMicrosPerBatch;
@@ -129,7 +131,7 @@ function reading(batchBytes: number): Measure {
       durationMs: seconds * 1000,
       partitionCount: 1,
       connections: 1,
-      signal: interruption(),
+      signal,
     };
     const { brokers, elapsedMs, bytes } = await benchConsume(options, await quietModules());
     return (known(brokers).cpuPercent * 10 * elapsedMs) / (bytes / MIB);
