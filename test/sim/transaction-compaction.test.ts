@@ -99,14 +99,12 @@ test('a replica that mends its log from a less compacted one shows no aborted re
     const producer = await ScriptedProducer.start(cluster.broker(1), 'pay');
     await cluster.stopBroker(3);
     await pause(simulation, 3000);
-    await cluster
-      .broker(1)
-      .produce({
-        ...A,
-        acks: -1,
-        timeoutMs: 5000,
-        records: keyedBatchOf(['k', 'first'], ['long', 'x'.repeat(1000)]),
-      });
+    await cluster.broker(1).produce({
+      ...A,
+      acks: -1,
+      timeoutMs: 5000,
+      records: keyedBatchOf(['k', 'first'], ['long', 'x'.repeat(1000)]),
+    });
     await producer.send(A, 'a=aborted');
     await producer.end('abort');
     await severalPasses(world);
