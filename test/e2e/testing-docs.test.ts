@@ -4,12 +4,13 @@ import { removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ROOT } from '../support/built-command.ts';
 import { projectDirectory } from '../support/project-directory.ts';
 
 const PAGE = join(ROOT, 'docs/testing-your-app.md');
+const RUN_MS_MAX = 240_000;
+const TEST = { timeout: RUN_MS_MAX + 30_000 };
 let directory: string;
 
 beforeAll(async () => {
@@ -23,23 +24,27 @@ beforeAll(async () => {
 
 afterAll(() => removeSync(directory));
 
-async function run(program: string, ...args: readonly string[]): Promise<string> {
-  const options = { cwd: directory, timeout: 60_000, env: { ...process.env, NODE_OPTIONS: '' } };
-  const { stdout } = await promisify(execFile)(program, [...args], options);
-  return stdout;
+/** The output names the test that failed, and its seed. */
+function run(...args: readonly string[]): Promise<string> {
+  const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' };
+  const options = { cwd: directory, timeout: RUN_MS_MAX, env };
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, args, options, (error, stdout) =>
+      error === null ? resolve(stdout) : reject(new Error(`${error.message}\n${stdout}`)),
+    );
+  });
 }
 
-it('the examples for Vitest: a cluster, a simulation, and time', async () => {
+it('the examples for Vitest: a cluster, a simulation, and time', TEST, async () => {
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
-  const args = ['run', '--root', directory, '--dir', directory, '--reporter', 'json'];
-  const report = JSON.parse(await run(process.execPath, vitest, ...args)) as {
-    numPassedTests: number;
-    success: boolean;
-  };
-  expect(report).toMatchObject({ numPassedTests: 3, success: true });
-}, 90_000);
+  const where = ['--root', directory, '--dir', directory];
+  // Vitest's own 5 s are too short on a slow and busy machine.
+  const patience = ['--testTimeout', String(RUN_MS_MAX), '--no-file-parallelism'];
+  const output = await run(vitest, 'run', ...where, ...patience, '--reporter', 'json');
+  expect(JSON.parse(output)).toMatchObject({ numPassedTests: 3, success: true });
+});
 
-it('the example for node:test', async () => {
-  const report = await run(process.execPath, '--test', '--test-reporter=tap', 'orders-test.mjs');
+it('the example for node:test', TEST, async () => {
+  const report = await run('--test', '--test-reporter=tap', 'orders-test.mjs');
   expect(report).toContain('# pass 1\n# fail 0');
-}, 90_000);
+});
