@@ -18,7 +18,7 @@ const NOTHING: ReadonlySet<unknown> = new Set([-1, null, '', NO_ID]);
 const NAMES = [
   ...['name', 'topic', 'topicName', 'resourceName', 'groupId', 'group', 'key', 'apiKey', 'user'],
   ...['partitionIndex', 'partition', 'index', 'nodeId', 'brokerId', 'replicaId', 'memberId'],
-  ...['producerId', 'topicId'],
+  ...['transactionalId', 'producerId', 'topicId'],
 ];
 const NOW_WITHIN_MS = 600_000;
 const EPOCH = { from: 12, to: 16 };

@@ -44,6 +44,11 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     where: /^Produce .*a transactional batch without a producer:/,
   },
   {
+    sentence: 'TxnOffsetCommit checks the transactional id every time',
+    where: /^TxnOffsetCommit 3, an unknown id:/,
+    kafka: 0,
+  },
+  {
     sentence: '`add-controller` and `remove-controller` change nothing',
     where: /^(Add|Remove)RaftVoter .*that is (one|none): errorCode$/,
   },

@@ -6,6 +6,7 @@ import { groups } from './groups.ts';
 import { records } from './records.ts';
 import { sessions } from './sessions.ts';
 import { topics } from './topics.ts';
+import { transactions } from './transactions.ts';
 
 /** The same for both brokers: what it asks may depend on answers, but not on who gives them. */
 export type Conversation = (side: Side) => Promise<void>;
@@ -18,5 +19,6 @@ export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
   records,
   sessions,
   groups,
+  transactions,
   frames,
 };
