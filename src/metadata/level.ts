@@ -3,12 +3,13 @@
  * that it does not know. Level 1: records of levels, of brokers' states and of moves. Level 2: brokers keep acknowledged
  * records in a journal, which older ones would not read. Level 3: data directories say that older versions must not open
  * them. Level 4: a topic can keep its records for compaction. Older brokers would delete them by age. Level 5: transactions.
- * Older brokers would halt at their markers.
+ * Older brokers would halt at their markers. Level 6: the new consumer protocol, share groups and the configs of groups. Older
+ * brokers would halt at their records.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
 /** The level that this version writes at most. */
-export const METADATA_LEVEL = 5;
+export const METADATA_LEVEL = 6;
 
 /** From this level on, no broker goes back to a version that does not read the journal. */
 export const JOURNAL_LEVEL = 2;
@@ -22,8 +23,12 @@ export const COMPACTION_LEVEL = 4;
 /** From this level on, producers can have a transactional id. */
 export const TRANSACTIONS_LEVEL = 5;
 
+/** From this level on, groups can use the new consumer protocol, be share groups, and have configs. */
+export const GROUPS_LEVEL = 6;
+
 /** The format that data directories have at a level: no broker goes back to a version that does not read it. */
 export function formatOfLevel(level: number): number {
+  if (level >= GROUPS_LEVEL) return 5;
   if (level >= TRANSACTIONS_LEVEL) return 4;
   if (level >= COMPACTION_LEVEL) return 3;
   return level >= FORMAT_2_LEVEL ? 2 : 1;

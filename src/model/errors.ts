@@ -506,6 +506,30 @@ export const ERRORS = {
     written: 'no',
     message: 'The fetch session has names where the request has topic ids, or the other way round.',
   },
+  FENCED_MEMBER_EPOCH: {
+    code: 110,
+    retriable: false,
+    written: 'no',
+    message: 'The member has an outdated epoch; rejoin the group.',
+  },
+  UNRELEASED_INSTANCE_ID: {
+    code: 111,
+    retriable: false,
+    written: 'no',
+    message: 'Another member still has the group instance id.',
+  },
+  UNSUPPORTED_ASSIGNOR: {
+    code: 112,
+    retriable: false,
+    written: 'no',
+    message: 'The broker has no such assignor.',
+  },
+  STALE_MEMBER_EPOCH: {
+    code: 113,
+    retriable: false,
+    written: 'no',
+    message: 'The member has an outdated epoch; try again after a heartbeat.',
+  },
   MISMATCHED_ENDPOINT_TYPE: {
     code: 114,
     retriable: false,
@@ -523,6 +547,42 @@ export const ERRORS = {
     retriable: false,
     written: 'no',
     message: 'The transaction cannot continue; abort it and start another.',
+  },
+  INVALID_RECORD_STATE: {
+    code: 121,
+    retriable: false,
+    written: 'no',
+    message: 'The member does not hold the record.',
+  },
+  SHARE_SESSION_NOT_FOUND: {
+    code: 122,
+    retriable: true,
+    written: 'no',
+    message: 'There is no such share session; open a new one.',
+  },
+  INVALID_SHARE_SESSION_EPOCH: {
+    code: 123,
+    retriable: true,
+    written: 'no',
+    message: 'This is not the next request of the share session; open a new one.',
+  },
+  FENCED_STATE_EPOCH: {
+    code: 124,
+    retriable: false,
+    written: 'no',
+    message: 'The offsets of the share group were reset.',
+  },
+  INVALID_REGULAR_EXPRESSION: {
+    code: 128,
+    retriable: false,
+    written: 'no',
+    message: 'The regular expression is not valid.',
+  },
+  SHARE_SESSION_LIMIT_REACHED: {
+    code: 133,
+    retriable: true,
+    written: 'no',
+    message: 'The broker has too many share sessions; try again later.',
   },
 } as const satisfies Record<string, ErrorRow>;
 

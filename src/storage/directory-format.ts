@@ -5,6 +5,7 @@
  * Format 2: no version has been at work since that leaves some files stale. So a file that names others, or says that there
  * are none, can be trusted. Format 3: nor one that does not know compacted topics, and would delete their records by age.
  * Format 4: nor one that does not know transactions.
+ * Format 5: nor one that knows only classic groups.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';

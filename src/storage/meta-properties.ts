@@ -15,7 +15,7 @@ import { StorageRefused } from './storage-refused.ts';
 export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
 /** What this version writes. It reads all before it, and allows the versions at work that read those (directory-format.ts). */
-export const FORMAT_VERSION = 4;
+export const FORMAT_VERSION = 5;
 const PORT_MAX = 65_535;
 
 export interface MetaProperties {
