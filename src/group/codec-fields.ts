@@ -18,6 +18,8 @@ const STATES: ReadonlySet<string> = new Set<GroupState>([
   'CompletingRebalance',
   'Stable',
   'Dead',
+  'Assigning',
+  'Reconciling',
 ]);
 
 /** How protobuf represents an absent value. */
@@ -103,6 +105,24 @@ export function errorOf(wire: { error?: Maybe<string> }): { error?: ErrorName } 
 
 export function epochOf(wire: { leaderEpoch?: Maybe<number> }): { leaderEpoch?: number } {
   return typeof wire.leaderEpoch === 'number' ? { leaderEpoch: wire.leaderEpoch } : {};
+}
+
+/** Nothing if it is not there. */
+export function numberIn<Name extends string>(
+  wire: { readonly [Key in Name]?: number | null },
+  name: Name,
+): { readonly [Key in Name]?: number } {
+  const value = wire[name];
+  return typeof value === 'number' ? ({ [name]: value } as { [Key in Name]?: number }) : {};
+}
+
+/** Nothing if it is not there. */
+export function textIn<Name extends string>(
+  wire: { readonly [Key in Name]?: string | null },
+  name: Name,
+): { readonly [Key in Name]?: string } {
+  const value = wire[name];
+  return typeof value === 'string' ? ({ [name]: text(value) } as { [Key in Name]?: string }) : {};
 }
 
 interface WirePartition {

@@ -245,6 +245,8 @@ function dispatch(turn: Turn, request: CoordinatorRequest, token: number): void 
       return syncGroup(turn, request, token);
     case 'heartbeat':
       return heartbeat(turn, request, token);
+    case 'consumer-heartbeat':
+      throw new BrokerError('UNSUPPORTED_VERSION');
     case 'leave':
       return leaveGroup(turn, request, token);
     case 'commit-offsets':

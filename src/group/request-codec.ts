@@ -16,6 +16,7 @@ import {
   reasonOf,
   text,
 } from './codec-fields.ts';
+import { consumerHeartbeatFromWire, consumerHeartbeatToWire } from './consumer-codec.ts';
 import type { GroupRequest, GroupRequestOf } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupRequest.$Properties;
@@ -28,6 +29,8 @@ export function requestToWire(request: GroupRequest): Wire {
       return { sync: syncToWire(request) };
     case 'heartbeat':
       return { heartbeat: identityToWire(request) };
+    case 'consumer-heartbeat':
+      return { consumerHeartbeat: consumerHeartbeatToWire(request) };
     case 'leave':
       return { leave: leaveToWire(request) };
     case 'commit-offsets':
@@ -57,6 +60,7 @@ export function requestToWire(request: GroupRequest): Wire {
 
 export function requestFromWire(wire: Wire): GroupRequest {
   if (wire.heartbeat) return { kind: 'heartbeat', ...identityFromWire(wire.heartbeat) };
+  if (wire.consumerHeartbeat) return consumerHeartbeatFromWire(wire.consumerHeartbeat);
   if (wire.commitOffsets) return commitFromWire(wire.commitOffsets);
   if (wire.fetchOffsets) return fetchFromWire(wire.fetchOffsets);
   if (wire.join) return joinFromWire(wire.join);
@@ -69,6 +73,7 @@ export function requestFromWire(wire: Wire): GroupRequest {
     return {
       kind: 'list',
       ...(wire.list.all ? {} : { states: list(wire.list.states, text) }),
+      ...(wire.list.types?.length ? { types: list(wire.list.types, text) } : {}),
       ...(wire.list.withLag ? { withLag: true } : {}),
       ...(typeof wire.list.topic === 'string' ? { topic: text(wire.list.topic) } : {}),
     };
@@ -97,8 +102,14 @@ export function requestFromWire(wire: Wire): GroupRequest {
 }
 
 function listToWire(request: GroupRequestOf<'list'>): NonNullable<Wire['list']> {
-  const { states, withLag = false, topic = null } = request;
-  return { all: states === undefined, states: [...(states ?? [])], withLag, topic };
+  const { states, types = [], withLag = false, topic = null } = request;
+  return {
+    all: states === undefined,
+    states: [...(states ?? [])],
+    types: [...types],
+    withLag,
+    topic,
+  };
 }
 
 function joinToWire(request: GroupRequestOf<'join'>): NonNullable<Wire['join']> {
@@ -183,6 +194,7 @@ function commitToWire(
   return {
     member: identityToWire(request),
     transaction: request.transaction ?? null,
+    predatesEpochs: request.predatesEpochs ?? null,
     offsets: request.offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
       topic,
       partition,
@@ -205,6 +217,7 @@ function commitFromWire(
       ...epochOf(committed),
       metadata: text(committed.metadata),
     })),
+    ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
     ...(wire.transaction && {
       transaction: {
         transactionalId: text(wire.transaction.transactionalId),

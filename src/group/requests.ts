@@ -1,10 +1,12 @@
 /**
  * What the members of a consumer group and its administrators ask of the group's coordinator, and its answers: Kafka's
- * classic group protocol (KIP-62, 345, 394, 447, 559, 800), in no door's words. codec.ts has them as bytes.
+ * classic group protocol (KIP-62, 345, 394, 447, 559, 800) and its new consumer protocol (KIP-848, 1251), in no door's
+ * words. codec.ts has them as bytes.
  *
  * A refusal is a BrokerError; where Kafka answers per partition, per member or per group, the answer holds the name.
  */
 import type { ErrorName } from '../model/errors.ts';
+import type { Uuid } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { ProducerIdentity, TransactionClaim } from '../model/transactions.ts';
 import type { LagSample, LagTrend } from './lag-trend.ts';
@@ -12,7 +14,10 @@ import type { LagSample, LagTrend } from './lag-trend.ts';
 /** Identifies the member in each of its requests. */
 export interface MemberIdentity {
   readonly groupId: string;
-  /** -1 with an empty `memberId`: not as a member; such a commit is allowed while the group is empty. */
+  /**
+   * With the new consumer protocol, the member's epoch. -1 with an empty `memberId`: not as a member; such a commit is
+   * allowed while the group is empty.
+   */
   readonly generationId: number;
   readonly memberId: string;
   /** Static membership (KIP-345). */
@@ -112,11 +117,68 @@ export interface LeaveGroupResponse {
   }[];
 }
 
+export interface PartitionsOfTopic {
+  readonly topicId: Uuid;
+  readonly partitions: readonly number[];
+}
+
+export interface AssignedTopic extends PartitionsOfTopic {
+  readonly topic: string;
+}
+
+/**
+ * The only request of a member with the new consumer protocol. An absent field is unchanged. A request is full if it has
+ * `rebalanceTimeoutMs`, `owned`, and `topics` or `regex`. A join is full and owns nothing.
+ *
+ * UNSUPPORTED_VERSION: the cluster is not finalised for this protocol. GROUP_ID_NOT_FOUND at a join: the group is of another
+ * type and cannot be converted. FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID: drop all partitions, and join again.
+ */
+export interface ConsumerHeartbeatRequest {
+  readonly kind: 'consumer-heartbeat';
+  readonly groupId: string;
+  /** The client draws it and keeps it. If it is empty at a join, the coordinator draws one. */
+  readonly memberId: string;
+  /** 0 joins, -1 leaves, -2 says that a static member will return. Otherwise the epoch of the last answer. */
+  readonly memberEpoch: number;
+  readonly groupInstanceId?: string;
+  readonly clientId: string;
+  readonly clientHost: string;
+  readonly rackId?: string;
+  /** How long the member may take to give partitions back. */
+  readonly rebalanceTimeoutMs?: number;
+  readonly topics?: readonly string[];
+  /** In RE2's syntax, for whole names. Empty: no regex any more. */
+  readonly regex?: string;
+  /** 'uniform' or 'range'. */
+  readonly assignor?: string;
+  /** What the member still reads or commits for. Only with it is the epoch before the last accepted, after a lost answer. */
+  readonly owned?: readonly PartitionsOfTopic[];
+  /** Own client only: instead of the group's, within group.min.session.timeout.ms and group.max.session.timeout.ms. */
+  readonly sessionTimeoutMs?: number;
+  /**
+   * Own client only: an answer that changes neither epoch nor assignment may wait for a change this long, and at most for
+   * the heartbeat interval. The member's next heartbeat ends the wait.
+   */
+  readonly waitMs?: number;
+}
+
+export interface ConsumerHeartbeatResponse {
+  readonly kind: 'consumer-heartbeat';
+  readonly memberId: string;
+  readonly memberEpoch: number;
+  /** When the next heartbeat is due. Without `waitMs` it is shorter while the member waits for partitions. */
+  readonly heartbeatIntervalMs: number;
+  /** All that the member may read. Present after a full request, and when it has changed. */
+  readonly assignment?: readonly AssignedTopic[];
+}
+
 export interface CommitOffsetsRequest extends MemberIdentity {
   readonly kind: 'commit-offsets';
   readonly offsets: readonly OffsetToCommit[];
   /** The offsets count only when this transaction commits. Then a client that names no member may always send them. */
   readonly transaction?: TransactionClaim & ProducerIdentity;
+  /** Kafka's OffsetCommit before version 9. A member with the new consumer protocol gets UNSUPPORTED_VERSION for it. */
+  readonly predatesEpochs?: true;
 }
 
 export interface OffsetToCommit extends TopicPartition {
@@ -162,7 +224,12 @@ export interface FetchOffsetsResponse {
 }
 
 /** Kafka's names of them. */
-export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
+export type ClassicGroupState =
+  'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
+export type GroupState = ClassicGroupState | 'Assigning' | 'Reconciling';
+
+/** A group id is of one type at a time. */
+export type GroupType = 'classic' | 'consumer' | 'share';
 
 export interface DescribeGroupsRequest {
   readonly kind: 'describe';
@@ -177,15 +244,35 @@ export interface GroupMemberDescription {
   /** The member's metadata for the chosen protocol. Empty during a rebalance. */
   readonly metadata: Uint8Array;
   readonly assignment: Uint8Array;
+  /** In groups that are not classic. There `metadata` and `assignment` say the same in classic bytes, in every state. */
+  readonly details?: ConsumerDetails;
+}
+
+export interface ConsumerDetails {
+  readonly memberEpoch: number;
+  /** It speaks the classic protocol in a group of the new one. */
+  readonly isClassic: boolean;
+  readonly rackId?: string;
+  readonly topics: readonly string[];
+  readonly regex?: string;
+  readonly assigned: readonly AssignedTopic[];
+  /** What it will have when the group is stable. */
+  readonly target: readonly AssignedTopic[];
 }
 
 export interface GroupDescription {
   readonly groupId: string;
+  /** Absent: classic. */
+  readonly type?: GroupType;
   /** When it could not be described: the rest says nothing. A group that does not exist is 'Dead' without an error. */
   readonly error?: ErrorName;
   readonly state: GroupState;
+  /** In groups that are not classic, the group epoch. */
   readonly generationId: number;
+  /** The group epoch for which the targets of the members were computed. */
+  readonly assignmentEpoch?: number;
   readonly protocolType: string;
+  /** In groups that are not classic, the assignor. */
   readonly protocolName: string;
   readonly members: readonly GroupMemberDescription[];
 }
@@ -199,6 +286,8 @@ export interface ListGroupsRequest {
   readonly kind: 'list';
   /** Default: groups in any state. */
   readonly states?: readonly string[];
+  /** Default: groups of any type. Names of `GroupType`, in any case. */
+  readonly types?: readonly string[];
   /** Asks for members, lag and trend as well. */
   readonly withLag?: boolean;
   /** Only groups that read this topic, with `withLag` for their lag there. */
@@ -207,6 +296,8 @@ export interface ListGroupsRequest {
 
 export interface GroupListing {
   readonly groupId: string;
+  /** Absent: classic. */
+  readonly type?: GroupType;
   readonly protocolType: string;
   readonly state: GroupState;
   readonly members?: number;
@@ -304,6 +395,7 @@ export type GroupRequest =
   | SyncGroupRequest
   | HeartbeatRequest
   | LeaveGroupRequest
+  | ConsumerHeartbeatRequest
   | CommitOffsetsRequest
   | FetchOffsetsRequest
   | DescribeGroupsRequest
@@ -318,6 +410,7 @@ export type GroupResponse =
   | SyncGroupResponse
   | HeartbeatResponse
   | LeaveGroupResponse
+  | ConsumerHeartbeatResponse
   | CommitOffsetsResponse
   | FetchOffsetsResponse
   | DescribeGroupsResponse

@@ -10,14 +10,22 @@ import {
   groupState,
   instanceOf,
   list,
+  numberIn,
   outcomeFromWire,
   outcomeToWire,
   partitionFromWire,
   text,
 } from './codec-fields.ts';
+import {
+  consumerHeardFromWire,
+  consumerHeardToWire,
+  detailsFromWire,
+  detailsToWire,
+} from './consumer-codec.ts';
+import { classicState } from './group-states.ts';
 import { inspectedFromWire, inspectedToWire } from './inspect-codec.ts';
 import { isLagTrend } from './lag-trend.ts';
-import type { GroupDescription, GroupResponse, GroupResponseOf } from './requests.ts';
+import type { GroupDescription, GroupResponse, GroupResponseOf, GroupState } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupResponse.$Properties;
 type WireDescription = flotilla.group.v1.GroupDescription.$Properties;
@@ -32,6 +40,8 @@ export function responseToWire(response: GroupResponse): Wire {
     }
     case 'heartbeat':
       return { heartbeat: {} };
+    case 'consumer-heartbeat':
+      return { consumerHeartbeat: consumerHeardToWire(response) };
     case 'leave':
       return { leave: leaveToWire(response) };
     case 'commit-offsets':
@@ -41,7 +51,7 @@ export function responseToWire(response: GroupResponse): Wire {
     case 'describe':
       return { describe: { groups: response.groups.map(descriptionToWire) } };
     case 'list':
-      return { list: { groups: [...response.groups] } };
+      return { list: { groups: response.groups.map((one) => ({ ...one, ...stateToWire(one) })) } };
     case 'delete':
       return {
         delete: {
@@ -61,6 +71,7 @@ export function responseToWire(response: GroupResponse): Wire {
 
 export function responseFromWire(wire: Wire): GroupResponse {
   if (wire.heartbeat) return { kind: 'heartbeat' };
+  if (wire.consumerHeartbeat) return consumerHeardFromWire(wire.consumerHeartbeat);
   if (wire.commitOffsets) {
     const partitions = list(wire.commitOffsets.partitions, outcomeFromWire);
     return { kind: 'commit-offsets', partitions };
@@ -180,9 +191,11 @@ function descriptionToWire(group: GroupDescription): WireDescription {
   const { error, members, ...others } = group;
   return {
     ...others,
+    ...stateToWire(group),
     error: error ?? null,
-    members: members.map(({ groupInstanceId, ...member }) => ({
+    members: members.map(({ groupInstanceId, details, ...member }) => ({
       ...member,
+      details: details ? detailsToWire(details) : null,
       groupInstanceId: groupInstanceId ?? null,
     })),
   };
@@ -192,7 +205,8 @@ function descriptionFromWire(wire: WireDescription): GroupDescription {
   return {
     groupId: groupIdText(wire.groupId),
     ...errorOf(wire),
-    state: groupState(wire.state),
+    ...typeAndStateOf(wire),
+    ...numberIn(wire, 'assignmentEpoch'),
     generationId: wire.generationId ?? 0,
     protocolType: text(wire.protocolType),
     protocolName: text(wire.protocolName),
@@ -203,6 +217,7 @@ function descriptionFromWire(wire: WireDescription): GroupDescription {
       clientHost: text(member.clientHost),
       metadata: bytes(member.metadata),
       assignment: bytes(member.assignment),
+      ...(member.details && { details: detailsFromWire(member.details) }),
     })),
   };
 }
@@ -210,23 +225,31 @@ function descriptionFromWire(wire: WireDescription): GroupDescription {
 function listFromWire(wire: NonNullable<Wire['list']>): GroupResponseOf<'list'> {
   return {
     kind: 'list',
-    groups: list(wire.groups, ({ groupId, protocolType, state, trend, ...numbers }) => ({
+    groups: list(wire.groups, ({ groupId, protocolType, trend, ...others }) => ({
       groupId: groupIdText(groupId),
       protocolType: text(protocolType),
-      state: groupState(state),
-      ...numberIn(numbers, 'members'),
-      ...numberIn(numbers, 'lag'),
+      ...typeAndStateOf(others),
+      ...numberIn(others, 'members'),
+      ...numberIn(others, 'lag'),
       ...(isLagTrend(trend) ? { trend } : {}),
-      ...numberIn(numbers, 'partitions'),
+      ...numberIn(others, 'partitions'),
     })),
   };
 }
 
-/** Nothing if it is not there. */
-function numberIn<Name extends string>(
-  wire: { readonly [Key in Name]?: number | null },
-  name: Name,
-): { readonly [Key in Name]?: number } {
-  const value = wire[name];
-  return typeof value === 'number' ? ({ [name]: value } as { [Key in Name]?: number }) : {};
+/** Older clients refuse a state that they do not know, so the new ones travel in a field of their own. */
+function stateToWire({ state }: { readonly state: GroupState }): {
+  state: string;
+  exactState: string | null;
+} {
+  const classic = classicState(state);
+  return { state: classic, exactState: classic === state ? null : state };
+}
+
+function typeAndStateOf(
+  wire: Pick<WireDescription, 'type' | 'state' | 'exactState'>,
+): Pick<GroupDescription, 'type' | 'state'> {
+  const { type, state, exactState } = wire;
+  const isKnown = type === 'classic' || type === 'consumer' || type === 'share';
+  return { ...(isKnown && { type }), state: groupState(exactState ?? state) };
 }

@@ -66,6 +66,11 @@ const GROUP: Readonly<Record<GroupRequestKind, Ask>> = {
     client.group({ kind: 'heartbeat', groupId, ...MEMBER }),
   leave: (client, { group: groupId }) =>
     client.group({ kind: 'leave', groupId, members: [MEMBER] }),
+  'consumer-heartbeat': (client, { group: groupId }) =>
+    client.group({
+      ...{ kind: 'consumer-heartbeat', groupId, memberId: 'm', memberEpoch: 1 },
+      ...{ clientId: 'c', clientHost: '' },
+    }),
   'commit-offsets': (client, names) =>
     client.group({
       ...{ kind: 'commit-offsets', groupId: names.group, ...MEMBER },

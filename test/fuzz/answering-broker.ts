@@ -67,6 +67,9 @@ const GROUP_ANSWERS: {
   delete: ({ kind, groupIds }) => ({ kind, groups: groupIds.map((groupId) => ({ groupId })) }),
   'delete-offsets': ({ kind, partitions }) => ({ kind, partitions }),
   inspect: ({ kind }) => ({ kind, atMs: 1, members: [], partitions: [] }),
+  'consumer-heartbeat': ({ kind, memberId }) => {
+    return { kind, memberId, memberEpoch: 1, heartbeatIntervalMs: 5000, assignment: [] };
+  },
   'client-gone': ({ kind }) => ({ kind }),
 };
 

@@ -48,6 +48,11 @@ const GUARDS: Guards = {
   sync: asMember<'sync'>,
   heartbeat: asMember<'heartbeat'>,
   leave: asMember<'leave'>,
+  'consumer-heartbeat': (access, request, ask) => {
+    access.check('read', groupOf(request.groupId));
+    for (const topic of request.topics ?? []) access.check('describe', topicOf({ topic }));
+    return ask(request);
+  },
   'commit-offsets': async (access, request, ask) => {
     if (request.transaction) access.check('write', transactionalIdOf(request.transaction));
     access.check('read', groupOf(request.groupId));

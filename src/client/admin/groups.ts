@@ -1,3 +1,4 @@
+import { classicState } from '../../group/group-states.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { protocolError } from '../error-mapping.ts';
@@ -28,7 +29,7 @@ export async function describeGroups(
     groups: groups.map(({ groupId, state, protocolName, protocolType, members }) => ({
       errorCode: 0,
       groupId,
-      state,
+      state: classicState(state),
       protocol: protocolName,
       protocolType,
       members: members.map(({ memberId, clientId, clientHost, metadata, assignment }) => ({

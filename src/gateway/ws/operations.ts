@@ -105,7 +105,7 @@ export async function answerOperation(
     case 'group': {
       const { signal, host } = context;
       const asked = decodeGroupRequest(frame.group!);
-      const request = asked.kind === 'join' ? { ...asked, clientHost: `/${host}` } : asked;
+      const request = 'clientHost' in asked ? { ...asked, clientHost: `/${host}` } : asked;
       const response = await broker.group(request, { signal, returnsSoon: true });
       return encodeResponse(frame.correlationId, { group: encodeGroupResponse(response) });
     }
