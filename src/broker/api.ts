@@ -17,6 +17,7 @@ import type {
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../group/requests.ts';
 import type { ProducerIdentity, TransactionClaim } from '../model/transactions.ts';
 import type { Isolation } from '../partition/reader.ts';
+import type { ShareRequestKind, ShareRequestOf, ShareResponseOf } from '../share/requests.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
@@ -74,6 +75,23 @@ export interface BrokerApi {
   transaction<Kind extends TransactionRequestKind>(
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponseOf<Kind>>;
+}
+
+/** Share groups. Fails with UNSUPPORTED_VERSION until the whole cluster knows them. */
+export interface ShareApi {
+  /** The coordinator of the group or the leaders of the partitions run the request. Calls of one member keep their order. */
+  share<Kind extends ShareRequestKind>(
+    request: ShareRequestOf<Kind>,
+    options?: ShareCallOptions,
+  ): Promise<ShareResponseOf<Kind>>;
+}
+
+export interface ShareCallOptions {
+  /**
+   * Stands for the client's connection or session: the same signal in each call. Its abort releases the records that were
+   * acquired with it. A fetch and a release need it.
+   */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface GroupCallOptions {

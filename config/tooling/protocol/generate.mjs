@@ -22,7 +22,7 @@ const SOURCE = fileURLToPath(new URL('../../../src/protocol', import.meta.url));
 const TARGET = path.join(SOURCE, 'generated');
 const STAMP = 'sources.sha256';
 /** Browsers load these as tables. */
-const COMPACT = ['flotilla', 'group', 'cluster', 'transaction'];
+const COMPACT = ['flotilla', 'group', 'cluster', 'transaction', 'share'];
 const PBJS = createRequire(import.meta.url).resolve('protobufjs-cli/bin/pbjs');
 
 const OPTIONS = [

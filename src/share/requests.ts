@@ -1,0 +1,271 @@
+/**
+ * What is asked about share groups (KIP-932), through every door. A share group is a queue on topics: each record goes to
+ * one member at a time, under a lock, until a member acknowledges it or its attempts are used up.
+ *
+ * The coordinator of the group knows its members and stores how far delivery has come. The leader of a partition hands out
+ * the records. An error of the whole request is a BrokerError; a partition's error stands beside the partition.
+ */
+import type { ErrorName } from '../model/errors.ts';
+import type { Uuid } from '../model/ids.ts';
+import type { TopicPartition } from '../model/topic-partition.ts';
+
+/** A record that is to come again later is unfinished until then, and few records of a partition may be. */
+export const RETRY_AFTER_MS_MAX = 900_000;
+/** The broker cuts a longer reason. */
+export const REASON_LENGTH_MAX = 500;
+
+export interface ShareMember {
+  readonly groupId: string;
+  /** The client draws it, and keeps it while it runs. */
+  readonly memberId: string;
+}
+
+export interface Problem {
+  readonly name: ErrorName;
+  readonly message: string;
+}
+
+export interface PartitionOutcome extends TopicPartition {
+  readonly error?: Problem | undefined;
+}
+
+/** With a `topicId`, a topic that was created again under the name is not meant. */
+export interface SharedPartition extends TopicPartition {
+  readonly topicId?: Uuid | undefined;
+}
+
+export interface TopicShare {
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly partitions: readonly number[];
+}
+
+// To the coordinator.
+
+/** Fails with UNKNOWN_MEMBER_ID or FENCED_MEMBER_EPOCH: join again. GROUP_ID_NOT_FOUND: the id is that of a consumer group. */
+export interface HeartbeatRequest extends ShareMember {
+  readonly kind: 'heartbeat';
+  /** 0 joins, -1 leaves. Leaving releases no records. */
+  readonly memberEpoch: number;
+  /** Undefined: unchanged. A join needs them. They may not exist yet. */
+  readonly topics?: readonly string[] | undefined;
+  readonly rackId?: string | undefined;
+  readonly clientId: string;
+  readonly clientHost: string;
+  /** The group begins topics that are new to it at their start, unless it has its own share.auto.offset.reset. */
+  readonly fromBeginning?: boolean | undefined;
+  /** The member fetches by topic, so it is assigned all partitions. */
+  readonly takesAll?: boolean | undefined;
+}
+
+export interface HeartbeatResponse {
+  readonly kind: 'heartbeat';
+  readonly memberEpoch: number;
+  readonly heartbeatIntervalMs: number;
+  /** Undefined: unchanged. */
+  readonly assignment?: readonly TopicShare[] | undefined;
+}
+
+/** Fails with GROUP_ID_NOT_FOUND if there is no such share group. */
+export interface DescribeRequest {
+  readonly kind: 'describe';
+  readonly groupId: string;
+}
+
+export interface DescribeResponse {
+  readonly kind: 'describe';
+  readonly state: 'Empty' | 'Stable';
+  /** Also the epoch of the assignment. */
+  readonly groupEpoch: number;
+  readonly members: readonly MemberDescription[];
+}
+
+export interface MemberDescription {
+  readonly memberId: string;
+  readonly memberEpoch: number;
+  readonly rackId?: string | undefined;
+  readonly clientId: string;
+  readonly clientHost: string;
+  readonly topics: readonly string[];
+  readonly assignment: readonly TopicShare[];
+}
+
+/** All partitions of the topics that the group has read. Fails with GROUP_ID_NOT_FOUND. */
+export interface OffsetsRequest {
+  readonly kind: 'offsets';
+  readonly groupId: string;
+  /** Also asks the leaders who holds what. */
+  readonly withRecords?: boolean | undefined;
+}
+
+export interface OffsetsResponse {
+  readonly kind: 'offsets';
+  readonly partitions: readonly PartitionProgress[];
+}
+
+export interface PartitionProgress extends TopicPartition {
+  readonly topicId: Uuid;
+  /** The first record that is not finished. Undefined: nobody has fetched from the partition yet. */
+  readonly startOffset?: number | undefined;
+  /** No record from here on was delivered. */
+  readonly nextOffset?: number | undefined;
+  /** How many records before `nextOffset` are not finished. */
+  readonly unfinished: number;
+  /** The unfinished records and the offsets from `nextOffset` to the end. Undefined if the leader did not answer. */
+  readonly lag?: number | undefined;
+  /** Only `withRecords`: the first hundred ranges of unfinished records. */
+  readonly records?: readonly UnfinishedRecords[] | undefined;
+  /** Only `withRecords`: what holds the partition up, as a sentence. */
+  readonly obstacle?: string | undefined;
+}
+
+/** `delayed` waits for its `afterMs`, and `archiving` for its dead letter. */
+export const RECORD_STATES = ['available', 'acquired', 'delayed', 'archiving'] as const;
+export type RecordState = (typeof RECORD_STATES)[number];
+
+export interface UnfinishedRecords extends OffsetRange {
+  readonly state: RecordState;
+  /** Includes the one under way. */
+  readonly attempts: number;
+  /** Who has acquired them. */
+  readonly memberId?: string | undefined;
+  /** Until the lock or the delay ends. */
+  readonly leftMs?: number | undefined;
+  /** Why the last attempt failed. */
+  readonly reason?: string | undefined;
+}
+
+/** Forgets all attempts in these partitions. Creates the group if need be. Fails with NON_EMPTY_GROUP. */
+export interface SetOffsetsRequest {
+  readonly kind: 'set-offsets';
+  readonly groupId: string;
+  /** An offset outside the log means its start or its end. */
+  readonly partitions: readonly (TopicPartition & { readonly offset: number })[];
+}
+
+export interface SetOffsetsResponse {
+  readonly kind: 'set-offsets';
+  readonly partitions: readonly PartitionOutcome[];
+}
+
+/** Fails with NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. The group itself is deleted and listed like any other: group/requests.ts. */
+export interface DeleteOffsetsRequest {
+  readonly kind: 'delete-offsets';
+  readonly groupId: string;
+  readonly topics: readonly string[];
+}
+
+export interface DeleteOffsetsResponse {
+  readonly kind: 'delete-offsets';
+  readonly topics: readonly { readonly topic: string; readonly error?: Problem | undefined }[];
+}
+
+// To the leaders.
+
+/**
+ * Acquires records, and waits for some if there are none. One at a time for each member and connection. A client that gives
+ * up on the answer must release or disconnect: it may hold records of which it does not know.
+ */
+export interface FetchRequest extends ShareMember {
+  readonly kind: 'fetch';
+  /** All partitions of these topics, wherever they are led. Unknown topics and partitions without a leader are waited for. */
+  readonly topics?: readonly string[] | undefined;
+  /** Instead, for clients that find the leaders themselves. An error in one of them ends the wait. */
+  readonly partitions?: readonly SharedPartition[] | undefined;
+  readonly recordsMax: number;
+  /** May exceed `recordsMax` up to the end of a batch. */
+  readonly takesWholeBatches?: boolean | undefined;
+  /** The first batch is returned whatever its size. */
+  readonly bytesMax: number;
+  readonly waitMsMax: number;
+  /** Undefined: the group's share.record.lock.duration.ms. */
+  readonly lockMs?: number | undefined;
+}
+
+export interface FetchResponse {
+  readonly kind: 'fetch';
+  /** How long the locks last. */
+  readonly lockMs: number;
+  /** Only those with records or an error. */
+  readonly partitions: readonly FetchedPartition[];
+}
+
+export interface FetchedPartition extends PartitionOutcome {
+  readonly topicId?: Uuid | undefined;
+  /** In order. They may have more records than were acquired: skip those. */
+  readonly batches: readonly Uint8Array[];
+  readonly acquired: readonly AcquiredRecords[];
+}
+
+export interface OffsetRange {
+  readonly firstOffset: number;
+  /** Inclusive. */
+  readonly lastOffset: number;
+}
+
+export interface AcquiredRecords extends OffsetRange {
+  /** From 1 on: Kafka's delivery count. */
+  readonly attempt: number;
+}
+
+/** In the order of Kafka's numbers. `gap`: there was no record at this offset. `renew` starts the lock again. */
+export const ACKNOWLEDGE_TYPES = ['gap', 'accept', 'release', 'reject', 'renew'] as const;
+export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number];
+
+export interface Acknowledgement extends OffsetRange {
+  /** One for all offsets, or one for each. */
+  readonly types: readonly AcknowledgeType[];
+  /** With `release`: nobody gets the records before this time has passed. */
+  readonly afterMs?: number | undefined;
+  /** With `release` or `reject`: for operators, and for the dead letter. */
+  readonly reason?: string | undefined;
+}
+
+/**
+ * Answered when it is stored. All of a partition's count, or none. INVALID_RECORD_STATE: the member does not hold one of the
+ * records (any more). After another error they may or may not come again.
+ */
+export interface AcknowledgeRequest extends ShareMember {
+  readonly kind: 'acknowledge';
+  readonly partitions: readonly (SharedPartition & {
+    /** In rising order, without overlap. */
+    readonly acknowledgements: readonly Acknowledgement[];
+  })[];
+}
+
+export interface AcknowledgeResponse {
+  readonly kind: 'acknowledge';
+  /** The group's share.record.lock.duration.ms. */
+  readonly lockMs: number;
+  /** In the order of the request. */
+  readonly partitions: readonly PartitionOutcome[];
+}
+
+/** Ends the member's fetch, and gives back all that it has acquired over this connection. The end of the connection does so too. */
+export interface ReleaseRequest extends ShareMember {
+  readonly kind: 'release';
+}
+
+export type ShareRequest =
+  | HeartbeatRequest
+  | DescribeRequest
+  | OffsetsRequest
+  | SetOffsetsRequest
+  | DeleteOffsetsRequest
+  | FetchRequest
+  | AcknowledgeRequest
+  | ReleaseRequest;
+
+export type ShareResponse =
+  | HeartbeatResponse
+  | DescribeResponse
+  | OffsetsResponse
+  | SetOffsetsResponse
+  | DeleteOffsetsResponse
+  | FetchResponse
+  | AcknowledgeResponse
+  | { readonly kind: 'release' };
+
+export type ShareRequestKind = ShareRequest['kind'];
+export type ShareRequestOf<Kind extends ShareRequestKind> = Extract<ShareRequest, { kind: Kind }>;
+export type ShareResponseOf<Kind extends ShareRequestKind> = Extract<ShareResponse, { kind: Kind }>;
