@@ -65,6 +65,7 @@ export function consumerHeardFromWire(wire: WireResponse): ConsumerHeartbeatResp
     memberEpoch: wire.memberEpoch ?? 0,
     heartbeatIntervalMs: wire.heartbeatIntervalMs ?? 0,
     ...(wire.assignment && { assignment: list(wire.assignment.topics, topicFromWire) }),
+    ...(wire.isPending === true && { isPending: true }),
   };
 }
 

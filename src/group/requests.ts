@@ -170,6 +170,11 @@ export interface ConsumerHeartbeatResponse {
   readonly heartbeatIntervalMs: number;
   /** All that the member may read. Present after a full request, and when it has changed. */
   readonly assignment?: readonly AssignedTopic[];
+  /**
+   * For our own client, whose `run` waits for this to end: the group's target is older than the group epoch, or the member
+   * has not reached it.
+   */
+  readonly isPending?: true;
 }
 
 export interface CommitOffsetsRequest extends MemberIdentity {
