@@ -336,6 +336,101 @@
 # The maximum number of members in a group. Kafka has no limit by default.
 # group.max.size: 1000
 
+## The new consumer protocol
+
+# A member without a heartbeat for this long is removed, in groups without
+# consumer.session.timeout.ms.
+# group.consumer.session.timeout.ms: 45000
+
+# The lowest consumer.session.timeout.ms that a group may set. The default in Kafka is 45,000.
+# group.consumer.min.session.timeout.ms: 6000
+
+# The highest consumer.session.timeout.ms that a group may set. The default in Kafka is 60,000.
+# group.consumer.max.session.timeout.ms: 1800000
+
+# How often members send heartbeats, in groups without consumer.heartbeat.interval.ms.
+# group.consumer.heartbeat.interval.ms: 5000
+
+# The lowest consumer.heartbeat.interval.ms that a group may set. The default in Kafka is 5,000.
+# group.consumer.min.heartbeat.interval.ms: 500
+
+# The highest consumer.heartbeat.interval.ms that a group may set. The default in Kafka is 15,000.
+# group.consumer.max.heartbeat.interval.ms: 60000
+
+# The shortest time between two assignments of a group without consumer.assignment.interval.ms.
+# group.consumer.assignment.interval.ms: 1000
+
+# The lowest consumer.assignment.interval.ms that a group may set.
+# group.consumer.min.assignment.interval.ms: 0
+
+# The highest consumer.assignment.interval.ms that a group may set.
+# group.consumer.max.assignment.interval.ms: 15000
+
+# Whether a group with members may change from the classic protocol to the new one (upgrade), back
+# (downgrade), or both. An empty group always takes the protocol of its next member.
+# group.consumer.migration.policy: bidirectional
+
+## Share groups
+
+# A member without a heartbeat for this long is removed, in share groups without
+# share.session.timeout.ms.
+# group.share.session.timeout.ms: 45000
+
+# The lowest share.session.timeout.ms that a group may set. The default in Kafka is 45,000.
+# group.share.min.session.timeout.ms: 6000
+
+# The highest share.session.timeout.ms that a group may set. The default in Kafka is 60,000.
+# group.share.max.session.timeout.ms: 1800000
+
+# How often members send heartbeats, in share groups without share.heartbeat.interval.ms.
+# group.share.heartbeat.interval.ms: 5000
+
+# The lowest share.heartbeat.interval.ms that a group may set. The default in Kafka is 5,000.
+# group.share.min.heartbeat.interval.ms: 500
+
+# The highest share.heartbeat.interval.ms that a group may set. The default in Kafka is 15,000.
+# group.share.max.heartbeat.interval.ms: 60000
+
+# How long a Kafka client holds a record, in share groups without share.record.lock.duration.ms.
+# group.share.record.lock.duration.ms: 30000
+
+# The lowest share.record.lock.duration.ms that a group may set. The default in Kafka is 15,000.
+# group.share.min.record.lock.duration.ms: 1000
+
+# The highest share.record.lock.duration.ms that a group may set. The default in Kafka is 60,000.
+# group.share.max.record.lock.duration.ms: 3600000
+
+# How often a record is delivered at most, in share groups without share.delivery.count.limit.
+# group.share.delivery.count.limit: 5
+
+# The lowest share.delivery.count.limit that a group may set. The default in Kafka is 2.
+# group.share.min.delivery.count.limit: 1
+
+# The highest share.delivery.count.limit that a group may set. The default in Kafka is 10.
+# group.share.max.delivery.count.limit: 100
+
+# How far a share group may read ahead of its oldest unfinished record in a partition, for groups
+# without share.partition.max.record.locks.
+# group.share.partition.max.record.locks: 2000
+
+# The lowest share.partition.max.record.locks that a group may set. The default in Kafka is 100.
+# group.share.min.partition.max.record.locks: 1
+
+# The highest share.partition.max.record.locks that a group may set. The default in Kafka is
+# 4,000.
+# group.share.max.partition.max.record.locks: 10000
+
+# How many share consumers may have a session at this broker through the Kafka protocol. Others
+# get SHARE_SESSION_LIMIT_REACHED, and try again.
+# group.share.max.share.sessions: 2000
+
+# The name of a topic for dead letters must begin with this. Empty allows any name.
+# errors.deadletterqueue.topic.name.prefix: dlq.
+
+# Whether a share group may name a topic for dead letters that does not exist yet. The broker then
+# creates it for the first letter.
+# errors.deadletterqueue.auto.create.topics.enable: false
+
 ## Transactions
 
 # The longest time-out that a producer may request for its transactions. A producer that dies

@@ -9,6 +9,11 @@ export { deleteRecords } from './operations/delete-records.ts';
 export { describeSelf } from './operations/describe-self.ts';
 export { explainAccess } from './operations/explain-access.ts';
 export { finalizeUpgrade } from './operations/finalize-upgrade.ts';
+export {
+  changeGroupConfigs,
+  groupConfigs,
+  listConfiguredGroups,
+} from './operations/group-configs.ts';
 export { describeGroupHistory } from './operations/group-history.ts';
 export { listAcls } from './operations/list-acls.ts';
 export { listBrokers } from './operations/list-brokers.ts';

@@ -6,8 +6,18 @@ export type logLevel = (typeof logLevel)[keyof typeof logLevel];
 export const CompressionTypes = { None: 0, GZIP: 1, Snappy: 2, LZ4: 3, ZSTD: 4 } as const;
 export type CompressionTypes = (typeof CompressionTypes)[keyof typeof CompressionTypes];
 
-export const ConfigResourceTypes = { UNKNOWN: 0, TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8 } as const;
-export type ConfigResourceTypes = (typeof ConfigResourceTypes)[keyof typeof ConfigResourceTypes];
+export const ConfigResourceTypes = {
+  UNKNOWN: 0,
+  TOPIC: 2,
+  BROKER: 4,
+  BROKER_LOGGER: 8,
+  GROUP: 32,
+} as const;
+/** Without GROUP, which kafkajs lacks: our answers must fit its types. */
+export type ConfigResourceTypes = (typeof ConfigResourceTypes)[Exclude<
+  keyof typeof ConfigResourceTypes,
+  'GROUP'
+>];
 
 export const ConfigSource = {
   UNKNOWN: 0,

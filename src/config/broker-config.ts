@@ -107,6 +107,9 @@ function checkTogether(config: BrokerConfig): void {
   requireOrder(config, 'message.max.bytes', batchFrameSetting(config));
   requireOrder(config, 'frame.max.bytes', 'peer.frame.max.bytes');
   requireOrder(config, 'group.min.session.timeout.ms', 'group.max.session.timeout.ms');
+  for (const kind of ['consumer', 'share'] as const) {
+    requireOrder(config, `group.${kind}.heartbeat.interval.ms`, `group.${kind}.session.timeout.ms`);
+  }
 }
 
 function refuseUnknownPeers({ peerHost, peerSsl, allowUnauthenticated, origins }: BrokerConfig) {

@@ -37,8 +37,16 @@ const IGNORED_INTRODUCTION = `### Accepted without effect
 Kafka has these configs, and tools copy whole configurations. A broker accepts them and ignores them.
 `;
 
+const GROUP_INTRODUCTION = `## Group configs
+
+Set with any Kafka admin client or that of \`flotilla/client\`, as configs of the resource type GROUP; changes apply
+immediately. A group can have configs before its first member joins, and keeps them when it is deleted. Numbers must lie
+between the broker's \`min\` and \`max\` settings of the same name. Classic groups use none of them.
+`;
+
 export function configurationDoc(
   topicSettings: Readonly<Record<string, DocumentedTopicSetting>>,
+  groupSettings: Readonly<Record<string, Setting>>,
 ): string {
   const broker = SETTING_NAMES.flatMap((name) => [
     ...groupTitle(name).map((title) => `## ${title}\n`),
@@ -50,6 +58,8 @@ export function configurationDoc(
   return [
     INTRODUCTION,
     ...broker,
+    GROUP_INTRODUCTION,
+    ...Object.entries(groupSettings).map(([name, row]) => describe(name, row)),
     TOPIC_INTRODUCTION,
     ...topics.map(([name, row]) => describe(name, row)),
     IGNORED_INTRODUCTION,

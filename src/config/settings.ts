@@ -3,6 +3,7 @@
  * setting; the unit stands last in a name of ours too.
  */
 import { z } from 'zod';
+import { GROUP_KIND_SETTINGS } from './group-settings.ts';
 import { LOG_SETTINGS } from './log-settings.ts';
 import { SECURITY_SETTINGS } from './security-settings.ts';
 import type { Setting } from './setting.ts';
@@ -287,6 +288,7 @@ export const SETTINGS = {
     default: 1000,
     doc: 'The maximum number of members in a group. Kafka has no limit by default.',
   },
+  ...GROUP_KIND_SETTINGS,
 
   'transaction.max.timeout.ms': {
     schema: milliseconds,
@@ -502,6 +504,8 @@ export const SETTING_GROUPS: readonly { readonly title: string; readonly first: 
   { title: 'Topics', first: 'num.partitions' },
   { title: 'Log', first: 'log.segment.bytes' },
   { title: 'Consumer groups', first: 'offsets.topic.num.partitions' },
+  { title: 'The new consumer protocol', first: 'group.consumer.session.timeout.ms' },
+  { title: 'Share groups', first: 'group.share.session.timeout.ms' },
   { title: 'Transactions', first: 'transaction.max.timeout.ms' },
   { title: 'Raft', first: 'raft.tick.ms' },
   { title: 'Limits', first: 'connections.max' },

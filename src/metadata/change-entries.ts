@@ -23,7 +23,7 @@ export function changeEntries(
   if (image.entryCount + added.length > ENTRIES_MAX) {
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `The cluster has ${image.entryCount} permissions, users and quotas; the maximum is ${ENTRIES_MAX}.`,
+      `The cluster has ${image.entryCount} permissions, users, quotas and groups with configs; the maximum is ${ENTRIES_MAX}.`,
     );
   }
   let bytes = 0;

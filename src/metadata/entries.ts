@@ -1,6 +1,6 @@
 /**
- * Small things that the metadata keeps for others without looking into them: permissions, users and quotas. Whoever
- * writes one checks it before.
+ * Small things that the metadata keeps for others without looking into them: permissions, users, quotas and the configs
+ * of groups. Whoever writes one checks it before.
  */
 import { areSameBytes } from '../base/same-bytes.ts';
 import type { Properties } from './wire.ts';

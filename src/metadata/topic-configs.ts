@@ -107,6 +107,12 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
     'log.cleaner.min.cleanable.ratio',
     'A partition is compacted when more than this share of its closed segments is new since it was compacted last.',
   ),
+  'errors.deadletterqueue.group.enable': {
+    schema: z.boolean(),
+    default: false,
+    doc: 'Whether share groups may name this topic for their dead letters. The broker writes them whatever the members may write.',
+    hasEffect: true,
+  },
 
   'flush.messages': ignored(z.int().min(1), long, DURABILITY),
   'flush.ms': ignored(count, long, DURABILITY),
@@ -157,6 +163,7 @@ export interface TopicConfig {
   readonly retentionMs: number;
   readonly segmentBytes: number;
   readonly segmentMs: number;
+  readonly takesDeadLetters: boolean;
 }
 
 /** Reads text and tables: keep the result until the config of the topic changes. */
@@ -188,6 +195,7 @@ export function topicConfigOf(
     retentionMs: value('retention.ms'),
     segmentBytes: value('segment.bytes'),
     segmentMs: value('segment.ms'),
+    takesDeadLetters: value('errors.deadletterqueue.group.enable'),
   };
 }
 

@@ -47,7 +47,7 @@ export const OPERATIONS_ON = {
     'describe-configs',
     'alter-configs',
   ],
-  group: ['read', 'delete', 'describe'],
+  group: ['read', 'delete', 'describe', 'describe-configs', 'alter-configs'],
   'transactional-id': ['write', 'describe'],
   cluster: [
     'create',

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   brokerDisk,
   brokerSettings,
+  changeGroupConfigs,
   changeQuotas,
   changeUsers,
   createAcls,
@@ -11,8 +12,10 @@ import {
   deleteRecords,
   explainAccess,
   finalizeUpgrade,
+  groupConfigs,
   listAcls,
   listBrokers,
+  listConfiguredGroups,
   listLags,
   listMoves,
   listQuotas,
@@ -136,6 +139,10 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
     client.ask(deleteRecords, { topic, topicId: BROKER.directoryId, partitions: [] }),
   'describe-self': (client) => client.ask(describeSelf, { metrics: [] }),
   'raft-group': (client, names) => raftGroup(client, partitionOf(names)),
+  'group-configs': (client, { group: groupId }) => client.ask(groupConfigs, { groupId }),
+  'change-group-configs': (client, { group: groupId }) =>
+    client.ask(changeGroupConfigs, { groupId, changes: {} }),
+  'list-configured-groups': (client) => client.ask(listConfiguredGroups, {}),
   'group-history': (client, { group }) => groupHistory(client, group),
 };
 

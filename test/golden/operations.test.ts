@@ -7,6 +7,7 @@ import type { BrokerApi } from '../../src/broker/api.ts';
 import {
   brokerDisk,
   brokerSettings,
+  changeGroupConfigs,
   changeQuotas,
   changeUsers,
   createAcls,
@@ -14,8 +15,10 @@ import {
   deleteRecords,
   explainAccess,
   finalizeUpgrade,
+  groupConfigs,
   listAcls,
   listBrokers,
+  listConfiguredGroups,
   listLags,
   listLoads,
   listMoves,
@@ -354,6 +357,35 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       ask: (broker) =>
         broker.ask(deleteRecords, { topic: 'orders', topicId: DIRECTORY, partitions: [] }),
       answer: { recordsDeleted: { kept: [] } },
+    },
+  ],
+  'group-configs': [
+    {
+      ask: (broker) => broker.ask(groupConfigs, { groupId: 'billing' }),
+      answer: { groupConfigs: { configs: '[{"name":"share.isolation.level","source":"group"}]' } },
+    },
+  ],
+  'change-group-configs': [
+    {
+      ask: (broker) =>
+        broker.ask(changeGroupConfigs, { groupId: 'billing', changes: { a: '3', b: null, c: '' } }),
+      answer: { changed: {} },
+    },
+    {
+      ask: (broker) =>
+        broker.ask(changeGroupConfigs, {
+          groupId: 'billing',
+          changes: {},
+          replacesAll: true,
+          validateOnly: true,
+        }),
+      answer: { changed: {} },
+    },
+  ],
+  'list-configured-groups': [
+    {
+      ask: (broker) => broker.ask(listConfiguredGroups, {}),
+      answer: { configuredGroups: { groupIds: ['billing', 'mails'] } },
     },
   ],
   'describe-self': [

@@ -15,6 +15,7 @@ const EVENTS = {
   authenticated: 'counted',
   'authentication-failed': 'counted',
   'cluster-changed': 'each',
+  'group-changed': 'each',
   'permissions-changed': 'each',
   'quota-changed': 'each',
   'topic-changed': 'each',

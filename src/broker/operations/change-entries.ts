@@ -1,4 +1,4 @@
-/** Changes of users and quotas. They are decided on the broker that was asked, from the entries that it knows. */
+/** Changes of users, quotas and the configs of groups. They are decided on the broker that was asked, from the entries that it knows. */
 import { entriesBefore, type EntriesChange } from '../../metadata/entries.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { AnsweringBroker } from './answering-broker.ts';
@@ -13,7 +13,7 @@ export async function changeEntries(
   }: Pick<AnsweringBroker, 'image' | 'changeEntriesFrom' | 'caughtUp'>,
   decide: (image: Pick<MetadataImage, 'entries'>) => EntriesChange,
 ): Promise<void> {
-  await untilTaken('Others change the same users or quotas', caughtUp, () => {
+  await untilTaken('Others change the same users, quotas or configs', caughtUp, () => {
     const decided = decide(image());
     const before = entriesBefore((kind) => image().entries(kind), decided);
     return changeEntriesFrom(decided, before);

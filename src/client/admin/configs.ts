@@ -1,4 +1,5 @@
 import type { ConfigEntry } from '../../broker/api.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { ConfigResourceTypes, ConfigSource } from '../constants.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from '../errors.ts';
@@ -12,6 +13,8 @@ import { checkName, configsOf } from './checks.ts';
 
 const SOURCES = {
   topic: ConfigSource.TOPIC_CONFIG,
+  // Kafka's DYNAMIC_GROUP_CONFIG, which the types of kafkajs lack.
+  group: 8 as ConfigSource,
   broker: ConfigSource.STATIC_BROKER_CONFIG,
   default: ConfigSource.DEFAULT_CONFIG,
 } as const;
@@ -27,10 +30,13 @@ export async function describeConfigs(
   }
   const described = await Promise.all(
     resources.map(async ({ type, name, configNames }) => {
-      const entries = await topicEntries(cluster, name);
+      const entries: (ConfigEntry | GroupConfigEntry)[] =
+        type === ConfigResourceTypes.GROUP
+          ? await (await import('./group-configs.ts')).groupEntries(cluster, name)
+          : await topicEntries(cluster, name);
       const wanted = configNames && configNames.length > 0 ? configNames : undefined;
       return {
-        resourceType: type,
+        resourceType: type as ConfigResourceTypes,
         resourceName: name,
         errorCode: 0,
         errorMessage: '',
@@ -51,8 +57,12 @@ export async function alterConfigs(
   checkResources(resources);
   if (validateOnly)
     throw new KafkaJSNotImplemented('validateOnly is not supported yet for configurations.');
-  for (const { name, configEntries } of resources) {
+  for (const { type, name, configEntries } of resources) {
     const wanted = configsOf(name, configEntries);
+    if (type === ConfigResourceTypes.GROUP) {
+      await (await import('./group-configs.ts')).replaceGroupConfigs(cluster, name, wanted);
+      continue;
+    }
     const set = (await topicEntries(cluster, name)).filter(({ source }) => source === 'topic');
     const defaults = Object.fromEntries(set.map((entry) => [entry.name, null]));
     const changes = { ...defaults, ...wanted };
@@ -60,7 +70,7 @@ export async function alterConfigs(
   }
   return {
     resources: resources.map(({ type, name }) => ({
-      resourceType: type,
+      resourceType: type as ConfigResourceTypes,
       resourceName: name,
       errorCode: 0,
       errorMessage: null,
@@ -73,12 +83,12 @@ function topicEntries(cluster: Cluster, name: string): Promise<ConfigEntry[]> {
   return cluster.request('DescribeConfigs', (broker) => broker.describeTopicConfig(name));
 }
 
-function toConfigEntry({ name, value, source }: ConfigEntry): ConfigEntries {
+function toConfigEntry({ name, value, source }: ConfigEntry | GroupConfigEntry): ConfigEntries {
   return {
     configName: name,
     configValue: value,
     configSource: SOURCES[source],
-    isDefault: source !== 'topic',
+    isDefault: source !== 'topic' && source !== 'group',
     isSensitive: false,
     readOnly: false,
     configSynonyms: [],
@@ -91,9 +101,9 @@ function checkResources(resources: readonly { type: number; name: string }[]): v
   }
   for (const { type, name } of resources) {
     checkName('resource name', name);
-    if (type === ConfigResourceTypes.TOPIC) continue;
+    if (type === ConfigResourceTypes.TOPIC || type === ConfigResourceTypes.GROUP) continue;
     throw new KafkaJSNotImplemented(
-      'Only the configuration of topics is available; the configuration of a broker is in its file.',
+      'Only the configuration of topics and groups is available; the configuration of a broker is in its file.',
     );
   }
 }

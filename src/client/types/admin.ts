@@ -73,7 +73,7 @@ export interface ListPartitionReassignmentsResponse {
 }
 
 export interface ResourceConfigQuery {
-  type: ConfigResourceTypes;
+  type: ConfigResourceTypes | typeof ConfigResourceTypes.GROUP;
   name: string;
   configNames?: string[];
 }
@@ -113,7 +113,7 @@ export interface AlterConfigsResponse {
 }
 
 export interface IResourceConfig {
-  type: ConfigResourceTypes;
+  type: ConfigResourceTypes | typeof ConfigResourceTypes.GROUP;
   name: string;
   configEntries: IResourceConfigEntry[];
 }

@@ -3,17 +3,22 @@ import type { Access } from '../../broker/guard/access.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import type { LocalBroker, TopicConfigDecision } from '../../broker/local-api.ts';
 import { BrokerError } from '../../model/errors.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { ConfigEntry } from '../../model/topics.ts';
 import { isNamedTwice } from './names.ts';
 
 /** Kafka's: kinds of what has configs. */
 export const TOPIC = 2;
 export const BROKER = 4;
-/** Loggers, metrics of clients, and groups: Kafka's tools ask for their configs, of which there are none here. */
-export const WITHOUT_CONFIGS: readonly number[] = [8, 16, 32];
+export const GROUP = 32;
+/** Loggers and metrics of clients: Kafka's tools ask for their configs, of which there are none here. */
+export const WITHOUT_CONFIGS: readonly number[] = [8, 16];
+
+export type AnyConfigEntry = ConfigEntry | GroupConfigEntry;
 
 /** Kafka's: who set the value. */
-export const CONFIG_SOURCES: Readonly<Record<ConfigEntry['source'], number>> = {
+export const CONFIG_SOURCES: Readonly<Record<AnyConfigEntry['source'], number>> = {
+  group: 8,
   topic: 1,
   broker: 4,
   default: 5,
@@ -31,7 +36,7 @@ export const LISTS: ReadonlySet<string> = new Set([
 export function noSuchConfigs(type: number): BrokerError {
   return new BrokerError(
     'INVALID_REQUEST',
-    `Only topics (${TOPIC}) and brokers (${BROKER}) have configs, not resources of type ${type}.`,
+    `Only topics (${TOPIC}), brokers (${BROKER}) and groups (${GROUP}) have configs, not resources of type ${type}.`,
   );
 }
 
@@ -64,9 +69,9 @@ export async function checkOwnName(name: string, broker: BrokerApi): Promise<voi
   throw new BrokerError('INVALID_REQUEST', `This is broker ${nodeId}; ask broker ${name} itself.`);
 }
 
-/** The configs of topics are guarded by the broker. */
+/** The configs of topics and groups are guarded by the broker. */
 export function checkAlteration(type: number, access: Access): void {
-  if (type !== TOPIC) access.check('alter-configs', { kind: 'cluster' });
+  if (type !== TOPIC && type !== GROUP) access.check('alter-configs', { kind: 'cluster' });
 }
 
 /** Settings of a broker do not change while it runs. */

@@ -39,6 +39,11 @@ async function requests(): Promise<readonly Seed[]> {
     ...{ topic: 'orders', topicId: uuid('AAAAAAAAAAAAAAAAAAAABA') },
     partitions: [{ partition: 1, beforeOffset: 9 }],
   });
+  await ask(operations.groupConfigs, { groupId: 'billing' });
+  await ask(operations.changeGroupConfigs, {
+    groupId: 'billing',
+    changes: { 'share.delivery.count.limit': '3', 'share.isolation.level': null },
+  });
   await ask(operations.listUsers, {});
   await ask(operations.changeUsers, { set: [], removed: [ADA] });
   await ask(operations.listQuotas, {});

@@ -12,7 +12,7 @@ const KIB = 1024;
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
   light: 61.5 * KIB,
-  browser: 70.5 * KIB,
+  browser: 71 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {

@@ -6,6 +6,7 @@ import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { configValue } from '../../../src/config/values.ts';
 import { brokerYaml, configurationDoc } from '../../../src/config/configuration-doc.ts';
 import { SETTING_NAMES, SETTINGS } from '../../../src/config/settings.ts';
+import { GROUP_SETTINGS } from '../../../src/metadata/group-configs.ts';
 import { TOPIC_SETTINGS } from '../../../src/metadata/topic-configs.ts';
 
 const ROOT = new URL('../../../', import.meta.url);
@@ -17,12 +18,14 @@ function file(path: string): string {
 
 describe('the generated documentation', () => {
   it('is up to date', () => {
-    expect(file('docs/configuration.md'), STALE).toBe(configurationDoc(TOPIC_SETTINGS));
+    expect(file('docs/configuration.md'), STALE).toBe(
+      configurationDoc(TOPIC_SETTINGS, GROUP_SETTINGS),
+    );
     expect(file('config/broker.yaml'), STALE).toBe(brokerYaml());
   });
 
   it('names every setting', () => {
-    const doc = configurationDoc(TOPIC_SETTINGS);
+    const doc = configurationDoc(TOPIC_SETTINGS, GROUP_SETTINGS);
     for (const name of [...SETTING_NAMES, ...Object.keys(TOPIC_SETTINGS)]) {
       expect(doc).toContain(`\`${name}\``);
     }

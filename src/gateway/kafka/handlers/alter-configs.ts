@@ -1,10 +1,17 @@
-/** AlterConfigs, 0 to 2: all configs of a topic at once; what is not named goes back to its default. */
+/** AlterConfigs, 0 to 2: all configs of a topic or a group at once; what is not named goes back to its default. */
 import type { TopicConfigDecision } from '../../../broker/local-api.ts';
+import { changeGroupConfigs } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { ConfigEntry } from '../../../model/topics.ts';
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';
 import type { Handler } from '../call.ts';
-import { changeFromNewest, checkAlteration, refuseRepeats, refuseUnlessTopic } from '../configs.ts';
+import {
+  changeFromNewest,
+  checkAlteration,
+  GROUP,
+  refuseRepeats,
+  refuseUnlessTopic,
+} from '../configs.ts';
 import { adminRefusal, NO_ERROR } from '../error-codes.ts';
 
 type Wanted = RequestBody<'AlterConfigs'>['resources'][number];
@@ -17,9 +24,14 @@ export const alterConfigs: Handler<'AlterConfigs'> = async ({ body }, { broker, 
     try {
       checkAlteration(resourceType, access);
       refuseRepeated(resourceType, resourceName);
-      refuseUnlessTopic(resourceType);
-      const decide: TopicConfigDecision = (before) => changesOf(wanted, before);
-      await changeFromNewest(broker, resourceName, { decide, validateOnly });
+      if (resourceType === GROUP) {
+        const change = { groupId: resourceName, changes: changesOf(wanted, []), validateOnly };
+        await broker.ask(changeGroupConfigs, { ...change, replacesAll: true });
+      } else {
+        refuseUnlessTopic(resourceType);
+        const decide: TopicConfigDecision = (before) => changesOf(wanted, before);
+        await changeFromNewest(broker, resourceName, { decide, validateOnly });
+      }
       return { errorCode: NO_ERROR, errorMessage: null, resourceType, resourceName };
     } catch (error) {
       return { ...adminRefusal(error), resourceType, resourceName };

@@ -1,17 +1,20 @@
 /**
- * DescribeConfigs, 1 to 4: every config of a topic, or of this broker, with where its value comes from. From 3 on with
- * types and documentation.
+ * DescribeConfigs, 1 to 4: every config of a topic, a group or this broker, with where its value comes from. From 3 on
+ * with types and documentation.
  */
+import { groupConfigs } from '../../../broker/operations.ts';
 import { isInt32, kindOf, type Setting, type SettingKind } from '../../../config/setting.ts';
 import { SETTINGS } from '../../../config/settings.ts';
+import { GROUP_SETTINGS } from '../../../metadata/group-configs.ts';
 import { TOPIC_SETTINGS } from '../../../metadata/topic-configs.ts';
-import type { ConfigEntry } from '../../../model/topics.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { CallContext, Handler } from '../call.ts';
 import {
+  type AnyConfigEntry,
   BROKER,
   checkOwnName,
   CONFIG_SOURCES,
+  GROUP,
   LISTS,
   noSuchConfigs,
   TOPIC,
@@ -62,7 +65,7 @@ async function describe(
     const configs = wanted.map((entry) => {
       const source = CONFIG_SOURCES[entry.source];
       const configType = typeOf(resourceType, entry.name);
-      const isUnset = entry.value === '' && configType !== LIST;
+      const isUnset = entry.value === '' && configType !== LIST && resourceType !== GROUP;
       return {
         name: entry.name,
         value: isUnset ? null : entry.value,
@@ -83,12 +86,12 @@ async function describe(
 function synonymsOf({
   synonyms = [],
   ...entry
-}: ConfigEntry): Described['configs'][number]['synonyms'] {
+}: AnyConfigEntry): Described['configs'][number]['synonyms'] {
   const all = synonyms.length === 0 ? [entry] : synonyms;
   return all.map(({ name, value, source }) => ({ name, value, source: CONFIG_SOURCES[source] }));
 }
 
-function documentationOf({ documentation, hasEffect }: ConfigEntry): string {
+function documentationOf({ documentation, hasEffect }: AnyConfigEntry): string {
   return hasEffect ? documentation : `Accepted without effect. ${documentation}`;
 }
 
@@ -96,7 +99,8 @@ async function entriesOf(
   type: number,
   name: string,
   { broker }: CallContext,
-): Promise<readonly ConfigEntry[]> {
+): Promise<readonly AnyConfigEntry[]> {
+  if (type === GROUP) return broker.ask(groupConfigs, { groupId: name });
   if (type === TOPIC) return broker.describeTopicConfig(name);
   if (WITHOUT_CONFIGS.includes(type)) return [];
   if (type !== BROKER) throw noSuchConfigs(type);
@@ -111,7 +115,7 @@ function typeOf(type: number, name: string): number {
   const known = TYPES_OF_KAFKA.get(name);
   if (known !== undefined) return known;
   const settings: Readonly<Record<string, Setting | undefined>> =
-    type === TOPIC ? TOPIC_SETTINGS : SETTINGS;
+    type === TOPIC ? TOPIC_SETTINGS : type === GROUP ? GROUP_SETTINGS : SETTINGS;
   const setting = settings[name];
   if (setting === undefined) return TYPES.string;
   return isInt32(setting.schema) ? INT : TYPES[kindOf(setting.schema)];

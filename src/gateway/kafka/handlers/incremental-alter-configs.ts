@@ -1,5 +1,6 @@
-/** IncrementalAlterConfigs, 0 and 1: some configs of a topic, or the throttles of this broker; the others stay as they are. */
+/** IncrementalAlterConfigs, 0 and 1: some configs of a topic or a group, or the throttles of this broker; the others stay as they are. */
 import type { TopicConfigDecision } from '../../../broker/local-api.ts';
+import { changeGroupConfigs } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { ConfigEntry } from '../../../model/topics.ts';
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';
@@ -8,6 +9,7 @@ import {
   changeFromNewest,
   checkAlteration,
   checkOwnName,
+  GROUP,
   LISTS,
   refuseRepeats,
   refuseUnlessTopic,
@@ -37,6 +39,11 @@ export const incrementalAlterConfigs: Handler<'IncrementalAlterConfigs'> = async
       if (areThrottles(resourceType, configs)) {
         await checkOwnName(resourceName, broker);
         await changeThrottles(changesOf(configs, {}), broker, { validateOnly });
+        return done;
+      }
+      if (resourceType === GROUP) {
+        const changes = changesOf(configs, {});
+        await broker.ask(changeGroupConfigs, { groupId: resourceName, changes, validateOnly });
         return done;
       }
       refuseUnlessTopic(resourceType);

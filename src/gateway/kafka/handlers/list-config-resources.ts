@@ -1,15 +1,16 @@
 /**
- * ListConfigResources, 0 and 1: what has configs. Here these are topics and brokers; of the other types that Kafka has
- * there is none.
+ * ListConfigResources, 0 and 1: what has configs. Here these are topics, brokers and the groups that set one; of the
+ * other types that Kafka has there is none.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
+import { listConfiguredGroups } from '../../../broker/operations.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
-import { BROKER, TOPIC, WITHOUT_CONFIGS } from '../configs.ts';
+import { BROKER, GROUP, TOPIC, WITHOUT_CONFIGS } from '../configs.ts';
 import { adminRefusal, NO_ERROR } from '../error-codes.ts';
 
 const CLIENT_METRICS = 16;
-const TYPES = [TOPIC, BROKER, ...WITHOUT_CONFIGS];
+const TYPES = [TOPIC, BROKER, GROUP, ...WITHOUT_CONFIGS];
 
 export const listConfigResources: Handler<'ListConfigResources'> = async (
   { version, body },
@@ -23,6 +24,7 @@ export const listConfigResources: Handler<'ListConfigResources'> = async (
   }
   const isAsked = (type: number): boolean => asked.length === 0 || asked.includes(type);
   const topics = isAsked(TOPIC) ? await broker.describeTopics() : [];
+  const groups = isAsked(GROUP) ? await broker.ask(listConfiguredGroups, {}) : [];
   const { brokers } = await broker.describeCluster();
   return {
     errorCode: NO_ERROR,
@@ -31,6 +33,7 @@ export const listConfigResources: Handler<'ListConfigResources'> = async (
         resourceName: String(nodeId),
         resourceType: BROKER,
       })),
+      ...groups.map((resourceName) => ({ resourceName, resourceType: GROUP })),
       ...topics.map(({ name }) => ({ resourceName: name, resourceType: TOPIC })),
     ],
   };

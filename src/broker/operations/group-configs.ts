@@ -1,0 +1,119 @@
+/** The configs of groups (metadata/group-configs.ts). The settings of the broker that is asked are the bounds. */
+import { checkGroupId } from '../../group/validate.ts';
+import { checkedGroupConfigs, describeGroupConfigs } from '../../metadata/check-group-configs.ts';
+import {
+  changeOfGroupConfigs,
+  groupsWithConfigs,
+  ownGroupConfigs,
+} from '../../metadata/group-configs.ts';
+import { GROUPS_LEVEL, requireLevel } from '../../metadata/level.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
+import type { Resource } from '../guard/access.ts';
+import { targetOf } from '../guard/acl/refusal.ts';
+import type { AnsweringBroker } from './answering-broker.ts';
+import { changeEntries } from './change-entries.ts';
+import { latestImage } from './latest-image.ts';
+import { operation, type AuditedChange } from './operation.ts';
+import { answerIn, DONE, emptyIn, readJson, requestIn } from './wire-form.ts';
+
+interface OfGroup {
+  readonly groupId: string;
+}
+
+export interface GroupConfigsChange extends OfGroup {
+  /** Null: back to the default. */
+  readonly changes: Readonly<Record<string, string | null>>;
+  /** What is not named goes back to its default. */
+  readonly replacesAll?: boolean;
+  readonly validateOnly?: boolean;
+}
+
+function groupOf({ groupId }: OfGroup): Resource {
+  return { kind: 'group', name: groupId };
+}
+
+/** Any group id has configs, whether there is such a group or not. */
+export const groupConfigs = operation({
+  name: 'group-configs',
+  needs: 'describe-configs',
+  subjectOf: groupOf,
+  request: requestIn(
+    'groupConfigs',
+    ({ groupId }): OfGroup => ({ groupId: groupId ?? '' }),
+    ({ groupId }) => ({ groupId }),
+  ),
+  answer: answerIn(
+    'groupConfigs',
+    ({ configs }) => readJson<readonly GroupConfigEntry[]>(configs, Array.isArray) ?? [],
+    (configs) => ({ configs: JSON.stringify(configs) }),
+  ),
+  carryOut: async (broker, { groupId }) => {
+    checkGroupId(groupId, true);
+    const own = ownGroupConfigs(await latestImage(broker), groupId);
+    return describeGroupConfigs(own, broker.config);
+  },
+});
+
+/** The ids of the groups that set a config. */
+export const listConfiguredGroups = operation({
+  name: 'list-configured-groups',
+  needs: 'describe-configs',
+  request: emptyIn('listConfiguredGroups'),
+  answer: answerIn(
+    'configuredGroups',
+    ({ groupIds }): readonly string[] => groupIds ?? [],
+    (groupIds) => ({ groupIds: [...groupIds] }),
+  ),
+  carryOut: async (broker) => groupsWithConfigs(await latestImage(broker)),
+});
+
+/** All or none. */
+export const changeGroupConfigs = operation({
+  name: 'change-group-configs',
+  needs: 'alter-configs',
+  subjectOf: groupOf,
+  request: requestIn(
+    'changeGroupConfigs',
+    ({ groupId, changes, replacesAll, validateOnly }): GroupConfigsChange => ({
+      groupId: groupId ?? '',
+      changes: Object.fromEntries(
+        (changes ?? []).map(({ name, value }) => [name ?? '', value ?? null]),
+      ),
+      ...{ replacesAll: replacesAll ?? false, validateOnly: validateOnly ?? false },
+    }),
+    ({ groupId, changes, replacesAll, validateOnly }) => ({
+      groupId,
+      changes: Object.entries(changes).map(([name, value]) => ({ name, value })),
+      ...(replacesAll === true && { replacesAll }),
+      ...(validateOnly === true && { validateOnly }),
+    }),
+  ),
+  answer: DONE,
+  changesIn: (change) => (change.validateOnly === true ? [] : [audited(change)]),
+  carryOut: async (broker, change) => {
+    const { groupId, validateOnly = false } = change;
+    checkGroupId(groupId, true);
+    if (!validateOnly) {
+      return changeEntries(broker, () => changeOfGroupConfigs(groupId, after(broker, change)));
+    }
+    await broker.caughtUp();
+    after(broker, change);
+  },
+});
+
+function after(
+  { image, config }: AnsweringBroker,
+  { groupId, changes, replacesAll = false }: GroupConfigsChange,
+): ReadonlyMap<string, string> {
+  requireLevel(image(), GROUPS_LEVEL, 'A group can have configs', 'INVALID_CONFIG');
+  const before = replacesAll ? new Map<string, string>() : ownGroupConfigs(image(), groupId);
+  const wanted = new Map(Object.entries(changes));
+  return checkedGroupConfigs(before, wanted, { image: image(), broker: config });
+}
+
+function audited(change: GroupConfigsChange): AuditedChange {
+  const named = Object.entries(change.changes).map(([name, to]) => `${name}=${to ?? 'default'}`);
+  const configs = [...(change.replacesAll === true ? ['*=default'] : []), ...named].join(' ');
+  const resource = targetOf(groupOf(change));
+  return ['group-changed', { operation: 'alter-configs', resource, configs }];
+}

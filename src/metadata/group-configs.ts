@@ -1,0 +1,202 @@
+/**
+ * The configs of a group, with Kafka's names. They are entries of the metadata (entries.ts), one for each group, so every
+ * broker has them. They do not depend on the group: they can be set before its first member joins, and stay when it is
+ * deleted. What a group does not set comes from the broker's setting of the same meaning.
+ */
+import { z } from 'zod';
+import { readSetting, type Setting } from '../config/setting.ts';
+import { type SettingName, SETTINGS } from '../config/settings.ts';
+import { type BrokerConfig, configValue } from '../config/values.ts';
+import type { EntriesChange } from './entries.ts';
+import type { MetadataImage } from './image.ts';
+
+const KIND = 'group-config';
+
+type Entries = Pick<MetadataImage, 'entries'>;
+
+export interface GroupSetting extends Setting {
+  /** The setting of the broker that counts for groups without a value of their own. */
+  readonly fallback?: SettingName;
+  /** The settings of the broker with the lowest and the highest value that a group may set. */
+  readonly bounds?: readonly [SettingName, SettingName];
+}
+
+/** `share.x` falls back to `group.share.x`, and lies between `group.share.min.x` and `group.share.max.x`. */
+function bounded(fallback: SettingName, doc: string): GroupSetting {
+  const bound = (word: string) => fallback.replace(/^group\.\w+/, `$&.${word}`) as SettingName;
+  return { ...SETTINGS[fallback], doc, fallback, bounds: [bound('min'), bound('max')] };
+}
+
+/** ISO 8601, as far as Java's Duration reads it. */
+const BY_DURATION =
+  /^by_duration:P(?=.)(?:(\d{1,6})D)?(?:T(?=.)(?:(\d{1,7})H)?(?:(\d{1,9})M)?(?:(\d{1,10}(?:\.\d{1,9})?)S)?)?$/i;
+
+export const GROUP_SETTINGS: Readonly<Record<string, GroupSetting>> = {
+  'consumer.session.timeout.ms': bounded(
+    'group.consumer.session.timeout.ms',
+    'A member with the new consumer protocol is removed when it sends no heartbeat for this long.',
+  ),
+  'consumer.heartbeat.interval.ms': bounded(
+    'group.consumer.heartbeat.interval.ms',
+    'How often members with the new consumer protocol send heartbeats. It must be less than the session time-out.',
+  ),
+  'consumer.assignment.interval.ms': bounded(
+    'group.consumer.assignment.interval.ms',
+    'The shortest time between two assignments, so that members that start together need only a few.',
+  ),
+  'share.session.timeout.ms': bounded(
+    'group.share.session.timeout.ms',
+    'A member of a share group is removed when it sends no heartbeat for this long.',
+  ),
+  'share.heartbeat.interval.ms': bounded(
+    'group.share.heartbeat.interval.ms',
+    'How often members of a share group send heartbeats. It must be less than the session time-out.',
+  ),
+  'share.record.lock.duration.ms': bounded(
+    'group.share.record.lock.duration.ms',
+    'How long a Kafka client holds a record. Without an acknowledgement the record is then delivered again.',
+  ),
+  'share.delivery.count.limit': bounded(
+    'group.share.delivery.count.limit',
+    'How often a record is delivered at most. After that it becomes a dead letter, or is skipped if the group has no topic for them.',
+  ),
+  'share.partition.max.record.locks': bounded(
+    'group.share.partition.max.record.locks',
+    'How far the group may read ahead of its oldest unfinished record in a partition.',
+  ),
+  'share.auto.offset.reset': {
+    schema: z
+      .string()
+      .refine((text) => /^(latest|earliest)$/.test(text) || BY_DURATION.test(text))
+      .describe('latest, earliest, or a time to go back, such as by_duration:PT1H'),
+    default: 'latest',
+    doc: 'Where a share group begins in a partition that it has not read yet.',
+  },
+  'share.isolation.level': {
+    schema: z.enum(['read_uncommitted', 'read_committed']),
+    default: 'read_uncommitted',
+    doc: 'With read_committed a share group gets no records of open or aborted transactions.',
+  },
+  'errors.deadletterqueue.topic.name': {
+    schema: z.string().max(249).describe('the name of a topic, or empty for none'),
+    default: undefined,
+    doc: 'The topic for the records that a share group rejects or gives up. Its name must begin with `errors.deadletterqueue.topic.name.prefix`, and it needs `errors.deadletterqueue.group.enable`.',
+  },
+  'errors.deadletterqueue.copy.record.enable': {
+    schema: z.boolean(),
+    default: false,
+    doc: 'Whether a dead letter has the key and the value of its record. Otherwise it only says where the record is.',
+  },
+};
+
+export type OffsetReset =
+  | { readonly kind: 'latest' }
+  | { readonly kind: 'earliest' }
+  | { readonly kind: 'by-duration'; readonly durationMs: number };
+
+/** What counts for one group, from its own configs and the broker's. */
+export interface GroupConfig {
+  readonly consumer: {
+    readonly sessionTimeoutMs: number;
+    readonly heartbeatIntervalMs: number;
+    readonly assignmentIntervalMs: number;
+  };
+  readonly share: {
+    readonly sessionTimeoutMs: number;
+    readonly heartbeatIntervalMs: number;
+    readonly recordLockDurationMs: number;
+    readonly deliveryCountLimit: number;
+    readonly recordLocksMax: number;
+    /** Undefined: the group sets none. That means `latest`, unless its first member wishes otherwise. */
+    readonly offsetReset: OffsetReset | undefined;
+    readonly readCommitted: boolean;
+    /** Undefined: the group has none. */
+    readonly deadLetters: { readonly topic: string; readonly copiesRecord: boolean } | undefined;
+  };
+}
+
+const NONE = new Uint8Array(0);
+/** By the settings of the broker, and then by the bytes of the entry, which a change replaces. */
+const known = new WeakMap<BrokerConfig, WeakMap<Uint8Array, GroupConfig>>();
+
+/** Cheap enough for every request. The result is the same object until the configs of the group change. */
+export function groupConfigOf(image: Entries, groupId: string, broker: BrokerConfig): GroupConfig {
+  const bytes = image.entries(KIND).get(groupId) ?? NONE;
+  let ofBroker = known.get(broker);
+  if (ofBroker === undefined) known.set(broker, (ofBroker = new WeakMap()));
+  let config = ofBroker.get(bytes);
+  if (config === undefined) ofBroker.set(bytes, (config = workOut(configsIn(bytes), broker)));
+  return config;
+}
+
+export function workOut(own: ReadonlyMap<string, string>, broker: BrokerConfig): GroupConfig {
+  const value = (name: string) => (ownValue(name, own) ?? defaultOf(name, broker)) as never;
+  const topic: string = value('errors.deadletterqueue.topic.name') ?? '';
+  const copiesRecord: boolean = value('errors.deadletterqueue.copy.record.enable');
+  const reset = ownValue('share.auto.offset.reset', own) as string | undefined;
+  return {
+    consumer: {
+      sessionTimeoutMs: value('consumer.session.timeout.ms'),
+      heartbeatIntervalMs: value('consumer.heartbeat.interval.ms'),
+      assignmentIntervalMs: value('consumer.assignment.interval.ms'),
+    },
+    share: {
+      sessionTimeoutMs: value('share.session.timeout.ms'),
+      heartbeatIntervalMs: value('share.heartbeat.interval.ms'),
+      recordLockDurationMs: value('share.record.lock.duration.ms'),
+      deliveryCountLimit: value('share.delivery.count.limit'),
+      recordLocksMax: value('share.partition.max.record.locks'),
+      offsetReset: reset === undefined ? undefined : offsetResetOf(reset),
+      readCommitted: value('share.isolation.level') === 'read_committed',
+      deadLetters: topic === '' ? undefined : { topic, copiesRecord },
+    },
+  };
+}
+
+/** It was checked when it was set. A stricter version may not know it any more, and then the default counts. */
+function ownValue(name: string, own: ReadonlyMap<string, string>): unknown {
+  const text = own.get(name);
+  if (text === undefined) return undefined;
+  const read = readSetting(GROUP_SETTINGS[name]!.schema, text);
+  return read.kind === 'value' ? read.value : undefined;
+}
+
+export function defaultOf(name: string, broker: BrokerConfig): unknown {
+  const { fallback, default: value } = GROUP_SETTINGS[name]!;
+  return fallback === undefined ? value : configValue(broker, fallback);
+}
+
+function offsetResetOf(text: string): OffsetReset {
+  if (text === 'latest' || text === 'earliest') return { kind: text };
+  const [, days = 0, hours = 0, minutes = 0, seconds = 0] = BY_DURATION.exec(text)!;
+  const inSeconds = ((+days * 24 + +hours) * 60 + +minutes) * 60 + +seconds;
+  return { kind: 'by-duration', durationMs: Math.round(inSeconds * 1000) };
+}
+
+/** Only what was set for this group. */
+export function ownGroupConfigs(image: Entries, groupId: string): ReadonlyMap<string, string> {
+  return configsIn(image.entries(KIND).get(groupId) ?? NONE);
+}
+
+export function groupsWithConfigs(image: Entries): string[] {
+  return [...image.entries(KIND).keys()];
+}
+
+/** Makes `own` all that the group sets. */
+export function changeOfGroupConfigs(
+  groupId: string,
+  own: ReadonlyMap<string, string>,
+): EntriesChange {
+  const id = { kind: KIND, key: groupId };
+  if (own.size === 0) return { set: [], removed: [id] };
+  return {
+    set: [{ ...id, value: new TextEncoder().encode(JSON.stringify([...own])) }],
+    removed: [],
+  };
+}
+
+function configsIn(bytes: Uint8Array): ReadonlyMap<string, string> {
+  return new Map(
+    bytes.length === 0 ? [] : (JSON.parse(new TextDecoder().decode(bytes)) as [string, string][]),
+  );
+}
