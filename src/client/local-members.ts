@@ -21,11 +21,13 @@ export interface LocalMember {
   hasZombie(tp: TopicPartition): boolean;
 }
 
-/** One generation of a member. */
+/** One generation of a member. With the new consumer protocol, the time from a join until it leaves or is fenced. */
 export interface MemberTurn {
   readonly identity: MemberIdentity;
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
+  /** It stands for some partitions that were given back. Work on the member's other partitions is not affected. */
+  readonly isPart?: boolean;
   owns(tp: TopicPartition): boolean;
   /** The group refused offsets of this generation. The member joins again if the error says that it is over. */
   refused(error: unknown): void;

@@ -72,8 +72,12 @@ export class Committer {
   /** Commits the rest before the partitions go to another member. */
   async finish(): Promise<void> {
     this.timer?.cancel();
-    if (this.options.isAutomatic) await this.all();
-    else await this.last;
+    await this.flush();
+  }
+
+  /** The same if only some of them go. */
+  flush(): Promise<void> {
+    return this.options.isAutomatic ? this.all() : this.last;
   }
 
   /** Stops: nothing is sent any more. */

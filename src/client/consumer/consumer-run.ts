@@ -76,6 +76,8 @@ export class ConsumerRun {
         topics,
         assigned,
         takeSeek: (tp) => this.takeSeek(tp),
+        // Kept, they would put back or skip the group when a partition comes here later.
+        dropSeeks: () => options.seeks.clear(),
         consume: (partitions, progressed) => this.consume(partitions, progressed),
         handlersOf: (tp) => options.handlers.get(tp) ?? [],
         atWork: () => [options.looping(), ...options.handlers.values().flatMap((all) => [...all])],
@@ -100,7 +102,10 @@ export class ConsumerRun {
   }
 
   seek(tp: TopicPartition, start: FeedStart): void {
-    if (!this.ownership.consumption?.seek(tp, start)) this.options.seeks.set(tp, start);
+    const { ownership, options } = this;
+    if (ownership.awaits?.(tp) || !ownership.consumption?.seek(tp, start)) {
+      options.seeks.set(tp, start);
+    }
   }
 
   wake(): void {
@@ -149,9 +154,7 @@ export class ConsumerRun {
   }
 
   private consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption {
-    const { context, topics, paused, handlers, seeks } = this.options;
-    // The others went to other consumers. Kept, they would put back or skip the group when a partition comes here later.
-    seeks.clear();
+    const { context, topics, paused, handlers } = this.options;
     return new Consumption(
       context,
       {

@@ -1,7 +1,7 @@
 /**
- * The partitions that this consumer has at the moment, and the handlers at work on them: from one assignment to the next,
- * or, without a group, as long as it runs. At most `concurrency` partitions are with the application at a time; the
- * others wait their turn.
+ * The partitions that this consumer has at the moment, and the handlers at work on them: from one assignment to the next
+ * with the classic protocol, else as long as it is a member, or runs. At most `concurrency` partitions are with the
+ * application at a time; the others wait their turn.
  */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
@@ -51,6 +51,8 @@ export class Consumption {
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
   private readonly handling = new Set<Promise<void>>();
+  /** Workers whose partitions are being given back. */
+  private readonly leaving = new Set<Worker>();
   private readonly unlisten: () => void;
   private isStopped = false;
 
@@ -101,8 +103,10 @@ export class Consumption {
   /** False when it is over, and the seek is for the next assignment. A partition of another consumer stays as it is. */
   seek(tp: TopicPartition, start: FeedStart): boolean {
     if (this.isStopped) return false;
+    const worker = this.workers.get(tp);
+    if (worker === undefined || this.leaving.has(worker)) return true;
     this.positions.mayGoBack(tp);
-    this.workers.get(tp)?.seek(start);
+    worker.seek(start);
     return true;
   }
 
@@ -118,7 +122,38 @@ export class Consumption {
     this.queue.clear();
     this.urgent.clear();
     for (const worker of this.workers.values()) worker.stop();
-    const done = Promise.all(this.handling).then(() => true);
+    return this.ended([...this.handling], waitMsMax);
+  }
+
+  /** As `stop`, for some partitions. They can be committed until `remove`. */
+  release(partitions: readonly TopicPartition[], waitMsMax: number): Promise<boolean> {
+    for (const tp of partitions) {
+      const worker = this.workers.get(tp)!;
+      this.leaving.add(worker);
+      this.queueOf(worker).delete(worker);
+      worker.stop();
+    }
+    return this.ended(this.handlersOf(partitions), waitMsMax);
+  }
+
+  /** After `release`. Their handlers that are still at work make room for others. */
+  remove(partitions: readonly TopicPartition[]): void {
+    for (const handler of this.handlersOf(partitions)) this.handling.delete(handler);
+    for (const tp of partitions) {
+      this.leaving.delete(this.workers.get(tp)!);
+      this.workers.delete(tp);
+      this.positions.remove(tp);
+    }
+    this.dispatch();
+  }
+
+  private handlersOf(partitions: readonly TopicPartition[]): Promise<void>[] {
+    const all = partitions.flatMap((tp) => [...(this.options.running.get(tp) ?? [])]);
+    return all.filter((handler) => this.handling.has(handler));
+  }
+
+  private ended(handlers: Promise<void>[], waitMsMax: number | undefined): Promise<boolean> {
+    const done = Promise.all(handlers).then(() => true);
     if (waitMsMax === undefined) return done;
     const { clock } = this.context.platform;
     return new Promise((resolve) => {
@@ -134,7 +169,7 @@ export class Consumption {
     const worker = options.createWorker(
       {
         tp,
-        positions: this.positions,
+        positions: this.positions.only(tp),
         clock: context.platform.clock,
         toBytes: context.platform.toBytes,
         isPaused: () => options.isPaused(tp),

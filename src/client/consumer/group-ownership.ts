@@ -1,36 +1,31 @@
 /**
- * Gets partitions from a consumer group, one generation after another: joins, fetches the committed offsets, consumes.
+ * Gets partitions from a group with the classic protocol, one generation after another: joins, fetches the committed offsets, consumes.
  * When the group rebalances, it gives all partitions back: it starts no new batches, lets running handlers finish as
  * long as the group waits, commits what they resolved, and only then rejoins.
  */
 import type {
-  CommittedOffset,
   JoinedMember,
   MemberIdentity,
   OffsetToCommit,
   SyncGroupRequest,
 } from '../../group/requests.ts';
-import { BrokerError } from '../../model/errors.ts';
-import type { Term } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
 import { protocolError } from '../error-mapping.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import type { LocalMember, MemberTurn } from '../local-members.ts';
-import { optionalNumber } from '../numbers.ts';
-import { sleep, within } from '../retry.ts';
 import type { Assigner, Assignment } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { decodeMemberAssignment, decodeMemberMetadata } from './assigner-protocol.ts';
 import { PartitionAssigners } from './assigners.ts';
-import { Committer } from './committer.ts';
+import type { Committer } from './committer.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
 import type { Consumption, PartitionStart } from './consumption.ts';
 import { typeOf } from './error-type.ts';
 import { GroupMember } from './group-member.ts';
+import { GroupOffsets, patienceMs, topicsOf } from './group-offsets.ts';
 import type { Generation } from './membership.ts';
 import type { Ownership, OwnershipHost, OwnershipOptions } from './ownership.ts';
-import { groupByTopic, PartitionMap } from './partition-map.ts';
 import { isByRecord } from './run-options.ts';
 import type { TopicsChange } from './subscribed-topics.ts';
 
@@ -40,13 +35,6 @@ interface Turn extends MemberTurn {
   readonly consumption: Consumption;
   readonly committer: Committer;
 }
-
-/** A batch may be minutes of work, which a crash would repeat. */
-const COMMIT_INTERVAL_MS = 1000;
-/** Before a consumer that stops, or joins again, gives up on its last commit. Orchestrators kill after 30 s. */
-const LAST_COMMIT_MS_MAX = 10_000;
-/** Between two questions for offsets that an open transaction may still change. The coordinator waits, too. */
-const UNSTABLE_PAUSE_MS = 100;
 
 /** Errors that tell the member that its generation has ended. The member handles them itself. */
 const MEMBER_ERRORS = new Set([
@@ -62,8 +50,7 @@ export class GroupOwnership implements Ownership, LocalMember {
   private readonly options: OwnershipOptions;
   private readonly context: ConsumerContext;
   private readonly host: OwnershipHost;
-  private readonly commitIntervalMs: number | undefined;
-  private readonly commitThreshold: number | undefined;
+  private readonly offsets: GroupOffsets;
   private readonly member: GroupMember;
   private readonly assigners: readonly Assigner[];
   private readonly firstTurn = deferred<void>();
@@ -80,9 +67,7 @@ export class GroupOwnership implements Ownership, LocalMember {
     this.context = context;
     this.host = host;
     this.groupId = config.groupId!;
-    this.commitThreshold = optionalNumber(options.run, 'autoCommitThreshold', undefined);
-    const usualMs = this.commitThreshold === undefined ? COMMIT_INTERVAL_MS : undefined;
-    this.commitIntervalMs = optionalNumber(options.run, 'autoCommitInterval', usualMs);
+    this.offsets = new GroupOffsets(options);
     const { cluster, logger, settings } = context;
     const { partitionAssigners = [PartitionAssigners.roundRobin] } = config;
     const known = {
@@ -172,7 +157,7 @@ export class GroupOwnership implements Ownership, LocalMember {
       const partitions = Object.entries(assignment).flatMap(([topic, numbers]) =>
         numbers.map((partition) => ({ topic, partition })),
       );
-      const committed = await this.fetchCommitted(partitions, generation);
+      const committed = await this.offsets.fetch(partitions, () => this.adopting === generation);
       // Another rebalance or a stop may have come first.
       if (this.adopting !== generation) return;
       this.begin(generation, committed);
@@ -184,27 +169,13 @@ export class GroupOwnership implements Ownership, LocalMember {
   }
 
   private begin(generation: Generation, committed: readonly PartitionStart[]): void {
-    const { host, context, options } = this;
-    const sought: PartitionStart[] = [];
-    const partitions = committed.map((partition) => {
-      const start = host.takeSeek(partition.tp);
-      if (start === undefined) return partition;
-      const { tp, committed: known } = partition;
-      const moved = { tp, start, ...(known !== undefined && { committed: known }) };
-      sought.push(moved);
-      return moved;
-    });
+    const { host, context, offsets } = this;
+    const { partitions, noteSeeks } = offsets.withSeeks(committed);
+    host.dropSeeks();
     const consumption = host.consume(partitions, () => this.turn?.committer.soon());
     const { positions } = consumption;
-    // As in kafkajs, null means no.
-    const { autoCommit = true } = options.run;
-    const committer = new Committer({
-      clock: context.platform.clock,
-      positions,
-      isAutomatic: autoCommit,
-      intervalMs: this.commitIntervalMs,
-      threshold: this.commitThreshold,
-      commit: (offsets) => this.sendNoted(generation, offsets),
+    const committer = offsets.committer(positions, {
+      commit: (some) => this.send(generation, some),
       failed: (error) => this.commitFailed(error),
     });
     this.turn = {
@@ -214,9 +185,7 @@ export class GroupOwnership implements Ownership, LocalMember {
       refused: (error) => this.refused(generation, error),
     };
     for (const history of context.client.members.histories) history.set(this.turn, this);
-    for (const { tp, start } of sought) {
-      if (typeof start === 'object') positions.resolve(tp, start.offset);
-    }
+    noteSeeks(positions);
     committer.soon();
   }
 
@@ -230,7 +199,7 @@ export class GroupOwnership implements Ownership, LocalMember {
     if (this.stopping) return this.stopping;
     // The partitions are already lost and others read them, so the best we can do is to rejoin soon.
     if (reason === 'lost') this.turn?.committer.close();
-    await this.endTurn(reason === 'lost' ? 0 : this.patienceMs());
+    await this.endTurn(reason === 'lost' ? 0 : patienceMs(this.context.settings));
   }
 
   private async finish(): Promise<void> {
@@ -247,26 +216,10 @@ export class GroupOwnership implements Ownership, LocalMember {
   private async endTurn(waitMsMax?: number): Promise<void> {
     const { turn } = this;
     if (turn === undefined) return;
-    const { logger } = this.context;
     const isIdle = await turn.consumption.stop(waitMsMax);
-    if (!isIdle)
-      logger.warn('A handler did not finish in time; its records will be read again', {});
-    const { platform, cluster } = this.context;
-    const msMax = Math.min(cluster.options.requestTimeoutMs, LAST_COMMIT_MS_MAX);
-    const late = new KafkaJSError('No broker has confirmed it in time.');
-    await within(platform.clock, msMax, turn.committer.finish(), late).catch((error: unknown) =>
-      logger.warn('Could not commit offsets', { error: String(error) }),
-    );
+    await this.offsets.lastCommit(isIdle, turn.committer.finish());
     turn.committer.close();
     if (this.turn === turn) this.turn = undefined;
-  }
-
-  /**
-   * The group waits for `rebalanceTimeout`, and may have started up to one heartbeat ago. Leave time for the commit.
-   */
-  private patienceMs(): number {
-    const { rebalanceTimeout, heartbeatInterval } = this.context.settings;
-    return Math.max(rebalanceTimeout - 2 * heartbeatInterval, rebalanceTimeout / 2);
   }
 
   private assignmentOf(generation: Generation): Assignment {
@@ -292,46 +245,6 @@ export class GroupOwnership implements Ownership, LocalMember {
     }
     const wanted = Object.entries(all).filter(([name]) => topicsSubscribed.includes(name));
     return Object.fromEntries(wanted);
-  }
-
-  private async fetchCommitted(
-    partitions: TopicPartition[],
-    generation: Generation,
-  ): Promise<PartitionStart[]> {
-    if (partitions.length === 0) return [];
-    const offsets = await this.stableOffsets(partitions, generation);
-    const byPartition = new PartitionMap<CommittedOffset>();
-    for (const committed of offsets) byPartition.set(committed, committed);
-    return partitions.map((tp) => {
-      const { offset, leaderEpoch, metadata: note = '' } = byPartition.get(tp) ?? {};
-      if (offset === undefined) return { tp, start: this.host.topics.startOf(tp.topic) };
-      const epoch = leaderEpoch === undefined ? {} : { lastEpoch: leaderEpoch as Term };
-      return { tp, start: { offset, ...epoch }, committed: offset, note };
-    });
-  }
-
-  /** To start before an offset that a transaction is about to commit would repeat its work. Gives up with the generation. */
-  private async stableOffsets(
-    partitions: TopicPartition[],
-    generation: Generation,
-  ): Promise<readonly CommittedOffset[]> {
-    const { groupId } = this;
-    const { cluster, logger, platform } = this.context;
-    for (let isFirst = true; this.adopting === generation; isFirst = false) {
-      const { offsets } = await cluster.request('OffsetFetch', (broker) =>
-        broker.group<'fetch-offsets'>({ kind: 'fetch-offsets', groupId, partitions }),
-      );
-      const unstable = offsets.filter(({ isUnstable }) => isUnstable);
-      if (unstable.length === 0) return offsets;
-      if (isFirst) {
-        logger.warn('Waiting for an open transaction that has offsets of the group', {
-          groupId,
-          partitions: groupByTopic(unstable),
-        });
-      }
-      await sleep(platform.clock, UNSTABLE_PAUSE_MS);
-    }
-    return [];
   }
 
   private async assign(
@@ -365,49 +278,14 @@ export class GroupOwnership implements Ownership, LocalMember {
     }));
   }
 
-  /** The broker may allow shorter notes than ours. They save work after a crash, and no more. */
-  private async sendNoted(mine: Generation, offsets: readonly OffsetToCommit[]): Promise<void> {
-    try {
-      await this.send(mine, offsets);
-    } catch (error) {
-      if (typeOf(error) !== 'OFFSET_METADATA_TOO_LARGE') throw error;
-      await this.send(
-        mine,
-        offsets.map((one) => ({ ...one, metadata: '' })),
-      );
-    }
-  }
-
   private async send(mine: Generation, offsets: readonly OffsetToCommit[]): Promise<void> {
-    const { groupId, generationId, memberId } = mine;
+    const isCurrent = (): boolean => this.member.generation?.generationId === mine.generationId;
     try {
-      await this.context.cluster.request('OffsetCommit', async (broker) => {
-        // Check before each attempt, because a retry may come after the generation has ended.
-        if (this.member.generation?.generationId !== generationId) {
-          throw new BrokerError(
-            'ILLEGAL_GENERATION',
-            'The generation has ended; the offsets were not committed.',
-          );
-        }
-        const answer = await broker.group<'commit-offsets'>({
-          kind: 'commit-offsets',
-          ...identityOf(mine),
-          offsets,
-        });
-        const refused = answer.partitions.find(({ error }) => error !== undefined);
-        if (refused) throw new BrokerError(refused.error!);
-      });
+      await this.offsets.send(offsets, () => (isCurrent() ? identityOf(mine) : undefined));
     } catch (error) {
       this.refused(mine, error);
       throw error;
     }
-    const payload = {
-      groupId,
-      memberId,
-      groupGenerationId: generationId,
-      topics: topicsOf(offsets),
-    };
-    this.context.emitter.emit('consumer.commit_offsets', payload);
   }
 
   private refused({ generationId }: Generation, error: unknown): void {
@@ -454,15 +332,4 @@ function identityOf({
 }: Generation): MemberIdentity {
   const instance = groupInstanceId === undefined ? {} : { groupInstanceId };
   return { groupId, generationId, memberId, ...instance };
-}
-
-function topicsOf(offsets: readonly OffsetToCommit[]): Offsets['topics'] {
-  const byPartition = new PartitionMap<string>();
-  for (const committed of offsets) byPartition.set(committed, String(committed.offset));
-  return groupByTopic(offsets).map(({ topic, partitions }) => ({
-    topic,
-    partitions: partitions.map((partition) => {
-      return { partition, offset: byPartition.get({ topic, partition })! };
-    }),
-  }));
 }

@@ -2,14 +2,15 @@
 import type { ClientContext } from '../context.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { assembleConsumer } from './assemble.ts';
-import { GroupOwnership } from './group-ownership.ts';
+import { checkProtocol, groupOwnership } from './group-protocol.ts';
 import { OwnPartitions } from './own-partitions.ts';
 
 export { createAssignerProtocol, PartitionAssigners } from './assigners.ts';
 
 /** Makes a consumer, in a group if the config names one. */
 export function createConsumer(client: ClientContext, config: ConsumerConfig = {}): Consumer {
+  checkProtocol(config);
   return assembleConsumer(client, config, (options) =>
-    config.groupId === undefined ? new OwnPartitions(options) : new GroupOwnership(options),
+    config.groupId === undefined ? new OwnPartitions(options) : groupOwnership(options),
   );
 }

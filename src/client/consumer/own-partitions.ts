@@ -21,6 +21,7 @@ export class OwnPartitions implements Ownership {
       tp,
       start: this.host.takeSeek(tp) ?? start,
     }));
+    this.host.dropSeeks();
     this.consumption = this.host.consume(starts, () => undefined);
   }
 

@@ -16,6 +16,8 @@ export interface OwnershipHost {
   readonly assigned: readonly PartitionStart[] | undefined;
   /** A `seek` that waits for its partition, once. */
   takeSeek(tp: TopicPartition): FeedStart | undefined;
+  /** The assignment is complete. Seeks that still wait were for partitions of other consumers. */
+  dropSeeks(): void;
   /** Begins to consume. `progressed`: there may be something to commit. */
   consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption;
   /** The handlers at work on a partition, also those that earlier assignments gave up. */
@@ -32,6 +34,8 @@ export interface Ownership {
   start(): Promise<void>;
   /** Waits for the handlers, commits, and gives the partitions back. Never rejects. */
   stop(): Promise<void>;
+  /** Whether the partition may still come with the assignment that is under way. */
+  awaits?(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;
   commitIfDue(): Promise<void>;
   /** Undefined when nothing is due. */

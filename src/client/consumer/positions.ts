@@ -44,6 +44,24 @@ export class Positions {
     });
   }
 
+  /** The partition is given back. */
+  remove(tp: TopicPartition): void {
+    this.entries.delete(tp);
+  }
+
+  /** For the partition's worker. A handler that outlives the partition cannot move it when it is added again. */
+  only(tp: TopicPartition): Positions {
+    const view = new Positions();
+    view.entries.set(tp, this.entries.get(tp)!);
+    return view;
+  }
+
+  /** Whether the application has got further than the group knows. */
+  isUncommitted(tp: TopicPartition): boolean {
+    const entry = this.entries.get(tp);
+    return entry?.resolved !== undefined && entry.resolved !== entry.committed;
+  }
+
   /** From now on `records` says what is resolved. */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);

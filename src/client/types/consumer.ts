@@ -15,6 +15,11 @@ export interface ConsumerConfig {
   /** Without it, the consumer reads all partitions, or those of `assign()`, and commits nothing. */
   groupId?: string;
   /**
+   * `'consumer'`: the brokers assign, and a rebalance stops only the partitions that move. With `partitionAssigners`, and where brokers or the group cannot have it, the consumer uses `'classic'`.
+   * @default 'classic'
+   */
+  groupProtocol?: 'consumer' | 'classic';
+  /**
    * Makes a static member, which keeps its partitions if it returns within `sessionTimeout`. A second member with the same id ends the first one with `FENCED_INSTANCE_ID`.
    */
   groupInstanceId?: string;

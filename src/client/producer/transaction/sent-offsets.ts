@@ -91,7 +91,9 @@ export class SentOffsets {
     // The transaction may hold records from an earlier generation, and their new owner reads them too.
     const isStale = [...this.history].some(
       ([turn, member]) =>
-        turn !== member.turn && readers.includes(member) && (member === owner || turn.owns(tp)),
+        turn !== member.turn &&
+        readers.includes(member) &&
+        ((member === owner && !turn.isPart) || turn.owns(tp)),
     );
     if (owner && !isStale && !readers.some((member) => member.hasZombie(tp))) return owner.turn;
     throw protocolError(

@@ -1,0 +1,79 @@
+/** Chooses the protocol with which a consumer is a member of its group. */
+import type { OffsetToCommit } from '../../group/requests.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { ConsumerConfig } from '../types/consumer.ts';
+import type { Offsets } from '../types/producer.ts';
+import type { Consumption } from './consumption.ts';
+import { GroupOwnership } from './group-ownership.ts';
+import { IncrementalOwnership } from './incremental/ownership.ts';
+import type { Ownership, OwnershipOptions } from './ownership.ts';
+import type { TopicsChange } from './subscribed-topics.ts';
+
+export function checkProtocol({ groupProtocol }: ConsumerConfig): void {
+  if (['consumer', 'classic'].includes(groupProtocol ?? 'classic')) return;
+  throw new KafkaJSNonRetriableError(
+    `Invalid groupProtocol '${String(groupProtocol)}': it must be 'consumer' or 'classic'.`,
+  );
+}
+
+export function groupOwnership(options: OwnershipOptions): Ownership {
+  const { groupProtocol, partitionAssigners } = options.config;
+  const isNew = groupProtocol === 'consumer' && !partitionAssigners;
+  return isNew ? new NewOrClassic(options) : new GroupOwnership(options);
+}
+
+/** The new protocol, until a join is refused because brokers or group cannot have it. The next run tries it again. */
+class NewOrClassic implements Ownership {
+  private current: Ownership;
+  private classicStart: Promise<void> | undefined;
+
+  constructor(options: OwnershipOptions) {
+    this.current = new IncrementalOwnership(options, (reason) => {
+      options.context.logger.info('Using the classic group protocol', { reason });
+      this.current = new GroupOwnership(options);
+      this.classicStart = this.current.start();
+    });
+  }
+
+  get consumption(): Consumption | undefined {
+    return this.current.consumption;
+  }
+
+  async start(): Promise<void> {
+    await this.current.start();
+    await this.classicStart;
+  }
+
+  stop(): Promise<void> {
+    return this.current.stop();
+  }
+
+  awaits(tp: TopicPartition): boolean {
+    return this.current.awaits?.(tp) === true;
+  }
+
+  topicsChanged(change: TopicsChange): void {
+    this.current.topicsChanged(change);
+  }
+
+  commitIfDue(): Promise<void> {
+    return this.current.commitIfDue();
+  }
+
+  autoCommitIfDue(): Promise<void> | undefined {
+    return this.current.autoCommitIfDue();
+  }
+
+  commit(offsets: readonly OffsetToCommit[]): Promise<void> {
+    return this.current.commit(offsets);
+  }
+
+  commitResolved(): Promise<void> {
+    return this.current.commitResolved();
+  }
+
+  uncommittedOffsets(): Offsets {
+    return this.current.uncommittedOffsets();
+  }
+}

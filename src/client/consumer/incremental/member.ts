@@ -1,0 +1,114 @@
+/** Carries out what membership.ts decides: its heartbeats and its timer. The effects on partitions go to the owner. */
+import type { ConsumerHeartbeatRequest, MemberIdentity } from '../../../group/requests.ts';
+import { BrokerError } from '../../../model/errors.ts';
+import type { Timer } from '../../../platform/clock.ts';
+import { type Deferred, deferred } from '../../deferred.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
+import type { FlotillaConnection } from '../../open-connection.ts';
+import { asKafkaJSError, type ConsumerContext } from '../consumer-context.ts';
+import {
+  IncrementalMembership,
+  type IncrementalOptions,
+  type MemberEffect,
+  type MemberInput,
+} from './membership.ts';
+
+export type OwnerEffect = Exclude<MemberEffect, { kind: 'heartbeat' | 'leave' }>;
+
+export class IncrementalMember {
+  private readonly context: ConsumerContext;
+  private readonly membership: IncrementalMembership;
+  private readonly tell: (effect: OwnerEffect) => void;
+  private timer: Timer | undefined;
+  private unlisten: (() => void) | undefined;
+  private nextAnswer: Deferred<void> | undefined;
+
+  constructor(
+    context: ConsumerContext,
+    options: IncrementalOptions,
+    tell: (effect: OwnerEffect) => void,
+  ) {
+    this.context = context;
+    this.membership = new IncrementalMembership(options);
+    this.tell = tell;
+  }
+
+  get identity(): MemberIdentity | undefined {
+    return this.membership.identity;
+  }
+
+  start(): void {
+    // A heartbeat that waits at the old broker would keep that one from stopping, or never be answered.
+    this.unlisten = this.context.cluster.onConnection({
+      connected: () => this.step({ kind: 'doubt' }),
+      refused: () => undefined,
+    });
+    this.step({ kind: 'start' });
+  }
+
+  /** Sends a full heartbeat at once, unless one was asked for already. Resolves when it has ended, in whatever way. */
+  compare(): Promise<void> {
+    if (this.identity === undefined) return Promise.resolve();
+    if (this.nextAnswer) return this.nextAnswer.promise;
+    this.nextAnswer = deferred();
+    this.step({ kind: 'doubt' });
+    return this.nextAnswer.promise;
+  }
+
+  step(input: MemberInput): void {
+    const { clock } = this.context.platform;
+    for (const effect of this.membership.step(input, clock.monotonic())) {
+      if (effect.kind === 'heartbeat') void this.beat(effect.request, effect.body);
+      else if (effect.kind !== 'leave') this.tell(effect);
+    }
+    this.timer?.cancel();
+    const atMs = this.membership.nextTickMs();
+    if (atMs === undefined) return;
+    const delayMs = Math.max(atMs - clock.monotonic(), 0);
+    this.timer = clock.setTimer(delayMs, () => this.step({ kind: 'tick' }));
+  }
+
+  /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
+  async leave(): Promise<void> {
+    const { cluster, logger, platform } = this.context;
+    const [farewell] = this.membership.step({ kind: 'leave' }, platform.clock.monotonic());
+    this.timer?.cancel();
+    this.unlisten?.();
+    const connection = cluster.currentConnection();
+    if (farewell?.kind !== 'leave' || connection === undefined) return;
+    await this.send(connection, farewell.body).catch((error: unknown) =>
+      logger.debug('Could not leave the group', { error: String(error) }),
+    );
+  }
+
+  private async beat(request: number, body: ConsumerHeartbeatRequest): Promise<void> {
+    const { cluster, emitter } = this.context;
+    const asked = this.nextAnswer;
+    let input: MemberInput;
+    try {
+      const connection = await cluster.connection();
+      // A join that follows the farewell would leave a member behind.
+      if (!this.membership.isAwaited(request)) throw new KafkaJSError('It is outdated.');
+      const response = await this.send(connection, body);
+      const { memberId, memberEpoch: groupGenerationId } = response;
+      emitter.emit('consumer.heartbeat', { groupId: body.groupId, memberId, groupGenerationId });
+      input = { kind: 'answered', request, response };
+    } catch (cause) {
+      const known = asKafkaJSError(cause);
+      const error = known instanceof KafkaJSError ? known : new KafkaJSNonRetriableError(known);
+      input = { kind: 'refused', request, error };
+    }
+    this.step(input);
+    if (asked === this.nextAnswer) this.nextAnswer = undefined;
+    asked?.resolve();
+  }
+
+  private send(connection: FlotillaConnection, body: ConsumerHeartbeatRequest) {
+    return this.context.cluster.send('ConsumerGroupHeartbeat', connection, async (broker) => {
+      if (!broker.hello.features.includes('consumer-protocol')) {
+        throw new BrokerError('UNSUPPORTED_VERSION', 'The broker is too old for this protocol.');
+      }
+      return broker.group<'consumer-heartbeat'>(body);
+    });
+  }
+}
