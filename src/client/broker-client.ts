@@ -18,6 +18,7 @@ import type {
   GroupRequestOf,
   GroupResponseOf,
 } from '../group/requests.ts';
+import type { ShareRequestKind, ShareRequestOf, ShareResponseOf } from '../share/requests.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
@@ -39,6 +40,7 @@ import {
 import { helloFromWire, type ServerHello } from './hello.ts';
 import { Liveness, transferMs } from './liveness.ts';
 import { PendingRequests } from './pending-requests.ts';
+import type { AskShare } from './share/ask.ts';
 import { splitBatches } from './split-batches.ts';
 import type { SubscribeOptions, Subscription } from './subscription.ts';
 import { Subscriptions } from './subscriptions.ts';
@@ -53,6 +55,8 @@ export interface BrokerClientOptions {
   readonly silenceMsMax: number;
   /** Without it, `transaction` rejects. */
   readonly transactionCodec?: TransactionCodec | undefined;
+  /** Without it, `share` rejects. */
+  readonly askShare?: AskShare | undefined;
 }
 
 /** The handshake asks the broker for nothing that it does not know. */
@@ -287,6 +291,18 @@ export class BrokerClient implements api.BrokerApi {
     throw this.breakOff(`the broker answered ${request.kind} with a response to ${response.kind}`);
   }
 
+  async share<Kind extends ShareRequestKind>(
+    request: ShareRequestOf<Kind>,
+  ): Promise<ShareResponseOf<Kind>> {
+    const { askShare } = this.options;
+    if (askShare !== undefined) return askShare(this, request);
+    throw new BrokerError('UNSUPPORTED_VERSION', 'Share groups need flotilla/client.');
+  }
+
+  shareBytes(share: Uint8Array, waitMs: number): Promise<Uint8Array> {
+    return this.call('share', { share }, this.timeoutMs(waitMs));
+  }
+
   async findCoordinator(groupId: string): Promise<api.BrokerDescription> {
     return responses.brokerDescription.fromWire(
       await this.call('findCoordinator', { findCoordinator: { groupId } }),
@@ -409,6 +425,7 @@ const SYNC_MS_MAX = 300_000;
 
 function membersWaitMsOf(request: GroupRequest): number {
   if (request.kind === 'join') return request.rebalanceTimeoutMs;
+  if (request.kind === 'consumer-heartbeat') return request.waitMs ?? 0;
   return request.kind === 'sync' ? SYNC_MS_MAX : 0;
 }
 

@@ -5,6 +5,7 @@ import { browserPlatform } from './browser-platform.ts';
 import { createAssignerProtocol } from './consumer/index.ts';
 import { Kafka as IsomorphicKafka } from './kafka.ts';
 import { createPartitioners } from './producer/partitioners.ts';
+import type { AskShare } from './share/ask.ts';
 import { transactionCodec } from './transaction-codec.ts';
 import type { KafkaConfig } from './types/config.ts';
 
@@ -21,10 +22,13 @@ export const Partitioners = createPartitioners(browserPlatform.random);
 export const AssignerProtocol = createAssignerProtocol(browserPlatform.toBytes);
 export * from './public.ts';
 
+const askShare: AskShare = async (connection, request) =>
+  (await import('./share/index.ts')).askShare(connection, request);
+
 export const connect: typeof plain.connect = (url, options) =>
-  plain.connect(url, { transactionCodec, ...options });
+  plain.connect(url, { transactionCodec, askShare, ...options });
 export const connectAny: typeof plain.connectAny = (urls, options) =>
-  plain.connectAny(urls, { transactionCodec, ...options });
+  plain.connectAny(urls, { transactionCodec, askShare, ...options });
 export type { ConnectOptions, CreateSocket, FlotillaConnection } from './open-connection.ts';
 export type { ServerHello, ServerLimits } from './hello.ts';
 export type * from '../broker/api.ts';

@@ -6,6 +6,7 @@ import {
   type ConnectOptions as CommonConnectOptions,
   type FlotillaConnection,
 } from './open-connection.ts';
+import { askShare } from './share/ask.ts';
 import { systemClock } from './system-clock.ts';
 import { transactionCodec } from './transaction-codec.ts';
 import type { TLSOptions } from './types/tls.ts';
@@ -15,7 +16,7 @@ export interface ConnectOptions extends CommonConnectOptions {
   readonly ssl?: boolean | TLSOptions | undefined;
 }
 
-const USUAL = { clock: systemClock, transactionCodec };
+const USUAL = { clock: systemClock, transactionCodec, askShare };
 
 /** `ws://host:port`, `wss://host:port`, `http://host:port` or `host:port`. Rejects with a BrokerError. */
 export function connect(url: string, options: ConnectOptions = {}): Promise<FlotillaConnection> {

@@ -1,5 +1,5 @@
 /** Connecting, on whatever sockets: connection.ts and browser.ts say which. */
-import type { BrokerApi } from '../broker/api.ts';
+import type { BrokerApi, ShareApi } from '../broker/api.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
@@ -7,6 +7,7 @@ import { BrokerClient } from './broker-client.ts';
 import type { ServerHello } from './hello.ts';
 import { isLoginRefused } from './login/is-refused.ts';
 import type { Login, LoginSettings } from './login/login.ts';
+import type { AskShare } from './share/ask.ts';
 import type { SubscribeOptions, Subscription } from './subscription.ts';
 import type { TransactionCodec } from './transaction-codec.ts';
 import type { Watch, WatchOptions } from './views.ts';
@@ -29,6 +30,8 @@ export interface ConnectOptions extends LoginOptions {
   readonly clock?: Clock;
   /** Every build but `core` brings it along. */
   readonly transactionCodec?: TransactionCodec;
+  /** `connect` of `flotilla/client` brings it along. */
+  readonly askShare?: AskShare;
 }
 
 /** Here nothing has a clock of its own: connection.ts and browser.ts bring the system's. */
@@ -38,7 +41,7 @@ export type TimedConnectOptions = ConnectOptions & {
   readonly login?: Login | undefined;
 };
 
-export interface FlotillaConnection extends BrokerApi {
+export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly hello: ServerHello;
   /** The URL of the broker, as given to `connect`. */
   readonly url: string;
@@ -46,6 +49,8 @@ export interface FlotillaConnection extends BrokerApi {
   readonly closed: Promise<string>;
   /** Takes a ClusterRequest of cluster.proto, and gives the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
+  /** Takes a ShareRequest of share.proto that may wait so long, and gives the ShareResponse. */
+  shareBytes(request: Uint8Array, waitMs: number): Promise<Uint8Array>;
   /** The records of one partition as they are committed, pushed as long as there is credit. */
   subscribe(request: SubscribeOptions): Subscription;
   /** A JSON view of HTTP, such as `/v1/topics`, whenever it changes. Throws if the connection has ended. */
@@ -80,6 +85,7 @@ export async function openConnection(
     requestTimeoutMs,
     silenceMsMax,
     transactionCodec: options.transactionCodec,
+    askShare: options.askShare,
   });
   const abandon = (): void => void client.close();
   const unlisten = onAbort(signal, abandon);

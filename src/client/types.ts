@@ -6,5 +6,6 @@ export type * from './types/tls.ts';
 export type * from './types/events.ts';
 export type * from './types/producer.ts';
 export type * from './types/consumer.ts';
+export type * from './types/share.ts';
 export type * from './types/admin.ts';
 export type * from './types/read.ts';

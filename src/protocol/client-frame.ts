@@ -45,6 +45,7 @@ export const REQUEST_KINDS = [
   'watch',
   'unwatch',
   'transaction',
+  'share',
 ] as const satisfies readonly (keyof Request)[];
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

@@ -44,6 +44,7 @@ export async function simulate(
   await installNatives(traceLogger(() => undefined, {}));
   // A consumer could not load it in virtual time.
   await import('../client/consumer/by-record.ts');
+  await import('../client/share/index.ts');
   for (const seed of seedsOf(options)) {
     try {
       await runOnce(options, seed, test);

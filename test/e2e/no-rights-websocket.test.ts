@@ -261,6 +261,7 @@ const FRAMES: Readonly<
     outcome: ON_GROUP,
   },
   group: { asks: Object.values(GROUP), outcome: ON_GROUP },
+  share: { asks: [], outcome: ON_GROUP },
   // Most are about the cluster; a history is about a topic or a group.
   administer: { asks: Object.values(CLUSTER), outcome: 'AUTHORIZATION_FAILED' },
 };

@@ -20,6 +20,7 @@ const PURE = [
   'sim',
   'storage',
   'transaction',
+  'share',
 ];
 /** With all that they import: the sessions of the doors and the core of the client. The rest of their folders is not pure. */
 const PURE_FILES = ['client/kafka.ts', 'gateway/kafka', 'gateway/ws/session.ts'];

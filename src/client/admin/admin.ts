@@ -9,6 +9,7 @@ import * as offsets from './offsets.ts';
 import * as topics from './topics.ts';
 
 const ADMIN_EVENTS: AdminEvents = clientEvents('admin');
+const share = () => import('../share/index.ts');
 
 export function createAdmin(context: ClientContext, config: AdminConfig): Admin {
   const { cluster, emitter, logger } = createParts(context, {
@@ -43,6 +44,12 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     listGroups: () => groups.listGroups(cluster),
     describeGroups: (groupIds) => groups.describeGroups(cluster, groupIds),
     deleteGroups: (groupIds) => groups.deleteGroups(cluster, groupIds),
+    describeShareGroup: async (groupId) => (await share()).describeShareGroup(cluster, groupId),
+    fetchShareGroupOffsets: async (asked) => (await share()).fetchShareGroupOffsets(cluster, asked),
+    setShareGroupOffsets: async (asked) => (await share()).setShareGroupOffsets(cluster, asked),
+    resetShareGroupOffsets: async (asked) => (await share()).resetShareGroupOffsets(cluster, asked),
+    deleteShareGroupOffsets: async (asked) =>
+      (await share()).deleteShareGroupOffsets(cluster, asked),
     deleteTopicRecords: () => missing('delete records before an offset', 'set retention instead'),
     createAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
     describeAcls: () => missing('manage access control lists', 'use npx flotilla acl'),

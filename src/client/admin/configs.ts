@@ -60,7 +60,8 @@ export async function alterConfigs(
   for (const { type, name, configEntries } of resources) {
     const wanted = configsOf(name, configEntries);
     if (type === ConfigResourceTypes.GROUP) {
-      await (await import('./group-configs.ts')).replaceGroupConfigs(cluster, name, wanted);
+      const { changeGroupConfigs } = await import('./group-configs.ts');
+      await changeGroupConfigs(cluster, name, wanted, { replacesAll: true });
       continue;
     }
     const set = (await topicEntries(cluster, name)).filter(({ source }) => source === 'topic');

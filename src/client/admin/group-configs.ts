@@ -12,14 +12,15 @@ export async function groupEntries(cluster: Cluster, groupId: string): Promise<G
   return JSON.parse(groupConfigs?.configs ?? '[]') as GroupConfigEntry[];
 }
 
-/** What `configs` does not name goes back to its default. */
-export async function replaceGroupConfigs(
+/** With `replacesAll`, what `configs` does not name goes back to its default. */
+export async function changeGroupConfigs(
   cluster: Cluster,
   groupId: string,
   configs: Readonly<Record<string, string>>,
+  { replacesAll = false } = {},
 ): Promise<void> {
   const changes = Object.entries(configs).map(([name, value]) => ({ name, value }));
-  const changeGroupConfigs = { groupId, changes, replacesAll: true };
-  const request = ClusterRequest.encode({ changeGroupConfigs }).finish();
+  const change = { groupId, changes, replacesAll };
+  const request = ClusterRequest.encode({ changeGroupConfigs: change }).finish();
   await cluster.request('AlterConfigs', (broker) => broker.administer(request));
 }

@@ -107,8 +107,16 @@ export async function setOffsets(
 
 export async function resetOffsets(
   cluster: Cluster,
-  { groupId, topic, earliest = false }: Parameters<Admin['resetOffsets']>[0],
+  request: Parameters<Admin['resetOffsets']>[0],
 ): Promise<void> {
+  await setOffsets(cluster, await endsOf(cluster, request));
+}
+
+/** What a reset sets: the same end of each partition. */
+export async function endsOf(
+  cluster: Cluster,
+  { groupId, topic, earliest = false }: Parameters<Admin['resetOffsets']>[0],
+): Promise<Parameters<Admin['setOffsets']>[0]> {
   checkName('groupId', groupId);
   checkName('topic', topic);
   const offset = String(earliest ? EARLIEST : LATEST);
@@ -116,7 +124,7 @@ export async function resetOffsets(
     partition,
     offset,
   }));
-  await setOffsets(cluster, { groupId, topic, partitions });
+  return { groupId, topic, partitions };
 }
 
 /** Commits the end of each partition where nothing was committed, as kafkajs does. */
@@ -154,7 +162,7 @@ async function commitWithoutMember(
   });
 }
 
-async function resolveOffset(
+export async function resolveOffset(
   cluster: Cluster,
   tp: TopicPartition,
   start: ReturnType<typeof startOf>,

@@ -19,6 +19,7 @@ import type {
 import type { GivenNumber } from './bytes.ts';
 import type { PartitionMetadata, PartitionOffset } from './producer.ts';
 import type { GroupDescription } from './group.ts';
+import type { ShareGroupDescription, SharePartitionOffsets } from './share.ts';
 
 export interface AdminConfig {
   retry?: RetryOptions;
@@ -248,7 +249,25 @@ export interface Admin {
   ): RemoveInstrumentationEventListener<Type>;
   readonly events: AdminEvents;
 
-  /** Ours. */
+  /** Ours, like all that follows. Rejects with GROUP_ID_NOT_FOUND if there is no such share group. */
+  describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
+  /** How far the group is in each partition. `withRecords` also asks the leaders who holds what. */
+  fetchShareGroupOffsets(options: {
+    groupId: string;
+    withRecords?: boolean;
+  }): Promise<{ topic: string; partitions: SharePartitionOffsets[] }[]>;
+  /** Forgets all attempts in these partitions. Like the next two, only while the group has no members. */
+  setShareGroupOffsets(options: {
+    groupId: string;
+    topic: string;
+    partitions: GivenOffset[];
+  }): Promise<void>;
+  resetShareGroupOffsets(options: {
+    groupId: string;
+    topic: string;
+    earliest?: boolean;
+  }): Promise<void>;
+  deleteShareGroupOffsets(options: { groupId: string; topics: string[] }): Promise<void>;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
 }

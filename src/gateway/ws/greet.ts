@@ -8,7 +8,13 @@ import type { SharedViews } from '../shared-views.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Login } from './login.ts';
 
-const FEATURES = ['subscriptions', 'authentication', 'transactions'];
+const FEATURES = [
+  'subscriptions',
+  'authentication',
+  'transactions',
+  'consumer-protocol',
+  'share-groups',
+];
 /** Where there are views. */
 const WATCH = 'watch';
 

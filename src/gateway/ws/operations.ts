@@ -19,7 +19,7 @@ import { brokerThrough, clusterThrough, type Way } from '../addresses.ts';
 import type { SessionLimits } from './limits.ts';
 
 /** The others are the session's own. */
-export type Operation = Exclude<RequestKind, SessionKind>;
+export type Operation = Exclude<RequestKind, SessionKind | 'share'>;
 type SessionKind =
   ('hello' | 'authenticate') | ('subscribe' | 'addCredit' | 'unsubscribe') | ('watch' | 'unwatch');
 export interface OperationContext {

@@ -53,6 +53,7 @@ import { answerError, answerOperation, type Answer } from './operations.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
 import { Outbox } from '../outbox.ts';
 import { SessionAccess } from '../session-access.ts';
+import { ShareCalls } from './share-calls.ts';
 import { Throttle } from '../throttle.ts';
 import type { SessionMeter } from './session-meter.ts';
 import type { SharedFetches } from '../shared-fetches.ts';
@@ -112,6 +113,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly inFlight: InFlight;
   private readonly subscriptions: Subscriptions;
   private readonly watches: Watches;
+  private readonly shares: ShareCalls;
   private readonly gone = new AbortController();
   private readonly held = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
   private state: 'greeting' | 'open' | 'draining' | 'ended' = 'greeting';
@@ -155,6 +157,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       ...{ access: this.access.rights, principal: this.access.principal },
     });
     this.watches = new Watches({ clock, limits, views, viewer }, this);
+    this.shares = new ShareCalls({
+      ...{ signal: this.gone.signal, host: remote.host, waitMsMax: limits.waitMsMax },
+      fetchShare: (bytes) => this.inFlight.fetchShare(bytes, this.outbox.unsentBytes),
+    });
     this.outbox = new Outbox(connection, clock, limits, {
       giveUp: (reason) => this.end(CLOSE.tryAgainLater, reason),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
@@ -305,6 +311,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private begin(kind: RequestKind, correlationId: number, message: ClientMessage): void {
     this.modules.meter.requested(kind);
     let fetchBytes = 0;
+    let countsAs = kind;
     let partition: TopicPartition | undefined;
     let answer: Promise<Answer>;
     const startedMs = this.modules.clock.monotonic();
@@ -314,18 +321,22 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (kind === 'addCredit') return this.subscriptions.addCredit(frame);
       fetchBytes = this.admitFetch(frame);
       if (frame.produce) partition = partitionFromWire(frame.produce);
-      answer = this.dispatch(kind, frame);
+      if (kind === 'share') {
+        const request = this.shares.admit(frame.share!);
+        if (request.kind === 'fetch') [countsAs, fetchBytes] = ['fetch', request.bytesMax];
+        answer = this.shares.answer(this.broker(), correlationId, request);
+      } else answer = this.dispatch(kind, frame);
     } catch (error) {
       return this.fail(kind, correlationId, error);
     }
     // The functions below must not refer to the message: while they are held, its memory counts as free.
     const { size } = message;
-    this.inFlight.add(correlationId, { kind, frameBytes: size, fetchBytes, partition });
+    this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     const takenMs = this.modules.clock.monotonic() - startedMs;
     answer.then(
       (chunks) => {
         this.inFlight.carriedOut(correlationId);
-        this.throttle.hold(this.clientName, usedBy(kind, size, { chunks, takenMs }), () =>
+        this.throttle.hold(this.clientName, usedBy(countsAs, size, { chunks, takenMs }), () =>
           this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
         );
       },
@@ -336,8 +347,11 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     );
   }
 
-  private dispatch(kind: Exclude<RequestKind, 'addCredit'>, frame: ClientFrame): Promise<Answer> {
-    const { limits, way, consoleWrites } = this.modules;
+  private dispatch(
+    kind: Exclude<RequestKind, 'addCredit' | 'share'>,
+    frame: ClientFrame,
+  ): Promise<Answer> {
+    const { limits, way } = this.modules;
     switch (kind) {
       case 'hello':
         return this.greet(frame);
@@ -354,16 +368,19 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         this.watches.unwatch(frame.unwatch!.watch ?? 0);
         return Promise.resolve(encodeResponse(frame.correlationId, { unwatch: {} }));
       default: {
-        const broker = brokerFor(this.clientName, this.access.broker, consoleWrites);
         const { host } = this.connection.remote;
-        return answerOperation(broker, kind, frame, {
+        return answerOperation(this.broker(), kind, frame, {
           limits,
-          signal: this.gone.signal,
+          signal: this.lifetime,
           host,
           way,
         });
       }
     }
+  }
+
+  private broker(): BrokerApi {
+    return brokerFor(this.clientName, this.access.broker, this.modules.consoleWrites);
   }
 
   /** Limits a fetch to what the connection may have in flight. Returns the bytes to account for. */
@@ -435,7 +452,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private stopWhenDrained(): void {
     const isIdle = this.inFlight.promised === 0 && this.held.size === 0;
-    if (this.state === 'draining' && isIdle) this.stop();
+    if (this.state === 'draining' && isIdle && !this.shares.mayHoldRecords) this.stop();
   }
 
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {

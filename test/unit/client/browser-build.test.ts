@@ -11,8 +11,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 61.5 * KIB,
-  browser: 71 * KIB,
+  light: 62.5 * KIB,
+  browser: 78 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
@@ -23,6 +23,9 @@ describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
       inputs.filter((file) => /node_modules|protocol\/generated\/\w+\.js|\/node\//.test(file)),
     ).toEqual([]);
     expect(inputs.length).toBeGreaterThan(20);
+    // The facade only checks options; the worker is loaded with its first call.
+    const ofQueues = inputs.filter((file) => /\/share[/-]/.test(file));
+    expect(ofQueues).toEqual(entry === 'browser' ? ['src/client/share/consumer.ts'] : []);
     if (entry === 'core')
       expect(inputs.filter((file) => /client\/(admin|consumer|producer)\//.test(file))).toEqual([]);
   });

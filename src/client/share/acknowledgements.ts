@@ -1,0 +1,180 @@
+/**
+ * Tells the brokers what became of the records that one connection has acquired. What comes while a request is under way
+ * travels with the next. An acknowledgement is repeated until it is stored, or until its lock is known to be lost.
+ */
+import { ERRORS } from '../../model/errors.ts';
+import type { Timer } from '../../platform/clock.ts';
+import type {
+  AcknowledgeType,
+  Acknowledgement,
+  Problem,
+  SharedPartition,
+} from '../../share/requests.ts';
+import { typeOf } from '../consumer/error-type.ts';
+import type { FlotillaConnection } from '../open-connection.ts';
+import { isRetriable } from '../retry.ts';
+import { askShare } from './ask.ts';
+import { type MemberContext, pauseMs } from './context.ts';
+
+export interface Verdict {
+  readonly type: AcknowledgeType;
+  readonly afterMs?: number | undefined;
+  readonly reason?: string | undefined;
+}
+
+export interface Entry {
+  readonly partition: SharedPartition;
+  readonly offset: number;
+  readonly verdict: Verdict;
+  /** When the lock ends, by the monotonic clock. */
+  readonly untilMs: number;
+  readonly done: (isStored: boolean) => void;
+}
+
+/** More than one, so that a partition without a leader does not hold up the others. */
+const IN_FLIGHT_MAX = 3;
+/** With the longest reasons, a request stays below what a broker takes. */
+const ENTRIES_MAX = 500;
+
+export class Acknowledgements {
+  private readonly context: MemberContext;
+  private readonly connection: FlotillaConnection;
+  private readonly open = new Set<Entry>();
+  private readonly timers = new Set<Timer>();
+  private queue: Entry[] = [];
+  private inFlight = 0;
+  private isDue = false;
+  private isClosed = false;
+
+  constructor(context: MemberContext, connection: FlotillaConnection) {
+    this.context = context;
+    this.connection = connection;
+  }
+
+  /** How many have no outcome yet. */
+  get size(): number {
+    return this.open.size;
+  }
+
+  add(entry: Entry): void {
+    if (this.isClosed) return entry.done(false);
+    this.open.add(entry);
+    this.queue.push(entry);
+    if (this.isDue) return;
+    this.isDue = true;
+    // Handlers that end together share a request.
+    void Promise.resolve().then(() => {
+      this.isDue = false;
+      this.flush();
+    });
+  }
+
+  /** The locks are gone. */
+  close(): void {
+    this.isClosed = true;
+    this.queue = [];
+    for (const timer of this.timers) timer.cancel();
+    this.finish([...this.open], false);
+  }
+
+  private flush(): void {
+    while (this.inFlight < IN_FLIGHT_MAX && this.queue.length > 0) {
+      this.inFlight += 1;
+      void this.send(this.takeByPartition(), 0).then(() => {
+        this.inFlight -= 1;
+        this.flush();
+      });
+    }
+  }
+
+  /** After a change of leaders, a worker may have had a record twice. One request cannot name it twice. */
+  private takeByPartition(): Entry[][] {
+    const groups = new Map<string, Map<number, Entry>>();
+    for (const entry of this.queue.splice(0, ENTRIES_MAX)) {
+      const key = keyOf(entry.partition);
+      const group = groups.get(key) ?? new Map<number, Entry>();
+      groups.set(key, group);
+      if (group.has(entry.offset)) this.queue.push(entry);
+      else group.set(entry.offset, entry);
+    }
+    return [...groups.values()].map((one) => [...one.values()].sort((a, b) => a.offset - b.offset));
+  }
+
+  /** Never rejects. */
+  private async send(groups: readonly Entry[][], failures: number): Promise<void> {
+    const { cluster, groupId, memberId } = this.context;
+    const partitions = groups.map((entries) => ({
+      ...entries[0]!.partition,
+      acknowledgements: rangesOf(entries),
+    }));
+    const request = { kind: 'acknowledge', groupId, memberId, partitions } as const;
+    let problems: readonly (Refusal | undefined)[];
+    try {
+      const answer = await cluster.send('ShareAcknowledge', this.connection, (broker) =>
+        askShare<'acknowledge'>(broker, request),
+      );
+      problems = groups.map((_, at) => refusalOf(answer.partitions[at]!.error));
+    } catch (error) {
+      const refusal = { name: typeOf(error), message: String(error), passes: isRetriable(error) };
+      problems = groups.map(() => refusal);
+    }
+    for (const [at, entries] of groups.entries()) this.answered(entries, problems[at], failures);
+  }
+
+  private answered(entries: Entry[], refusal: Refusal | undefined, failures: number): void {
+    if (this.isClosed) return;
+    if (refusal === undefined) return this.finish(entries, true);
+    const { platform, logger } = this.context;
+    if (refusal.name === 'INVALID_RECORD_STATE') {
+      if (entries.length === 1) return this.finish(entries, false);
+      // One lost lock fails all of its partition. The others would stay locked until their time is up.
+      const half = entries.length >> 1;
+      void this.send([entries.slice(0, half)], failures);
+      void this.send([entries.slice(half)], failures);
+    } else if (
+      !refusal.passes ||
+      entries.every((one) => one.untilMs < platform.clock.monotonic())
+    ) {
+      const { topic, partition } = entries[0]!.partition;
+      logger.warn(`Could not acknowledge records: ${refusal.message}`, { topic, partition });
+      this.finish(entries, false);
+    } else {
+      const timer = platform.clock.setTimer(pauseMs(failures + 1), () => {
+        this.timers.delete(timer);
+        void this.send([entries], failures + 1);
+      });
+      this.timers.add(timer);
+    }
+  }
+
+  private finish(entries: readonly Entry[], isStored: boolean): void {
+    for (const entry of entries) if (this.open.delete(entry)) entry.done(isStored);
+  }
+}
+
+interface Refusal {
+  readonly name: string;
+  readonly message: string;
+  readonly passes: boolean;
+}
+
+function refusalOf(problem: Problem | undefined): Refusal | undefined {
+  return problem && { ...problem, passes: ERRORS[problem.name].retriable };
+}
+
+export function keyOf({ topic, topicId, partition }: SharedPartition): string {
+  return `${topicId ?? topic}/${partition}`;
+}
+
+/** Neighbours with the same verdict are one range. */
+function rangesOf(entries: readonly Entry[]): Acknowledgement[] {
+  const ranges: { firstOffset: number; lastOffset: number; verdict: Verdict }[] = [];
+  for (const { offset, verdict } of entries) {
+    const last = ranges.at(-1);
+    if (last?.verdict === verdict && last.lastOffset === offset - 1) last.lastOffset = offset;
+    else ranges.push({ firstOffset: offset, lastOffset: offset, verdict });
+  }
+  return ranges.map(({ verdict: { type, afterMs, reason }, ...range }) => {
+    return { ...range, types: [type], afterMs, reason };
+  });
+}

@@ -1,0 +1,55 @@
+/** Finds the acquired records in the batches of a fetch. */
+import {
+  baseOffsetAt,
+  attributesAt,
+  CONTROL_BIT,
+  lastOffsetDeltaAt,
+} from '../../record/batch-header.ts';
+import type { FetchedPartition } from '../../share/requests.ts';
+import { KafkaBatch } from '../consumer/kafka-batch.ts';
+import type { ClientPlatform } from '../platform.ts';
+import type { KafkaMessage } from '../types/consumer.ts';
+
+/** With neither `message` nor `error`, the log has no record at this offset. */
+export interface AcquiredRecord {
+  readonly offset: number;
+  readonly attempt: number;
+  message?: KafkaMessage;
+  /** Why its batch cannot be read. */
+  error?: unknown;
+}
+
+export async function acquiredIn(
+  fetched: FetchedPartition,
+  toBytes: ClientPlatform['toBytes'],
+): Promise<AcquiredRecord[]> {
+  const records = new Map<number, AcquiredRecord>();
+  for (const { firstOffset, lastOffset, attempt } of fetched.acquired) {
+    for (let offset = firstOffset; offset <= lastOffset; offset += 1) {
+      records.set(offset, { offset, attempt });
+    }
+  }
+  const from = fetched.acquired[0]?.firstOffset ?? 0;
+  const last = fetched.acquired.at(-1)?.lastOffset ?? -1;
+  for (const bytes of fetched.batches) {
+    if ((attributesAt(bytes) & CONTROL_BIT) !== 0) continue;
+    const first = baseOffsetAt(bytes);
+    const end = first + lastOffsetDeltaAt(bytes) + 1;
+    const taken = { log: 0, batches: [{ bytes, from, end }], highWatermark: end };
+    const batch = new KafkaBatch(fetched, taken, toBytes);
+    try {
+      if (batch.isCompressed) await batch.decompress();
+      for (const message of batch.iterate()) {
+        const offset = Number(message.offset);
+        const record = records.get(offset);
+        if (record) record.message = message;
+        if (offset >= last) break;
+      }
+    } catch (error) {
+      for (const record of records.values()) {
+        if (record.offset >= first && record.offset < end) record.error = error;
+      }
+    }
+  }
+  return [...records.values()];
+}

@@ -1,0 +1,116 @@
+/** What an admin asks about share groups. `listGroups` and `deleteGroups` treat them like any other group. */
+import { BrokerError } from '../../model/errors.ts';
+import type { PartitionProgress, Problem } from '../../share/requests.ts';
+import { checkName, checkNames } from '../admin/checks.ts';
+import { endsOf, resolveOffset } from '../admin/offsets.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { partitionOf, startOf } from '../consumer/offsets.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { Admin } from '../types/admin.ts';
+import type { ShareGroupDescription, SharePartitionOffsets } from '../types/share.ts';
+import { askShare } from './ask.ts';
+
+type Asked<Method extends keyof Admin> = Admin[Method] extends (request: infer Request) => unknown
+  ? Request
+  : never;
+
+export async function describeShareGroup(
+  cluster: Cluster,
+  groupId: string,
+): Promise<ShareGroupDescription> {
+  checkName('groupId', groupId);
+  const { state, groupEpoch, members } = await cluster.request('ShareGroupDescribe', (broker) =>
+    askShare<'describe'>(broker, { kind: 'describe', groupId }),
+  );
+  return {
+    ...{ groupId, state, groupEpoch },
+    members: members.map(({ memberId, memberEpoch, clientId, clientHost, topics, assignment }) => ({
+      ...{ memberId, memberEpoch, clientId, clientHost, topics: [...topics] },
+      assignment: assignment.map(({ topic, partitions }) => ({
+        topic,
+        partitions: [...partitions],
+      })),
+    })),
+  };
+}
+
+export async function fetchShareGroupOffsets(
+  cluster: Cluster,
+  { groupId, withRecords }: Asked<'fetchShareGroupOffsets'>,
+): ReturnType<Admin['fetchShareGroupOffsets']> {
+  checkName('groupId', groupId);
+  const answer = await cluster.request('DescribeShareGroupOffsets', (broker) =>
+    askShare<'offsets'>(broker, { kind: 'offsets', groupId, withRecords: Boolean(withRecords) }),
+  );
+  const byTopic = new Map<string, SharePartitionOffsets[]>();
+  for (const progress of answer.partitions) {
+    const partitions = byTopic.get(progress.topic) ?? [];
+    byTopic.set(progress.topic, partitions);
+    partitions.push(offsetsOf(progress));
+  }
+  return [...byTopic].map(([topic, partitions]) => ({
+    topic,
+    partitions: partitions.sort((a, b) => a.partition - b.partition),
+  }));
+}
+
+export async function setShareGroupOffsets(
+  cluster: Cluster,
+  { groupId, topic, partitions: given }: Asked<'setShareGroupOffsets'>,
+): Promise<void> {
+  checkName('groupId', groupId);
+  checkName('topic', topic);
+  if (!Array.isArray(given) || given.length === 0) {
+    throw new KafkaJSNonRetriableError('There are no partitions to set.');
+  }
+  const wanted = given.map(({ partition, offset }) => {
+    return { tp: partitionOf({ topic, partition }), start: startOf(offset) };
+  });
+  const partitions = await Promise.all(
+    wanted.map(async ({ tp, start }) => {
+      return { ...tp, offset: await resolveOffset(cluster, tp, start) };
+    }),
+  );
+  await cluster.request('AlterShareGroupOffsets', async (broker) => {
+    const request = { kind: 'set-offsets', groupId, partitions } as const;
+    throwFirst((await askShare<'set-offsets'>(broker, request)).partitions);
+  });
+}
+
+export async function resetShareGroupOffsets(
+  cluster: Cluster,
+  request: Asked<'resetShareGroupOffsets'>,
+): Promise<void> {
+  await setShareGroupOffsets(cluster, await endsOf(cluster, request));
+}
+
+export async function deleteShareGroupOffsets(
+  cluster: Cluster,
+  { groupId, topics }: Asked<'deleteShareGroupOffsets'>,
+): Promise<void> {
+  checkName('groupId', groupId);
+  checkNames('topic', topics);
+  await cluster.request('DeleteShareGroupOffsets', async (broker) => {
+    const request = { kind: 'delete-offsets', groupId, topics } as const;
+    throwFirst((await askShare<'delete-offsets'>(broker, request)).topics);
+  });
+}
+
+function throwFirst(outcomes: readonly { readonly error?: Problem | undefined }[]): void {
+  const problem = outcomes.find(({ error }) => error !== undefined)?.error;
+  if (problem) throw new BrokerError(problem.name, problem.message);
+}
+
+function offsetsOf(progress: PartitionProgress): SharePartitionOffsets {
+  const { partition, startOffset, nextOffset, unfinished, lag = null, obstacle = null } = progress;
+  return {
+    ...{ partition, unfinished, lag, obstacle },
+    startOffset: startOffset?.toString() ?? null,
+    nextOffset: nextOffset?.toString() ?? null,
+    records: (progress.records ?? []).map((range) => {
+      const { state, attempts, memberId = null, leftMs = null, reason = null } = range;
+      const [firstOffset, lastOffset] = [String(range.firstOffset), String(range.lastOffset)];
+      return { firstOffset, lastOffset, state, attempts, memberId, leftMs, reason };
+    }),
+  };
+}

@@ -1,0 +1,35 @@
+/** Requests about share groups over one connection. The connection itself knows only their bytes, so pages without queues stay small. */
+import { BrokerError } from '../../model/errors.ts';
+import { decodeShareResponse, encodeShareRequest } from '../../share/codec.ts';
+import type {
+  ShareRequest,
+  ShareRequestKind,
+  ShareRequestOf,
+  ShareResponseOf,
+} from '../../share/requests.ts';
+
+interface ShareConnection {
+  readonly hello?: { readonly features: readonly string[] };
+  shareBytes(request: Uint8Array, waitMs: number): Promise<Uint8Array>;
+}
+
+export async function askShare<Kind extends ShareRequestKind>(
+  connection: ShareConnection,
+  request: ShareRequestOf<Kind>,
+): Promise<ShareResponseOf<Kind>> {
+  if (connection.hello?.features.includes('share-groups') === false) {
+    throw new BrokerError('UNSUPPORTED_VERSION', 'This broker has no share groups; upgrade it.');
+  }
+  const asked: ShareRequest = request;
+  const waitMs = asked.kind === 'fetch' ? asked.waitMsMax : 0;
+  const response = decodeShareResponse(
+    await connection.shareBytes(encodeShareRequest(asked), waitMs),
+  );
+  if (response.kind === asked.kind) return response as ShareResponseOf<Kind>;
+  throw new BrokerError(
+    'UNKNOWN_SERVER_ERROR',
+    `The broker answered ${asked.kind} with a response to ${response.kind}.`,
+  );
+}
+
+export type AskShare = typeof askShare;

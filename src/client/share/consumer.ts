@@ -1,0 +1,58 @@
+/** A share consumer as applications get it. It checks its options at once, and loads the rest with its first call. */
+import { checkName } from '../admin/checks.ts';
+import { type ClientContext, createParts } from '../context.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { optionalNumber, wholeNumber } from '../numbers.ts';
+import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
+import type { ShareSettings } from './context.ts';
+import type { ShareWorker } from './worker.ts';
+
+export function createShareConsumer(
+  client: ClientContext,
+  config: ShareConsumerConfig,
+): ShareConsumer {
+  const settings = shareSettings(config);
+  const { cluster, logger } = createParts(client, { namespace: 'shareConsumer', config });
+  const context = { ...settings, platform: client.platform, cluster, logger };
+  let loading: Promise<ShareWorker> | undefined;
+  // All calls wait for the same promise, and so keep their order.
+  const worker = () =>
+    (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context)));
+  const stop: ShareConsumer['stop'] = async (options) => (await loading)?.stop(options ?? {});
+  return {
+    subscribe: async (to) => (await worker()).subscribe(to),
+    run: async (handler) => (await worker()).run(handler),
+    messages: (options) => {
+      let started: Promise<AsyncIterator<SharedMessage>> | undefined;
+      const loop: AsyncIterableIterator<SharedMessage> = {
+        [Symbol.asyncIterator]: () => loop,
+        next: async () =>
+          (await (started ??= worker().then((one) => one.messages(options?.signal)))).next(),
+        return: async () => (await started)?.return!() ?? { done: true, value: undefined },
+      };
+      return loop;
+    },
+    stop,
+    logger: () => logger,
+    status: () => cluster.status(),
+    [Symbol.asyncDispose]: () => stop(),
+  };
+}
+
+export function shareSettings(config: ShareConsumerConfig): ShareSettings {
+  checkName('groupId', config?.groupId);
+  const retryDelay = config.retryDelay ?? undefined;
+  const deadLetterTopic = config.deadLetterTopic ?? undefined;
+  if (retryDelay !== undefined && typeof retryDelay !== 'function') {
+    throw new KafkaJSNonRetriableError('retryDelay must be a function: (attempt, error) => ms.');
+  }
+  if (deadLetterTopic !== undefined && deadLetterTopic !== false) {
+    checkName('deadLetterTopic', deadLetterTopic);
+  }
+  return {
+    ...{ groupId: config.groupId, retryDelay, deadLetterTopic },
+    concurrency: wholeNumber('concurrency', config.concurrency ?? 10, 1),
+    handlerTimeout: optionalNumber(config, 'handlerTimeout', 300_000, 1),
+    allowAutoTopicCreation: config.allowAutoTopicCreation ?? true,
+  };
+}

@@ -1,0 +1,125 @@
+/** One attempt at one record, from its arrival until the worker has said what became of it, or has lost its lock. */
+import { REASON_LENGTH_MAX, RETRY_AFTER_MS_MAX } from '../../share/requests.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { reasonOf } from '../consumer/failed-handler.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { optionalNumber, toNumber } from '../numbers.ts';
+import type { KafkaMessage } from '../types/consumer.ts';
+import type { SharedMessage } from '../types/share.ts';
+import type { Verdict } from './acknowledgements.ts';
+import type { ShareContext } from './context.ts';
+
+export const ACCEPT: Verdict = { type: 'accept' };
+const FIRST_DELAY_MS = 1000;
+const USUAL_DELAY_MS_MAX = 60_000;
+const LOST = Promise.resolve(false);
+
+interface Arrival extends TopicPartition {
+  readonly message: KafkaMessage;
+  readonly attempt: number;
+  /** Called once at most. */
+  readonly acknowledge: (verdict: Verdict) => Promise<boolean>;
+}
+
+export class Delivery {
+  readonly message: SharedMessage;
+  /** Called when there is a verdict, or the lock is lost. */
+  onOver: (() => void) | undefined;
+  private readonly context: ShareContext;
+  private readonly arrival: Arrival;
+  private outcome: Promise<boolean> | undefined;
+  /** Few handlers look at their signal, and one costs more than all the rest of a record. */
+  private aborter: AbortController | undefined;
+
+  constructor(context: ShareContext, arrival: Arrival) {
+    this.context = context;
+    this.arrival = arrival;
+    const { topic, partition, attempt, message } = arrival;
+    const { key, value, timestamp, attributes, offset, headers } = message;
+    const signalOf = (): AbortSignal => (this.aborter ??= new AbortController()).signal;
+    this.message = {
+      topic,
+      partition,
+      offset,
+      key,
+      value,
+      headers,
+      timestamp,
+      attributes,
+      attempt,
+      get signal() {
+        return signalOf();
+      },
+      ack: () => this.decide(ACCEPT),
+      retry: (options) => this.retry(options ?? {}),
+      reject: (reason) => this.decide({ type: 'reject', reason: textOf(reason) }),
+    };
+  }
+
+  get isOver(): boolean {
+    return this.outcome !== undefined;
+  }
+
+  /** Only the first verdict counts. */
+  decide(verdict: Verdict): Promise<boolean> {
+    if (this.outcome) return this.outcome;
+    this.outcome = this.arrival.acknowledge(verdict);
+    this.onOver?.();
+    return this.outcome;
+  }
+
+  /** The handler threw this. */
+  fail(thrown: unknown): void {
+    const { topic, partition, offset, attempt } = this.message;
+    // A handler that heeds its signal throws what it was told.
+    if (this.aborter?.signal.aborted) return;
+    const { stack } = thrown instanceof Error ? thrown : {};
+    const where = { topic, partition, offset, attempt, stack };
+    this.context.logger.error(`The handler failed: ${reasonOf(thrown)}`, where);
+    if (this.isOver) return;
+    const isFinal = (thrown as { retriable?: unknown } | null | undefined)?.retriable === false;
+    const reason = textOf(thrown);
+    void this.decide(isFinal ? { type: 'reject', reason } : retryOf(this.context, attempt, thrown));
+  }
+
+  /** Tells the handler to give up. With a verdict, the brokers hear why; without, they know already. */
+  abort(why: Error, verdict?: Verdict): void {
+    if (this.isOver) return;
+    this.outcome = LOST;
+    if (verdict) void this.arrival.acknowledge(verdict);
+    (this.aborter ??= new AbortController()).abort(why);
+    this.onOver?.();
+  }
+
+  private retry(options: { afterMs?: number; reason?: string }): Promise<boolean> {
+    const afterMs = optionalNumber(options, 'afterMs', undefined);
+    if (afterMs !== undefined && afterMs > RETRY_AFTER_MS_MAX) {
+      throw new KafkaJSNonRetriableError(
+        `Invalid afterMs ${afterMs}: a record can wait ${RETRY_AFTER_MS_MAX} ms at most.`,
+      );
+    }
+    const error = new Error(textOf(options.reason) ?? 'The handler asked for a retry.');
+    if (afterMs === undefined)
+      return this.decide(retryOf(this.context, this.arrival.attempt, error));
+    return this.decide({ type: 'release', afterMs: Math.ceil(afterMs), reason: error.message });
+  }
+}
+
+/** What follows a failed attempt. A `retryDelay` that fails must not cost the record its retry. */
+export function retryOf(context: ShareContext, attempt: number, thrown: unknown): Verdict {
+  const error = thrown instanceof Error ? thrown : new Error(reasonOf(thrown));
+  let afterMs = Math.min(FIRST_DELAY_MS * 2 ** (attempt - 1), USUAL_DELAY_MS_MAX);
+  try {
+    const wanted = toNumber(context.retryDelay ? context.retryDelay(attempt, error) : afterMs);
+    if (Number.isNaN(wanted)) throw new Error('It must return a number of ms.');
+    afterMs = Math.min(Math.max(Math.ceil(wanted), 0), RETRY_AFTER_MS_MAX);
+  } catch (failure) {
+    context.logger.error(`retryDelay failed: ${reasonOf(failure)}`, { attempt });
+  }
+  return { type: 'release', afterMs, reason: textOf(error) };
+}
+
+function textOf(reason: unknown): string | undefined {
+  if (reason === undefined || reason === null) return undefined;
+  return reasonOf(reason).slice(0, REASON_LENGTH_MAX);
+}

@@ -1,0 +1,4 @@
+/** All that queues need. A page loads it only when it uses one. */
+export * from './admin.ts';
+export { askShare } from './ask.ts';
+export { ShareWorker } from './worker.ts';

@@ -1,0 +1,82 @@
+/** Keeps a worker in its share group. It fetches from all partitions, so it needs no assignment, and nobody ever waits for it. */
+import type { Timer } from '../../platform/clock.ts';
+import type { HeartbeatRequest } from '../../share/requests.ts';
+import { typeOf } from '../consumer/error-type.ts';
+import { isRetriable } from '../retry.ts';
+import { askShare } from './ask.ts';
+import { type MemberContext, pauseMs } from './context.ts';
+
+const JOIN = 0;
+const LEAVE = -1;
+const FORGOTTEN = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'GROUP_ID_NOT_FOUND'];
+
+export class ShareMembership {
+  private readonly context: MemberContext;
+  private epoch = JOIN;
+  private failures = 0;
+  private timer: Timer | undefined;
+  private readonly ended = new AbortController();
+
+  constructor(context: MemberContext) {
+    this.context = context;
+  }
+
+  /** Rejects if the group does not take it. From then on it joins again whenever it has to. */
+  async join(): Promise<void> {
+    this.beatAfter(await this.beat({}));
+  }
+
+  /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
+  async leave(): Promise<void> {
+    const { cluster, logger } = this.context;
+    this.ended.abort();
+    this.timer?.cancel();
+    const connection = cluster.currentConnection();
+    if (connection === undefined) return;
+    await cluster
+      .send('ShareGroupHeartbeat', connection, (broker) => askShare(broker, this.request(LEAVE)))
+      .catch((error: unknown) =>
+        logger.debug('Could not leave the group', { error: String(error) }),
+      );
+  }
+
+  /** Resolves with the time until the next one. */
+  private async beat(options: { readonly retry?: false }): Promise<number> {
+    const { memberEpoch, heartbeatIntervalMs } = await this.context.cluster.request(
+      'ShareGroupHeartbeat',
+      (broker) => askShare<'heartbeat'>(broker, this.request(this.epoch)),
+      { ...options, signal: this.ended.signal },
+    );
+    this.epoch = memberEpoch;
+    this.failures = 0;
+    return heartbeatIntervalMs;
+  }
+
+  private beatAfter(delayMs: number): void {
+    if (this.ended.signal.aborted) return;
+    this.timer = this.context.platform.clock.setTimer(delayMs, () => {
+      void this.beat({ retry: false })
+        .catch((error: unknown) => this.refused(error))
+        .then((nextMs) => this.beatAfter(nextMs));
+    });
+  }
+
+  private refused(error: unknown): number {
+    const { logger, groupId } = this.context;
+    const isForgotten = this.epoch !== JOIN && FORGOTTEN.includes(typeOf(error));
+    if (isForgotten) this.epoch = JOIN;
+    const passes = isForgotten || isRetriable(error) || this.ended.signal.aborted;
+    if (!passes) logger.error(`The group refuses this worker: ${String(error)}`, { groupId });
+    this.failures += 1;
+    return pauseMs(this.failures, passes);
+  }
+
+  private request(memberEpoch: number): HeartbeatRequest {
+    const { groupId, memberId, topics, fromBeginning, cluster } = this.context;
+    return {
+      ...{ kind: 'heartbeat', groupId, memberId, memberEpoch, fromBeginning, takesAll: true },
+      ...{ clientId: cluster.options.clientId, clientHost: '' },
+      topics: memberEpoch === JOIN ? topics : undefined,
+    };
+  }
+}

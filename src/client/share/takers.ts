@@ -1,0 +1,60 @@
+/** The two ways in which an application takes records: with a handler, and in a loop. */
+import { type Deferred, deferred } from '../deferred.ts';
+import type { SharedMessage } from '../types/share.ts';
+import { ACCEPT, type Delivery } from './delivery.ts';
+
+export interface Taker {
+  /** How many records it would take now. */
+  readonly demand: number;
+  /** `ended` says that the application is done with the record. */
+  take(delivery: Delivery, ended: () => void): void;
+  /** The worker stops. */
+  end(): void;
+}
+
+export function handlerTaker(handler: (message: SharedMessage) => unknown): Taker {
+  const handle = async (delivery: Delivery): Promise<void> => {
+    try {
+      await handler(delivery.message);
+      void delivery.decide(ACCEPT);
+    } catch (error) {
+      delivery.fail(error);
+    }
+  };
+  return {
+    // Also while the worker stops: a record that the last fetch brings would lose an attempt if it went back unhandled.
+    demand: Infinity,
+    take: (delivery, ended) => void handle(delivery).then(ended),
+    end: () => undefined,
+  };
+}
+
+type Step = IteratorResult<SharedMessage, undefined>;
+export const DONE: Step = { done: true, value: undefined };
+
+/** Nothing is fetched before the loop asks: a record that waited here would use up its time, or an attempt at a `break`. */
+export class LoopTaker implements Taker {
+  private readonly waiting: Deferred<Step>[] = [];
+  private hasEnded = false;
+
+  get demand(): number {
+    return this.waiting.length;
+  }
+
+  next(): Promise<Step> {
+    if (this.hasEnded) return Promise.resolve(DONE);
+    const step = deferred<Step>();
+    this.waiting.push(step);
+    return step.promise;
+  }
+
+  take(delivery: Delivery, ended: () => void): void {
+    delivery.onOver = ended;
+    this.waiting.shift()!.resolve({ done: false, value: delivery.message });
+  }
+
+  end(): void {
+    this.hasEnded = true;
+    for (const step of this.waiting.splice(0)) step.resolve(DONE);
+  }
+}

@@ -1,0 +1,124 @@
+/** The life of a share consumer: it subscribes, runs, stops, and may run again. */
+import { uuidToText } from '../../base/uuid.ts';
+import { checkNames } from '../admin/checks.ts';
+import { type Deferred, deferred } from '../deferred.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { optionalNumber } from '../numbers.ts';
+import { onAbort } from '../on-abort.ts';
+import type { ShareConsumer, SharedMessage } from '../types/share.ts';
+import type { ShareContext } from './context.ts';
+import { ShareRun } from './run.ts';
+import { DONE, handlerTaker, LoopTaker, type Taker } from './takers.ts';
+
+interface Running {
+  readonly run: ShareRun;
+  /** Once it is told to stop. Resolves at the end of the shortest grace. */
+  drained?: Deferred<void>;
+  stopped?: Promise<void>;
+}
+
+export class ShareWorker {
+  private readonly context: ShareContext;
+  private readonly topics = new Set<string>();
+  private fromBeginning: boolean | undefined;
+  private running: Running | undefined;
+
+  constructor(context: ShareContext) {
+    this.context = context;
+  }
+
+  async subscribe(to: Parameters<ShareConsumer['subscribe']>[0]): Promise<void> {
+    const { cluster, allowAutoTopicCreation: create } = this.context;
+    if (this.running) throw refusal('Cannot subscribe to topics while the worker is running.');
+    if (!Array.isArray(to?.topics) || to.topics.length === 0) {
+      throw refusal('subscribe expects an object with names of topics: { topics: [...] }.');
+    }
+    checkNames('topic name', to.topics);
+    const fromBeginning = to.fromBeginning ?? true;
+    if (fromBeginning !== (this.fromBeginning ?? fromBeginning)) {
+      throw refusal('fromBeginning must be the same for all topics of a share consumer.');
+    }
+    try {
+      await cluster.connect();
+      for (const topic of to.topics) await cluster.topics.partitionsOf(topic, { create });
+    } catch (error) {
+      // The application never connected, so it will not think of disconnecting.
+      if (!this.running) await cluster.disconnect();
+      throw error;
+    }
+    this.fromBeginning = fromBeginning;
+    for (const topic of to.topics) this.topics.add(topic);
+  }
+
+  async run(handler: (message: SharedMessage) => unknown): Promise<void> {
+    if (typeof handler !== 'function') {
+      throw refusal('run expects a function: run(async (message) => { ... }).');
+    }
+    await this.start(handlerTaker(handler));
+  }
+
+  async messages(signal: AbortSignal | undefined): Promise<AsyncIterator<SharedMessage>> {
+    const loop = new LoopTaker();
+    const running = await this.start(loop);
+    const unlisten = onAbort(signal, () => void this.halt(running, undefined));
+    if (signal?.aborted) void this.halt(running, undefined);
+    return {
+      next: async () => {
+        const next = loop.next();
+        running.run.wake();
+        const step = await next;
+        if (!step.done) return step;
+        unlisten();
+        await running.stopped;
+        return step;
+      },
+      // A record that the loop has not decided goes back at once: the loop may have thrown.
+      return: async () => {
+        unlisten();
+        await this.halt(running, 0);
+        return DONE;
+      },
+    };
+  }
+
+  async stop(options: { graceMs?: number }): Promise<void> {
+    const graceMs = optionalNumber(options, 'graceMs', undefined);
+    await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
+  }
+
+  private async start(taker: Taker): Promise<Running> {
+    if (this.running?.stopped) await this.running.stopped;
+    if (this.running) throw refusal('The worker is already running.');
+    if (this.topics.size === 0) throw refusal('This worker has no topics; call subscribe() first.');
+    const { context, fromBeginning = true } = this;
+    const memberId = uuidToText(context.platform.random.bytes(16));
+    const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
+    const running: Running = { run: new ShareRun(member, taker) };
+    this.running = running;
+    try {
+      await context.cluster.connect();
+      if (!running.stopped) await running.run.start();
+    } catch (error) {
+      if (running.stopped) return running;
+      await this.halt(running, 0);
+      throw error;
+    }
+    return running;
+  }
+
+  /** A later call with a shorter grace ends the wait sooner. */
+  private halt(running: Running, graceMs: number | undefined): Promise<void> {
+    const drained = (running.drained ??= deferred());
+    running.stopped ??= drained.promise.then(async () => {
+      await running.run.finish();
+      await this.context.cluster.disconnect();
+      this.running = undefined;
+    });
+    void running.run.drain(graceMs).then(drained.resolve);
+    return running.stopped;
+  }
+}
+
+function refusal(message: string): Error {
+  return new KafkaJSNonRetriableError(message);
+}
