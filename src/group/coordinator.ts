@@ -28,6 +28,8 @@ import { clientGone } from './rebalance.ts';
 import type { GroupRequest, MemberSigns } from './requests.ts';
 import { restoreGroups } from './restore.ts';
 import type { GroupSettings } from './settings.ts';
+import { ShareGroups } from './share/share-groups.ts';
+import type { ShareSurroundings } from './share/share-turn.ts';
 import { assignedPartitions } from './subscription.ts';
 import { syncGroup } from './sync.ts';
 import { timeOut } from './time-outs.ts';
@@ -57,6 +59,7 @@ export interface CoordinatorOptions {
   /** How much of the time since a date does not count for the age of an offset. */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
   readonly nowMs: number;
+  readonly shares?: ShareSurroundings | undefined;
 }
 
 /** Work on one group that no request asked for. It is done in short turns, because thousands of groups may be due. */
@@ -92,6 +95,7 @@ export class GroupCoordinator {
     this.state = {
       ...{ settings, randomId, addedAtMs, clockAheadMs, skippedSince },
       ...{ ahead, repeatedAtMs: new WeakMap(), groups, waiting: new Map(), tally },
+      shares: new ShareGroups(ahead.shares, nowMs, options.shares),
     };
     this.retentionCheckAtMs = nowMs + settings.offsetsRetentionCheckMs;
     for (const group of groups.values()) this.alarms.set(group);
@@ -103,6 +107,7 @@ export class GroupCoordinator {
     const turn = new Turn(this.state, nowMs);
     try {
       if ('groupId' in request) checkGroupId(request.groupId, needsGroupId(request));
+      if ('groupId' in request) this.state.shares.refuseOthers(request);
       if ('offsets' in request) this.dropFirst(turn, request.groupId);
       dispatch(turn, request, token);
     } catch (error) {
@@ -125,6 +130,7 @@ export class GroupCoordinator {
       const group = turn.group(groupId);
       if (group !== undefined) timeOut(turn, group);
     }
+    this.state.shares.tick(turn);
     if (nowMs >= this.retentionCheckAtMs) {
       this.retentionCheckAtMs = nowMs + this.state.settings.offsetsRetentionCheckMs;
       for (const groupId of this.state.groups.keys()) {
@@ -138,7 +144,7 @@ export class GroupCoordinator {
   /** When `tick` is due next, perhaps long ago; it may change with every call. */
   nextDeadlineMs(): number {
     if (this.chores.length > 0) return 0;
-    return Math.min(this.alarms.nextMs, this.retentionCheckAtMs);
+    return Math.min(this.alarms.nextMs, this.retentionCheckAtMs, this.state.shares.nextDeadlineMs);
   }
 
   /** The client of this token went away: there will be no reply for it. */
@@ -156,6 +162,7 @@ export class GroupCoordinator {
   /** Its committed offsets go. What would take too long at once goes with the next ticks. */
   topicDeleted(topic: string, nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
+    this.state.shares.topicDeleted(topic);
     for (const groupId of this.state.groups.keys()) {
       if (this.state.ahead.hasTopic(groupId, topic)) {
         this.chores.push({ kind: 'drop-topic', groupId, topic });
@@ -163,6 +170,11 @@ export class GroupCoordinator {
     }
     this.workOff(turn);
     return this.finish(turn);
+  }
+
+  sharedTopicDeleted(topic: string, nowMs: number): Outcome {
+    this.state.shares.topicDeleted(topic);
+    return this.finish(new Turn(this.state, nowMs));
   }
 
   /**
@@ -194,7 +206,9 @@ export class GroupCoordinator {
 
   /** How many members each group has that has any. */
   memberCounts(): ReadonlyMap<string, number> {
-    return new Map(Array.from(this.state.groups.values(), ({ id, size }) => [id, size]));
+    const counts = new Map(this.state.shares.memberCounts());
+    for (const { id, size } of this.state.groups.values()) counts.set(id, size);
+    return counts;
   }
 
   /** There may be a new topic of the same name by now, and what is committed for it must not go with the old one. */
@@ -264,6 +278,10 @@ function dispatch(turn: Turn, request: CoordinatorRequest, token: number): void 
       return deleteGroups(turn, request, token);
     case 'delete-offsets':
       return deleteOffsets(turn, request, token);
+    case 'share': {
+      const answer = turn.state.shares.answer(turn, request.groupId, request.call);
+      return turn.answer(token, { kind: 'share', answer });
+    }
     case 'client-gone':
       return clientOfMemberGone(turn, request, token);
     default:

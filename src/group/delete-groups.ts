@@ -14,6 +14,7 @@ export function deleteGroups(turn: Turn, request: DeleteGroupsRequest, token: nu
 }
 
 function deleteGroup(turn: Turn, groupId: string): ErrorName | undefined {
+  if (turn.state.ahead.shares.has(groupId)) return turn.state.shares.delete(turn, groupId);
   const group = turn.group(groupId);
   if (group === undefined) return 'GROUP_ID_NOT_FOUND';
   if (group.phase.kind !== 'Empty') return 'NON_EMPTY_GROUP';

@@ -13,7 +13,8 @@ const NO_BYTES = new Uint8Array();
 export function describeGroups(turn: Turn, request: DescribeGroupsRequest, token: number): void {
   const groups = request.groupIds.map((groupId) => {
     const group = turn.group(groupId);
-    return group === undefined ? deadGroup(groupId) : describe(group);
+    if (group !== undefined) return describe(group);
+    return turn.state.shares.description(groupId) ?? deadGroup(groupId);
   });
   turn.answer(token, { kind: 'describe', groups });
 }
@@ -25,7 +26,9 @@ export function listGroups(turn: Turn, request: ListGroupsRequest, token: number
     protocolType: group.protocolType ?? '',
     state: group.phase.kind,
   }));
-  const groups = all.filter(({ state }) => states?.includes(state.toLowerCase()) ?? true);
+  const groups = [...all, ...turn.state.shares.listings()].filter(
+    ({ state }) => states?.includes(state.toLowerCase()) ?? true,
+  );
   turn.answer(token, { kind: 'list', groups });
 }
 

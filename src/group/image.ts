@@ -27,6 +27,8 @@ import {
   type RecordedOffset,
   utf8Length,
 } from './records.ts';
+import { ShareImage } from './share/image.ts';
+import { isShareKey } from './share/records.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 
 export interface CommittedPosition extends RecordedOffset {
@@ -48,14 +50,17 @@ const NO_BYTES = new Uint8Array();
 
 export class GroupImage {
   pending = new PendingOffsets();
+  /** Apart from all else here: `has` and `groupIds` do not know share groups. */
+  shares = new ShareImage();
   private readonly generations = new Map<string, Sized<RecordedGeneration>>();
   private readonly offsets = new Map<string, OffsetsOfGroup>();
   private size = 0;
 
   /** Throws GroupLogTooNew, or MalformedBytes. */
   static fromSnapshot(bytes: Uint8Array): GroupImage {
-    const { generations, offsets, pending, ended } = decodeSnapshot(bytes);
+    const { generations, offsets, pending, ended, shares } = decodeSnapshot(bytes);
     const image = new GroupImage();
+    for (const { key, value } of shares) image.shares.replay(key, value);
     for (const { groupId, value } of generations) {
       image.replay(encodeGenerationKey(groupId), value);
     }
@@ -79,6 +84,7 @@ export class GroupImage {
   /** Every broker gets the same bytes at the same place of the log. */
   snapshot(): Uint8Array {
     return encodeSnapshot({
+      shares: [...this.shares.records()],
       generations: Array.from(this.generations, ([groupId, { value }]) => {
         return { groupId, value: encodeGenerationValue(value) };
       }),
@@ -135,6 +141,7 @@ export class GroupImage {
 
   /** One record of the log, in order. Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
+    if (isShareKey(keyBytes)) return this.shares.replay(keyBytes, valueBytes);
     const key = decodeKey(keyBytes);
     const size = keyBytes.length + (valueBytes?.length ?? 0);
     if (key.kind === 'offset') {
@@ -155,6 +162,7 @@ export class GroupImage {
       const topics = Array.from(ofGroup, ([topic, ofTopic]) => [topic, new Map(ofTopic)] as const);
       copy.offsets.set(groupId, new Map(topics));
     }
+    copy.shares = this.shares.copy();
     copy.size = this.size;
     copy.pending = this.pending.copy();
     return copy;
@@ -162,7 +170,7 @@ export class GroupImage {
 
   /** The size of all records from which this image can be built. */
   get sizeBytes(): number {
-    return this.size + this.pending.sizeBytes;
+    return this.size + this.pending.sizeBytes + this.shares.sizeBytes;
   }
 
   /** The groups with a generation, even without members, and those that only have offsets. */

@@ -49,6 +49,8 @@ export function requestToWire(request: GroupRequest): Wire {
     }
     case 'inspect':
       return { inspect: { groupId: request.groupId } };
+    case 'share':
+      return { share: request };
     case 'client-gone': {
       const { kind: _kind, ...clientGone } = request;
       return { clientGone };
@@ -88,6 +90,13 @@ export function requestFromWire(wire: Wire): GroupRequest {
     };
   }
   if (wire.inspect) return { kind: 'inspect', groupId: groupIdText(wire.inspect.groupId) };
+  if (wire.share) {
+    return {
+      kind: 'share',
+      groupId: groupIdText(wire.share.groupId),
+      call: bytes(wire.share.call),
+    };
+  }
   if (wire.clientGone) {
     const { groupId, memberId, how, returnsSoon } = wire.clientGone;
     return {

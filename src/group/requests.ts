@@ -395,7 +395,16 @@ export interface ClientGoneResponse {
   readonly kind: 'client-gone';
 }
 
+/** For a share group. Brokers send it to each other; clients may not. */
+export interface ShareCallRequest {
+  readonly kind: 'share';
+  readonly groupId: string;
+  /** As share/coordinator-calls.ts encodes it; the answer likewise. */
+  readonly call: Uint8Array;
+}
+
 export type GroupRequest =
+  | ShareCallRequest
   | JoinGroupRequest
   | SyncGroupRequest
   | HeartbeatRequest
@@ -411,6 +420,7 @@ export type GroupRequest =
   | ClientGoneRequest;
 
 export type GroupResponse =
+  | { readonly kind: 'share'; readonly answer: Uint8Array }
   | JoinGroupResponse
   | SyncGroupResponse
   | HeartbeatResponse

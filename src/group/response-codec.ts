@@ -62,6 +62,8 @@ export function responseToWire(response: GroupResponse): Wire {
       return { deleteOffsets: { partitions: response.partitions.map(outcomeToWire) } };
     case 'inspect':
       return { inspect: inspectedToWire(response) };
+    case 'share':
+      return { share: response.answer };
     case 'client-gone':
       return { clientGone: {} };
     default:
@@ -104,6 +106,7 @@ export function responseFromWire(wire: Wire): GroupResponse {
     return { kind: 'delete-offsets', partitions };
   }
   if (wire.inspect) return inspectedFromWire(wire.inspect);
+  if (wire.share) return { kind: 'share', answer: wire.share };
   if (wire.clientGone) return { kind: 'client-gone' };
   throw new MalformedBytes('a group response answers nothing that is known');
 }

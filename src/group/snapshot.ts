@@ -13,7 +13,8 @@ const { GroupSnapshot } = flotilla.group.v1;
 
 /** Older brokers read only the first. A cluster that has one of them has no transactions. */
 const PLAIN_VERSION = 1;
-const SNAPSHOT_VERSION = 2;
+const TRANSACTIONS_VERSION = 2;
+const SNAPSHOT_VERSION = 3;
 
 interface SnapshotContent {
   readonly generations: readonly { readonly groupId: string; readonly value: Uint8Array }[];
@@ -27,6 +28,7 @@ interface SnapshotContent {
       }[];
     }[];
   }[];
+  readonly shares: readonly GroupRecord[];
   /** The records of open transactions. */
   readonly pending: readonly (GroupRecord & { readonly producerId: number })[];
   readonly ended: readonly { readonly producerId: number; readonly transactionNumber: number }[];
@@ -35,7 +37,8 @@ interface SnapshotContent {
 export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   const { generations, offsets, pending, ended } = content;
   const snapshot = GroupSnapshot.encode({
-    version: pending.length + ended.length === 0 ? PLAIN_VERSION : SNAPSHOT_VERSION,
+    version: versionOf(content),
+    shares: [...content.shares],
     pending: [...pending],
     ended: [...ended],
     generations: [...generations],
@@ -56,6 +59,12 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   return plainBytes(snapshot.finish());
 }
 
+/** The lowest that has all of it. */
+function versionOf({ pending, ended, shares }: SnapshotContent): number {
+  if (shares.length > 0) return SNAPSHOT_VERSION;
+  return pending.length + ended.length === 0 ? PLAIN_VERSION : TRANSACTIONS_VERSION;
+}
+
 /** Throws GroupLogTooNew, or MalformedBytes. */
 export function decodeSnapshot(source: Uint8Array): SnapshotContent {
   const wire = guarded('a group snapshot', () => GroupSnapshot.decode(source));
@@ -66,6 +75,7 @@ export function decodeSnapshot(source: Uint8Array): SnapshotContent {
     );
   }
   return {
+    shares: (wire.shares ?? []).map(({ key, value }) => ({ key: bytes(key), value: bytes(value) })),
     pending: (wire.pending ?? []).map(({ producerId, key, value }) => ({
       producerId: producerId ?? 0,
       key: bytes(key),

@@ -16,6 +16,7 @@ import {
 } from './records.ts';
 import type { GroupResponse } from './requests.ts';
 import type { GroupSettings } from './settings.ts';
+import type { ShareGroups } from './share/share-groups.ts';
 
 /** When the partition was added to its topic, on a wall clock. 0: long ago, or there is no such partition. */
 export type PartitionAge = (topic: string, partition: number) => number;
@@ -34,6 +35,7 @@ export interface CoordinatorState {
   /** The members whose requests wait, by token. */
   readonly waiting: Map<number, { readonly group: Group; readonly member: Member }>;
   readonly tally: MemberTally;
+  readonly shares: ShareGroups;
 }
 
 /** The most that a record needs in its batch besides key and value. */

@@ -13,6 +13,8 @@ import type { TopicPartition } from '../model/topic-partition.ts';
 export const RETRY_AFTER_MS_MAX = 900_000;
 /** The broker cuts a longer reason. */
 export const REASON_LENGTH_MAX = 500;
+/** For each partition, to operators. */
+export const RECORD_RANGES_SHOWN_MAX = 100;
 
 export interface ShareMember {
   readonly groupId: string;
@@ -113,7 +115,7 @@ export interface PartitionProgress extends TopicPartition {
   readonly unfinished: number;
   /** The unfinished records and the offsets from `nextOffset` to the end. Undefined if the leader did not answer. */
   readonly lag?: number | undefined;
-  /** Only `withRecords`: the first hundred ranges of unfinished records. */
+  /** Only `withRecords`: the first ranges of unfinished records. */
   readonly records?: readonly UnfinishedRecords[] | undefined;
   /** Only `withRecords`: what holds the partition up, as a sentence. */
   readonly obstacle?: string | undefined;

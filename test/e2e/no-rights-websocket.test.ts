@@ -93,6 +93,8 @@ const GROUP: Readonly<Record<GroupRequestKind, Ask>> = {
   delete: (client, { group }) => client.group({ kind: 'delete', groupIds: [group] }),
   list: (client) => client.group({ kind: 'list' }),
   inspect: (client, { group: groupId }) => client.group({ kind: 'inspect', groupId }),
+  share: (client, { group: groupId }) =>
+    client.group({ kind: 'share', groupId, call: new Uint8Array() }),
   'client-gone': (client, { group: groupId }) =>
     client.group({ kind: 'client-gone', groupId, memberId: 'm', how: 'closed' }),
 };

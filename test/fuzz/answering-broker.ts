@@ -71,6 +71,7 @@ const GROUP_ANSWERS: {
     return { kind, memberId, memberEpoch: 1, heartbeatIntervalMs: 5000, assignment: [] };
   },
   'client-gone': ({ kind }) => ({ kind }),
+  share: ({ kind }) => ({ kind, answer: new Uint8Array() }),
 };
 
 function answerGroup<Kind extends GroupRequestKind>(

@@ -159,5 +159,12 @@ export class CoordinatorReplica implements StateMachine {
     for (const { topic } of this.committed.allOffsets()) meanwhile.add(topic);
     for (const { topic } of this.committed.pending.all()) meanwhile.add(topic);
     for (const name of meanwhile) if (topicId(name) === undefined) office.topicDeleted(name);
+    // Share groups know their topics by id, so they can tell one that was created again.
+    const { shares } = this.committed;
+    const gone = [...shares.groupIds].flatMap((groupId) =>
+      [...shares.all('topic', groupId)].filter(([id, { name }]) => topicId(name) !== id),
+    );
+    for (const name of new Set(gone.map(([, topic]) => topic.name)))
+      office.sharedTopicDeleted(name);
   }
 }

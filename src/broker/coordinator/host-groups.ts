@@ -2,7 +2,9 @@
 import type { BrokerConfig } from '../../config/values.ts';
 import type { GroupEvent } from '../../group/outcome.ts';
 import type { GroupSettings } from '../../group/settings.ts';
+import type { ShareSurroundings } from '../../group/share/share-turn.ts';
 import type { Host } from '../../host/host.ts';
+import { groupConfigOf } from '../../metadata/group-configs.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -66,7 +68,11 @@ export function hostGroups(
   const catchUp = new MetadataCatchUp(self, leaderWaitMs, { clock, host, lookup });
   const metadataCaughtUp = (): Promise<void> => catchUp.run();
   const observer = observeGroups(meter, logger, modules.remember);
-  const office = { settings: groupSettingsOf(config), commitMsMax: config.offsetsCommitTimeoutMs };
+  const office = {
+    settings: groupSettingsOf(config),
+    commitMsMax: config.offsetsCommitTimeoutMs,
+    shares: shareSurroundings(config, metadata),
+  };
   const logs = new LogEnds(modules);
   const tails = new EmptyTails(modules);
   const router = new GroupRouter(
@@ -113,6 +119,16 @@ export function hostGroups(
   );
   showGroups(meter, router, new GroupLagView(router, logs, tails, clock));
   return router;
+}
+
+function shareSurroundings(config: BrokerConfig, metadata: MetadataPartition): ShareSurroundings {
+  return {
+    topic: (name) => {
+      const topic = metadata.image.topic(name);
+      return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };
+    },
+    timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).share,
+  };
 }
 
 function groupSettingsOf(config: BrokerConfig): GroupSettings {

@@ -18,6 +18,7 @@ import type { GroupImage } from '../../group/image.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from '../../group/outcome.ts';
 import type { GroupListing, GroupResponse, MemberSigns } from '../../group/requests.ts';
 import type { GroupSettings } from '../../group/settings.ts';
+import type { ShareSurroundings } from '../../group/share/share-turn.ts';
 import type { PartitionAge } from '../../group/turn.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term } from '../../model/ids.ts';
@@ -35,6 +36,7 @@ export interface GroupOfficeOptions {
   readonly settings: GroupSettings;
   /** offsets.commit.timeout.ms: how long a request waits for its commit. */
   readonly commitMsMax: number;
+  readonly shares?: ShareSurroundings;
 }
 
 export interface GroupOfficeModules {
@@ -111,6 +113,7 @@ export class GroupOffice {
     this.coordinator = new GroupCoordinator({
       image,
       settings: options.settings,
+      shares: options.shares,
       randomId: () => uuidToText(random.bytes(MEMBER_ID_BYTES)),
       addedAtMs: modules.addedAtMs,
       skippedSince: modules.skippedSince,
@@ -138,6 +141,13 @@ export class GroupOffice {
 
   topicDeleted(topic: string): void {
     this.ownWork.do(topic, (nowMs) => this.coordinator.topicDeleted(topic, nowMs));
+  }
+
+  /** Leaves the offsets of consumer groups, which may be those of a new topic with this name. */
+  sharedTopicDeleted(topic: string): void {
+    this.ownWork.do(`shared ${topic}`, (nowMs) =>
+      this.coordinator.sharedTopicDeleted(topic, nowMs),
+    );
   }
 
   /** For metrics: counts decisions, whether committed or not. */

@@ -79,6 +79,10 @@ const GUARDS: Guards = {
     const shown = partitions.filter((tp) => access.allows('describe', topicOf(tp)));
     return { ...answer, partitions: shown };
   },
+  share: (access, request) => {
+    access.check('read', groupOf(request.groupId));
+    throw new BrokerError('INVALID_REQUEST', 'Only brokers send this request.');
+  },
   'client-gone': (access, request) => {
     access.check('read', groupOf(request.groupId));
     throw new BrokerError('INVALID_REQUEST', 'Only brokers tell that a client is gone.');

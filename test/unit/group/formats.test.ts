@@ -131,7 +131,7 @@ describe('a record', () => {
       expect(() => image.replay(key, value)).toThrow(/of version [34]/);
     }
     expect(image.sizeBytes).toBe(0);
-    const snapshot = flotilla.group.v1.GroupSnapshot.encode({ version: 3 }).finish();
+    const snapshot = flotilla.group.v1.GroupSnapshot.encode({ version: 4 }).finish();
     expect(() => GroupImage.fromSnapshot(snapshot)).toThrow(GroupLogTooNew);
     expect(() => GroupImage.fromSnapshot(new Uint8Array())).toThrow(MalformedBytes);
   });

@@ -1,0 +1,90 @@
+/** What the log of __consumer_offsets says about share groups. It is a part of the image of all groups (../image.ts). */
+import type { GroupRecord } from '../records.ts';
+import {
+  decodeShareKey,
+  decodeShareValue,
+  SHARE_KINDS,
+  shareRecord,
+  type ShareKey,
+  type ShareKind,
+  type ShareValues,
+} from './records.ts';
+
+/** `size`: the bytes of its record. */
+type Things<Kind extends ShareKind> = Map<string, ShareValues[Kind] & { readonly size: number }>;
+type OfGroup = { readonly [Kind in ShareKind]: Things<Kind> };
+
+const NONE: ReadonlyMap<string, never> = new Map<string, never>();
+
+export class ShareImage {
+  sizeBytes = 0;
+  private readonly groups = new Map<string, OfGroup>();
+
+  get groupIds(): Iterable<string> {
+    return this.groups.keys();
+  }
+
+  get groupCount(): number {
+    return this.groups.size;
+  }
+
+  has(groupId: string): boolean {
+    return this.groups.has(groupId);
+  }
+
+  epochOf(groupId: string): number {
+    return this.all('group', groupId).get('')?.epoch ?? 0;
+  }
+
+  /** By the names in their keys. */
+  all<Kind extends ShareKind>(kind: Kind, groupId: string): ReadonlyMap<string, ShareValues[Kind]> {
+    return this.groups.get(groupId)?.[kind] ?? NONE;
+  }
+
+  /** Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
+  replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
+    this.put(decodeShareKey(keyBytes), valueBytes, keyBytes.length);
+  }
+
+  /** Replayed in this order, they give an equal image. */
+  *records(): Generator<GroupRecord, void, undefined> {
+    for (const groupId of this.groups.keys()) {
+      for (const kind of SHARE_KINDS) {
+        for (const [name, value] of this.all(kind, groupId)) {
+          yield shareRecord({ kind, groupId, name }, value);
+        }
+      }
+    }
+  }
+
+  copy(): ShareImage {
+    const copy = new ShareImage();
+    for (const [groupId, ofGroup] of this.groups) copy.groups.set(groupId, copyOf(ofGroup));
+    copy.sizeBytes = this.sizeBytes;
+    return copy;
+  }
+
+  private put<Kind extends ShareKind>(
+    { kind, groupId, name }: ShareKey<Kind>,
+    bytes: Uint8Array | null,
+    keyBytes: number,
+  ): void {
+    const value = bytes && { ...decodeShareValue(kind, bytes), size: keyBytes + bytes.length };
+    const ofGroup = this.groups.get(groupId) ?? copyOf(undefined);
+    const things: Things<Kind> = ofGroup[kind];
+    this.sizeBytes += (value?.size ?? 0) - (things.get(name)?.size ?? 0);
+    if (value === null) things.delete(name);
+    else things.set(name, value);
+    if (SHARE_KINDS.some((one) => ofGroup[one].size > 0)) this.groups.set(groupId, ofGroup);
+    else this.groups.delete(groupId);
+  }
+}
+
+function copyOf(ofGroup: OfGroup | undefined): OfGroup {
+  return {
+    group: new Map(ofGroup?.group),
+    member: new Map(ofGroup?.member),
+    topic: new Map(ofGroup?.topic),
+    partition: new Map(ofGroup?.partition),
+  };
+}

@@ -1,0 +1,182 @@
+/**
+ * The members of one share group. Nobody owns a partition, so a change needs no rebalance: it raises the group's epoch, and
+ * each member gets the new assignment with its next heartbeat. The log has the members, and this has their signs of life.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import type {
+  HeartbeatRequest,
+  HeartbeatResponse,
+  MemberDescription,
+  TopicShare,
+} from '../../share/requests.ts';
+import type { Loss } from '../outcome.ts';
+import { assignShares } from './assignor.ts';
+import type { StoredMember } from './records.ts';
+import type { ShareTurn } from './share-turn.ts';
+
+interface Presence {
+  heardAtMs: number;
+  /** The epochs of its last request and of the answer, which may be lost. Undefined: it has not called this coordinator yet. */
+  epochs: { readonly asked: number; readonly told: number } | undefined;
+}
+
+const LEAVES = -1;
+
+export class ShareMembership {
+  readonly id: string;
+  /** No session ends before it. */
+  wakeAtMs: number;
+  private readonly present = new Map<string, Presence>();
+  private assigned: { epoch: number; shares: ReturnType<typeof assignShares> } | undefined;
+
+  /** A new coordinator gives every member a new session. */
+  constructor(groupId: string, memberIds: Iterable<string>, nowMs: number) {
+    this.id = groupId;
+    this.wakeAtMs = nowMs;
+    for (const id of memberIds) this.present.set(id, { heardAtMs: nowMs, epochs: undefined });
+  }
+
+  get isEmpty(): boolean {
+    return this.present.size === 0;
+  }
+
+  heartbeat(share: ShareTurn, request: HeartbeatRequest): HeartbeatResponse {
+    const { memberId, memberEpoch: asked } = request;
+    const { heartbeatIntervalMs, sessionTimeoutMs } = share.surroundings.timesOf(this.id);
+    if (asked !== 0) this.checkEpoch(share, request);
+    if (asked === LEAVES) {
+      this.remove(share, memberId, 'left');
+      return { kind: 'heartbeat', memberEpoch: LEAVES, heartbeatIntervalMs };
+    }
+    subscribe(share, request);
+    const { epoch } = share;
+    const isKnown = asked === epoch && this.present.get(memberId)?.epochs !== undefined;
+    const { nowMs } = share.turn;
+    this.present.set(memberId, { heardAtMs: nowMs, epochs: { asked, told: epoch } });
+    this.wakeAtMs = Math.min(this.wakeAtMs, nowMs + sessionTimeoutMs);
+    const assignment =
+      isKnown && request.topics === undefined ? undefined : this.sharesOf(share, memberId);
+    return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment };
+  }
+
+  /** What is left when the turn gets long is due at once. */
+  timeOut(share: ShareTurn): void {
+    const { sessionTimeoutMs } = share.surroundings.timesOf(this.id);
+    const { turn } = share;
+    this.wakeAtMs = Number.POSITIVE_INFINITY;
+    for (const [memberId, { heardAtMs }] of this.present) {
+      const endsAtMs = heardAtMs + sessionTimeoutMs;
+      if (endsAtMs <= turn.nowMs && !turn.isLong) this.remove(share, memberId, 'session');
+      else this.wakeAtMs = Math.min(this.wakeAtMs, endsAtMs);
+    }
+  }
+
+  describe(share: ShareTurn): MemberDescription[] {
+    return Array.from(share.all('member'), ([memberId, member]) => ({
+      memberId,
+      memberEpoch: this.present.get(memberId)?.epochs?.told ?? share.epoch,
+      ...{ clientId: member.clientId, clientHost: member.clientHost, rackId: member.rackId },
+      ...{ topics: member.topics, assignment: this.sharesOf(share, memberId) },
+    }));
+  }
+
+  private checkEpoch(share: ShareTurn, { memberId, memberEpoch }: HeartbeatRequest): void {
+    const presence = this.present.get(memberId);
+    if (presence === undefined) throw new BrokerError('UNKNOWN_MEMBER_ID');
+    const { epochs } = presence;
+    const counts =
+      epochs === undefined
+        ? memberEpoch <= share.epoch
+        : memberEpoch === epochs.told || memberEpoch === epochs.asked;
+    if (counts || memberEpoch === LEAVES) return;
+    throw new BrokerError(
+      'FENCED_MEMBER_EPOCH',
+      `The member has the epoch ${epochs?.told ?? share.epoch}, not ${memberEpoch}; join again.`,
+    );
+  }
+
+  private sharesOf(share: ShareTurn, memberId: string): readonly TopicShare[] {
+    const { epoch } = share;
+    if (this.assigned?.epoch !== epoch) {
+      this.assigned = { epoch, shares: assignShares(share.all('member'), share.all('topic')) };
+    }
+    return this.assigned.shares.get(memberId) ?? [];
+  }
+
+  private remove(share: ShareTurn, memberId: string, loss: Loss): void {
+    const { clientId, clientHost } = share.all('member').get(memberId)!;
+    const { heardAtMs } = this.present.get(memberId)!;
+    this.present.delete(memberId);
+    share.write('member', memberId, null);
+    const why = loss === 'left' ? 'it left' : 'its session timed out';
+    const member = { groupId: this.id, memberId, clientId, clientHost };
+    share.turn.note({ kind: 'member-removed', ...member, why, loss, heardAtMs });
+  }
+}
+
+/** Refuses before it writes anything. */
+function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
+  const { groupId, memberId, clientId, clientHost } = request;
+  const before = share.all('member').get(memberId);
+  const isJoin = before === undefined || request.memberEpoch === 0;
+  const topics = request.topics && [...new Set(request.topics)].toSorted();
+  const member: StoredMember = isJoin
+    ? {
+        ...{ clientId, clientHost, rackId: request.rackId, topics: topics ?? [] },
+        ...{ fromBeginning: request.fromBeginning ?? false, takesAll: request.takesAll ?? false },
+      }
+    : { ...before, topics: topics ?? before.topics };
+  if (before !== undefined && isSame(before, member)) return findTopics(share, member);
+  const { groupSizeMax } = share.turn.settings;
+  if (before === undefined && share.all('member').size >= groupSizeMax) {
+    throw new BrokerError(
+      'GROUP_MAX_SIZE_REACHED',
+      `Share group "${groupId}" has ${groupSizeMax} members, the maximum (group.max.size).`,
+    );
+  }
+  share.requireRoom();
+  // Those that were awaited come first: they are younger than the subscription.
+  findAwaitedTopics(share, member.topics);
+  findTopics(share, member, true);
+  share.write('member', memberId, member);
+  if (before === undefined) {
+    share.turn.note({ kind: 'member-joined', groupId, memberId, clientId, clientHost });
+  }
+}
+
+function isSame(a: StoredMember, b: StoredMember): boolean {
+  const fields = ['clientId', 'clientHost', 'rackId', 'fromBeginning', 'takesAll'] as const;
+  const hasSameTopics =
+    a.topics.length === b.topics.length && a.topics.every((name, at) => name === b.topics[at]);
+  return hasSameTopics && fields.every((field) => a[field] === b[field]);
+}
+
+/** Looks for the topics that members have subscribed to, all or `among` these, and that the group does not know yet. */
+export function findAwaitedTopics(share: ShareTurn, among?: readonly string[]): void {
+  const isNew = (name: string): boolean => {
+    const topicId = share.surroundings.topic(name)?.topicId;
+    return topicId !== undefined && !share.all('topic').has(topicId);
+  };
+  if (among?.some(isNew) === false) return;
+  const awaited = new Set([...share.all('member').values()].flatMap(({ topics }) => topics));
+  findTopics(share, { topics: [...awaited], fromBeginning: false });
+}
+
+/** Stores the topics that have come or grown. A lagging broker sees fewer partitions, which changes nothing. */
+function findTopics(
+  share: ShareTurn,
+  { topics, fromBeginning }: Pick<StoredMember, 'topics' | 'fromBeginning'>,
+  isNewSubscription = false,
+): void {
+  for (const name of topics) {
+    const found = share.surroundings.topic(name);
+    if (found === undefined) continue;
+    const { topicId, partitionCount } = found;
+    const known = share.all('topic').get(topicId);
+    if (known !== undefined && known.partitionCount >= partitionCount) continue;
+    if (share.turn.isHalfFull) return;
+    const oldPartitions = isNewSubscription ? partitionCount : 0;
+    const begun = known ?? { name, oldPartitions, fromBeginning };
+    share.write('topic', topicId, { ...begun, partitionCount });
+  }
+}

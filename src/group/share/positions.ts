@@ -1,0 +1,179 @@
+/** What the coordinator does with the positions of a share group: it keeps them for the leaders, and operators change them. */
+import { BrokerError } from '../../model/errors.ts';
+import { uuid } from '../../model/ids.ts';
+import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
+import type { Opened, StateWrite, Written } from '../../share/coordinator-calls.ts';
+import {
+  RECORD_RANGES_SHOWN_MAX,
+  type PartitionOutcome,
+  type PartitionProgress,
+  type Problem,
+  type ShareRequestOf,
+  type ShareResponseOf,
+} from '../../share/requests.ts';
+import { countOf, decodeDelivery, encodeDelivery, reasonFor } from '../../share/stored-delivery.ts';
+import { utf8Length } from '../records.ts';
+import type { ShareTurn } from './share-turn.ts';
+
+/** The most that the record of a position needs in its batch besides the group id and its unfinished records. */
+const POSITION_BYTES_MAX = 120;
+/** The same for a topic, with its name. */
+const TOPIC_BYTES_MAX = 400;
+
+export function openPartition(share: ShareTurn, id: PartitionId): Opened {
+  const topic = share.all('topic').get(id.topicId);
+  if (topic === undefined) {
+    throw new BrokerError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `No member of share group "${share.groupId}" has subscribed to this topic.`,
+    );
+  }
+  const stored = share.all('partition').get(partitionKey(id));
+  if (stored === undefined) share.requireRoom();
+  const token = share.turn.state.randomId();
+  share.write('partition', partitionKey(id), { token, version: 0, state: stored?.state });
+  const wished = topic.fromBeginning ? 'wished-start' : undefined;
+  const begins = id.partition >= topic.oldPartitions ? 'start' : wished;
+  return { kind: 'open', token, state: stored?.state, begins };
+}
+
+/** A full coordinator takes them too: they say what is finished. */
+export function writeStates(share: ShareTurn, writes: readonly StateWrite[]): Written {
+  const isTaken = writes.map(({ token, version, state, ...id }) => {
+    const stored = share.all('partition').get(partitionKey(id));
+    if (token === '' || stored?.token !== token) return false;
+    if (state !== undefined && version > stored.version) {
+      share.write('partition', partitionKey(id), { token, version, state });
+    }
+    return true;
+  });
+  return { kind: 'write', isTaken, isFull: share.isFull };
+}
+
+export function showOffsets(
+  share: ShareTurn,
+  { withRecords = false }: ShareRequestOf<'offsets'>,
+): ShareResponseOf<'offsets'> {
+  share.requireGroup();
+  const partitions: PartitionProgress[] = [];
+  for (const [id, { name, partitionCount }] of share.all('topic')) {
+    for (let partition = 0; partition < partitionCount; partition += 1) {
+      const place = { topic: name, topicId: uuid(id), partition };
+      const state = share.all('partition').get(partitionKey(place))?.state;
+      partitions.push({ ...place, unfinished: 0, ...(state && progressIn(state, withRecords)) });
+    }
+  }
+  return { kind: 'offsets', partitions };
+}
+
+function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionProgress> {
+  const { nextOffset, unfinished } = decodeDelivery(state);
+  const startOffset = unfinished[0]?.firstOffset ?? nextOffset;
+  const progress = { startOffset, nextOffset, unfinished: countOf(unfinished) };
+  if (!withRecords) return progress;
+  const records = unfinished.slice(0, RECORD_RANGES_SHOWN_MAX).map((range) => ({
+    ...{ firstOffset: range.firstOffset, lastOffset: range.lastOffset, attempts: range.attempts },
+    state: range.isArchiving ? ('archiving' as const) : ('available' as const),
+    reason: reasonFor(range),
+  }));
+  return { ...progress, records };
+}
+
+export function setOffsets(
+  share: ShareTurn,
+  request: ShareRequestOf<'set-offsets'>,
+): ShareResponseOf<'set-offsets'> {
+  share.requireEmpty();
+  share.requireRoom();
+  const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
+  requireOneBatch(share, request.partitions.length, topicCount);
+  const partitions = request.partitions.map(({ topic, partition, offset }): PartitionOutcome => {
+    const { topicId, partitionCount = 0 } = share.surroundings.topic(topic) ?? {};
+    if (topicId === undefined || partition < 0 || partition >= partitionCount) {
+      return {
+        topic,
+        partition,
+        error: unknown(`There is no partition ${partition} of ${topic}.`),
+      };
+    }
+    const known = share.all('topic').get(topicId);
+    if (known === undefined || known.partitionCount < partitionCount) {
+      const begun = known ?? { name: topic, oldPartitions: partitionCount, fromBeginning: false };
+      share.write('topic', topicId, { ...begun, partitionCount });
+    }
+    const state = encodeDelivery({ nextOffset: Math.max(offset, 0), unfinished: [] });
+    share.write('partition', partitionKey({ topicId, partition }), {
+      token: '',
+      version: 0,
+      state,
+    });
+    return { topic, partition };
+  });
+  return { kind: 'set-offsets', partitions };
+}
+
+export function deleteShareOffsets(
+  share: ShareTurn,
+  request: ShareRequestOf<'delete-offsets'>,
+): ShareResponseOf<'delete-offsets'> {
+  share.requireGroup();
+  share.requireEmpty();
+  const wanted = new Set(request.topics);
+  const doomed = [...share.all('topic')].filter(([, { name }]) => wanted.has(name));
+  const positions = doomed.reduce((sum, [, { partitionCount }]) => sum + partitionCount, 0);
+  requireOneBatch(share, positions, doomed.length);
+  const ids = new Set(doomed.map(([id]) => id));
+  for (const name of positionsIn(share, ids)) share.write('partition', name, null);
+  for (const id of ids) share.write('topic', id, null);
+  const found = new Set(doomed.map(([, { name }]) => name));
+  const topics = request.topics.map((topic) =>
+    found.has(topic)
+      ? { topic }
+      : { topic, error: unknown(`The group has no offsets of ${topic}.`) },
+  );
+  return { kind: 'delete-offsets', topics };
+}
+
+/** Forgets the deleted topics of this name. False: the turn is too long for the rest. */
+export function dropDeletedTopic(share: ShareTurn, name: string): boolean {
+  const present = share.surroundings.topic(name)?.topicId;
+  for (const [id, topic] of share.all('topic')) {
+    if (topic.name !== name || id === present) continue;
+    for (const position of positionsIn(share, new Set([id]))) {
+      if (share.turn.isLong) return false;
+      share.write('partition', position, null);
+    }
+    share.write('topic', id, null);
+  }
+  return true;
+}
+
+export function removeShareGroup(share: ShareTurn): void {
+  share.requireEmpty();
+  requireOneBatch(share, share.all('partition').size, share.all('topic').size);
+  for (const kind of ['partition', 'topic', 'group'] as const) {
+    for (const name of share.all(kind).keys()) share.write(kind, name, null);
+  }
+  share.turn.note({ kind: 'group-removed', groupId: share.groupId });
+}
+
+function positionsIn(share: ShareTurn, topicIds: ReadonlySet<string>): string[] {
+  const names = [...share.all('partition').keys()];
+  return names.filter((name) => topicIds.has(name.slice(0, name.lastIndexOf(':'))));
+}
+
+/** A change happens whole or not at all. */
+function requireOneBatch({ turn, groupId }: ShareTurn, positions: number, topics: number): void {
+  const idBytes = utf8Length(groupId);
+  const bytes =
+    positions * (POSITION_BYTES_MAX + idBytes) + (topics + 1) * (TOPIC_BYTES_MAX + idBytes);
+  if (bytes <= turn.bytesLeft) return;
+  throw new BrokerError(
+    'POLICY_VIOLATION',
+    `${positions} partitions are too many for one change; take fewer topics at a time.`,
+  );
+}
+
+function unknown(message: string): Problem {
+  return { name: 'UNKNOWN_TOPIC_OR_PARTITION', message };
+}

@@ -1,0 +1,178 @@
+/**
+ * The share groups of one coordinator. It knows their members and keeps their positions; the leaders of the partitions hand out
+ * the records. A share group does not expire: a queue that nobody has served for a week must not skip what waits in it.
+ */
+import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import {
+  decodeCall,
+  encodeAnswer,
+  type CoordinatorAnswer,
+  type CoordinatorCall,
+} from '../../share/coordinator-calls.ts';
+import type { HeartbeatRequest } from '../../share/requests.ts';
+import { Alarms } from '../alarms.ts';
+import type { GroupDescription, GroupListing } from '../requests.ts';
+import type { Turn } from '../turn.ts';
+import type { ShareImage } from './image.ts';
+import { findAwaitedTopics, ShareMembership } from './membership.ts';
+import {
+  deleteShareOffsets,
+  dropDeletedTopic,
+  openPartition,
+  removeShareGroup,
+  setOffsets,
+  showOffsets,
+  writeStates,
+} from './positions.ts';
+import { ShareTurn, type ShareSurroundings } from './share-turn.ts';
+
+const NO_BYTES = new Uint8Array();
+/** For a coordinator that gets no share groups. */
+const NOWHERE: ShareSurroundings = {
+  topic: () => undefined,
+  timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),
+};
+
+export class ShareGroups {
+  private readonly image: ShareImage;
+  private readonly surroundings: ShareSurroundings;
+  /** Only groups with members. */
+  private readonly memberships = new Map<string, ShareMembership>();
+  private readonly alarms = new Alarms();
+  private readonly deletedTopics: { readonly groupId: string; readonly topic: string }[] = [];
+
+  /** `image` is the one that runs ahead of the log. */
+  constructor(image: ShareImage, nowMs: number, surroundings = NOWHERE) {
+    this.image = image;
+    this.surroundings = surroundings;
+    for (const groupId of image.groupIds) {
+      this.keep(new ShareMembership(groupId, image.all('member', groupId).keys(), nowMs));
+    }
+  }
+
+  get nextDeadlineMs(): number {
+    return this.deletedTopics.length > 0 ? 0 : this.alarms.nextMs;
+  }
+
+  /** Both are bytes of share/coordinator-calls.ts. A refusal has written nothing that it rests on. */
+  answer(turn: Turn, groupId: string, call: Uint8Array): Uint8Array {
+    return encodeAnswer(this.decide(this.turnOf(turn, groupId), decodeCall(call)));
+  }
+
+  /** Requests that are meant for consumer groups must not create one under the id of a share group. */
+  refuseOthers({ kind, groupId }: { readonly kind: string; readonly groupId: string }): void {
+    if (kind === 'share' || kind === 'client-gone' || !this.image.has(groupId)) return;
+    throw new BrokerError(
+      kind === 'join' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'GROUP_ID_NOT_FOUND',
+      `"${groupId}" is a share group, not a consumer group; choose another id, or delete that group.`,
+    );
+  }
+
+  tick(turn: Turn): void {
+    while (!turn.isLong) {
+      const groupId = this.alarms.take(turn.nowMs);
+      if (groupId === undefined) break;
+      const membership = this.memberships.get(groupId)!;
+      membership.timeOut(this.turnOf(turn, groupId));
+      this.keep(membership);
+    }
+    while (!turn.isLong && this.deletedTopics.length > 0) {
+      const { groupId, topic } = this.deletedTopics.at(-1)!;
+      if (dropDeletedTopic(this.turnOf(turn, groupId), topic)) this.deletedTopics.pop();
+    }
+  }
+
+  /** The next ticks forget its positions. */
+  topicDeleted(topic: string): void {
+    for (const groupId of this.image.groupIds) {
+      const topics = [...this.image.all('topic', groupId).values()];
+      if (topics.some(({ name }) => name === topic)) this.deletedTopics.push({ groupId, topic });
+    }
+  }
+
+  listings(): GroupListing[] {
+    return Array.from(this.image.groupIds, (groupId) => ({
+      ...{ groupId, type: 'share', protocolType: 'share' },
+      state: this.memberships.has(groupId) ? 'Stable' : 'Empty',
+    }));
+  }
+
+  *memberCounts(): Generator<[string, number], void, undefined> {
+    for (const id of this.memberships.keys()) yield [id, this.image.all('member', id).size];
+  }
+
+  /** Undefined if it is no share group. */
+  description(groupId: string): GroupDescription | undefined {
+    if (!this.image.has(groupId)) return undefined;
+    const members = Array.from(this.image.all('member', groupId), ([memberId, member]) => ({
+      ...{ memberId, clientId: member.clientId, clientHost: member.clientHost },
+      ...{ metadata: NO_BYTES, assignment: NO_BYTES },
+    }));
+    return {
+      ...{ groupId, type: 'share', protocolType: 'share', protocolName: 'simple', members },
+      state: members.length === 0 ? 'Empty' : 'Stable',
+      generationId: this.image.epochOf(groupId),
+    };
+  }
+
+  /** Returns why not. */
+  delete(turn: Turn, groupId: string): ErrorName | undefined {
+    try {
+      removeShareGroup(this.turnOf(turn, groupId));
+      return undefined;
+    } catch (error) {
+      if (error instanceof BrokerError) return error.errorName;
+      throw error;
+    }
+  }
+
+  private decide(share: ShareTurn, call: CoordinatorCall): CoordinatorAnswer {
+    switch (call.kind) {
+      case 'heartbeat':
+        return this.heartbeat(share, call);
+      case 'describe': {
+        share.requireGroup();
+        const members = this.memberships.get(share.groupId)?.describe(share) ?? [];
+        const state = members.length === 0 ? 'Empty' : 'Stable';
+        return { kind: 'describe', state, groupEpoch: share.epoch, members };
+      }
+      case 'offsets':
+        return showOffsets(share, call);
+      case 'set-offsets':
+        return setOffsets(share, call);
+      case 'delete-offsets':
+        return deleteShareOffsets(share, call);
+      case 'open':
+        // A member that fetches by topic may find a new topic before its next heartbeat does.
+        if (!share.all('topic').has(call.topicId)) findAwaitedTopics(share);
+        return openPartition(share, call);
+      case 'write':
+        return writeStates(share, call.writes);
+      default:
+        throw new BrokerError('INVALID_REQUEST', `A coordinator answers no ${call.kind}.`);
+    }
+  }
+
+  private heartbeat(share: ShareTurn, request: HeartbeatRequest): CoordinatorAnswer {
+    const { groupId, turn } = share;
+    const membership =
+      this.memberships.get(groupId) ?? new ShareMembership(groupId, [], turn.nowMs);
+    const answer = membership.heartbeat(share, request);
+    this.keep(membership);
+    return answer;
+  }
+
+  private keep(membership: ShareMembership): void {
+    if (membership.isEmpty) {
+      this.memberships.delete(membership.id);
+      this.alarms.clear(membership.id);
+    } else {
+      this.memberships.set(membership.id, membership);
+      this.alarms.set(membership);
+    }
+  }
+
+  private turnOf(turn: Turn, groupId: string): ShareTurn {
+    return new ShareTurn(turn, groupId, this.surroundings);
+  }
+}

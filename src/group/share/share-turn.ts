@@ -1,0 +1,89 @@
+/** One call of the coordinator about one share group: reads what is decided, and writes records. */
+import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
+import type { Turn } from '../turn.ts';
+import { shareRecord, type ShareKind, type ShareValues } from './records.ts';
+
+/** What the broker knows, and the log does not. */
+export interface ShareSurroundings {
+  topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
+  timesOf(groupId: string): {
+    readonly sessionTimeoutMs: number;
+    readonly heartbeatIntervalMs: number;
+  };
+}
+
+export class ShareTurn {
+  readonly turn: Turn;
+  readonly groupId: string;
+  readonly surroundings: ShareSurroundings;
+  private hasNewEpoch = false;
+
+  constructor(turn: Turn, groupId: string, surroundings: ShareSurroundings) {
+    this.turn = turn;
+    this.groupId = groupId;
+    this.surroundings = surroundings;
+  }
+
+  get exists(): boolean {
+    return this.turn.state.ahead.shares.has(this.groupId);
+  }
+
+  get epoch(): number {
+    return this.turn.state.ahead.shares.epochOf(this.groupId);
+  }
+
+  get isFull(): boolean {
+    return this.turn.state.ahead.sizeBytes >= this.turn.settings.stateBytesMax;
+  }
+
+  all<Kind extends ShareKind>(kind: Kind): ReadonlyMap<string, ShareValues[Kind]> {
+    return this.turn.state.ahead.shares.all(kind, this.groupId);
+  }
+
+  /** Null removes it. Members and topics make the assignment, so their change raises the epoch. */
+  write<Kind extends ShareKind>(kind: Kind, name: string, value: ShareValues[Kind] | null): void {
+    const { turn, groupId } = this;
+    if ((kind === 'member' || kind === 'topic') && !this.hasNewEpoch) {
+      this.hasNewEpoch = true;
+      this.write('group', '', { epoch: this.epoch + 1 });
+    }
+    turn.write(shareRecord({ kind, groupId, name }, value));
+  }
+
+  requireGroup(): void {
+    if (this.exists) return;
+    this.requireNoOtherKind();
+    throw new BrokerError('GROUP_ID_NOT_FOUND', `There is no share group "${this.groupId}".`);
+  }
+
+  requireEmpty(): void {
+    const { size } = this.all('member');
+    if (size === 0) return;
+    throw new BrokerError(
+      'NON_EMPTY_GROUP',
+      `Share group "${this.groupId}" has ${size} ${size === 1 ? 'member' : 'members'}; stop all of them first.`,
+    );
+  }
+
+  /** Call this before a write that may create the group, or add to it. */
+  requireRoom(): void {
+    const { state, settings } = this.turn;
+    if (!this.exists) this.requireNoOtherKind();
+    const hasTooMany = !this.exists && state.ahead.shares.groupCount >= settings.groupsMax;
+    if (!hasTooMany && !this.isFull) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The coordinator of "${this.groupId}" is full; delete unused groups.`,
+    );
+  }
+
+  private requireNoOtherKind(): void {
+    const { ahead, groups } = this.turn.state;
+    if (!ahead.has(this.groupId) && !groups.has(this.groupId)) return;
+    throw new BrokerError(
+      'GROUP_ID_NOT_FOUND',
+      `"${this.groupId}" is a consumer group, not a share group; choose another id, or delete that group.`,
+    );
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * What brokers ask the coordinator of a share group. The leader of a partition opens the group's state there, and gets a token.
+ * Only the latest token may write, and a reset takes it away. So an old leader undoes nothing, whenever its write arrives.
+ */
+import { MalformedBytes } from '../base/byte-reader.ts';
+import { plainBytes } from '../base/plain-bytes.ts';
+import { isUuidText } from '../base/uuid.ts';
+import { uuid } from '../model/ids.ts';
+import type { PartitionId } from '../model/topic-partition.ts';
+import { guarded } from '../protocol/client-frame.ts';
+import { flotilla } from '../protocol/generated/delivery.js';
+import {
+  decodeShareRequest,
+  decodeShareResponse,
+  encodeShareRequest,
+  encodeShareResponse,
+} from './codec.ts';
+import type { ShareRequest, ShareResponse } from './requests.ts';
+
+const { CoordinatorCall: WireCall, CoordinatorAnswer: WireAnswer } = flotilla.delivery.v1;
+
+export interface StateWrite extends PartitionId {
+  readonly token: string;
+  /** Rises under one token. The coordinator ignores a write that was repeated or overtaken. */
+  readonly version: number;
+  /** The whole state, as stored-delivery.ts encodes it. Undefined: only asks whether the token still counts. */
+  readonly state: Uint8Array | undefined;
+}
+
+export interface Opened {
+  readonly kind: 'open';
+  readonly token: string;
+  /** Undefined: the group has not begun the partition. */
+  readonly state: Uint8Array | undefined;
+  /** `start`: the partition is younger than the group's subscription. `wished-start`: unless the group's config says otherwise. */
+  readonly begins: 'start' | 'wished-start' | undefined;
+}
+
+export interface Written {
+  readonly kind: 'write';
+  /** In the order of the writes. False: the token does not count. */
+  readonly isTaken: readonly boolean[];
+  /** The coordinator has little room left. */
+  readonly isFull: boolean;
+}
+
+export type CoordinatorCall =
+  | ShareRequest
+  | ({ readonly kind: 'open' } & PartitionId)
+  | { readonly kind: 'write'; readonly writes: readonly StateWrite[] };
+
+export type CoordinatorAnswer = ShareResponse | Opened | Written;
+
+export function encodeCall(call: CoordinatorCall): Uint8Array {
+  const finish = (wire: flotilla.delivery.v1.CoordinatorCall.$Properties): Uint8Array =>
+    plainBytes(WireCall.encode(wire).finish());
+  if (call.kind === 'open') return finish({ open: call });
+  if (call.kind !== 'write') return finish({ request: encodeShareRequest(call) });
+  const writes = call.writes.map((write) => ({ ...write, state: write.state ?? null }));
+  return finish({ write: { writes } });
+}
+
+/** Throws MalformedBytes. */
+export function decodeCall(bytes: Uint8Array): CoordinatorCall {
+  const { request, open, write } = guarded('a share call', () => WireCall.decode(bytes));
+  if (open) return { kind: 'open', ...idOf(open) };
+  if (!write) return decodeShareRequest(request ?? new Uint8Array());
+  const writes = (write.writes ?? []).map((one) => ({
+    ...{ ...idOf(one), token: one.token ?? '', version: one.version ?? 0 },
+    state: one.state ?? undefined,
+  }));
+  return { kind: 'write', writes };
+}
+
+export function encodeAnswer(answer: CoordinatorAnswer): Uint8Array {
+  const finish = (wire: flotilla.delivery.v1.CoordinatorAnswer.$Properties): Uint8Array =>
+    plainBytes(WireAnswer.encode(wire).finish());
+  if (answer.kind === 'write')
+    return finish({ write: { ...answer, isTaken: [...answer.isTaken] } });
+  if (answer.kind !== 'open') return finish({ response: encodeShareResponse(answer) });
+  const { token, state = null, begins = '' } = answer;
+  return finish({ open: { token, state, begins } });
+}
+
+/** Throws MalformedBytes. */
+export function decodeAnswer(bytes: Uint8Array): CoordinatorAnswer {
+  const { response, open, write } = guarded('a share answer', () => WireAnswer.decode(bytes));
+  if (write) return { kind: 'write', isTaken: write.isTaken ?? [], isFull: write.isFull ?? false };
+  if (!open) return decodeShareResponse(response ?? new Uint8Array());
+  const begins = (['start', 'wished-start'] as const).find((word) => word === open.begins);
+  return { kind: 'open', token: open.token ?? '', state: open.state ?? undefined, begins };
+}
+
+function idOf({ topicId, partition }: flotilla.delivery.v1.Place.$Properties): PartitionId {
+  if (!topicId || !isUuidText(topicId)) throw new MalformedBytes('a partition has no topic id');
+  return { topicId: uuid(topicId), partition: partition ?? 0 };
+}

@@ -1,0 +1,109 @@
+/**
+ * How far delivery has come in one partition for one group, as its coordinator stores it. It names only the records that are
+ * not finished, so its size does not depend on how far the group is ahead of its slowest record.
+ */
+import { MalformedBytes } from '../base/byte-reader.ts';
+import { plainBytes } from '../base/plain-bytes.ts';
+import { guarded } from '../protocol/client-frame.ts';
+import { flotilla } from '../protocol/generated/delivery.js';
+import type { OffsetRange } from './requests.ts';
+
+const { DeliveryState } = flotilla.delivery.v1;
+
+/** How an attempt ended without a word of its member. */
+export type Silence = 'lock' | 'connection';
+const SILENCES = [undefined, 'lock', 'connection'] as const;
+
+export interface Attempts {
+  readonly attempts: number;
+  /** Of the last attempt. */
+  readonly silence: Silence | undefined;
+  /** The last one that a member gave. */
+  readonly reason: string | undefined;
+}
+
+/** Its `attempts` are those that have ended. */
+export interface StoredRange extends OffsetRange, Attempts {
+  readonly isArchiving: boolean;
+}
+
+export interface StoredDelivery {
+  /** Every offset before it is finished, except for `unfinished`. */
+  readonly nextOffset: number;
+  /** In rising order. */
+  readonly unfinished: readonly StoredRange[];
+}
+
+/** Each write repeats the reasons. Beyond this, records lose theirs when the leader changes; dead letters do so last. */
+const REASONS_LENGTH_MAX = 16_000;
+/** Far above any share.partition.max.record.locks. */
+const UNFINISHED_MAX = 1_000_000;
+
+export function encodeDelivery({ nextOffset, unfinished }: StoredDelivery): Uint8Array {
+  const reasons = keptReasons(unfinished);
+  let end = 0;
+  const ranges = unfinished.map((range) => {
+    const skipped = range.firstOffset - end;
+    end = range.lastOffset + 1;
+    return {
+      skipped,
+      length: end - range.firstOffset,
+      attempts: range.attempts,
+      isArchiving: range.isArchiving,
+      silence: SILENCES.indexOf(range.silence),
+      reason: range.reason === undefined ? 0 : (reasons.get(range.reason) ?? 0),
+    };
+  });
+  const wire = { nextOffset, unfinished: ranges, reasons: [...reasons.keys()] };
+  return plainBytes(DeliveryState.encode(wire).finish());
+}
+
+/** Throws MalformedBytes. */
+export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
+  const wire = guarded('the state of a share group', () => DeliveryState.decode(bytes));
+  let end = 0;
+  const unfinished = (wire.unfinished ?? []).map((range): StoredRange => {
+    if (!range.length) throw new MalformedBytes('a range of unfinished records is empty');
+    const firstOffset = end + (range.skipped ?? 0);
+    end = firstOffset + range.length;
+    return {
+      ...{ firstOffset, lastOffset: end - 1, isArchiving: range.isArchiving ?? false },
+      ...{ attempts: range.attempts ?? 0, silence: SILENCES[range.silence ?? 0] },
+      reason: wire.reasons?.[(range.reason ?? 0) - 1],
+    };
+  });
+  const nextOffset = wire.nextOffset ?? 0;
+  if (end > nextOffset || countOf(unfinished) > UNFINISHED_MAX) {
+    throw new MalformedBytes('the unfinished records of a share group are out of bounds');
+  }
+  return { nextOffset, unfinished };
+}
+
+export function countOf(ranges: readonly OffsetRange[]): number {
+  return ranges.reduce((sum, range) => sum + range.lastOffset - range.firstOffset + 1, 0);
+}
+
+/** For people, and for the dead letter. */
+export function reasonFor({ silence, reason }: Omit<Attempts, 'attempts'>): string | undefined {
+  if (silence === undefined) return reason;
+  const what =
+    silence === 'lock'
+      ? 'The lock ran out without an acknowledgement.'
+      : 'The member went away without an acknowledgement.';
+  return reason === undefined ? what : `${what} An earlier attempt failed with: ${reason}`;
+}
+
+/** Their numbers, from 1 on. */
+function keptReasons(unfinished: readonly StoredRange[]): ReadonlyMap<string, number> {
+  const kept = new Map<string, number>();
+  let left = REASONS_LENGTH_MAX;
+  for (const isWanted of [true, false]) {
+    for (const { reason, isArchiving } of unfinished) {
+      if (isArchiving !== isWanted || reason === undefined || kept.has(reason)) continue;
+      left -= reason.length;
+      if (left < 0) return kept;
+      kept.set(reason, kept.size + 1);
+    }
+  }
+  return kept;
+}

@@ -1,0 +1,82 @@
+/** Checks requests that are wrong in any state of their group. */
+import { BrokerError } from '../model/errors.ts';
+import { TOPIC_NAME_LENGTH_MAX } from '../model/topic-partition.ts';
+import {
+  REASON_LENGTH_MAX,
+  RETRY_AFTER_MS_MAX,
+  type Acknowledgement,
+  type FetchRequest,
+  type HeartbeatRequest,
+  type ShareMember,
+} from './requests.ts';
+
+const NAME_LENGTH_MAX = 255;
+const TOPICS_MAX = 1000;
+const LOCK_MS_MAX = 86_400_000;
+const LONE_SURROGATES = /\p{Surrogate}/gu;
+
+export function checkMember({ memberId }: ShareMember): void {
+  if (memberId === '') throw invalid('The member id is empty; the client must draw one.');
+  checkName('The member id', memberId);
+}
+
+export function checkHeartbeat(request: HeartbeatRequest): void {
+  const { memberEpoch, topics } = request;
+  checkMember(request);
+  checkName('The client id', request.clientId);
+  checkName('The host of the client', request.clientHost);
+  checkName('The rack', request.rackId ?? '');
+  if (memberEpoch < -1) throw invalid(`${memberEpoch} is no epoch of a member of a share group.`);
+  if (memberEpoch === 0 && !topics?.length) throw invalid('A member joins with its topics.');
+  checkTopics(topics ?? []);
+}
+
+export function checkFetch(request: FetchRequest): void {
+  const { recordsMax, lockMs = 1 } = request;
+  checkMember(request);
+  checkTopics(request.topics ?? []);
+  if (!(recordsMax >= 1)) throw invalid('A fetch must ask for at least one record.');
+  if (!(lockMs >= 1 && lockMs <= LOCK_MS_MAX)) {
+    throw invalid(`A lock lasts for 1 to ${LOCK_MS_MAX} ms, not for ${lockMs}.`);
+  }
+}
+
+/** Returns them with reasons that can be stored. */
+export function checkedAcknowledgements(
+  acknowledgements: readonly Acknowledgement[],
+): readonly Acknowledgement[] {
+  let end = 0;
+  return acknowledgements.map((one) => {
+    const { firstOffset, lastOffset, types, afterMs = 0, reason } = one;
+    if (!(firstOffset >= end && lastOffset >= firstOffset && Number.isSafeInteger(lastOffset))) {
+      throw invalid('Acknowledgements must be in the order of their offsets, without overlap.');
+    }
+    end = lastOffset + 1;
+    if (types.length !== 1 && types.length !== end - firstOffset) {
+      throw invalid('An acknowledgement has one type for all its offsets, or one for each.');
+    }
+    if (!(afterMs >= 0 && afterMs <= RETRY_AFTER_MS_MAX)) {
+      throw invalid(`A retry waits for 0 to ${RETRY_AFTER_MS_MAX} ms, not for ${afterMs}.`);
+    }
+    if (reason === undefined) return one;
+    return { ...one, reason: reason.slice(0, REASON_LENGTH_MAX).replace(LONE_SURROGATES, '') };
+  });
+}
+
+function checkTopics(topics: readonly string[]): void {
+  if (topics.length > TOPICS_MAX) {
+    throw invalid(`A member names ${topics.length} topics; the maximum is ${TOPICS_MAX}.`);
+  }
+  for (const topic of topics) checkName('A topic name', topic, TOPIC_NAME_LENGTH_MAX);
+}
+
+function checkName(what: string, name: string, lengthMax = NAME_LENGTH_MAX): void {
+  if (name.length > lengthMax) {
+    throw invalid(`${what} has ${name.length} characters; the maximum is ${lengthMax}.`);
+  }
+  if (name.search(LONE_SURROGATES) !== -1) throw invalid(`${what} is not well-formed text.`);
+}
+
+function invalid(what: string): BrokerError {
+  return new BrokerError('INVALID_REQUEST', what);
+}
