@@ -409,7 +409,7 @@
 # The highest share.delivery.count.limit that a group may set. The default in Kafka is 10.
 # group.share.max.delivery.count.limit: 100
 
-# How far a share group may read ahead of its oldest unfinished record in a partition, for groups
+# How many records of a partition may be unfinished in a share group, for groups
 # without share.partition.max.record.locks.
 # group.share.partition.max.record.locks: 2000
 

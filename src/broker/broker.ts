@@ -50,6 +50,7 @@ import type { Operation } from './operations/operation.ts';
 import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
 import type { RecentTraffic } from './traffic/recent-traffic.ts';
+import type { ShareRouter } from './share/share-router.ts';
 import type { TopicSettings } from './metadata/topic-settings.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
 
@@ -76,6 +77,7 @@ export interface BrokerModules {
   readonly settings: TopicSettings;
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
+  readonly shares: ShareRouter;
   readonly producerIds: ProducerIds;
   readonly balance: LeaderBalance;
   readonly authorizer: AclAuthorizer;
@@ -153,6 +155,7 @@ export class Broker implements LocalBroker {
     transferLeadership: (tp, to) => this.transferHere(tp, to),
     group: (...asked) => this.modules.groups.handleForwarded(...asked),
     transaction: (...asked) => this.modules.transactions.handleForwarded(...asked),
+    share: (call) => this.modules.shares.handleForwarded(call),
     callEnded: async (call) => this.modules.groups.forwardedCallEnded(call),
     deleteRecords: (tp, before) => this.own.deleteRecordsHere(tp, before),
     question: (request) => answerBroker(this.answering, request),
@@ -417,6 +420,9 @@ export class Broker implements LocalBroker {
   ): Promise<TransactionResponseOf<Kind>> {
     return this.modules.transactions.route(request);
   }
+
+  readonly share: api.ShareApi['share'] = (request, options) =>
+    this.modules.shares.route(request, options);
 
   async findTransactionCoordinator(transactionalId: string): Promise<api.BrokerDescription> {
     return this.describeCoordinator(

@@ -51,6 +51,8 @@ export interface ForwardedOperations {
   group(partition: number, request: Uint8Array, call?: string): Promise<Uint8Array>;
   /** Likewise for `__transaction_state` and transaction/. A marker names its partition itself. */
   transaction(partition: number, request: Uint8Array): Promise<Uint8Array>;
+  /** A call to the leader of share partitions, as share/remote-leader.ts encodes it, and its answer likewise. */
+  share(call: Uint8Array): Promise<Uint8Array>;
   /** The client went away whose group request had this call. */
   callEnded(call: string): Promise<void>;
   /** On the replica of the one that is asked, whether it leads or not; gives where its log starts then. */
@@ -118,6 +120,10 @@ export class RemoteBroker implements ForwardedOperations {
   async transaction(partition: number, request: Uint8Array): Promise<Uint8Array> {
     const { response } = await this.ask({ transaction: { partition, request } });
     return present(response.transaction);
+  }
+
+  async share(call: Uint8Array): Promise<Uint8Array> {
+    return present((await this.ask({ share: call })).response.share);
   }
 
   async callEnded(call: string): Promise<void> {
@@ -255,6 +261,7 @@ async function carryOut(
     const { partition, request: asked } = request.transaction;
     return encode({ transaction: await operations.transaction(partition ?? 0, asked ?? NO_BYTES) });
   }
+  if (request.share) return encode({ share: await operations.share(request.share) });
   if (request.callEnded) {
     await operations.callEnded(request.callEnded);
     return encode({});

@@ -27,13 +27,14 @@ import type {
   ListOffsetsRequest,
   ProduceReceipt,
   ProduceRequest,
+  ShareApi,
 } from './api.ts';
 
 export type TopicConfigDecision = (
   entries: readonly ConfigEntry[],
 ) => Readonly<Record<string, string | null>>;
 
-export interface LocalBroker extends BrokerApi {
+export interface LocalBroker extends BrokerApi, ShareApi {
   readonly own: OwnReplicas;
   /** Works for any leader. Returns the new start of the log, once all reachable replicas have it. */
   deleteRecords(request: DeleteRecordsRequest): Promise<Offset>;
@@ -57,7 +58,7 @@ export interface LocalBroker extends BrokerApi {
   hasTransactions(): boolean;
 }
 
-export interface OwnReplicas {
+export interface OwnReplicas extends ShareApi {
   /** The name of a topic, if this broker knows its id. */
   topicName(topicId: Uuid): string | undefined;
   /** Resolves when this broker has all metadata that was committed before the call. */

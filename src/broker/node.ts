@@ -40,7 +40,7 @@ import {
   MetadataPartition,
 } from './metadata/metadata-partition.ts';
 import { observeFetches, observeHost, observeReplicas, observeTroubles } from './metrics.ts';
-import { PartitionService } from './replicas/partition-service.ts';
+import { PartitionService, type FetchObserver } from './replicas/partition-service.ts';
 import { readinessOf } from './health/readiness.ts';
 import { SkippedTime } from './replicas/skipped-time.ts';
 import type { ProgramView } from './operations/answering-broker.ts';
@@ -52,6 +52,8 @@ import { WantedPartitions } from './replicas/wanted-partitions.ts';
 import { ClientQuotas } from './guard/quotas/client-quotas.ts';
 import { RecentTraffic } from './traffic/recent-traffic.ts';
 import { ProducerIds } from './metadata/producer-ids.ts';
+import { hostShares } from './share/host-shares.ts';
+import type { ShareRouter } from './share/share-router.ts';
 import { hostTransactions } from './transactions/host-transactions.ts';
 import type { Admit } from './transactions/transaction-gate.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
@@ -112,6 +114,7 @@ export class BrokerNode {
   private readonly lookup: LeaderLookup;
   private readonly groups: GroupRouter;
   private readonly transactions: TransactionRouter;
+  private readonly shares: ShareRouter;
   private readonly admit: Admit = async (question) =>
     (await this.transactions.route({ ...question, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
@@ -165,6 +168,8 @@ export class BrokerNode {
     this.groups = this.hostGroups();
     const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
     this.transactions = this.hostTransactions(producerIds);
+    const fetches = observeFetches(modules.meter, traffic);
+    this.shares = this.hostShares(fetches);
     this.tasks = new BackgroundTasks(meta.nodeId, config, {
       clock,
       logger,
@@ -205,6 +210,7 @@ export class BrokerNode {
         admin: this.admin,
         groups: this.groups,
         transactions: this.transactions,
+        shares: this.shares,
         producerIds,
         balance: this.tasks.balance,
         history,
@@ -220,7 +226,7 @@ export class BrokerNode {
             waitMsMax: 300_000,
             timeoutMsMax: 300_000,
           },
-          observeFetches(modules.meter, traffic),
+          fetches,
           this.admit,
         ),
       },
@@ -301,6 +307,16 @@ export class BrokerNode {
         metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       },
     );
+  }
+
+  private hostShares(fetches: FetchObserver): ShareRouter {
+    const { config, meta, host, metadata, lookup, groups } = this;
+    return hostShares(meta.nodeId, config, {
+      ...{ ...this.modules, host, metadata, lookup, groups, fetches },
+      broker: () => this.broker,
+      replicaOf: (tp) => this.broker.own.replicaOf(tp),
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+    });
   }
 
   /** The data directory is formatted and locked. Resolves when the broker takes part in elections. */
@@ -408,6 +424,7 @@ export class BrokerNode {
     this.audit.stop();
     this.history.tell('broker-stopping');
     await this.host.resign(RESIGN_MS_MAX);
+    this.shares.stop();
     await this.assignment.stop();
     await this.host.stop();
     await this.history.close();

@@ -113,7 +113,7 @@ export const GROUP_KIND_SETTINGS = {
   'group.share.partition.max.record.locks': {
     schema: locks,
     default: 2000,
-    doc: 'How far a share group may read ahead of its oldest unfinished record in a partition, for groups without `share.partition.max.record.locks`.',
+    doc: 'How many records of a partition may be unfinished in a share group, for groups without `share.partition.max.record.locks`.',
   },
   'group.share.min.partition.max.record.locks': {
     schema: locks,

@@ -1,6 +1,6 @@
 /** One call of the coordinator: the time, the state, and what was decided in it so far. */
 import { invariant } from '../base/invariant.ts';
-import { BrokerError } from '../model/errors.ts';
+import { BrokerError, type ErrorName } from '../model/errors.ts';
 import type { ProducerIdentity, TransactionMarker } from '../model/transactions.ts';
 import { Group, type MemberTally } from './group.ts';
 import type { GroupImage } from './image.ts';
@@ -14,9 +14,8 @@ import {
   type OffsetKey,
   type RecordedOffset,
 } from './records.ts';
-import type { GroupResponse } from './requests.ts';
+import type { GroupDescription, GroupListing, GroupResponse } from './requests.ts';
 import type { GroupSettings } from './settings.ts';
-import type { ShareGroups } from './share/share-groups.ts';
 
 /** When the partition was added to its topic, on a wall clock. 0: long ago, or there is no such partition. */
 export type PartitionAge = (topic: string, partition: number) => number;
@@ -35,7 +34,20 @@ export interface CoordinatorState {
   /** The members whose requests wait, by token. */
   readonly waiting: Map<number, { readonly group: Group; readonly member: Member }>;
   readonly tally: MemberTally;
-  readonly shares: ShareGroups;
+  readonly shares: OtherGroups;
+}
+
+/** The share groups: share/share-groups.ts says what each method does. */
+export interface OtherGroups {
+  readonly nextDeadlineMs: number;
+  answer(turn: Turn, groupId: string, call: Uint8Array): Uint8Array;
+  refuseOthers(request: { readonly kind: string; readonly groupId: string }): void;
+  tick(turn: Turn): void;
+  topicDeleted(topic: string): void;
+  listings(): GroupListing[];
+  memberCounts(): Iterable<[string, number]>;
+  description(groupId: string): GroupDescription | undefined;
+  delete(turn: Turn, groupId: string): ErrorName | undefined;
 }
 
 /** The most that a record needs in its batch besides key and value. */

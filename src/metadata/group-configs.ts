@@ -62,7 +62,7 @@ export const GROUP_SETTINGS: Readonly<Record<string, GroupSetting>> = {
   ),
   'share.partition.max.record.locks': bounded(
     'group.share.partition.max.record.locks',
-    'How far the group may read ahead of its oldest unfinished record in a partition.',
+    'How many records of a partition may be unfinished: acquired, waiting for another attempt, or for their dead letters.',
   ),
   'share.auto.offset.reset': {
     schema: z

@@ -32,8 +32,7 @@ export class Portion {
   }
 
   get isFull(): boolean {
-    const { records } = this;
-    return records >= this.recordsMax || (records > 0 && this.bytes >= this.limits.bytesMax);
+    return this.records >= this.recordsMax;
   }
 
   /** Whether a batch that has given a record may give all its others. */
@@ -48,8 +47,9 @@ export class Portion {
     return this.records < Math.min(this.recordsMax, this.sizeFor(record));
   }
 
+  /** Bytes count by batches: 0 for a further record of the same one. */
   fits(bytes: number): boolean {
-    return this.records === 0 || this.bytes + bytes <= this.limits.bytesMax;
+    return this.records === 0 || bytes === 0 || this.bytes + bytes <= this.limits.bytesMax;
   }
 
   /** Call this before the record is acquired. */

@@ -16,6 +16,16 @@ export const REASON_LENGTH_MAX = 500;
 /** For each partition, to operators. */
 export const RECORD_RANGES_SHOWN_MAX = 100;
 
+/** What a dead letter says of its record, with Kafka's names. The values are text. */
+export const DEAD_LETTER_HEADERS = {
+  topic: '__dlq.errors.topic',
+  partition: '__dlq.errors.partition',
+  offset: '__dlq.errors.offset',
+  group: '__dlq.errors.group',
+  attempts: '__dlq.errors.delivery.count',
+  reason: '__dlq.errors.message',
+} as const;
+
 export interface ShareMember {
   readonly groupId: string;
   /** The client draws it, and keeps it while it runs. */
@@ -172,7 +182,7 @@ export interface FetchRequest extends ShareMember {
   readonly kind: 'fetch';
   /** All partitions of these topics, wherever they are led. Unknown topics and partitions without a leader are waited for. */
   readonly topics?: readonly string[] | undefined;
-  /** Instead, for clients that find the leaders themselves. An error in one of them ends the wait. */
+  /** Instead, at the door for clients that find the leaders themselves. An error in one of them ends the wait. */
   readonly partitions?: readonly SharedPartition[] | undefined;
   readonly recordsMax: number;
   /** May exceed `recordsMax` up to the end of a batch. */

@@ -118,6 +118,12 @@ export class GroupRouter {
     for (const replica of this.replicas.values()) replica.topicsDeleted(gone);
   }
 
+  /** Undefined during an election, and before the first group. */
+  knownCoordinator(groupId: string): NodeId | undefined {
+    const partition = this.knownPartitionOf(groupId);
+    return partition && this.modules.lookup.known(partition);
+  }
+
   async findCoordinator(groupId: string): Promise<NodeId> {
     return this.findLeader(await this.partitionOf(groupId));
   }

@@ -3,6 +3,7 @@
  * passes here, with its kind and the resource, as Kafka has them. Each session has a guarded broker of its own, which
  * knows the client. The answer to who may not see a topic or group is the same whether it exists or not.
  */
+import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import {
   refusalIn,
@@ -14,10 +15,11 @@ import {
   type Resource,
 } from './access.ts';
 import { targetOf } from './acl/refusal.ts';
-import type { BrokerApi, TopicDescription } from '../api.ts';
+import type { BrokerApi, ShareApi, TopicDescription } from '../api.ts';
 import type { AuditDetails } from './audit.ts';
 import { askAllowed } from './authorize-group.ts';
 import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './authorize-keys.ts';
+import { askAllowedOfShares } from './authorize-share.ts';
 import { askAllowedOfTransactions } from './authorize-transaction.ts';
 import type {
   DeleteRecordsRequest,
@@ -61,7 +63,10 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
 }
 
 /** Wraps the smaller interface that some listeners need. */
-export function guardedApi(broker: BrokerApi, access: Access): BrokerApi {
+export function guardedApi(
+  broker: BrokerApi & Partial<ShareApi>,
+  access: Access,
+): BrokerApi & ShareApi {
   const allow = guardOf(access);
   const change = changeOf(access);
   return {
@@ -129,6 +134,11 @@ export function guardedApi(broker: BrokerApi, access: Access): BrokerApi {
       askAllowed(access, request, (allowed) => broker.group(allowed, options)),
     transaction: (request) =>
       askAllowedOfTransactions(access, request, () => broker.transaction(request)),
+    share: (request, options) =>
+      askAllowedOfShares(access, request, (allowed) => {
+        if (broker.share === undefined) throw new BrokerError('UNSUPPORTED_VERSION');
+        return broker.share(allowed, options);
+      }),
   };
 }
 
@@ -181,6 +191,8 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
       askAllowed(access, request, (allowed) => own.group(allowed, options)),
     transaction: (request) =>
       askAllowedOfTransactions(access, request, () => own.transaction(request)),
+    share: (request, options) =>
+      askAllowedOfShares(access, request, (allowed) => own.share(allowed, options)),
   };
 }
 

@@ -31,7 +31,7 @@ export class PartitionPlaces {
   }
 
   /** With a `topicId`, a topic that was made again under the name is not meant. */
-  locate(tp: TopicPartition & { readonly topicId?: Uuid }): PartitionPlace {
+  locate(tp: TopicPartition & { readonly topicId?: Uuid | undefined }): PartitionPlace {
     const { image } = this.modules.metadata;
     if (tp.topic === METADATA_TOPIC && tp.partition === 0) {
       return { id: METADATA_PARTITION, replicas: [...this.modules.metadata.members] };

@@ -54,6 +54,7 @@ import type { LeaderBalance } from '../moves/leader-balance.ts';
 import type { PartitionPlaces } from '../leaders/partition-places.ts';
 import type { PartitionService } from './partition-service.ts';
 import { describeReplica } from './replica-description.ts';
+import type { ShareRouter } from '../share/share-router.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import type { TransactionRouter } from '../transactions/transaction-router.ts';
 
@@ -71,6 +72,7 @@ export interface LocalReplicasModules {
   readonly settings: TopicSettings;
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
+  readonly shares: ShareRouter;
   readonly balance: LeaderBalance;
   readonly metadataCaughtUp: () => Promise<void>;
   /** Runs on every replica that can be reached. */
@@ -203,6 +205,9 @@ export class LocalReplicas implements OwnReplicas {
   ): Promise<TransactionResponseOf<Kind>> {
     return this.modules.transactions.handle(request);
   }
+
+  readonly share: OwnReplicas['share'] = (request, options) =>
+    this.modules.shares.handle(request, options);
 
   /** A reader that names the topic by its id must not get records of another one. */
   private leaderOf(read: PartitionRead): Replica {

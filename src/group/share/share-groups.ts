@@ -12,7 +12,7 @@ import {
 import type { HeartbeatRequest } from '../../share/requests.ts';
 import { Alarms } from '../alarms.ts';
 import type { GroupDescription, GroupListing } from '../requests.ts';
-import type { Turn } from '../turn.ts';
+import type { OtherGroups, Turn } from '../turn.ts';
 import type { ShareImage } from './image.ts';
 import { findAwaitedTopics, ShareMembership } from './membership.ts';
 import {
@@ -33,7 +33,7 @@ const NOWHERE: ShareSurroundings = {
   timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),
 };
 
-export class ShareGroups {
+export class ShareGroups implements OtherGroups {
   private readonly image: ShareImage;
   private readonly surroundings: ShareSurroundings;
   /** Only groups with members. */

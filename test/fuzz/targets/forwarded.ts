@@ -49,6 +49,7 @@ const OPERATIONS: ForwardedOperations = {
   transferLeadership: async () => undefined,
   group: async (_partition, request) => request,
   transaction: async (_partition, request) => request,
+  share: async (call) => call,
   callEnded: async () => undefined,
   deleteRecords: async (_tp, before) => before,
   question: async ({ logSizes }) => (logSizes == null ? {} : { logSizes }),

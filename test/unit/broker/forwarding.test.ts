@@ -22,6 +22,7 @@ const REFUSES: ForwardedOperations = {
   transferLeadership: () => refuse(),
   group: () => refuse(),
   transaction: () => refuse(),
+  share: () => refuse(),
   callEnded: () => refuse(),
   deleteRecords: () => refuse(),
   question: async () => undefined,

@@ -39,6 +39,7 @@ export function localBroker(
     lostMsAgo: others.lostMsAgo ?? (() => undefined),
     findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,
     hasTransactions: others.hasTransactions ?? (() => true),
+    share: refuse,
     own: {
       topicName: () => undefined,
       metadataCaughtUp: () => Promise.resolve(),
@@ -58,6 +59,7 @@ export function localBroker(
       checkTopicConfig: () => undefined,
       group: refuse,
       transaction: refuse,
+      share: refuse,
       ...own,
     },
   };

@@ -1,0 +1,98 @@
+/** One fetch in one partition: first the records that are due again, then new ones. */
+import type { OpenBatch } from '../../record/open-batch.ts';
+import type { Delivery, Lease } from '../../share/delivery.ts';
+import type { Portion } from '../../share/portion.ts';
+import type { AcquiredRecords } from '../../share/requests.ts';
+import type { BatchReader } from './recent-batches.ts';
+
+export interface Acquisition {
+  readonly delivery: Delivery;
+  readonly reader: BatchReader;
+  readonly portion: Portion;
+  readonly lease: Lease;
+  readonly readCommitted: boolean;
+  /** Where the log ends for this group. */
+  readonly end: number;
+  readonly nowMs: () => number;
+  /** False when the holder or the partition has gone during a read. */
+  readonly isWanted: () => boolean;
+}
+
+/** Aborted transactions may be huge. The next fetch goes on. */
+const READS_MAX = 64;
+
+/** What a fetch has acquired so far. It stays valid when a later read fails. */
+export class Haul {
+  readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];
+  private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
+
+  /** A batch that was read twice is the same one. */
+  has(batch: OpenBatch): boolean {
+    return this.parts.at(-1)?.batch.baseOffset === batch.baseOffset;
+  }
+
+  add(batch: OpenBatch, offset: number, attempt: number): void {
+    if (!this.has(batch)) this.parts.push({ batch, offsets: [] });
+    this.parts.at(-1)!.offsets.push(offset);
+    const last = this.acquired.at(-1);
+    if (last?.lastOffset === offset - 1 && last.attempt === attempt) last.lastOffset = offset;
+    else this.acquired.push({ firstOffset: offset, lastOffset: offset, attempt });
+  }
+
+  finish(): { batches: Uint8Array[]; acquired: readonly AcquiredRecords[] } {
+    const batches = this.parts.map(({ batch, offsets }) => batch.cut(offsets));
+    return { batches, acquired: this.acquired };
+  }
+}
+
+/** No other acquisition may run in this partition meanwhile. Acknowledgements and time-outs may. */
+export async function acquire(what: Acquisition, haul: Haul): Promise<void> {
+  const { delivery, reader, portion, readCommitted, end } = what;
+  let reads = 0;
+  const read = async (offset: number): Promise<OpenBatch | undefined> => {
+    reads += 1;
+    const batch = reads > READS_MAX ? undefined : await reader.read(offset, readCommitted);
+    return what.isWanted() ? batch : undefined;
+  };
+  const retries = [...delivery.retries()].toSorted(([a], [b]) => a - b);
+  for (const [offset, record] of retries) {
+    if (portion.isFull || offset >= end) return;
+    if (!portion.admits(record)) continue;
+    const batch = reader.known(offset, readCommitted) ?? (await read(offset));
+    if (batch === undefined) return;
+    if (delivery.unfinished.get(offset) !== record) continue;
+    if (batch.firstFrom(offset) !== offset) delivery.finish(offset);
+    else if (!take(what, haul, { batch, offset })) return;
+  }
+  while (!portion.isFull && delivery.hasRoom && delivery.nextOffset < end) {
+    const from = delivery.nextOffset;
+    const batch = reader.known(from, readCommitted) ?? (await read(from));
+    if (batch === undefined || !takeNew(what, haul, batch)) return;
+  }
+}
+
+/** False: the batch has records left. */
+function takeNew(what: Acquisition, haul: Haul, batch: OpenBatch): boolean {
+  const { delivery, portion } = what;
+  for (;;) {
+    const offset = batch.firstFrom(delivery.nextOffset);
+    if (offset === undefined) break;
+    const isFull = portion.isFull && !(portion.finishesBatch && haul.has(batch));
+    if (isFull || !delivery.hasRoom || !take(what, haul, { batch, offset })) return false;
+  }
+  delivery.skipTo(batch.endOffset);
+  return true;
+}
+
+/** A batch counts with its whole size, since cutting it may fail. */
+function take(
+  { delivery, portion, lease, nowMs }: Acquisition,
+  haul: Haul,
+  { batch, offset }: { batch: OpenBatch; offset: number },
+): boolean {
+  const bytes = haul.has(batch) ? 0 : batch.bytes.length;
+  if (!portion.fits(bytes)) return false;
+  portion.add(bytes, delivery.unfinished.get(offset));
+  haul.add(batch, offset, delivery.acquire(offset, lease, nowMs()));
+  return true;
+}

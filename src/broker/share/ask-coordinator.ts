@@ -1,0 +1,53 @@
+/**
+ * Brings a call to the coordinator of a share group. A coordinator that goes silent would hold the call until its time-out, and
+ * with it all acknowledgements of the group. So the call fails as soon as another one is elected.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+import {
+  decodeAnswer,
+  encodeCall,
+  type CoordinatorAnswer,
+  type CoordinatorCall,
+} from '../../share/coordinator-calls.ts';
+import type { GroupRouter } from '../coordinator/group-router.ts';
+
+export interface CoordinatorAccess {
+  /** Forwards the call if need be. */
+  anywhere(this: void, groupId: string, call: CoordinatorCall): Promise<CoordinatorAnswer>;
+  here(this: void, groupId: string, call: CoordinatorCall): Promise<CoordinatorAnswer>;
+}
+
+const LOOK_MS = 100;
+
+export function coordinatorAccess(groups: GroupRouter, clock: Clock): CoordinatorAccess {
+  return {
+    here: async (groupId, call) =>
+      decodeAnswer(
+        (await groups.handle({ kind: 'share', groupId, call: encodeCall(call) })).answer,
+      ),
+    anywhere: async (groupId, call) => {
+      let timer: Timer | undefined;
+      const replaced = new Promise<never>((_, reject) => {
+        let asked = groups.knownCoordinator(groupId);
+        const look = (): void => {
+          const now = groups.knownCoordinator(groupId);
+          asked ??= now;
+          if (now === undefined || now === asked) timer = clock.setTimer(LOOK_MS, look);
+          else reject(new BrokerError('NOT_COORDINATOR'));
+        };
+        look();
+      });
+      const request = { kind: 'share', groupId, call: encodeCall(call) } as const;
+      try {
+        const { answer } = await Promise.race([
+          groups.route(request, { isPatient: true }),
+          replaced,
+        ]);
+        return decodeAnswer(answer);
+      } finally {
+        timer?.cancel();
+      }
+    },
+  };
+}

@@ -1,0 +1,36 @@
+/** How the leader of a partition takes over its delivery to a share group. */
+import type { GroupConfig } from '../../metadata/group-configs.ts';
+import { findCommitted } from '../../partition/reader.ts';
+import type { Replica } from '../../partition/replica.ts';
+import { highWatermark } from '../../partition/vocabulary.ts';
+import type { Opened } from '../../share/coordinator-calls.ts';
+import { decodeDelivery, type StoredDelivery } from '../../share/stored-delivery.ts';
+
+export interface Begun {
+  readonly token: string;
+  readonly stored: StoredDelivery;
+  /** The coordinator does not have it. It must before the first delivery, or the next leader would find another `latest`. */
+  readonly isNew: boolean;
+  /** Later than the state: a position beyond it is one that the log never had. */
+  readonly logEnd: number;
+}
+
+export async function begin(
+  replica: Replica,
+  open: () => Promise<Opened>,
+  { config, nowMs }: { readonly config: GroupConfig['share']; readonly nowMs: number },
+): Promise<Begun> {
+  // A deposed leader must not take the token from its successor again and again.
+  const endBefore = highWatermark(await replica.confirmLeadership());
+  const { token, state, begins } = await open();
+  const logEnd = highWatermark(await replica.confirmLeadership());
+  if (state !== undefined) return { token, stored: decodeDelivery(state), isNew: false, logEnd };
+  const wished = begins === undefined ? 'latest' : 'earliest';
+  const reset = begins === 'start' ? undefined : config.offsetReset;
+  let nextOffset = (reset?.kind ?? wished) === 'earliest' ? replica.log.logStartOffset : endBefore;
+  if (reset?.kind === 'by-duration') {
+    const found = await findCommitted(replica, Math.max(0, nowMs - reset.durationMs), endBefore);
+    nextOffset = found?.offset ?? endBefore;
+  }
+  return { token, stored: { nextOffset, unfinished: [] }, isNew: true, logEnd };
+}

@@ -1,0 +1,126 @@
+/**
+ * Writes the dead letters of one share partition, at least once: a record is stored as archiving before its letter is written,
+ * and as finished after that. A letter that fails is tried for ever. A full queue is better than a lost record.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
+import type { RecordView } from '../../record/records.ts';
+import type { Delivery, Unfinished } from '../../share/delivery.ts';
+import { DEAD_LETTER_HEADERS } from '../../share/requests.ts';
+import { reasonFor } from '../../share/stored-delivery.ts';
+import { sleep } from './waiting.ts';
+
+export interface LetterSource extends TopicPartition {
+  readonly groupId: string;
+  readonly clock: Clock;
+  readonly delivery: Delivery;
+  readonly isOpen: () => boolean;
+  readonly destination: () =>
+    { readonly topic: string; readonly copiesRecord: boolean } | undefined;
+  /** Undefined if the log does not have it any more. */
+  readonly recordAt: (offset: number) => Promise<RecordView | undefined>;
+  /** Resolves when the batch is on a majority. */
+  readonly post: (topic: string, batch: Uint8Array) => Promise<void>;
+  readonly changed: () => void;
+  readonly failed: (obstacle: string) => void;
+}
+
+const LETTERS_MAX = 100;
+const BATCH_BYTES_MAX = 64 * 1024;
+const RETRY_MS_MIN = 100;
+const RETRY_MS_MAX = 5000;
+const OWN_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADERS));
+const encoder = new TextEncoder();
+
+export class DeadLetters {
+  /** Why the last letter failed, as a sentence. */
+  obstacle: string | undefined;
+  private readonly source: LetterSource;
+  private isRunning = false;
+
+  constructor(source: LetterSource) {
+    this.source = source;
+  }
+
+  /** Call this whenever a state was stored. */
+  start(): void {
+    if (this.isRunning || !this.source.delivery.hasLetters) return;
+    this.isRunning = true;
+    void this.run();
+  }
+
+  private async run(): Promise<void> {
+    const { delivery, clock, isOpen } = this.source;
+    for (let failures = 0; isOpen();) {
+      // One at a time after a failure: it may be the fault of one letter.
+      const due = first(delivery.letters(), failures === 0 ? LETTERS_MAX : 1);
+      if (due.length === 0) break;
+      try {
+        for (const offset of await this.write(due)) delivery.finish(offset);
+        failures = 0;
+        this.obstacle = undefined;
+        this.source.changed();
+      } catch (error) {
+        this.report(error);
+        delivery.postponeLetter(due[0]![0]);
+        await sleep(clock, Math.min(RETRY_MS_MIN * 2 ** failures, RETRY_MS_MAX));
+        failures += 1;
+      }
+    }
+    this.isRunning = false;
+  }
+
+  /** Returns the offsets of those that it has written. */
+  private async write(due: readonly (readonly [number, Unfinished])[]): Promise<number[]> {
+    const { source } = this;
+    const destination = source.destination();
+    // An operator has turned dead letters off.
+    if (destination === undefined) return due.map(([offset]) => offset);
+    const builder = new BatchBuilder();
+    const written: number[] = [];
+    for (const [offset, unfinished] of due) {
+      const record = destination.copiesRecord ? await source.recordAt(offset) : undefined;
+      const bytes = (record?.key?.length ?? 0) + (record?.value?.length ?? 0);
+      if (written.length > 0 && builder.sizeBytes + bytes > BATCH_BYTES_MAX) break;
+      builder.append(letterOf(source, offset, unfinished, record));
+      written.push(offset);
+    }
+    await source.post(destination.topic, builder.finish());
+    return written;
+  }
+
+  private report(error: unknown): void {
+    const why = error instanceof BrokerError ? error.message : String(error);
+    const obstacle = `Dead letters of ${showTopicPartition(this.source)} cannot be written: ${why}`;
+    if (this.obstacle === undefined) this.source.failed(obstacle);
+    this.obstacle = obstacle;
+  }
+}
+
+function letterOf(
+  { groupId, topic, partition, clock }: LetterSource,
+  offset: number,
+  unfinished: Unfinished,
+  record: RecordView | undefined,
+): NewRecord {
+  const said: Record<keyof typeof DEAD_LETTER_HEADERS, string | number> = {
+    ...{ topic, partition, offset, group: groupId, attempts: unfinished.attempts },
+    reason: reasonFor(unfinished) ?? 'A member rejected or released it, and gave no reason.',
+  };
+  const own = Object.entries(DEAD_LETTER_HEADERS).map(([what, key]) => ({
+    key,
+    value: encoder.encode(String(said[what as keyof typeof said])),
+  }));
+  // A letter that was put back has such headers from last time.
+  const kept = record?.headers.filter(({ key }) => !OWN_HEADERS.has(key)) ?? [];
+  const [key, value] = [record?.key ?? null, record?.value ?? null];
+  return { key, value, headers: [...kept, ...own], timestampMs: Math.floor(clock.now()) };
+}
+
+function first<T>(items: Iterable<T>, count: number): T[] {
+  const taken: T[] = [];
+  for (const item of items) if (taken.push(item) >= count) break;
+  return taken;
+}

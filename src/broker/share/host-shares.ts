@@ -1,0 +1,135 @@
+/** Assembles the parts of share groups with the settings of this broker. */
+import type { BrokerConfig } from '../../config/values.ts';
+import type { Host } from '../../host/host.ts';
+import { groupConfigOf } from '../../metadata/group-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { Meter } from '../../platform/meter.ts';
+import { recordsCountAt } from '../../record/batch-header.ts';
+import type { Ending } from '../../share/delivery.ts';
+import type { SharedPartition } from '../../share/requests.ts';
+import type { GroupRouter } from '../coordinator/group-router.ts';
+import { RemoteBroker } from '../forwarding.ts';
+import type { LeaderLookup } from '../leaders/leader-lookup.ts';
+import { PartitionPlaces } from '../leaders/partition-places.ts';
+import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { FetchObserver } from '../replicas/partition-service.ts';
+import { coordinatorAccess } from './ask-coordinator.ts';
+import { LedShares, type LedSharesModules } from './led-shares.ts';
+import { postLetters, type LetterPostModules } from './letter-post.ts';
+import { RecentBatches } from './recent-batches.ts';
+import { remoteLeader } from './remote-leader.ts';
+import { ShareRouter, type ShareRouterModules } from './share-router.ts';
+import { StateWrites } from './state-writes.ts';
+
+export interface ShareHostingModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly meter: Meter;
+  readonly host: Host;
+  readonly metadata: MetadataPartition;
+  readonly lookup: LeaderLookup;
+  readonly groups: GroupRouter;
+  readonly fetches: FetchObserver;
+  readonly broker: LetterPostModules['broker'];
+  readonly replicaOf: LedSharesModules['replicaOf'];
+  readonly metadataCaughtUp: () => Promise<void>;
+}
+
+export function hostShares(
+  self: NodeId,
+  config: BrokerConfig,
+  modules: ShareHostingModules,
+): ShareRouter {
+  const { clock, host, metadata, groups } = modules;
+  const configOf = (groupId: string) => groupConfigOf(metadata.image, groupId, config).share;
+  const coordinators = coordinatorAccess(groups, clock);
+  const post = { config, image: () => metadata.image, broker: modules.broker };
+  let stamp = 0;
+  const led = new LedShares({
+    ...{ ...modules, configOf, askCoordinator: coordinators.anywhere },
+    writes: new StateWrites(clock, coordinators.anywhere),
+    recent: new RecentBatches(),
+    nextStamp: () => (stamp += 1),
+    postLetters: (topic, from, records) => postLetters(post, topic, { from, records }),
+    ended: countEndings(modules.meter),
+    // With a last batch of any size, the answer must fit into a frame between brokers.
+    fetchBytesMax: Math.min(config.fetchMaxBytes, config.peerFrameMaxBytes / 8),
+    fetched: (batches) => {
+      for (const batch of batches) modules.fetches.fetched(batch.length, recordsCountAt(batch));
+    },
+  });
+  host.onPeerChange(() =>
+    led.releaseThrough((one) => one !== self && !host.peers.isConnected(one)),
+  );
+  showUnfinished(modules.meter, led);
+  return new ShareRouter({
+    ...{ ...modules, ...findLeaders(modules), self, led, configOf, coordinators },
+    level: () => metadata.image.level,
+    leaderAt: (broker) =>
+      broker === self
+        ? led
+        : remoteLeader((call, timeoutMs) =>
+            new RemoteBroker(host.peers, broker, timeoutMs).share(call),
+          ),
+  });
+}
+
+function findLeaders(
+  modules: ShareHostingModules,
+): Pick<ShareRouterModules, 'leaderOf' | 'leadersOf'> {
+  const { metadata, lookup } = modules;
+  const places = new PartitionPlaces(modules);
+  return {
+    leaderOf: (tp) => {
+      const leader = lookup.known(places.locate(tp).id);
+      if (leader !== undefined) return leader;
+      throw new BrokerError(
+        'LEADER_NOT_AVAILABLE',
+        `${showTopicPartition(tp)} has no leader at the moment.`,
+      );
+    },
+    leadersOf: (topics) => {
+      const byLeader = new Map<NodeId, SharedPartition[]>();
+      for (const topic of topics) {
+        const { topicId, partitions } = metadata.image.topic(topic) ?? {};
+        for (const partition of partitions?.keys() ?? []) {
+          const leader = lookup.known({ topicId: topicId!, partition });
+          if (leader === undefined) continue;
+          if (!byLeader.has(leader)) byLeader.set(leader, []);
+          byLeader.get(leader)!.push({ topic, topicId, partition });
+        }
+      }
+      return byLeader;
+    },
+  };
+}
+
+function countEndings(meter: Meter): (ending: Ending) => void {
+  const attempts = meter.counter(
+    'flotilla_share_attempts_total',
+    'Deliveries to share groups that have ended at this leader, by how: accepted, released, abandoned (the lock or the connection ended), rejected, or exhausted (the last attempt failed).',
+    ['outcome'],
+  );
+  return (outcome) => attempts.add(1, { outcome });
+}
+
+function showUnfinished(meter: Meter, led: LedShares): void {
+  meter.gauge(
+    'flotilla_share_records',
+    'Unfinished records of share groups in the partitions that this broker leads, by state: available, acquired, delayed, or archiving (they wait for their dead letters).',
+    ['state'],
+    () => {
+      const counts = new Map<string, number>();
+      for (const { delivery } of led.open) {
+        for (const { state } of delivery?.unfinished.values() ?? []) {
+          counts.set(state, (counts.get(state) ?? 0) + 1);
+        }
+      }
+      return Array.from(counts, ([state, value]) => ({ labels: { state }, value }));
+    },
+  );
+}

@@ -1,0 +1,277 @@
+/** The share partitions that this broker leads, and the workers that hold their records. */
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { Timer } from '../../platform/clock.ts';
+import { Portion } from '../../share/portion.ts';
+import type {
+  AcknowledgeRequest,
+  AcknowledgeResponse,
+  FetchedPartition,
+  PartitionProgress,
+  SharedPartition,
+} from '../../share/requests.ts';
+import { checkedAcknowledgements } from '../../share/validate.ts';
+import { Haul } from './acquire.ts';
+import { measured } from './measure.ts';
+import {
+  problemOf,
+  type Acquired,
+  type ShareLeader,
+  type WorkerFetch,
+  type WorkerId,
+} from './share-leader.ts';
+import { holdsNothing, SharePartition, type SharePartitionModules } from './share-partition.ts';
+import { Listeners, sleep, until } from './waiting.ts';
+
+export interface LedSharesModules extends SharePartitionModules {
+  /** Throws BrokerErrors. */
+  readonly replicaOf: (tp: SharedPartition) => Replica;
+  readonly fetchBytesMax: number;
+  readonly fetched: (batches: readonly Uint8Array[]) => void;
+}
+
+interface Holder {
+  readonly memberId: string;
+  readonly broker: NodeId;
+  readonly stamp: number;
+  turn: number;
+  /** Where it may hold records. */
+  readonly partitions: Set<SharePartition>;
+  readonly ended: Listeners;
+  /** The serials of its acquisitions that are under way and wanted. */
+  readonly running: Set<number>;
+  /** It holds nothing after this time, unless it comes again or renews. */
+  usedUntilMs: number;
+}
+
+const PARTITIONS_MAX = 50_000;
+const HOLDERS_MAX = 100_000;
+const SWEEP_MS = 5000;
+const IDLE_MS_MAX = 60_000;
+const NOTHING = { batches: [], acquired: [] };
+
+export class LedShares implements ShareLeader {
+  private readonly modules: LedSharesModules;
+  private readonly partitions = new Map<string, SharePartition>();
+  private readonly holders = new Map<string, Holder>();
+  private sweeper: Timer | undefined;
+  private hasStopped = false;
+
+  constructor(modules: LedSharesModules) {
+    this.modules = modules;
+  }
+
+  get open(): Iterable<SharePartition> {
+    return [...this.partitions.values()].filter(({ isCurrent }) => isCurrent);
+  }
+
+  async acquire(fetch: WorkerFetch): Promise<Acquired> {
+    const { request, serial, takesLast } = fetch;
+    const { groupId, partitions: wanted = [] } = request;
+    const config = this.modules.configOf(groupId);
+    const holder = this.holderOf(fetch);
+    const lease = { holder, serial, lockMs: request.lockMs ?? config.recordLockDurationMs };
+    const portion = new Portion({
+      ...{ recordsMax: request.recordsMax, takesWholeBatches: request.takesWholeBatches ?? false },
+      ...{ attemptsMax: config.deliveryCountLimit, takesLast },
+      bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
+    });
+    const taker = { stamp: holder.stamp, takesLast };
+    const isWanted = (): boolean => holder.running.has(serial);
+    const partitions: FetchedPartition[] = [];
+    holder.running.add(serial);
+    // Each fetch begins elsewhere, so that a busy partition starves no other.
+    holder.turn += 1;
+    const first = holder.turn;
+    for (
+      let at = 0;
+      at < wanted.length && !portion.isFull && portion.fits(1) && isWanted();
+      at += 1
+    ) {
+      const tp = wanted[(first + at) % wanted.length]!;
+      const haul = new Haul();
+      try {
+        const partition = this.partitionOf(groupId, tp);
+        if (partition.refusal !== undefined) throw partition.refusal;
+        partition.visit(taker);
+        if (!partition.hasNewsFor(taker)) continue;
+        holder.partitions.add(partition);
+        await partition.acquire({ portion, lease, isWanted }, haul);
+      } catch (error) {
+        const problem = problemOf(error);
+        if (haul.acquired.length === 0) partitions.push({ ...tp, ...NOTHING, error: problem });
+      }
+      if (haul.acquired.length > 0) partitions.push({ ...tp, ...haul.finish() });
+    }
+    const isTold = holder.running.delete(serial);
+    for (const { batches } of partitions) this.modules.fetched(batches);
+    const response = {
+      kind: 'fetch',
+      lockMs: lease.lockMs,
+      partitions: isTold ? partitions : [],
+    } as const;
+    return { response, isLast: isTold && portion.isLast };
+  }
+
+  async ready(fetch: WorkerFetch): Promise<void> {
+    const { groupId, partitions: wanted = [], waitMsMax } = fetch.request;
+    const { clock } = this.modules;
+    const holder = this.holderOf(fetch);
+    const taker = { stamp: holder.stamp, takesLast: fetch.takesLast };
+    const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
+    for (const partition of partitions) partition.visit(taker);
+    // The caller has just found nothing. If that repeats, the event loop must get its turn.
+    if (partitions.some((partition) => partition.hasNewsFor(taker))) return sleep(clock, 1);
+    await until(clock, waitMsMax, (wake) => {
+      const stops = partitions.map((one) => one.watch(() => one.hasNewsFor(taker) && wake()));
+      stops.push(holder.ended.add(wake));
+      return () => stops.forEach((stop) => stop());
+    });
+  }
+
+  async acknowledge(request: AcknowledgeRequest): Promise<AcknowledgeResponse> {
+    const { groupId, memberId } = request;
+    const outcomes = request.partitions.map(async ({ acknowledgements, ...tp }) => {
+      const { topic, partition } = tp;
+      try {
+        const checked = checkedAcknowledgements(acknowledgements);
+        const known = this.partitions.get(keyOf(groupId, this.leaderOf(tp)));
+        if (checked.length === 0) return { topic, partition };
+        if (known?.isCurrent !== true) throw holdsNothing(tp);
+        await known.acknowledge(memberId, checked);
+        return { topic, partition };
+      } catch (error) {
+        return { topic, partition, error: problemOf(error) };
+      }
+    });
+    const lockMs = this.modules.configOf(groupId).recordLockDurationMs;
+    return { kind: 'acknowledge', lockMs, partitions: await Promise.all(outcomes) };
+  }
+
+  async release({ broker, worker }: WorkerId, serial?: number): Promise<void> {
+    const key = `${broker}:${worker}`;
+    const holder = this.holders.get(key);
+    if (holder === undefined) return;
+    if (serial === undefined) return this.end(key, holder);
+    holder.running.delete(serial);
+    for (const partition of holder.partitions) partition.release(holder, serial);
+  }
+
+  async measure(
+    groupId: string,
+    stored: readonly PartitionProgress[],
+  ): Promise<PartitionProgress[]> {
+    return stored.map((progress) => {
+      let replica: Replica;
+      try {
+        replica = this.leaderOf(progress);
+      } catch (error) {
+        return { ...progress, obstacle: problemOf(error).message };
+      }
+      const known = this.partitions.get(keyOf(groupId, replica));
+      const nowMs = this.modules.clock.monotonic();
+      return measured(progress, { replica, nowMs, open: known?.isCurrent ? known : undefined });
+    });
+  }
+
+  /** A broker that is lost cannot report the end of its connections. */
+  releaseThrough(isLost: (broker: NodeId) => boolean): void {
+    for (const [key, holder] of this.holders) if (isLost(holder.broker)) this.end(key, holder);
+  }
+
+  stop(): void {
+    this.hasStopped = true;
+    this.sweeper?.cancel();
+    for (const partition of this.partitions.values()) partition.close();
+    this.partitions.clear();
+    this.releaseThrough(() => true);
+  }
+
+  private end(key: string, holder: Holder): void {
+    this.holders.delete(key);
+    holder.running.clear();
+    for (const partition of holder.partitions) partition.release(holder);
+    holder.ended.call();
+  }
+
+  private holderOf({ broker, worker, request }: WorkerFetch): Holder {
+    if (this.hasStopped) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'This broker stops.');
+    const key = `${broker}:${worker}`;
+    let holder = this.holders.get(key);
+    if (holder === undefined) {
+      if (this.holders.size >= HOLDERS_MAX) throw tooMany(`${HOLDERS_MAX} members`);
+      holder = {
+        ...{ memberId: request.memberId, broker, stamp: this.modules.nextStamp(), turn: worker },
+        ...{ partitions: new Set(), ended: new Listeners(), running: new Set(), usedUntilMs: 0 },
+      };
+      this.holders.set(key, holder);
+      this.sweepLater();
+    }
+    const usedUntilMs = this.modules.clock.monotonic() + request.waitMsMax + IDLE_MS_MAX;
+    holder.usedUntilMs = Math.max(holder.usedUntilMs, usedUntilMs);
+    return holder;
+  }
+
+  private leaderOf(tp: SharedPartition): Replica {
+    const replica = this.modules.replicaOf(tp);
+    replica.refuseUnlessReadable();
+    return replica;
+  }
+
+  private partitionOf(groupId: string, tp: SharedPartition): SharePartition {
+    const replica = this.leaderOf(tp);
+    const key = keyOf(groupId, replica);
+    const known = this.partitions.get(key);
+    if (known?.isCurrent === true) return known;
+    known?.close();
+    if (known === undefined && this.partitions.size >= PARTITIONS_MAX) {
+      throw tooMany(`${PARTITIONS_MAX} partitions, and cannot add ${showTopicPartition(tp)}`);
+    }
+    const place = { groupId, topic: tp.topic, ...replica.options.id };
+    const partition = new SharePartition(place, replica, this.modules);
+    this.partitions.set(key, partition);
+    return partition;
+  }
+
+  private sweepLater(): void {
+    this.sweeper ??= this.modules.clock.setTimer(SWEEP_MS, () => {
+      this.sweeper = undefined;
+      this.sweep(this.modules.clock.monotonic());
+      if (this.partitions.size + this.holders.size > 0) this.sweepLater();
+    });
+  }
+
+  private sweep(nowMs: number): void {
+    for (const [key, partition] of this.partitions) {
+      const isIdle = partition.isAtRest && nowMs - partition.usedAtMs > IDLE_MS_MAX;
+      if (partition.isCurrent && !isIdle) partition.confirm();
+      else {
+        partition.close();
+        this.partitions.delete(key);
+      }
+    }
+    for (const [key, holder] of this.holders) {
+      for (const one of holder.partitions) if (!one.isCurrent) holder.partitions.delete(one);
+      if (nowMs > holder.usedUntilMs && !holdsAny(holder)) this.end(key, holder);
+    }
+  }
+}
+
+function holdsAny(holder: Holder): boolean {
+  return [...holder.partitions].some(({ delivery }) =>
+    [...(delivery?.unfinished.values() ?? [])].some(({ lease }) => lease?.holder === holder),
+  );
+}
+
+function keyOf(groupId: string, { key }: Replica): string {
+  return `${key} ${groupId}`;
+}
+
+function tooMany(what: string): BrokerError {
+  return new BrokerError(
+    'THROTTLING_QUOTA_EXCEEDED',
+    `This broker serves share groups with ${what}.`,
+  );
+}

@@ -1,0 +1,47 @@
+/** Brings a batch of dead letters to their topic. The broker writes with its own rights, so the topic has to agree. */
+import type { BrokerConfig } from '../../config/values.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import { topicConfigOf } from '../../metadata/topic-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { BrokerApi } from '../api.ts';
+
+export interface LetterPostModules {
+  readonly config: BrokerConfig;
+  readonly image: () => MetadataImage;
+  readonly broker: () => Pick<BrokerApi, 'produce' | 'createTopic'>;
+}
+
+const ENABLE = 'errors.deadletterqueue.group.enable';
+const PRODUCE_MS_MAX = 10_000;
+
+export async function postLetters(
+  { config, image, broker }: LetterPostModules,
+  name: string,
+  { from, records }: { readonly from: TopicPartition; readonly records: Uint8Array },
+): Promise<void> {
+  if (image().topic(name) === undefined && config.errorsDeadletterqueueAutoCreateTopicsEnable) {
+    await broker().createTopic({ name, configs: { [ENABLE]: 'true' } });
+  }
+  const topic = image().topic(name);
+  if (topic === undefined) {
+    throw new BrokerError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `There is no topic ${name}; create it: npx flotilla topic create ${name} --config ${ENABLE}=true`,
+    );
+  }
+  if (!topicConfigOf(topic.configs, config).takesDeadLetters) {
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The topic ${name} takes none; allow them: npx flotilla topic config ${name} --set ${ENABLE}=true`,
+    );
+  }
+  if (name === from.topic) {
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The group reads ${name} itself, so it would get them again; give it another errors.deadletterqueue.topic.name.`,
+    );
+  }
+  const partition = from.partition % topic.partitions.length;
+  await broker().produce({ topic: name, partition, acks: -1, records, timeoutMs: PRODUCE_MS_MAX });
+}

@@ -1,0 +1,53 @@
+/** What the leader of a partition adds to a share group's stored progress, for operators. */
+import type { Replica } from '../../partition/replica.ts';
+import type { Delivery } from '../../share/delivery.ts';
+import {
+  RECORD_RANGES_SHOWN_MAX,
+  type PartitionProgress,
+  type UnfinishedRecords,
+} from '../../share/requests.ts';
+import { reasonFor } from '../../share/stored-delivery.ts';
+import type { SharePartition } from './share-partition.ts';
+
+interface Leader {
+  readonly replica: Replica;
+  readonly nowMs: number;
+  /** Undefined if no member fetches from it. */
+  readonly open: SharePartition | undefined;
+}
+
+export function measured(
+  stored: PartitionProgress,
+  { replica, nowMs, open }: Leader,
+): PartitionProgress {
+  const { nextOffset, unfinished } = stored;
+  if (nextOffset === undefined || !replica.isServing) return stored;
+  const undelivered = replica.highWatermark - Math.max(nextOffset, replica.log.logStartOffset);
+  const progress = { ...stored, lag: Math.max(undelivered, 0) + unfinished };
+  if (stored.records === undefined || open?.delivery === undefined) return progress;
+  return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle };
+}
+
+function recordsOf(delivery: Delivery, nowMs: number): UnfinishedRecords[] {
+  const ranges: UnfinishedRecords[] = [];
+  for (const [offset, record] of delivery.unfinished) {
+    const { state, attempts } = record;
+    const [memberId, reason] = [record.lease?.holder.memberId, reasonFor(record)];
+    const last = ranges.at(-1);
+    const isAlike =
+      last?.lastOffset === offset - 1 &&
+      last.state === state &&
+      last.attempts === attempts &&
+      last.memberId === memberId &&
+      last.reason === reason;
+    if (isAlike) ranges[ranges.length - 1] = { ...last, lastOffset: offset };
+    else if (ranges.length >= RECORD_RANGES_SHOWN_MAX) break;
+    else {
+      const isTimed = state === 'acquired' || state === 'delayed';
+      const leftMs = isTimed ? Math.max(0, Math.ceil(record.untilMs - nowMs)) : undefined;
+      const range = { firstOffset: offset, lastOffset: offset };
+      ranges.push({ ...range, state, attempts, memberId, leftMs, reason });
+    }
+  }
+  return ranges;
+}

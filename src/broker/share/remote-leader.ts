@@ -1,0 +1,100 @@
+/** The calls of share-leader.ts on their one hop to another broker, as LeaderCall and LeaderAnswer of delivery.proto. */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { plainBytes } from '../../base/plain-bytes.ts';
+import { nodeId } from '../../model/ids.ts';
+import { guarded } from '../../protocol/client-frame.ts';
+import { flotilla } from '../../protocol/generated/delivery.js';
+import {
+  decodeShareRequest,
+  decodeShareResponse,
+  encodeShareRequest,
+  encodeShareResponse,
+} from '../../share/codec.ts';
+import type { ShareResponse } from '../../share/requests.ts';
+import type { ShareLeader, WorkerFetch } from './share-leader.ts';
+
+const { LeaderCall, LeaderAnswer } = flotilla.delivery.v1;
+type WireCall = flotilla.delivery.v1.LeaderCall.$Properties;
+type WireAnswer = flotilla.delivery.v1.LeaderAnswer.$Properties;
+
+/** For what waits for nothing. A silent leader holds up a worker this long. */
+const QUICK_MS = 1000;
+/** The leader waits for the coordinator. */
+const ACKNOWLEDGE_MS = 5000;
+const NO_BYTES = new Uint8Array();
+
+export function remoteLeader(
+  send: (call: Uint8Array, timeoutMs: number) => Promise<Uint8Array>,
+): ShareLeader {
+  const ask = async (call: WireCall, timeoutMs: number): Promise<WireAnswer> => {
+    const bytes = await send(plainBytes(LeaderCall.encode(call).finish()), timeoutMs);
+    return guarded('an answer of a leader', () => LeaderAnswer.decode(bytes));
+  };
+  return {
+    acquire: async (fetch) => {
+      const answer = await ask({ ...fetch, acquire: encodeShareRequest(fetch.request) }, QUICK_MS);
+      return { response: responseIn(answer, 'fetch'), isLast: answer.isLast ?? false };
+    },
+    ready: async (fetch) => {
+      await ask({ ...fetch, ready: encodeShareRequest(fetch.request) }, fetch.request.waitMsMax);
+    },
+    acknowledge: async (request) =>
+      responseIn(
+        await ask({ acknowledge: encodeShareRequest(request) }, ACKNOWLEDGE_MS),
+        'acknowledge',
+      ),
+    release: async ({ broker, worker }, serial) => {
+      await ask({ broker, worker, serial: serial ?? null, release: true }, QUICK_MS);
+    },
+    measure: async (groupId, partitions) => {
+      const measure = encodeShareResponse({ kind: 'offsets', partitions });
+      return responseIn(await ask({ groupId, measure }, QUICK_MS), 'offsets').partitions;
+    },
+  };
+}
+
+/** Calls the leader before it returns, so the calls of a broker keep their order. */
+export async function answerLeaderCall(
+  leader: ShareLeader,
+  bytes: Uint8Array,
+): Promise<Uint8Array> {
+  const call = guarded('a call to a leader', () => LeaderCall.decode(bytes));
+  return plainBytes(LeaderAnswer.encode(await carryOut(leader, call)).finish());
+}
+
+async function carryOut(leader: ShareLeader, call: WireCall): Promise<WireAnswer> {
+  if (call.acknowledge) {
+    const request = ofKind(decodeShareRequest(call.acknowledge), 'acknowledge');
+    return { response: encodeShareResponse(await leader.acknowledge(request)) };
+  }
+  if (call.measure) {
+    const stored = ofKind(decodeShareResponse(call.measure), 'offsets');
+    const partitions = await leader.measure(call.groupId ?? '', stored.partitions);
+    return { response: encodeShareResponse({ ...stored, partitions }) };
+  }
+  const worker = { broker: nodeId(call.broker ?? 0), worker: call.worker ?? 0 };
+  const fetchIn = (request: Uint8Array): WorkerFetch => ({
+    ...{ ...worker, serial: call.serial ?? 0, takesLast: call.takesLast ?? false },
+    request: ofKind(decodeShareRequest(request), 'fetch'),
+  });
+  if (call.acquire) {
+    const { response, isLast } = await leader.acquire(fetchIn(call.acquire));
+    return { response: encodeShareResponse(response), isLast };
+  }
+  if (call.ready) await leader.ready(fetchIn(call.ready));
+  else if (call.release) await leader.release(worker, call.serial ?? undefined);
+  else throw new MalformedBytes('a call to a leader has nothing that is known');
+  return {};
+}
+
+function responseIn<Kind extends ShareResponse['kind']>({ response }: WireAnswer, kind: Kind) {
+  return ofKind(decodeShareResponse(response ?? NO_BYTES), kind);
+}
+
+function ofKind<Message extends { kind: string }, Kind extends Message['kind']>(
+  message: Message,
+  kind: Kind,
+): Extract<Message, { kind: Kind }> {
+  if (message.kind !== kind) throw new MalformedBytes(`a ${message.kind} is no ${kind}`);
+  return message as Extract<Message, { kind: Kind }>;
+}

@@ -1,0 +1,357 @@
+/**
+ * One partition for one share group, on its leader and for one term: the delivery, and what it needs of the world. It opens the
+ * stored state, hands out records, has each change stored, and writes dead letters.
+ *
+ *   opening --> open --> closed: another leader, a reset, or nobody asks any more
+ *
+ * A closed one has forgotten its locks. The next fetch makes a new one.
+ */
+import type { GroupConfig } from '../../metadata/group-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Term, Uuid } from '../../model/ids.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { Waiter } from '../../partition/waiters.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { RecordView } from '../../record/records.ts';
+import type { Opened } from '../../share/coordinator-calls.ts';
+import { Delivery, type DeliveryRules, type Ending, type Lease } from '../../share/delivery.ts';
+import { isLastOfSuspect, type Portion } from '../../share/portion.ts';
+import type { Acknowledgement } from '../../share/requests.ts';
+import { encodeDelivery } from '../../share/stored-delivery.ts';
+import { acquire, type Haul } from './acquire.ts';
+import { begin } from './begin.ts';
+import { DeadLetters } from './dead-letters.ts';
+import { BatchReader, type RecentBatches } from './recent-batches.ts';
+import type { AskCoordinator, PreparedWrite, StateWrites, Writer } from './state-writes.ts';
+import { Listeners, until } from './waiting.ts';
+
+export interface SharePlace extends TopicPartition {
+  readonly groupId: string;
+  readonly topicId: Uuid;
+}
+
+export interface SharePartitionModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly configOf: (groupId: string) => GroupConfig['share'];
+  readonly askCoordinator: AskCoordinator;
+  readonly writes: StateWrites;
+  readonly recent: RecentBatches;
+  /** Numbers that rise, to tell which of two things happened first. */
+  readonly nextStamp: () => number;
+  readonly postLetters: (topic: string, from: TopicPartition, batch: Uint8Array) => Promise<void>;
+  readonly ended: (ending: Ending) => void;
+}
+
+/** What a fetch brings along. */
+export interface Taker {
+  /** When its holder came to this broker. An operator may have reset the group before that. */
+  readonly stamp: number;
+  readonly takesLast: boolean;
+}
+
+const STORE_MS_MAX = 5000;
+const REOPEN_MS = 200;
+/** Locks that end within this time end together. */
+const TIMER_MS_MIN = 5;
+const UNFINISHED_MAX_WHEN_FULL = 50;
+const REFUSALS: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION']);
+
+export class SharePartition implements Writer {
+  readonly place: SharePlace;
+  readonly groupId: string;
+  /** Undefined while it opens. */
+  delivery: Delivery | undefined;
+  /** Why the coordinator does not open it. */
+  refusal: BrokerError | undefined;
+  usedAtMs: number;
+  private readonly replica: Replica;
+  private readonly term: Term;
+  private readonly modules: SharePartitionModules;
+  private readonly reader: BatchReader;
+  private readonly readers = new Listeners();
+  private readonly acknowledgers = new Listeners();
+  private letters: DeadLetters | undefined;
+  private token = '';
+  /** The token counted at some time after this stamp was taken. */
+  private confirmedStamp = 0;
+  private isCoordinatorFull = false;
+  private writeFault: string | undefined;
+  private isClosed = false;
+  private acquisitions: Promise<unknown> = Promise.resolve();
+  private timer: { readonly dueMs: number; readonly timer: Timer } | undefined;
+  private waiter: Waiter | undefined;
+
+  constructor(place: SharePlace, replica: Replica, modules: SharePartitionModules) {
+    this.place = place;
+    this.groupId = place.groupId;
+    this.replica = replica;
+    this.term = replica.raft.currentTerm;
+    this.modules = modules;
+    this.reader = new BatchReader(replica, modules.recent);
+    this.usedAtMs = modules.clock.monotonic();
+    void this.open();
+  }
+
+  get isCurrent(): boolean {
+    const { replica } = this;
+    return !this.isClosed && replica.isLeader && replica.raft.currentTerm === this.term;
+  }
+
+  /** Nothing would be lost if it closed. */
+  get isAtRest(): boolean {
+    const { delivery } = this;
+    if (delivery === undefined) return true;
+    const isStored = delivery.version === delivery.storedVersion;
+    return isStored && !delivery.hasLetters && delivery.deadlineMs === Number.POSITIVE_INFINITY;
+  }
+
+  /** What holds it up, as a sentence. */
+  get obstacle(): string | undefined {
+    const { delivery } = this;
+    const full = `${delivery?.unfinished.size} records are unfinished, the maximum (share.partition.max.record.locks); new ones wait for them.`;
+    return (
+      this.writeFault ?? this.letters?.obstacle ?? (delivery?.hasRoom === false ? full : undefined)
+    );
+  }
+
+  /** Whether a fetch would find something: records, an error, or that this one has closed. */
+  hasNewsFor(taker: Taker): boolean {
+    const { delivery, end } = this;
+    if (!this.isCurrent || this.refusal !== undefined) return true;
+    if (delivery === undefined) return false;
+    if (this.confirmedStamp < taker.stamp) return false;
+    delivery.beginAt(this.replica.log.logStartOffset);
+    if (delivery.hasRoom && delivery.nextOffset < end) return true;
+    const { attemptsMax } = this.rules();
+    for (const [offset, record] of delivery.retries()) {
+      if (offset < end && (taker.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
+    }
+    return false;
+  }
+
+  /** Call this for each fetch. A leader that hands out nothing writes nothing, and would never learn of a reset. */
+  visit({ stamp }: Taker): void {
+    this.usedAtMs = this.modules.clock.monotonic();
+    if (this.confirmedStamp < stamp) this.confirm();
+  }
+
+  /** Asks the coordinator whether the token still counts. */
+  confirm(): void {
+    if (this.delivery !== undefined) this.modules.writes.add(this);
+  }
+
+  /** The listener is called when there may be news. Returns how to stop. */
+  watch(listener: () => void): () => void {
+    const stop = this.readers.add(listener);
+    this.watchLog();
+    return stop;
+  }
+
+  /** Acquisitions take turns, so that two of them do not read the same records. Throws BrokerErrors. */
+  acquire(
+    fetch: { portion: Portion; lease: Lease; isWanted: () => boolean },
+    haul: Haul,
+  ): Promise<void> {
+    const isWanted = (): boolean => this.isCurrent && fetch.isWanted();
+    const run = async (): Promise<void> => {
+      const { delivery, reader, end, modules } = this;
+      if (delivery === undefined || !isWanted()) return;
+      const { readCommitted } = modules.configOf(this.groupId);
+      const nowMs = (): number => modules.clock.monotonic();
+      try {
+        await acquire({ ...fetch, delivery, reader, end, readCommitted, nowMs, isWanted }, haul);
+      } catch (error) {
+        // Retention was faster. The next fetch begins at the new start.
+        if (!(error instanceof BrokerError) || error.errorName !== 'OFFSET_OUT_OF_RANGE')
+          throw error;
+      } finally {
+        this.changed();
+      }
+    };
+    const done = this.acquisitions.then(run);
+    this.acquisitions = done.catch(() => undefined);
+    return done;
+  }
+
+  /** Takes effect before it returns, and resolves when that is stored. */
+  async acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<void> {
+    const { delivery, modules } = this;
+    if (delivery === undefined) throw holdsNothing(this.place);
+    const before = delivery.version;
+    delivery.beginAt(this.replica.log.logStartOffset);
+    this.usedAtMs = modules.clock.monotonic();
+    delivery.acknowledge(memberId, acknowledgements, this.usedAtMs);
+    this.changed();
+    const { version } = delivery;
+    if (version === before) return;
+    const isOver = (): boolean => this.isClosed || delivery.storedVersion >= version;
+    await until(modules.clock, STORE_MS_MAX, (wake) =>
+      this.acknowledgers.add(() => isOver() && wake()),
+    );
+    if (delivery.storedVersion >= version) return;
+    const [name, why] = this.isClosed
+      ? (['NOT_LEADER_OR_FOLLOWER', 'its delivery has begun anew'] as const)
+      : (['REQUEST_TIMED_OUT', 'the coordinator does not answer'] as const);
+    throw new BrokerError(
+      name,
+      `Records of ${showTopicPartition(this.place)} may come again although they were acknowledged: ${why}.`,
+    );
+  }
+
+  release(holder: Lease['holder'], serial?: number): void {
+    this.delivery?.release(holder, serial);
+    this.changed();
+  }
+
+  prepareWrite(): PreparedWrite | undefined {
+    const { delivery, token } = this;
+    if (this.isClosed || delivery === undefined) return undefined;
+    const { topicId, partition } = this.place;
+    const { version } = delivery;
+    const state =
+      version > delivery.storedVersion ? encodeDelivery(delivery.toStored()) : undefined;
+    const stamp = this.modules.nextStamp();
+    return {
+      write: { topicId, partition, token, version, state },
+      done: (isTaken, isCoordinatorFull) => {
+        if (!isTaken) return this.close();
+        delivery.storedVersion = version;
+        this.confirmedStamp = stamp;
+        this.isCoordinatorFull = isCoordinatorFull;
+        this.writeFault = undefined;
+        this.acknowledgers.call();
+        this.letters?.start();
+        this.tellReaders();
+      },
+      failed: (error) => {
+        const why = error instanceof BrokerError ? error.message : String(error);
+        this.writeFault = `The coordinator does not store acknowledgements: ${why}`;
+      },
+    };
+  }
+
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.timer?.timer.cancel();
+    if (this.waiter !== undefined) this.replica.waiters.leave(this.waiter);
+    this.reader.clear();
+    this.acknowledgers.call();
+    this.readers.call();
+  }
+
+  private async open(): Promise<void> {
+    const { modules, groupId, place } = this;
+    const { clock } = modules;
+    const stamp = modules.nextStamp();
+    const { topicId, partition } = place;
+    const ask = () => modules.askCoordinator(groupId, { kind: 'open', topicId, partition });
+    try {
+      const now = { config: modules.configOf(groupId), nowMs: clock.now() };
+      const begun = await begin(this.replica, ask as () => Promise<Opened>, now);
+      if (this.isClosed) return;
+      const delivery = new Delivery(begun.stored, () => this.rules(), modules.ended);
+      delivery.endAt(begun.logEnd);
+      this.token = begun.token;
+      this.delivery = delivery;
+      this.letters = this.lettersOf(delivery);
+      if (begun.isNew) delivery.version += 1;
+      if (delivery.version === 0) this.confirmedStamp = stamp;
+      // Somebody may have come meanwhile.
+      this.confirm();
+      this.tellReaders();
+    } catch (error) {
+      if (this.isClosed) return;
+      if (error instanceof BrokerError && REFUSALS.has(error.errorName)) this.refusal = error;
+      else if (!(error instanceof BrokerError)) this.warn('share-open-failed', String(error));
+      this.timer = { dueMs: 0, timer: clock.setTimer(REOPEN_MS, () => this.close()) };
+      this.readers.call();
+    }
+  }
+
+  private lettersOf(delivery: Delivery): DeadLetters {
+    const { modules, place } = this;
+    return new DeadLetters({
+      ...{ ...place, delivery, clock: modules.clock },
+      isOpen: () => this.isCurrent,
+      destination: () => modules.configOf(place.groupId).deadLetters,
+      recordAt: (offset) => this.recordAt(offset),
+      post: (topic, batch) => modules.postLetters(topic, place, batch),
+      changed: () => this.changed(),
+      failed: (obstacle) => this.warn('dead-letters-failed', obstacle),
+    });
+  }
+
+  private async recordAt(offset: number): Promise<RecordView | undefined> {
+    if (offset < this.replica.log.logStartOffset) return undefined;
+    const { reader } = this;
+    return (reader.known(offset, false) ?? (await reader.read(offset, false)))?.recordAt(offset);
+  }
+
+  private get end(): number {
+    const { readCommitted } = this.modules.configOf(this.groupId);
+    return readCommitted ? this.replica.lastStableOffset : this.replica.highWatermark;
+  }
+
+  private rules(): DeliveryRules {
+    const { deliveryCountLimit, recordLocksMax, deadLetters } = this.modules.configOf(this.groupId);
+    const roomLeft = this.isCoordinatorFull ? UNFINISHED_MAX_WHEN_FULL : recordLocksMax;
+    return {
+      attemptsMax: deliveryCountLimit,
+      unfinishedMax: Math.min(recordLocksMax, roomLeft),
+      hasDeadLetters: deadLetters !== undefined,
+    };
+  }
+
+  /** Call this after each change of the delivery. */
+  private changed(): void {
+    const { delivery, modules } = this;
+    if (this.isClosed) return this.reader.clear();
+    if (delivery === undefined) return;
+    if (delivery.version > delivery.storedVersion) modules.writes.add(this);
+    const dueMs = delivery.deadlineMs;
+    if (dueMs < (this.timer?.dueMs ?? Number.POSITIVE_INFINITY)) {
+      this.timer?.timer.cancel();
+      const delayMs = Math.max(Math.ceil(dueMs - modules.clock.monotonic()), TIMER_MS_MIN);
+      const timer = modules.clock.setTimer(delayMs, () => {
+        this.timer = undefined;
+        delivery.expire(modules.clock.monotonic());
+        this.changed();
+      });
+      this.timer = { dueMs, timer };
+    }
+    this.tellReaders();
+  }
+
+  private tellReaders(): void {
+    this.readers.call();
+    if (this.readers.size > 0) this.watchLog();
+  }
+
+  /** If too many wait on the partition, the readers find new records when their time is up. */
+  private watchLog(): void {
+    if (this.waiter !== undefined || this.isClosed) return;
+    const wake = (): void => {
+      this.waiter = undefined;
+      // The replica is still walking over its waiters.
+      void Promise.resolve().then(() => this.tellReaders());
+    };
+    const waiter = { after: this.replica.highWatermark, isReader: true, wake };
+    if (this.replica.waiters.enter(waiter)) this.waiter = waiter;
+  }
+
+  private warn(event: string, reason: string): void {
+    const partition = showTopicPartition(this.place);
+    this.modules.logger.warn(event, { groupId: this.groupId, partition, reason });
+  }
+}
+
+export function holdsNothing(tp: TopicPartition): BrokerError {
+  return new BrokerError(
+    'INVALID_RECORD_STATE',
+    `The member holds no records of ${showTopicPartition(tp)}: it has acquired none, or another leader delivers them again.`,
+  );
+}

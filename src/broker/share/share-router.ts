@@ -1,0 +1,233 @@
+/**
+ * Requests of share groups, for every door.
+ *
+ *   route    finds the coordinator or the leaders, and sends the request at most one hop
+ *   handle   answers it from the replicas here
+ */
+import { checkGroupId } from '../../group/validate.ts';
+import type { GroupConfig } from '../../metadata/group-configs.ts';
+import { GROUPS_LEVEL, requireLevel } from '../../metadata/level.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { isOwnTopic } from '../../model/topic-partition.ts';
+import type {
+  AcknowledgeRequest,
+  FetchRequest,
+  OffsetsResponse,
+  PartitionOutcome,
+  PartitionProgress,
+  SharedPartition,
+  ShareMember,
+  ShareRequest,
+  ShareRequestKind,
+  ShareRequestOf,
+  ShareResponse,
+  ShareResponseOf,
+} from '../../share/requests.ts';
+import { checkFetch, checkHeartbeat, checkMember } from '../../share/validate.ts';
+import type { ShareCallOptions } from '../api.ts';
+import type { CoordinatorAccess } from './ask-coordinator.ts';
+import type { LedShares } from './led-shares.ts';
+import { answerLeaderCall } from './remote-leader.ts';
+import { problemOf } from './share-leader.ts';
+import { Worker, type WorkerModules } from './worker.ts';
+
+export interface ShareRouterModules extends WorkerModules {
+  readonly self: NodeId;
+  readonly led: LedShares;
+  readonly level: () => number;
+  readonly metadataCaughtUp: () => Promise<void>;
+  readonly configOf: (groupId: string) => GroupConfig['share'];
+  /** Throws BrokerErrors. */
+  readonly leaderOf: (tp: SharedPartition) => NodeId;
+  readonly coordinators: CoordinatorAccess;
+}
+
+const WORKERS_OF_CONNECTION_MAX = 1000;
+const WAIT_MS_MAX = 300_000;
+
+export class ShareRouter {
+  private readonly modules: ShareRouterModules;
+  private readonly connections = new WeakMap<AbortSignal, Map<string, Worker>>();
+  private workerCount = 0;
+
+  constructor(modules: ShareRouterModules) {
+    this.modules = modules;
+  }
+
+  async route<Kind extends ShareRequestKind>(
+    request: ShareRequestOf<Kind>,
+    { signal }: ShareCallOptions = {},
+  ): Promise<ShareResponseOf<Kind>> {
+    return (await this.answer(request, signal, true)) as ShareResponseOf<Kind>;
+  }
+
+  async handle<Kind extends ShareRequestKind>(
+    request: ShareRequestOf<Kind>,
+    { signal }: ShareCallOptions = {},
+  ): Promise<ShareResponseOf<Kind>> {
+    return (await this.answer(request, signal, false)) as ShareResponseOf<Kind>;
+  }
+
+  handleForwarded(call: Uint8Array): Promise<Uint8Array> {
+    return answerLeaderCall(this.modules.led, call);
+  }
+
+  stop(): void {
+    this.modules.led.stop();
+  }
+
+  private async answer(
+    request: ShareRequest,
+    signal: AbortSignal | undefined,
+    mayForward: boolean,
+  ): Promise<ShareResponse> {
+    const { groupId } = request;
+    checkGroupId(groupId, true);
+    if (this.modules.level() < GROUPS_LEVEL) {
+      await this.modules.metadataCaughtUp();
+      requireLevel({ level: this.modules.level() }, GROUPS_LEVEL, 'Share groups work');
+    }
+    if (request.kind === 'fetch') return this.fetch(request, signal, mayForward);
+    if (request.kind === 'acknowledge') return this.acknowledge(request, signal, mayForward);
+    if (request.kind === 'release') {
+      const workers = signal && this.connections.get(signal);
+      const worker = workers?.get(keyOf(request));
+      workers?.delete(keyOf(request));
+      await worker?.end();
+      return { kind: 'release' };
+    }
+    if (request.kind === 'heartbeat') checkHeartbeat(request);
+    const { anywhere, here } = this.modules.coordinators;
+    const answer = await (mayForward ? anywhere : here)(groupId, request);
+    return answer.kind === 'offsets' ? this.measure(groupId, answer) : (answer as ShareResponse);
+  }
+
+  private async fetch(
+    asked: FetchRequest,
+    signal: AbortSignal | undefined,
+    mayForward: boolean,
+  ): Promise<ShareResponse> {
+    checkFetch(asked);
+    const { topics, partitions: named = [] } = asked;
+    const own = [...(topics ?? []), ...named.map(({ topic }) => topic)].find(isOwnTopic);
+    if (own !== undefined) {
+      throw new BrokerError('INVALID_REQUEST', `${own} belongs to the brokers, and is no queue.`);
+    }
+    if ((topics !== undefined) !== mayForward) {
+      const what = mayForward ? 'topics' : 'partitions';
+      throw new BrokerError('INVALID_REQUEST', `A fetch through this door names ${what}.`);
+    }
+    const worker = this.workerOf(asked, signal);
+    const request = { ...asked, waitMsMax: Math.min(asked.waitMsMax, WAIT_MS_MAX) };
+    const lockMs = asked.lockMs ?? this.modules.configOf(asked.groupId).recordLockDurationMs;
+    const partitions = await (topics === undefined
+      ? worker.fetchHere({ ...request, partitions: withoutRepeats(named) })
+      : worker.fetchAnywhere({ ...request, lockMs }, [...new Set(topics)]));
+    return { kind: 'fetch', lockMs, partitions };
+  }
+
+  private async acknowledge(
+    request: AcknowledgeRequest,
+    signal: AbortSignal | undefined,
+    mayForward: boolean,
+  ): Promise<ShareResponse> {
+    checkMember(request);
+    if (signal) this.connections.get(signal)?.get(keyOf(request))?.acknowledges(request);
+    if (!mayForward) return this.modules.led.acknowledge(request);
+    const partitions = await this.atLeaders(request.partitions, {
+      ask: async (leader, some) =>
+        (await this.modules.leaderAt(leader).acknowledge({ ...request, partitions: some }))
+          .partitions,
+      failed: ({ topic, partition }, error): PartitionOutcome => ({
+        topic,
+        partition,
+        error: problemOf(error),
+      }),
+    });
+    const lockMs = this.modules.configOf(request.groupId).recordLockDurationMs;
+    return { kind: 'acknowledge', lockMs, partitions };
+  }
+
+  private async measure(groupId: string, stored: OffsetsResponse): Promise<OffsetsResponse> {
+    const partitions = await this.atLeaders(stored.partitions, {
+      ask: (leader, some) => this.modules.leaderAt(leader).measure(groupId, some),
+      failed: (progress, error): PartitionProgress => ({
+        ...progress,
+        obstacle: problemOf(error).message,
+      }),
+    });
+    return { kind: 'offsets', partitions };
+  }
+
+  /** Asks each leader once, before it returns. The answers are in the order of `asked`. */
+  private async atLeaders<Asked extends SharedPartition, Answer>(
+    asked: readonly Asked[],
+    how: {
+      ask(leader: NodeId, some: readonly Asked[]): Promise<readonly Answer[]>;
+      failed(one: Asked, error: unknown): Answer;
+    },
+  ): Promise<Answer[]> {
+    const answers: Answer[] = [];
+    const byLeader = new Map<NodeId, number[]>();
+    asked.forEach((one, at) => {
+      try {
+        const leader = this.modules.leaderOf(one);
+        if (!byLeader.has(leader)) byLeader.set(leader, []);
+        byLeader.get(leader)!.push(at);
+      } catch (error) {
+        answers[at] = how.failed(one, error);
+      }
+    });
+    const calls = Array.from(byLeader, async ([leader, places]) => {
+      const some = places.map((at) => asked[at]!);
+      const found = await how
+        .ask(leader, some)
+        .catch((error: unknown) => some.map((one) => how.failed(one, error)));
+      places.forEach((at, index) => (answers[at] = found[index]!));
+    });
+    await Promise.all(calls);
+    return answers;
+  }
+
+  private workerOf(member: ShareMember, signal: AbortSignal | undefined): Worker {
+    if (signal === undefined || signal.aborted) {
+      throw new BrokerError('NETWORK_EXCEPTION', 'The connection of this member has ended.');
+    }
+    const workers = this.connections.get(signal) ?? this.watch(signal);
+    const known = workers.get(keyOf(member));
+    if (known !== undefined) return known;
+    if (workers.size >= WORKERS_OF_CONNECTION_MAX) {
+      throw new BrokerError(
+        'SHARE_SESSION_LIMIT_REACHED',
+        `${workers.size} members of share groups use this connection, the maximum.`,
+      );
+    }
+    this.workerCount += 1;
+    const worker = new Worker(
+      { broker: this.modules.self, worker: this.workerCount },
+      this.modules,
+    );
+    workers.set(keyOf(member), worker);
+    return worker;
+  }
+
+  private watch(signal: AbortSignal): Map<string, Worker> {
+    const workers = new Map<string, Worker>();
+    this.connections.set(signal, workers);
+    const end = (): void => {
+      for (const worker of workers.values()) void worker.end();
+      workers.clear();
+    };
+    signal.addEventListener('abort', end, { once: true });
+    return workers;
+  }
+}
+
+function keyOf({ groupId, memberId }: ShareMember): string {
+  return `${groupId.length} ${groupId}${memberId}`;
+}
+
+function withoutRepeats(partitions: readonly SharedPartition[]): SharedPartition[] {
+  return [...new Map(partitions.map((tp) => [`${tp.partition} ${tp.topic}`, tp])).values()];
+}

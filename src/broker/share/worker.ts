@@ -1,0 +1,176 @@
+/**
+ * A member of a share group on one connection to this broker. It must never get more records than it asked for, wherever they
+ * are led. So it waits at all leaders at once, which locks nothing, and acquires at one at a time.
+ */
+import type { NodeId } from '../../model/ids.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type {
+  AcknowledgeRequest,
+  FetchedPartition,
+  FetchRequest,
+  SharedPartition,
+} from '../../share/requests.ts';
+import { problemOf, type ShareLeader, type WorkerFetch, type WorkerId } from './share-leader.ts';
+import { Listeners, sleep, until } from './waiting.ts';
+
+export interface WorkerModules {
+  readonly clock: Clock;
+  readonly leaderAt: (broker: NodeId) => ShareLeader;
+  /** Leaves out unknown topics, and partitions without a leader. */
+  readonly leadersOf: (
+    topics: readonly string[],
+  ) => ReadonlyMap<NodeId, readonly SharedPartition[]>;
+}
+
+/** After so long the worker looks again for topics, partitions and leaders. */
+const LOOK_AGAIN_MS = 1000;
+const AFTER_ERROR_MS = 200;
+const RELEASE_TRIES = 10;
+
+export class Worker {
+  private readonly id: WorkerId;
+  private readonly modules: WorkerModules;
+  /** Where it may hold records. */
+  private readonly asked = new Set<NodeId>();
+  /** The leaders that had nothing, and will say when that changes. The wait outlasts the fetch that began it. */
+  private readonly awaited = new Map<NodeId, object>();
+  private readonly news = new Listeners();
+  private serial = 0;
+  /** The record that it holds at its last attempt, and that may kill it. */
+  private last:
+    (TopicPartition & { readonly offset: number; readonly untilMs: number }) | undefined;
+  private hasEnded = false;
+
+  constructor(id: WorkerId, modules: WorkerModules) {
+    this.id = id;
+    this.modules = modules;
+  }
+
+  /** From `request.partitions`, which this broker must lead. An error ends the wait. */
+  async fetchHere(request: FetchRequest): Promise<readonly FetchedPartition[]> {
+    const { clock, leaderAt } = this.modules;
+    const { broker } = this.id;
+    const deadlineMs = clock.monotonic() + request.waitMsMax;
+    while (!this.hasEnded) {
+      const found = await this.acquire(broker, request);
+      const waitMsMax = Math.min(deadlineMs - clock.monotonic(), LOOK_AGAIN_MS);
+      if (found.length > 0 || waitMsMax <= 0 || this.hasEnded) return found;
+      // The next acquisition names the partition that has failed.
+      await leaderAt(broker)
+        .ready(this.fetchOf({ ...request, waitMsMax }))
+        .catch(() => sleep(clock, 1));
+    }
+    return [];
+  }
+
+  /** From `topics`. Errors are returned only when the wait is over without records. */
+  async fetchAnywhere(
+    { topics: _, ...request }: FetchRequest,
+    topics: readonly string[],
+  ): Promise<readonly FetchedPartition[]> {
+    const { clock, leadersOf } = this.modules;
+    const deadlineMs = clock.monotonic() + request.waitMsMax;
+    const errors = new Map<NodeId, readonly FetchedPartition[]>();
+    while (!this.hasEnded) {
+      const leaders = [...leadersOf(topics)];
+      const isDue = ([leader]: (typeof leaders)[number]): boolean => !this.awaited.has(leader);
+      const due = leaders.filter(isDue);
+      const next = due[(this.id.worker + this.serial) % due.length];
+      if (next !== undefined) {
+        const [leader, partitions] = next;
+        const found = await this.acquire(leader, { ...request, partitions });
+        const records = found.filter(({ error }) => error === undefined);
+        if (records.length > 0) return records;
+        errors.set(leader, found);
+        this.await(leader, found.length > 0 ? undefined : { ...request, partitions });
+        if (due.length > 1 && clock.monotonic() < deadlineMs + LOOK_AGAIN_MS) continue;
+      }
+      const leftMs = deadlineMs - clock.monotonic();
+      if (leftMs <= 0) break;
+      if (!leaders.some(isDue)) await until(clock, Math.min(leftMs, LOOK_AGAIN_MS), this.news.add);
+    }
+    return [...errors.values()].flat();
+  }
+
+  acknowledges({ partitions }: AcknowledgeRequest): void {
+    const { last } = this;
+    if (last === undefined) return;
+    const isOver = partitions.some(
+      ({ topic, partition, acknowledgements }) =>
+        topic === last.topic &&
+        partition === last.partition &&
+        acknowledgements.some(
+          (one) => one.firstOffset <= last.offset && last.offset <= one.lastOffset,
+        ),
+    );
+    if (!isOver) return;
+    this.last = undefined;
+    // The leaders wait for records of other kinds.
+    this.awaited.clear();
+    this.news.call();
+  }
+
+  /** Resolves when the leaders that can be reached have released its records. */
+  async end(): Promise<void> {
+    this.hasEnded = true;
+    this.news.call();
+    await Promise.all(Array.from(this.asked, (leader) => this.release(leader)));
+  }
+
+  private async acquire(
+    leader: NodeId,
+    request: FetchRequest,
+  ): Promise<readonly FetchedPartition[]> {
+    const { clock, leaderAt } = this.modules;
+    this.serial += 1;
+    const fetch = this.fetchOf(request);
+    this.asked.add(leader);
+    try {
+      const { response, isLast } = await leaderAt(leader).acquire(fetch);
+      const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);
+      // Kafka's clients renew their locks, and fetch from each leader separately.
+      if (held && request.lockMs !== undefined) {
+        const { topic, partition, acquired } = held;
+        const untilMs = clock.monotonic() + response.lockMs;
+        this.last = { topic, partition, offset: acquired[0]!.firstOffset, untilMs };
+      }
+      return this.hasEnded ? [] : response.partitions;
+    } catch (error) {
+      void this.release(leader, fetch.serial);
+      const problem = { error: problemOf(error), batches: [], acquired: [] };
+      return (request.partitions ?? []).map((tp) => ({ ...tp, ...problem }));
+    }
+  }
+
+  /** Without a request it only pauses. */
+  private await(leader: NodeId, request: FetchRequest | undefined): void {
+    if (this.hasEnded) return;
+    const { clock, leaderAt } = this.modules;
+    const pause = (): Promise<void> => sleep(clock, AFTER_ERROR_MS);
+    const fetch = request && this.fetchOf({ ...request, waitMsMax: LOOK_AGAIN_MS });
+    const waited = fetch === undefined ? pause() : leaderAt(leader).ready(fetch).catch(pause);
+    this.awaited.set(leader, waited);
+    void waited.finally(() => {
+      if (this.awaited.get(leader) === waited) this.awaited.delete(leader);
+      this.news.call();
+    });
+  }
+
+  /** Resolves after the first try. A leader that loses this broker releases everything by itself. */
+  private async release(leader: NodeId, serial?: number, tries = RELEASE_TRIES): Promise<void> {
+    const { clock, leaderAt } = this.modules;
+    try {
+      await leaderAt(leader).release(this.id, serial);
+    } catch {
+      if (tries > 1)
+        clock.setTimer(AFTER_ERROR_MS, () => void this.release(leader, serial, tries - 1));
+    }
+  }
+
+  private fetchOf(request: FetchRequest): WorkerFetch {
+    const takesLast =
+      this.last === undefined || this.last.untilMs <= this.modules.clock.monotonic();
+    return { ...this.id, serial: this.serial, takesLast, request };
+  }
+}

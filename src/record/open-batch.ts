@@ -1,0 +1,126 @@
+/**
+ * A batch from which a few records are taken again and again. A queue hands out ten records of a batch of ten thousand; sending
+ * the whole batch each time would make the work grow with the square of its size.
+ */
+import { MalformedBytes } from '../base/byte-reader.ts';
+import {
+  baseOffsetAt,
+  BATCH_HEADER_BYTES,
+  lastOffsetDeltaAt,
+  recordsCountAt,
+  replaceRecords,
+} from './batch-header.ts';
+import { CodecMissing } from './compression.ts';
+import { DECOMPRESSED_BYTES_MAX, iterateRecords, openRecords, type RecordView } from './records.ts';
+
+/** Where the records lie in the uncompressed bytes, in the order of their offsets. */
+interface Places {
+  readonly bytes: Uint8Array;
+  readonly deltas: Uint32Array;
+  readonly starts: Uint32Array;
+  readonly ends: Uint32Array;
+}
+
+export class OpenBatch {
+  readonly bytes: Uint8Array;
+  readonly baseOffset: number;
+  /** Exclusive. */
+  readonly endOffset: number;
+  private readonly count: number;
+  /** Null: it cannot be decoded here. Then every offset counts as a record, and the reader gets all of it. */
+  private found: Places | null | undefined;
+  private readonly grew: (bytes: number) => void;
+
+  /** `grew` hears of the memory that looking into it takes. */
+  constructor(bytes: Uint8Array, grew: (bytes: number) => void) {
+    this.bytes = bytes;
+    this.baseOffset = baseOffsetAt(bytes);
+    this.endOffset = this.baseOffset + lastOffsetDeltaAt(bytes) + 1;
+    this.count = recordsCountAt(bytes);
+    this.grew = grew;
+  }
+
+  /** The offset of the first record at `offset` or behind it. Compaction may have removed some. */
+  firstFrom(offset: number): number | undefined {
+    const from = Math.max(offset, this.baseOffset);
+    if (this.count === 0 || from >= this.endOffset) return undefined;
+    const places = this.count === this.endOffset - this.baseOffset ? null : this.places;
+    if (places === null) return from;
+    const delta = places.deltas[this.indexOf(places, from)];
+    return delta === undefined ? undefined : this.baseOffset + delta;
+  }
+
+  /** A batch with at least the records at these offsets, which rise. It is never larger than the whole one. */
+  cut(offsets: readonly number[]): Uint8Array {
+    const only = offsets.length < this.count ? this.only(offsets, this.bytes.length) : undefined;
+    return only ?? this.bytes;
+  }
+
+  /** Undefined if it has no such record, or cannot be decoded. */
+  recordAt(offset: number): RecordView | undefined {
+    const batch = this.firstFrom(offset) === offset ? this.only([offset], Infinity) : undefined;
+    return batch && (iterateRecords(batch).next().value ?? undefined);
+  }
+
+  private only(offsets: readonly number[], bytesMax: number): Uint8Array | undefined {
+    const { places } = this;
+    if (places === null) return undefined;
+    const records = offsets.map((offset) => {
+      const at = this.indexOf(places, offset);
+      return places.bytes.subarray(places.starts[at], places.ends[at]);
+    });
+    const size = records.reduce((sum, { length }) => sum + length, 0);
+    if (BATCH_HEADER_BYTES + size > bytesMax) return undefined;
+    const joined = new Uint8Array(size);
+    let at = 0;
+    for (const record of records) {
+      joined.set(record, at);
+      at += record.length;
+    }
+    return replaceRecords(this.bytes, joined, 0, records.length);
+  }
+
+  private get places(): Places | null {
+    if (this.found !== undefined) return this.found;
+    const found = placesIn(this.bytes, this.count);
+    this.found = found;
+    if (found)
+      this.grew(
+        3 * found.deltas.byteLength + (found.bytes === this.bytes ? 0 : found.bytes.length),
+      );
+    return found;
+  }
+
+  /** Of the first record at `offset` or behind it. */
+  private indexOf({ deltas }: Places, offset: number): number {
+    let [low, high] = [0, deltas.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.baseOffset + deltas[middle]! < offset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+function placesIn(batch: Uint8Array, count: number): Places | null {
+  try {
+    const cursor = openRecords(batch, DECOMPRESSED_BYTES_MAX);
+    // A record has several bytes, whatever the header claims.
+    if (count > cursor.bytes.length) return null;
+    const [deltas, starts, ends] = [
+      new Uint32Array(count),
+      new Uint32Array(count),
+      new Uint32Array(count),
+    ];
+    for (let record = 0; cursor.next(); record += 1) {
+      deltas[record] = cursor.offsetDelta;
+      starts[record] = cursor.recordStart;
+      ends[record] = cursor.recordEnd;
+    }
+    return { bytes: cursor.bytes, deltas, starts, ends };
+  } catch (error) {
+    if (error instanceof MalformedBytes || error instanceof CodecMissing) return null;
+    throw error;
+  }
+}

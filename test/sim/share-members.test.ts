@@ -1,0 +1,98 @@
+// Goal: the coordinator knows the members of a share group, and keeps it apart from consumer groups.
+// Method: whole simulated brokers; every test is one script in virtual time.
+import { expect, test } from 'vitest';
+import { errorOf } from '../support/group-member.ts';
+import { onShareStage, QUEUE, type Member } from '../support/share-stage.ts';
+import { A, GROUP, GROUPS } from '../support/transaction-stage.ts';
+
+const partitionsOf = ({ heard }: Member) =>
+  heard?.assignment?.flatMap(({ partitions }) => partitions);
+
+test('members share the partitions, and hear of a change once', () =>
+  onShareStage({}, async (queue, stage) => {
+    const one = await queue.join('one');
+    expect(partitionsOf(one)).toEqual([0, 1]);
+    const [two, three] = [await queue.join('two'), await queue.join('three')];
+    const all = await queue.join('all', 1, { takesAll: true });
+    for (const member of [one, two, three]) await member.heartbeat();
+    expect([one, two, three, all].map(partitionsOf)).toEqual([[0], [1], [0], [0, 1]]);
+    expect((await one.heartbeat()).assignment).toBeUndefined();
+    await stage.broker.addPartitions(A.topic, 4);
+    await stage.pause(200);
+    await one.heartbeat();
+    expect(partitionsOf(one)).toEqual([0, 3]);
+  }));
+
+test('a member whose answers were lost hears them again, and one with an old epoch is fenced', () =>
+  onShareStage({}, async (queue) => {
+    const one = await queue.join('one');
+    const { memberEpoch } = one.heard!;
+    for (const id of ['two', 'three']) {
+      await queue.join(id);
+      expect((await one.heartbeat({ memberEpoch })).assignment).toBeDefined();
+    }
+    await one.heartbeat();
+    expect(await errorOf(one.heartbeat({ memberEpoch }))).toBe('FENCED_MEMBER_EPOCH');
+    expect(await errorOf(one.heartbeat({ memberId: 'nobody' }))).toBe('UNKNOWN_MEMBER_ID');
+    expect(await errorOf(one.heartbeat({ memberEpoch: 0 }))).toBe('INVALID_REQUEST');
+    expect(partitionsOf(await queue.join('one'))).toEqual([0]);
+  }));
+
+test('a silent member is removed, also by the next coordinator, and only an empty group is reset or deleted', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.configure({ 'share.session.timeout.ms': '6000' });
+    await queue.add(['a']);
+    const member = await queue.join('one');
+    await member.tell('accept', await member.fetch());
+    const { broker } = stage;
+    const remove = async () =>
+      (await broker.group({ kind: 'delete', groupIds: [QUEUE] })).groups[0]!.error;
+    const forget = () =>
+      broker.share({ kind: 'delete-offsets', groupId: QUEUE, topics: [A.topic] });
+    expect([await remove(), await errorOf(forget())]).toEqual([
+      'NON_EMPTY_GROUP',
+      'NON_EMPTY_GROUP',
+    ]);
+    await stage.lead(GROUPS, 2);
+    const listed = async () =>
+      (await broker.group({ kind: 'list' })).groups.map(({ type, state }) => [type, state]);
+    await stage.until(listed, [['share', 'Stable']]);
+    await stage.until(listed, [['share', 'Empty']]);
+    expect(await forget()).toMatchObject({ topics: [{ topic: A.topic }] });
+    expect(await queue.progress()).toBeUndefined();
+    expect(await remove()).toBeUndefined();
+    expect(await errorOf(broker.share({ kind: 'describe', groupId: QUEUE }))).toBe(
+      'GROUP_ID_NOT_FOUND',
+    );
+    expect(await (await queue.join('one')).fetch()).toMatchObject([{ value: 'a', attempt: 1 }]);
+  }));
+
+test('a group id is that of a share group or of a consumer group, never both', () =>
+  onShareStage({}, async (queue, { broker }) => {
+    const member = await queue.join('one');
+    const commit = (groupId: string) =>
+      broker.group({
+        kind: 'commit-offsets',
+        groupId,
+        memberId: '',
+        generationId: -1,
+        offsets: [{ ...A, offset: 0, metadata: '' }],
+      });
+    expect(await errorOf(commit(QUEUE))).toBe('GROUP_ID_NOT_FOUND');
+    await commit(GROUP);
+    expect(
+      await errorOf(member.heartbeat({ groupId: GROUP, memberEpoch: 0, topics: [A.topic] })),
+    ).toBe('GROUP_ID_NOT_FOUND');
+    expect(
+      await errorOf(
+        broker.share({ kind: 'set-offsets', groupId: GROUP, partitions: [{ ...A, offset: 0 }] }),
+      ),
+    ).toBe('GROUP_ID_NOT_FOUND');
+  }));
+
+test('a cluster whose upgrade is not finalised names the command', () =>
+  onShareStage({ metadataLevel: 5 }, async (_, { broker }) => {
+    await expect(broker.share({ kind: 'describe', groupId: QUEUE })).rejects.toThrow(
+      'cluster upgrade --finalize',
+    );
+  }));
