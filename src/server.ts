@@ -445,6 +445,7 @@ function kafkaLimits(config: BrokerConfig): Partial<KafkaLimits> {
     fetchBytesMax: config.fetchMaxBytes,
     answerBytesOfAllMax: config.fetchBufferedMaxBytes,
     fetchSessionsMax: config.maxIncrementalFetchSessionCacheSlots,
+    shareSessionsMax: config.groupShareMaxShareSessions,
     strangersMax: strangersWithin(config.connectionsMax),
     bytesInFlightMax: config.connectionInflightMaxBytes,
     requestsInFlightMax: Math.min(

@@ -86,6 +86,7 @@ export interface BrokerModules {
   readonly traffic: RecentTraffic;
   readonly program: ProgramView | undefined;
   readonly readiness: () => readonly string[];
+  readonly hasModernGroups: () => boolean;
 }
 
 const DESCRIBE_MS_MAX = 1000;
@@ -432,6 +433,10 @@ export class Broker implements LocalBroker {
 
   hasTransactions(): boolean {
     return this.modules.transactions.isEnabled;
+  }
+
+  hasModernGroups(): boolean {
+    return this.modules.hasModernGroups();
   }
 
   private async describeCoordinator(nodeId: NodeId): Promise<api.BrokerDescription> {

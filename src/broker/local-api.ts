@@ -56,6 +56,8 @@ export interface LocalBroker extends BrokerApi, ShareApi {
   findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
   /** Whether the whole cluster knows transactions, as far as this broker has heard. */
   hasTransactions(): boolean;
+  /** Likewise for the new consumer protocol and share groups. */
+  hasModernGroups(): boolean;
 }
 
 export interface OwnReplicas extends ShareApi {

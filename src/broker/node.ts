@@ -219,6 +219,7 @@ export class BrokerNode {
         random: modules.random,
         program: modules.program,
         readiness: () => this.readiness(),
+        hasModernGroups: () => this.registration.hasModernGroups,
         partitions: new PartitionService(
           clock,
           {

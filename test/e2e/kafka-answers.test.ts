@@ -1,7 +1,7 @@
 // Goal: unusual requests get the answers that Apache Kafka 4.4 gives (npm run kafka-compare asks both). Method: one broker,
 // raw requests, and Kafka's answers written down.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { NO_ID } from '../../src/gateway/kafka/handlers/metadata.ts';
+import { NO_ID } from '../../src/gateway/kafka/topic-ids.ts';
 import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';

@@ -7,6 +7,7 @@ import { APIS, type ApiName, type RequestDraft } from '../../src/protocol/kafka/
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { ACL, ANY_ACL } from './kafka-acls.ts';
+import { groupCases } from './kafka-groups.ts';
 import { MEMBERSHIP_CASES, TOPIC, type Case, type Cases } from './kafka-membership.ts';
 import { transactionCases } from './kafka-transactions.ts';
 import { USER_CASES } from './kafka-users.ts';
@@ -63,6 +64,7 @@ const CASES: Cases = {
   ...MEMBERSHIP_CASES,
   ...USER_CASES,
   ...transactionCases(() => client, OTHER),
+  ...groupCases(() => client),
   ApiVersions: {
     draft: () => ({ clientSoftwareName: 'test', clientSoftwareVersion: '1' }),
     check: ({ errorCode, apiKeys }) => {

@@ -309,6 +309,56 @@ const TRIES: Tries = {
     draft: () => ({ clusterId: null, voterId: 1, voterDirectoryId: NO_ID }),
     outcome: ON_CLUSTER,
   },
+  ConsumerGroupHeartbeat: {
+    draft: ({ group: groupId, topic }) => ({
+      ...{ groupId, memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000 },
+      ...{ subscribedTopicNames: [topic], topicPartitions: [] },
+    }),
+    outcome: ON_GROUP,
+  },
+  ConsumerGroupDescribe: {
+    draft: ({ group }) => ({ groupIds: [group], includeAuthorizedOperations: true }),
+    outcome: ON_GROUP,
+  },
+  ShareGroupHeartbeat: {
+    draft: ({ group: groupId, topic }) => ({
+      groupId,
+      memberId: 'm',
+      memberEpoch: 0,
+      subscribedTopicNames: [topic],
+    }),
+    outcome: ON_GROUP,
+  },
+  ShareGroupDescribe: {
+    draft: ({ group }) => ({ groupIds: [group], includeAuthorizedOperations: true }),
+    outcome: ON_GROUP,
+  },
+  ShareFetch: {
+    draft: ({ group: groupId }) => ({
+      ...{ groupId, memberId: 'm', shareSessionEpoch: 0, maxWaitMs: 60_000, minBytes: 1 },
+      ...{ maxRecords: 1, batchSize: 1, topics: [], forgottenTopicsData: [] },
+    }),
+    outcome: ON_GROUP,
+  },
+  ShareAcknowledge: {
+    draft: ({ group: groupId }) => ({ groupId, memberId: 'm', shareSessionEpoch: -1, topics: [] }),
+    outcome: ON_GROUP,
+  },
+  DescribeShareGroupOffsets: {
+    draft: ({ group: groupId }) => ({ groups: [{ groupId, topics: null }] }),
+    outcome: ON_GROUP,
+  },
+  AlterShareGroupOffsets: {
+    draft: ({ group: groupId, topic: topicName }) => ({
+      groupId,
+      topics: [{ topicName, partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
+    }),
+    outcome: ON_GROUP,
+  },
+  DeleteShareGroupOffsets: {
+    draft: ({ group: groupId, topic: topicName }) => ({ groupId, topics: [{ topicName }] }),
+    outcome: ON_GROUP,
+  },
   ListConfigResources: { draft: () => ({ resourceTypes: [] }), outcome: ON_CLUSTER },
 };
 

@@ -3,7 +3,7 @@
  * that have a name or number are found by it, so one that is missing does not shift the others.
  */
 import { splitBatches } from '../../src/client/split-batches.ts';
-import { NO_ID } from '../../src/gateway/kafka/handlers/metadata.ts';
+import { NO_ID } from '../../src/gateway/kafka/topic-ids.ts';
 
 export type Answer = string | number | boolean | null | { readonly [field: string]: Answer };
 

@@ -348,9 +348,11 @@ test('transactions begin when the upgrade is finalized, and a refusal before nam
       expect(await features(4)).toEqual([]);
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
       expect(await find()).toMatchObject({ errorCode: 0, nodeId: 1 });
-      expect(await features(4)).toEqual([
-        { name: 'transaction.version', minVersionLevel: 2, maxVersionLevel: 2 },
-      ]);
+      expect(await features(4)).toContainEqual({
+        name: 'transaction.version',
+        minVersionLevel: 2,
+        maxVersionLevel: 2,
+      });
       expect(await features(3)).toEqual([]);
     },
     { metadataLevel: 4 },

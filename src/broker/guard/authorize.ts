@@ -59,6 +59,7 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
         broker.findTransactionCoordinator(transactionalId),
       ),
     hasTransactions: () => broker.hasTransactions(),
+    hasModernGroups: () => broker.hasModernGroups(),
   };
 }
 

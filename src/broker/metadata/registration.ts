@@ -5,7 +5,7 @@
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Peers } from '../../host/peers.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
-import { METADATA_LEVEL } from '../../metadata/level.ts';
+import { formatOfLevel, GROUPS_LEVEL, METADATA_LEVEL } from '../../metadata/level.ts';
 import { isSameRegistration } from '../../metadata/register-broker.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
@@ -40,6 +40,16 @@ export class Registration {
     this.config = config;
     this.meta = meta;
     this.modules = modules;
+  }
+
+  /**
+   * Whether the cluster has the level of the new kinds of groups, or is about to. A client asks once which requests there are,
+   * so a broker must say it right after its start too. Until its metadata is there, its data directory knows.
+   */
+  get hasModernGroups(): boolean {
+    const { formatVersion, metadataLevel = 0 } = this.meta;
+    if (Math.max(this.modules.image().level, metadataLevel) >= GROUPS_LEVEL) return true;
+    return !this.isCaughtUp && formatVersion >= formatOfLevel(GROUPS_LEVEL);
   }
 
   register(endpoint: Endpoint): void {

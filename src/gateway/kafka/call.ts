@@ -10,6 +10,7 @@ import type { ConnectionEndings } from './late-endings.ts';
 import type { KafkaLimits } from './limits.ts';
 import type { Login } from './login.ts';
 import type { ReadAhead } from './read-ahead.ts';
+import type { ShareSessions } from './share-sessions.ts';
 
 export { Disconnect } from './disconnect.ts';
 
@@ -43,6 +44,8 @@ export interface CallContext {
   readonly reads: ReadAhead;
   readonly endings: ConnectionEndings;
   readonly fetchSession: ClientFetchSession;
+  /** Those of all connections. */
+  readonly shareSessions: ShareSessions;
   /** Wall clock, ms since 1970. */
   readonly now: () => number;
   /** The client went away. */

@@ -71,6 +71,12 @@ export function groupRefusal(error: unknown, request?: keyof typeof GROUP_WORDS_
   return refusalIn(GROUP_WORDS, error, words);
 }
 
+/** A broker that has announced the request may not have the metadata yet that allows it. Clients would give up for good. */
+export function heartbeatRefusal(error: unknown, isAnnounced: boolean): Refusal {
+  const words: Words = isAnnounced ? { UNSUPPORTED_VERSION: 'COORDINATOR_LOAD_IN_PROGRESS' } : {};
+  return refusalIn(GROUP_WORDS, error, words);
+}
+
 export function adminRefusal(error: unknown): Refusal {
   return refusalIn(ADMIN_WORDS, error);
 }
@@ -84,6 +90,13 @@ export function groupErrorCode(name: ErrorName | undefined): number {
 export function errorNamed({ name, message }: { name: string; message: string }): BrokerError {
   const isKnown = Object.hasOwn(ERRORS, name);
   return new BrokerError(isKnown ? (name as ErrorName) : 'UNKNOWN_SERVER_ERROR', message);
+}
+
+/** Code and message for one part of an answer about a group. */
+export function outcomeOf(
+  error: Parameters<typeof errorNamed>[0] | undefined,
+): Refusal | { readonly errorCode: number } {
+  return error === undefined ? { errorCode: NO_ERROR } : groupRefusal(errorNamed(error));
 }
 
 /** `next` has words for what comes out of `words`. */

@@ -51,7 +51,16 @@ export { describeProducers as DescribeProducers } from './handlers/describe-prod
 export { unregisterBroker as UnregisterBroker } from './handlers/unregister-broker.ts';
 export { describeTransactions as DescribeTransactions } from './handlers/describe-transactions.ts';
 export { listTransactions as ListTransactions } from './handlers/list-transactions.ts';
+export { consumerGroupHeartbeat as ConsumerGroupHeartbeat } from './handlers/consumer-group-heartbeat.ts';
+export { consumerGroupDescribe as ConsumerGroupDescribe } from './handlers/consumer-group-describe.ts';
 export { listConfigResources as ListConfigResources } from './handlers/list-config-resources.ts';
 export { describeTopicPartitions as DescribeTopicPartitions } from './handlers/describe-topic-partitions.ts';
+export { shareGroupHeartbeat as ShareGroupHeartbeat } from './handlers/share-group-heartbeat.ts';
+export { shareGroupDescribe as ShareGroupDescribe } from './handlers/share-group-describe.ts';
+export { shareFetch as ShareFetch } from './handlers/share-fetch.ts';
+export { shareAcknowledge as ShareAcknowledge } from './handlers/share-acknowledge.ts';
 export { addRaftVoter as AddRaftVoter } from './handlers/add-raft-voter.ts';
 export { removeRaftVoter as RemoveRaftVoter } from './handlers/remove-raft-voter.ts';
+export { describeShareGroupOffsets as DescribeShareGroupOffsets } from './handlers/describe-share-group-offsets.ts';
+export { alterShareGroupOffsets as AlterShareGroupOffsets } from './handlers/alter-share-group-offsets.ts';
+export { deleteShareGroupOffsets as DeleteShareGroupOffsets } from './handlers/delete-share-group-offsets.ts';

@@ -3,11 +3,12 @@ import { SETTINGS } from '../../config/settings.ts';
 import type { AddressLimitsOptions } from '../address-limits.ts';
 import { strangersWithin } from '../strangers.ts';
 import type { FetchSessionLimits } from './fetch-sessions.ts';
+import type { ShareSessionLimits } from './share-sessions.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits {
+export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits, ShareSessionLimits {
   /** The limit for a frame with a produce request. */
   readonly frameBytesMax: number;
   /**
@@ -66,6 +67,9 @@ export const KAFKA_LIMITS: KafkaLimits = {
   answerBytesOfAllMax: SETTINGS['fetch.buffered.max.bytes'].default,
   fetchSessionsMax: SETTINGS['max.incremental.fetch.session.cache.slots'].default,
   fetchSessionPartitionsMax: 250_000,
+  shareSessionsMax: SETTINGS['group.share.max.share.sessions'].default,
+  shareSessionPartitionsMax: 10_000,
+  shareSessionPartitionsOfAllMax: 1_000_000,
   waitMsMax: 300_000,
   produceTimeoutMsMax: 300_000,
   autoCreatedTopicsMax: 100,

@@ -54,6 +54,8 @@ import type { KafkaMeter } from './meter.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ConnectionEndings, LateEndings } from './late-endings.ts';
 import { Replies } from './replies.ts';
+import { hasAcknowledgements } from './share-acknowledgements.ts';
+import type { ShareSessions } from './share-sessions.ts';
 import { Silence } from './silence.ts';
 
 export interface KafkaSessionModules {
@@ -67,11 +69,12 @@ export interface KafkaSessionModules {
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /** Shared by the sessions of a door, as are the next six. */
+  /** Shared by the sessions of a door, as are the next seven. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: AnswerMemory;
   readonly fetchSessions: FetchSessions;
+  readonly shareSessions: ShareSessions;
   readonly lateEndings: LateEndings;
   readonly strangers: Strangers;
   /** Logs refused requests. */
@@ -311,7 +314,7 @@ export class KafkaSession implements ConnectionHandlers {
     const takenMs = this.modules.clock.monotonic() - startedMs;
     this.follow(answered, {
       bytes,
-      waits: WAITING.has(request.name) ? 1 : 0,
+      waits: onlyWaits(request) ? 1 : 0,
       room: () => room,
       failed: (error) => this.fail(request, error),
     });
@@ -325,7 +328,7 @@ export class KafkaSession implements ConnectionHandlers {
     return this.throttle.use(clientId ?? '', {
       request_percentage: takenMs,
       ...(name === 'Produce' ? { producer_byte_rate: bytes } : {}),
-      ...(name === 'Fetch' ? { consumer_byte_rate: answerBytes } : {}),
+      ...(name === 'Fetch' || name === 'ShareFetch' ? { consumer_byte_rate: answerBytes } : {}),
     });
   }
 
@@ -401,6 +404,7 @@ export class KafkaSession implements ConnectionHandlers {
       retried: this.retried,
       reads: this.reads,
       fetchSession: this.fetchSession,
+      shareSessions: this.modules.shareSessions,
       endings: this.endings,
       now: () => this.modules.clock.now(),
       gone: this.gone.signal,
@@ -480,3 +484,9 @@ export class KafkaSession implements ConnectionHandlers {
 
 const STOPPING = 'the broker is stopping';
 const WAITING: ReadonlySet<ApiName> = new Set<ApiName>(['Fetch', 'JoinGroup', 'SyncGroup']);
+
+function onlyWaits(request: KafkaRequest): boolean {
+  return request.name === 'ShareFetch'
+    ? !hasAcknowledgements(request.body)
+    : WAITING.has(request.name);
+}

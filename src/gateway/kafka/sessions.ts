@@ -19,6 +19,7 @@ import { KAFKA_LIMITS, type KafkaLimits } from './limits.ts';
 import { createKafkaMeter } from './meter.ts';
 import { NearbyReads } from './nearby-reads.ts';
 import { KafkaSession, type KafkaClientWay, type KafkaSessionModules } from './session.ts';
+import { ShareSessions } from './share-sessions.ts';
 
 export interface KafkaSessionsOptions {
   readonly autoCreatesTopics: boolean;
@@ -52,6 +53,7 @@ export class KafkaSessions {
     const limits = { ...KAFKA_LIMITS, ...options.limits };
     const memory = new AnswerMemory(limits.answerBytesOfAllMax);
     const fetchSessions = new FetchSessions(limits, modules.clock);
+    const shareSessions = new ShareSessions(limits);
     this.drainMs = options.drainMs;
     this.addresses = new AddressLimits(limits, modules.clock);
     this.modules = {
@@ -64,6 +66,7 @@ export class KafkaSessions {
       budget: new ByteBudget(options.bytesInFlightOfAllMax),
       memory,
       fetchSessions,
+      shareSessions,
       lateEndings: new LateEndings(),
       autoCreatesTopics: options.autoCreatesTopics,
       diskSpace: options.diskSpace,
@@ -82,6 +85,12 @@ export class KafkaSessions {
       'Kafka consumers that need not name all their partitions in every fetch.',
       [],
       () => [{ labels: {}, value: fetchSessions.size }],
+    );
+    meter.gauge(
+      'flotilla_kafka_share_sessions',
+      'Share consumers that fetch from this broker through the Kafka protocol.',
+      [],
+      () => [{ labels: {}, value: shareSessions.size }],
     );
   }
 

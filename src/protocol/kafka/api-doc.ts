@@ -17,6 +17,11 @@ Kafka 4.3, field by field: \`src/protocol/kafka/apis/\` has one file for each.
   version 0, as Kafka does, though 0 to 2 are refused: without it librdkafka 2.0 compresses nothing (KAFKA-18659).
 - **Flexible** is the first version with compact lengths and tagged fields.
 
+The requests of the new consumer protocol and of share groups (68, 69, 76 to 79, 90 to 92) are announced once the upgrade of
+the cluster is finalized. A share session ends with the connection that opened it, and its records are delivered again at
+once. A ShareFetch with acknowledgements is answered when they are stored, without waiting for records. DescribeGroups below
+version 6 describes groups of every type, where Kafka calls the new ones dead.
+
 Record batches have format v2 only; older message sets are refused with UNSUPPORTED_FOR_MESSAGE_FORMAT. A 64-bit number
 beyond 2^53 - 1 is refused like any other malformed request: the connection closes.
 
@@ -30,8 +35,8 @@ names there instead of addresses, and a broker needs no \`kafka.port\` for it.
 const NOT_THERE = `
 ## Not there
 
-Delegation tokens (38 to 41), the group protocols of KIP-848, KIP-932
-and KIP-1071 (68, 69, 76 to 79, 88 to 92), client telemetry (71, 72), changes of features (57), moving replicas
+Delegation tokens (38 to 41), the group protocol of Kafka Streams
+(KIP-1071: 88, 89), client telemetry (71, 72), changes of features (57), moving replicas
 between directories (34), and everything that brokers and controllers say among themselves. None of it is
 announced; a client that asks anyway is disconnected, as in Kafka.
 `;

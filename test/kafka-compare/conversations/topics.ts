@@ -1,5 +1,5 @@
 /** Topics: created, described, extended, deleted. Leaves `a` with 2 partitions, and `b`. */
-import { NO_ID } from '../../../src/gateway/kafka/handlers/metadata.ts';
+import { NO_ID } from '../../../src/gateway/kafka/topic-ids.ts';
 import { uuid } from '../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/registry.ts';
 import type { Side } from '../side.ts';

@@ -74,7 +74,7 @@ describe('a guarded broker', () => {
     expect(await reached(refuse)).toEqual(
       new Set([
         ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],
-        ...['hasTransactions', 'transaction', 'own.transaction'],
+        ...['hasTransactions', 'hasModernGroups', 'transaction', 'own.transaction'],
         ...['own.topicName', 'own.metadataCaughtUp', 'own.read', 'own.openReader', 'own.group'],
       ]),
     );

@@ -1,8 +1,8 @@
 /**
- * ApiVersions, 0 to 4: what this door serves, and who the client is (from 3 on). The only feature is
- * `transaction.version`, with which clients choose the protocol of KIP-890.
+ * ApiVersions, 0 to 4: what this door serves, and who the client is (from 3 on). With the feature
+ * `transaction.version` clients choose the protocol of KIP-890; tools read the others.
  */
-import { APIS } from '../../../protocol/kafka/registry.ts';
+import { APIS, type ApiName } from '../../../protocol/kafka/registry.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
@@ -10,13 +10,32 @@ import { NO_ERROR } from '../error-codes.ts';
 /** KIP-511. */
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
-/** Older clients fail at a feature whose range begins at 0 (KAFKA-17011), and none of them knows this one. */
+/** Older clients fail at a feature whose range begins at 0 (KAFKA-17011), and none of them knows these. */
 const FEATURES_FROM = 4;
-const FEATURES = {
-  supportedFeatures: [{ name: 'transaction.version', minVersion: 0, maxVersion: 2 }],
-  finalizedFeaturesEpoch: 1,
-  finalizedFeatures: [{ name: 'transaction.version', minVersionLevel: 2, maxVersionLevel: 2 }],
-};
+const WITH_TRANSACTIONS = featuresOf(1, { 'transaction.version': 2 });
+const WITH_GROUPS = featuresOf(2, {
+  'group.version': 1,
+  'share.version': 2,
+  'transaction.version': 2,
+});
+
+/** Announced only when the whole cluster knows them: a client gives up for good on a key that is announced but refused. */
+function isOfModernGroups(name: ApiName): boolean {
+  return name.startsWith('ConsumerGroup') || name.includes('Share');
+}
+
+function featuresOf(finalizedFeaturesEpoch: number, levels: Readonly<Record<string, number>>) {
+  const all = Object.entries(levels);
+  return {
+    supportedFeatures: all.map(([name, maxVersion]) => ({ name, minVersion: 0, maxVersion })),
+    finalizedFeaturesEpoch,
+    finalizedFeatures: all.map(([name, level]) => ({
+      name,
+      minVersionLevel: level,
+      maxVersionLevel: level,
+    })),
+  };
+}
 
 export const apiVersions: Handler<'ApiVersions'> = async (
   { version, body },
@@ -29,10 +48,12 @@ export const apiVersions: Handler<'ApiVersions'> = async (
     }
     client.softwareName = clientSoftwareName;
   }
-  const apiKeys = served.map((name) => {
+  const hasGroups = broker.hasModernGroups();
+  const names = served.filter((name) => hasGroups || !isOfModernGroups(name));
+  const apiKeys = names.map((name) => {
     const { key, announced } = APIS[name];
     return { apiKey: key, minVersion: announced.min, maxVersion: announced.max };
   });
-  const hasFeatures = version >= FEATURES_FROM && broker.hasTransactions();
-  return { errorCode: NO_ERROR, apiKeys, ...(hasFeatures && FEATURES) };
+  const features = hasGroups ? WITH_GROUPS : broker.hasTransactions() && WITH_TRANSACTIONS;
+  return { errorCode: NO_ERROR, apiKeys, ...(version >= FEATURES_FROM && features) };
 };

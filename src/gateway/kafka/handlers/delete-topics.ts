@@ -4,8 +4,7 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registr
 import type { CallContext, Handler } from '../call.ts';
 import { adminRefusal, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../names.ts';
-import { isNameHidden, unknownTopicId, withoutName } from '../topic-ids.ts';
-import { NO_ID } from './metadata.ts';
+import { isNameHidden, NO_ID, unknownTopicId, withoutName } from '../topic-ids.ts';
 
 type Wanted = RequestBody<'DeleteTopics'>['topics'][number];
 type Deleted = ResponseDraft<'DeleteTopics'>['responses'][number];

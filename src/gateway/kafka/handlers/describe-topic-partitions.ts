@@ -7,7 +7,7 @@ import { kafkaNodes, type KafkaNode } from '../brokers.ts';
 import type { Handler } from '../call.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
 import { describedPartition } from '../topic-metadata.ts';
-import { NO_ID } from './metadata.ts';
+import { NO_ID } from '../topic-ids.ts';
 
 type TopicDraft = ResponseDraft<'DescribeTopicPartitions'>['topics'][number];
 type Cursor = NonNullable<RequestBody<'DescribeTopicPartitions'>['cursor']>;

@@ -1,6 +1,6 @@
 /**
- * FindCoordinator, 0 to 6: the broker that coordinates a group or a transactional id; several at once from 4 on. Share
- * groups (key type 2) have none here.
+ * FindCoordinator, 0 to 6: the broker that coordinates a group or a transactional id; several at once from 4 on. The state
+ * of a share partition (key type 2, from 6 on) is with the coordinator of its group.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaNode } from '../brokers.ts';
@@ -10,13 +10,16 @@ import { asFinal } from '../transactions.ts';
 
 const GROUP = 0;
 const TRANSACTION = 1;
+const SHARE = 2;
+/** What follows the group id: a topic id and a partition. */
+const SHARE_KEY_END = /:[\w-]{22}:\d{1,10}$/;
 
 export const findCoordinator: Handler<'FindCoordinator'> = async ({ version, body }, at) => {
   const { key, keyType, coordinatorKeys } = body;
-  if (version < 4) return find(key, keyType, at);
+  if (version < 4) return find(key, keyType, version, at);
   const found = coordinatorKeys.map(async (one) => ({
     key: one,
-    ...(await find(one, keyType, at)),
+    ...(await find(one, keyType, version, at)),
   }));
   return { coordinators: await Promise.all(found) };
 };
@@ -25,17 +28,24 @@ type Found = Pick<KafkaNode, 'host' | 'port'> & { nodeId: number } & (
     Refusal | { errorCode: typeof NO_ERROR; errorMessage: null }
   );
 
-async function find(key: string, keyType: number, { broker, nodeOf }: CallContext): Promise<Found> {
+async function find(
+  key: string,
+  keyType: number,
+  version: number,
+  at: CallContext,
+): Promise<Found> {
+  const { broker, nodeOf } = at;
   try {
-    if (keyType !== GROUP && keyType !== TRANSACTION) {
+    const isShare = keyType === SHARE && version >= 6;
+    if (keyType !== GROUP && keyType !== TRANSACTION && !isShare) {
       throw new BrokerError(
         'INVALID_REQUEST',
         'Only groups and transactional ids have coordinators.',
       );
     }
-    const coordinator = await (keyType === GROUP
-      ? broker.findCoordinator(key)
-      : broker.findTransactionCoordinator(key));
+    const coordinator = await (keyType === TRANSACTION
+      ? broker.findTransactionCoordinator(key)
+      : broker.findCoordinator(isShare ? groupIn(key, at) : key));
     const node = nodeOf(coordinator);
     if (node === undefined || !coordinator.isConnected) {
       throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
@@ -44,4 +54,12 @@ async function find(key: string, keyType: number, { broker, nodeOf }: CallContex
   } catch (error) {
     return { nodeId: -1, host: '', port: -1, ...asFinal(groupRefusal(error, 'FindCoordinator')) };
   }
+}
+
+/** In Kafka only brokers ask this, so it needs their right. */
+function groupIn(key: string, { access }: CallContext): string {
+  access.check('cluster-action', { kind: 'cluster' });
+  const end = key.search(SHARE_KEY_END);
+  if (end > 0) return key.slice(0, end);
+  throw new BrokerError('INVALID_REQUEST', 'The key must have the form group:topicId:partition.');
 }

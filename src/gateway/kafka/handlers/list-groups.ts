@@ -2,24 +2,19 @@
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 
-/** The one group protocol of Kafka that is served. */
-const CLASSIC = 'classic';
-
 export const listGroups: Handler<'ListGroups'> = async ({ body }, { broker }) => {
   const { statesFilter, typesFilter } = body;
-  const isWanted =
-    typesFilter.length === 0 || typesFilter.some((type) => type.toLowerCase() === CLASSIC);
-  if (!isWanted) return { errorCode: NO_ERROR, groups: [] };
   try {
     const { groups } = await broker.own.group({
       kind: 'list',
       ...(statesFilter.length === 0 ? {} : { states: statesFilter }),
+      ...(typesFilter.length === 0 ? {} : { types: typesFilter }),
     });
-    const listed = groups.map(({ groupId, protocolType, state }) => ({
+    const listed = groups.map(({ groupId, protocolType, state, type = 'classic' }) => ({
       groupId,
       protocolType,
       groupState: state,
-      groupType: CLASSIC,
+      groupType: type,
     }));
     return { errorCode: NO_ERROR, groups: listed };
   } catch (error) {

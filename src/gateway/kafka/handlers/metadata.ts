@@ -4,7 +4,7 @@
  */
 import type { TopicDescription } from '../../../broker/api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
-import { uuid, type NodeId, type Uuid } from '../../../model/ids.ts';
+import { type NodeId, type Uuid } from '../../../model/ids.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import { CLOSE } from '../../close-codes.ts';
@@ -14,12 +14,10 @@ import { Disconnect, type CallContext, type Handler } from '../call.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
 import { lostNodes } from '../lost-brokers.ts';
 import { oneLeaderFor } from '../one-leader.ts';
-import { isNameHidden } from '../topic-ids.ts';
+import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../topic-metadata.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
-
-export const NO_ID = uuid('AAAAAAAAAAAAAAAAAAAAAA');
 
 export const metadata: Handler<'Metadata'> = async (request, at) => {
   const { version, body } = request;

@@ -15,6 +15,8 @@ import { identityOf, offsetsOf } from '../group-members.ts';
 
 /** Kafka's. */
 const EARLIEST = -2;
+/** From this version on, a client knows that its generation may be the epoch of a member. */
+const EPOCHS_FROM = 9;
 
 export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, { broker }) => {
   // Looked up once: an id that becomes known meanwhile must not be taken for one whose offsets were committed.
@@ -40,6 +42,7 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, {
       kind: 'commit-offsets',
       ...identityOf({ ...body, generationId: body.generationIdOrMemberEpoch }),
       offsets: located.filter((one) => 'offset' in one),
+      ...(version < EPOCHS_FROM && { predatesEpochs: true }),
     });
     const failed = located.filter((one) => 'error' in one);
     const outcomeOf = byPartition<PartitionOutcome>([...partitions, ...failed]);

@@ -11,8 +11,7 @@ import { byPartition, byTopic } from '../by-partition.ts';
 import type { CallContext, Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { PATIENT } from '../group-members.ts';
-import { unknownTopicId } from '../topic-ids.ts';
-import { NO_ID } from './metadata.ts';
+import { NO_ID, unknownTopicId } from '../topic-ids.ts';
 
 type GroupAsked = RequestBody<'OffsetFetch'>['groups'][number] & {
   readonly requireStable: boolean;

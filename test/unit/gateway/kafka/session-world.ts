@@ -7,6 +7,7 @@ import { LateEndings } from '../../../../src/gateway/kafka/late-endings.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from '../../../../src/gateway/kafka/limits.ts';
 import { createKafkaMeter } from '../../../../src/gateway/kafka/meter.ts';
 import { KafkaSession } from '../../../../src/gateway/kafka/session.ts';
+import { ShareSessions } from '../../../../src/gateway/kafka/share-sessions.ts';
 import { ByteBudget } from '../../../../src/gateway/byte-budget.ts';
 import { RefusalLog } from '../../../../src/gateway/refusal-log.ts';
 import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
@@ -40,6 +41,7 @@ export function localBroker(
     findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,
     hasTransactions: others.hasTransactions ?? (() => true),
     share: refuse,
+    hasModernGroups: others.hasModernGroups ?? (() => true),
     own: {
       topicName: () => undefined,
       metadataCaughtUp: () => Promise.resolve(),
@@ -115,6 +117,7 @@ export class SessionWorld {
         budget: this.budget,
         memory: this.memory,
         fetchSessions: fetchSessions ?? new FetchSessions(KAFKA_LIMITS, this.clock),
+        shareSessions: new ShareSessions(KAFKA_LIMITS),
         lateEndings: new LateEndings(),
         fetches: new SharedFetches(broker, this.clock),
         strangers: new Strangers(1_000_000),

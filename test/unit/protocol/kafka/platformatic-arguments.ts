@@ -115,6 +115,12 @@ export const PLATFORMATIC_ARGUMENTS: {
     ...[v.transactionalId, v.groupId, v.producerId, v.producerEpoch],
     ...[v.generationId, v.memberId, v.groupInstanceId, v.topics],
   ],
+  ConsumerGroupHeartbeat: (v) => [
+    ...[v.groupId, v.memberId, v.memberEpoch, v.instanceId, v.rackId, v.rebalanceTimeoutMs],
+    ...[v.subscribedTopicNames, v.subscribedTopicRegex],
+    ...[v.serverAssignor, v.topicPartitions],
+  ],
+  ConsumerGroupDescribe: (v) => [v.groupIds, v.includeAuthorizedOperations],
   DescribeTransactions: (v) => [v.transactionalIds],
   ListTransactions: (v) => [v.stateFilters, v.producerIdFilters, v.durationFilter],
   DescribeAcls: (v) => [acl(v)],

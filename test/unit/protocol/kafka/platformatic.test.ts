@@ -82,6 +82,8 @@ const DEFECTS = {
     'DescribeConfigs 2',
     // The partition before the error code.
     'OffsetForLeaderEpoch 4',
+    // One topic name for a list of them.
+    'ConsumerGroupDescribe 0',
     // Without allowReplicationFactorChange.
     'AlterPartitionReassignments 1',
     // The layout of version 1.

@@ -1,0 +1,45 @@
+/** What ConsumerGroupDescribe and ShareGroupDescribe have in common. */
+import type { Access } from '../../broker/guard/access.ts';
+import type { AssignedTopic } from '../../group/requests.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { operationsOn } from './authorized-operations.ts';
+import { groupRefusal } from './error-codes.ts';
+import { isNameHidden } from './topic-ids.ts';
+
+export function undescribed(groupId: string, error: unknown) {
+  const nothing = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '' };
+  return { ...groupRefusal(error), groupId, ...nothing, members: [] };
+}
+
+export function assignmentOf(topics: readonly AssignedTopic[]) {
+  return { topicPartitions: topics.map((one) => ({ ...one, topicName: one.topic })) };
+}
+
+/** As in Kafka: who may not see one of the assigned topics sees nothing of the group. */
+export function refuseHidden(assigned: readonly AssignedTopic[], access: Access): void {
+  const names = new Set(assigned.map(({ topic }) => topic));
+  if (![...names].some((topic) => isNameHidden(topic, access))) return;
+  throw new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    'The group reads a topic that the client is not authorized to describe.',
+  );
+}
+
+export function operationsIf(isWanted: boolean, name: string, access: Access) {
+  return isWanted ? { authorizedOperations: operationsOn({ kind: 'group', name }, access) } : {};
+}
+
+/** Asks once for each id, a few at a time: a request may name many, and the same again and again. */
+export async function forEachGroup<Answer>(
+  groupIds: readonly string[],
+  ask: (groupId: string) => Promise<Answer>,
+): Promise<Answer[]> {
+  const ids = [...new Set(groupIds)];
+  const answers: Answer[] = [];
+  for (let first = 0; first < ids.length; first += ASKED_AT_ONCE) {
+    answers.push(...(await Promise.all(ids.slice(first, first + ASKED_AT_ONCE).map(ask))));
+  }
+  return answers;
+}
+
+const ASKED_AT_ONCE = 32;

@@ -1,0 +1,29 @@
+/** AlterShareGroupOffsets, 0, at any broker: where an empty share group goes on. */
+import { byPartition } from '../by-partition.ts';
+import type { Handler } from '../call.ts';
+import { groupRefusal, NO_ERROR, outcomeOf } from '../error-codes.ts';
+import { topicIdsOf } from '../topic-ids.ts';
+
+export const alterShareGroupOffsets: Handler<'AlterShareGroupOffsets'> = async (
+  { body: { groupId, topics } },
+  { broker },
+) => {
+  try {
+    const partitions = topics.flatMap(({ topicName: topic, partitions: wanted }) =>
+      wanted.map((one) => ({ topic, partition: one.partitionIndex, offset: one.startOffset })),
+    );
+    const answer = await broker.share({ kind: 'set-offsets', groupId, partitions });
+    const found = byPartition(answer.partitions);
+    const idOf = await topicIdsOf(topics, broker);
+    const responses = topics.map(({ topicName, partitions: wanted }) => ({
+      ...{ topicName, topicId: idOf(topicName) },
+      partitions: wanted.map(({ partitionIndex }) => ({
+        partitionIndex,
+        ...outcomeOf(found(topicName, partitionIndex)?.error),
+      })),
+    }));
+    return { errorCode: NO_ERROR, responses };
+  } catch (error) {
+    return { ...groupRefusal(error), responses: [] };
+  }
+};

@@ -1,0 +1,60 @@
+/**
+ * ConsumerGroupDescribe, 0 and 1, at any broker. Of a classic group it says GROUP_ID_NOT_FOUND, and clients then ask
+ * DescribeGroups.
+ */
+import type { GroupDescription, GroupMemberDescription } from '../../../group/requests.ts';
+import { BrokerError } from '../../../model/errors.ts';
+import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
+import type { Handler } from '../call.ts';
+import { assignmentOf, operationsIf, refuseHidden, undescribed } from '../described-groups.ts';
+import { NO_ERROR } from '../error-codes.ts';
+import { PATIENT } from '../group-members.ts';
+
+type Draft = ResponseDraft<'ConsumerGroupDescribe'>['groups'][number];
+
+const [CLASSIC_MEMBER, CONSUMER_MEMBER] = [0, 1];
+
+export const consumerGroupDescribe: Handler<'ConsumerGroupDescribe'> = async ({ body }, at) => {
+  const { groupIds, includeAuthorizedOperations } = body;
+  const { groups } = await at.broker.group({ kind: 'describe', groupIds }, PATIENT);
+  const drafts = groups.map((group): Draft => {
+    try {
+      const draft = draftOf(group);
+      const details = group.members.map((member) => member.details!);
+      refuseHidden(
+        details.flatMap(({ assigned, target }) => [...assigned, ...target]),
+        at.access,
+      );
+      return { ...draft, ...operationsIf(includeAuthorizedOperations, group.groupId, at.access) };
+    } catch (error) {
+      return undescribed(group.groupId, error);
+    }
+  });
+  return { groups: drafts };
+};
+
+function draftOf(group: GroupDescription): Draft {
+  const { groupId, error, state, type = 'classic', generationId } = group;
+  if (error !== undefined) throw new BrokerError(error);
+  if (state === 'Dead')
+    throw new BrokerError('GROUP_ID_NOT_FOUND', `There is no group ${groupId}.`);
+  if (type !== 'consumer') {
+    throw new BrokerError('GROUP_ID_NOT_FOUND', `The group ${groupId} is a ${type} group.`);
+  }
+  return {
+    ...{ errorCode: NO_ERROR, groupId, groupState: state, assignorName: group.protocolName },
+    ...{ groupEpoch: generationId, assignmentEpoch: group.assignmentEpoch ?? generationId },
+    members: group.members.map(memberOf),
+  };
+}
+
+function memberOf(member: GroupMemberDescription): Draft['members'][number] {
+  const { memberId, groupInstanceId: instanceId = null, clientId, clientHost } = member;
+  const { memberEpoch, isClassic, rackId = null, topics, regex = null, ...more } = member.details!;
+  return {
+    ...{ memberId, instanceId, rackId, memberEpoch, clientId, clientHost },
+    ...{ subscribedTopicNames: topics, subscribedTopicRegex: regex },
+    ...{ assignment: assignmentOf(more.assigned), targetAssignment: assignmentOf(more.target) },
+    memberType: isClassic ? CLASSIC_MEMBER : CONSUMER_MEMBER,
+  };
+}

@@ -1,0 +1,50 @@
+/** ConsumerGroupHeartbeat, 0 and 1 (KIP-848). In version 0 the coordinator draws the id of a member that has none. */
+import type { ConsumerHeartbeatRequest } from '../../../group/requests.ts';
+import { BrokerError } from '../../../model/errors.ts';
+import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
+import type { CallContext, Handler } from '../call.ts';
+import { heartbeatRefusal, NO_ERROR } from '../error-codes.ts';
+
+const UNCHANGED = -1;
+
+export const consumerGroupHeartbeat: Handler<'ConsumerGroupHeartbeat'> = async (request, at) => {
+  try {
+    if (request.version >= 1 && request.body.memberId === '') {
+      throw new BrokerError('INVALID_REQUEST', 'The request has no member id.');
+    }
+    const { memberId, memberEpoch, heartbeatIntervalMs, assignment } = await at.broker.own.group(
+      heartbeatOf(request, at),
+      { signal: at.gone },
+    );
+    return {
+      ...{ errorCode: NO_ERROR, memberId, memberEpoch, heartbeatIntervalMs },
+      assignment: assignment === undefined ? null : { topicPartitions: assignment },
+    };
+  } catch (error) {
+    return {
+      ...heartbeatRefusal(error, at.broker.hasModernGroups()),
+      memberEpoch: 0,
+      heartbeatIntervalMs: 0,
+    };
+  }
+};
+
+function heartbeatOf(
+  { clientId, body }: KafkaRequest<'ConsumerGroupHeartbeat'>,
+  { client }: CallContext,
+): ConsumerHeartbeatRequest {
+  const { groupId, memberId, memberEpoch, instanceId, rackId, rebalanceTimeoutMs } = body;
+  const { subscribedTopicNames: topics, subscribedTopicRegex: regex } = body;
+  const { serverAssignor: assignor, topicPartitions: owned } = body;
+  return {
+    ...{ kind: 'consumer-heartbeat', groupId, memberId, memberEpoch },
+    ...{ clientId: clientId ?? '', clientHost: `/${client.host}` },
+    ...(instanceId !== null && { groupInstanceId: instanceId }),
+    ...(rackId !== null && { rackId }),
+    ...(rebalanceTimeoutMs !== UNCHANGED && { rebalanceTimeoutMs }),
+    ...(topics !== null && { topics }),
+    ...(regex !== null && { regex }),
+    ...(assignor !== null && { assignor }),
+    ...(owned !== null && { owned }),
+  };
+}

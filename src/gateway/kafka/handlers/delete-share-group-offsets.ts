@@ -1,0 +1,22 @@
+/** DeleteShareGroupOffsets, 0, at any broker: an empty share group forgets how far it has come in some topics. */
+import type { Handler } from '../call.ts';
+import { groupRefusal, NO_ERROR, outcomeOf } from '../error-codes.ts';
+import { topicIdsOf } from '../topic-ids.ts';
+
+export const deleteShareGroupOffsets: Handler<'DeleteShareGroupOffsets'> = async (
+  { body },
+  { broker },
+) => {
+  try {
+    const topics = body.topics.map(({ topicName }) => topicName);
+    const answer = await broker.share({ kind: 'delete-offsets', groupId: body.groupId, topics });
+    const idOf = await topicIdsOf(body.topics, broker);
+    const responses = answer.topics.map(({ topic, error }) => ({
+      ...{ topicName: topic, topicId: idOf(topic) },
+      ...outcomeOf(error),
+    }));
+    return { errorCode: NO_ERROR, responses };
+  } catch (error) {
+    return { ...groupRefusal(error), responses: [] };
+  }
+};

@@ -1,0 +1,72 @@
+/**
+ * DescribeShareGroupOffsets, 0 and 1, at any broker: the first record of each partition that is not finished, and from 1 on
+ * the lag. As in Kafka, a group that is not there has no offsets and no error.
+ */
+import { refusalOf } from '../../../broker/guard/access.ts';
+import { BrokerError } from '../../../model/errors.ts';
+import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
+import type { PartitionProgress } from '../../../share/requests.ts';
+import { byPartition, byTopic } from '../by-partition.ts';
+import type { CallContext, Handler } from '../call.ts';
+import { forEachGroup } from '../described-groups.ts';
+import { groupRefusal, NO_ERROR } from '../error-codes.ts';
+import { topicIdsOf } from '../topic-ids.ts';
+
+type Asked = RequestBody<'DescribeShareGroupOffsets'>['groups'][number];
+type TopicDraft = ResponseDraft<'DescribeShareGroupOffsets'>['groups'][number]['topics'][number];
+
+export const describeShareGroupOffsets: Handler<'DescribeShareGroupOffsets'> = async (
+  { body },
+  at,
+) => {
+  const asked = new Map(body.groups.map((group) => [group.groupId, group]));
+  const groups = await forEachGroup([...asked.keys()], async (groupId) => {
+    try {
+      return { groupId, errorCode: NO_ERROR, topics: await topicsOf(asked.get(groupId)!, at) };
+    } catch (error) {
+      return { groupId, ...groupRefusal(error), topics: [] };
+    }
+  });
+  return { groups };
+};
+
+async function topicsOf({ groupId, topics }: Asked, at: CallContext): Promise<TopicDraft[]> {
+  const { partitions: progress } = await at.broker
+    .share({ kind: 'offsets', groupId })
+    .catch(orNone);
+  if (topics === null) {
+    return Array.from(byTopic(progress), ([topicName, partitions]) => ({
+      ...{ topicName, topicId: partitions[0]!.topicId },
+      partitions: partitions.map((one) => partitionOf(one.partition, one)),
+    }));
+  }
+  const progressOf = byPartition(progress);
+  const idOf = await topicIdsOf(topics, at.broker);
+  return topics.map(({ topicName: name, partitions }) => {
+    const refusal = refusalOf(at.access, 'describe', { kind: 'topic', name });
+    return {
+      ...{ topicName: name, topicId: idOf(name) },
+      partitions: partitions.map((partition) =>
+        refusal === undefined
+          ? partitionOf(partition, progressOf(name, partition))
+          : { ...partitionOf(partition, undefined), ...groupRefusal(refusal) },
+      ),
+    };
+  });
+}
+
+function orNone(error: unknown): { readonly partitions: readonly PartitionProgress[] } {
+  if (error instanceof BrokerError && error.errorName === 'GROUP_ID_NOT_FOUND') {
+    return { partitions: [] };
+  }
+  throw error;
+}
+
+function partitionOf(
+  partitionIndex: number,
+  progress: PartitionProgress | undefined,
+): TopicDraft['partitions'][number] {
+  const { startOffset = -1, lag = -1 } = progress ?? {};
+  const known = { startOffset, lag: startOffset < 0 ? -1 : lag };
+  return { partitionIndex, ...known, leaderEpoch: -1, errorCode: NO_ERROR };
+}

@@ -1,0 +1,40 @@
+/** ShareGroupDescribe, 1, at any broker. */
+import type { Handler } from '../call.ts';
+import {
+  assignmentOf,
+  forEachGroup,
+  operationsIf,
+  refuseHidden,
+  undescribed,
+} from '../described-groups.ts';
+import { NO_ERROR } from '../error-codes.ts';
+
+/** Kafka's name for the only one. */
+const ASSIGNOR = 'simple';
+
+export const shareGroupDescribe: Handler<'ShareGroupDescribe'> = async (
+  { body },
+  { broker, access },
+) => ({
+  groups: await forEachGroup(body.groupIds, async (groupId) => {
+    try {
+      const { state, groupEpoch, members } = await broker.share({ kind: 'describe', groupId });
+      refuseHidden(
+        members.flatMap(({ assignment }) => assignment),
+        access,
+      );
+      return {
+        ...{ errorCode: NO_ERROR, groupId, groupState: state, assignorName: ASSIGNOR },
+        ...{ groupEpoch, assignmentEpoch: groupEpoch },
+        ...operationsIf(body.includeAuthorizedOperations, groupId, access),
+        members: members.map((member) => ({
+          ...member,
+          subscribedTopicNames: member.topics,
+          assignment: assignmentOf(member.assignment),
+        })),
+      };
+    } catch (error) {
+      return undescribed(groupId, error);
+    }
+  }),
+});

@@ -1,0 +1,143 @@
+/** What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and answers by topic id. */
+import { checkGroupId } from '../../group/validate.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
+import type { RequestBody } from '../../protocol/kafka/registry.ts';
+import { ACKNOWLEDGE_TYPES, type Acknowledgement, type ShareMember } from '../../share/requests.ts';
+import type { CallContext } from './call.ts';
+import { errorNamed, partitionRefusal, type Refusal } from './error-codes.ts';
+import type { LeaderHint, LeaderHints } from './leader-hints.ts';
+import { keyOfPartition, type SessionPartition, type ShareSession } from './share-sessions.ts';
+import { unknownTopicId, withoutName } from './topic-ids.ts';
+
+type Body = RequestBody<'ShareAcknowledge'>;
+type Batch = Body['topics'][number]['partitions'][number]['acknowledgementBatches'][number];
+
+const MEMBER_ID_LENGTH_MAX = 255;
+
+/** Call this before a session is looked up: who may not read the group must not take or end one. */
+export function memberOf({ groupId, memberId }: Body, { access }: CallContext): ShareMember {
+  if (groupId === null || groupId === '') {
+    throw new BrokerError('INVALID_REQUEST', 'The request has no group id.');
+  }
+  access.check('read', { kind: 'group', name: groupId });
+  checkGroupId(groupId);
+  if (memberId === null || memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      `The member id must have 1 to ${MEMBER_ID_LENGTH_MAX} characters.`,
+    );
+  }
+  return { groupId, memberId };
+}
+
+export interface NamedPartition extends SessionPartition {
+  readonly batches: Batch[];
+}
+
+/** Each partition once, also if the request names it twice. */
+export function partitionsIn({ topics }: Body): NamedPartition[] {
+  const named = new Map<string, NamedPartition>();
+  for (const { topicId, partitions } of topics) {
+    for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
+      const key = keyOfPartition({ topicId, partition });
+      const one = named.get(key) ?? { topicId, partition, batches: [] };
+      for (const batch of acknowledgementBatches) one.batches.push(batch);
+      named.set(key, one);
+    }
+  }
+  return [...named.values()];
+}
+
+export function hasAcknowledgements({ topics }: Body): boolean {
+  return topics.some(({ partitions }) =>
+    partitions.some(({ acknowledgementBatches }) => acknowledgementBatches.length > 0),
+  );
+}
+
+export interface Acknowledged {
+  /** 0 if the broker was not asked. */
+  readonly lockMs: number;
+  /** By `keyOfPartition`. */
+  readonly errors: ReadonlyMap<string, BrokerError>;
+}
+
+/** Resolves when the acknowledgements are stored. What goes wrong is said of each partition: clients wait for that. */
+export async function acknowledge(
+  named: readonly NamedPartition[],
+  { session, mayRenew }: { readonly session: ShareSession; readonly mayRenew: boolean },
+  { broker }: CallContext,
+): Promise<Acknowledged> {
+  const errors = new Map<string, BrokerError>();
+  const partitions = named.flatMap(({ topicId, partition, batches }) => {
+    if (batches.length === 0) return [];
+    const topic = broker.own.topicName(topicId);
+    const fault = topic === undefined ? unknownTopicId() : faultIn(batches, mayRenew);
+    if (fault === undefined) {
+      return { topic: topic!, topicId, partition, acknowledgements: batches.map(translated) };
+    }
+    errors.set(keyOfPartition({ topicId, partition }), fault);
+    return [];
+  });
+  if (partitions.length === 0) return { lockMs: 0, errors };
+  try {
+    const { member, signal } = session;
+    const answer = await broker.own.share(
+      { kind: 'acknowledge', ...member, partitions },
+      { signal },
+    );
+    for (const [at, { error }] of answer.partitions.entries()) {
+      if (error !== undefined) errors.set(keyOfPartition(partitions[at]!), errorNamed(error));
+    }
+    return { lockMs: answer.lockMs, errors };
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error;
+    for (const one of partitions) errors.set(keyOfPartition(one), error);
+    return { lockMs: 0, errors };
+  }
+}
+
+function faultIn(batches: readonly Batch[], mayRenew: boolean): BrokerError | undefined {
+  const isKnown = (type: number): boolean =>
+    ACKNOWLEDGE_TYPES[type] !== undefined && (mayRenew || ACKNOWLEDGE_TYPES[type] !== 'renew');
+  if (batches.every(({ acknowledgeTypes }) => acknowledgeTypes.every(isKnown))) return undefined;
+  return new BrokerError(
+    'INVALID_REQUEST',
+    'The type of an acknowledgement must be 0 to 3, or 4 in a request that renews locks.',
+  );
+}
+
+function translated({ firstOffset, lastOffset, acknowledgeTypes }: Batch): Acknowledgement {
+  return {
+    firstOffset,
+    lastOffset,
+    types: acknowledgeTypes.map((type) => ACKNOWLEDGE_TYPES[type]!),
+  };
+}
+
+/** Without a hint both are -1: 0 would name a broker. */
+export const NO_LEADER: LeaderHint = { leaderId: -1, leaderEpoch: -1 };
+
+/** The words for the error of a partition, and who leads it if that is the trouble. */
+export async function told(
+  error: BrokerError,
+  { topicId, partition }: SessionPartition,
+  { hints, at }: { readonly hints: LeaderHints; readonly at: CallContext },
+): Promise<Refusal & { readonly currentLeader: LeaderHint }> {
+  const topic = at.broker.own.topicName(topicId);
+  const refusal = partitionRefusal(withoutName(error, topic, at.access));
+  const hint =
+    topic === undefined ? undefined : await hints.of({ topic, partition }, refusal.errorCode);
+  return { ...refusal, currentLeader: hint ?? NO_LEADER };
+}
+
+export function byTopicId<Draft>(
+  drafts: readonly (readonly [Uuid, Draft])[],
+): { topicId: Uuid; partitions: Draft[] }[] {
+  const topics = new Map<Uuid, Draft[]>();
+  for (const [topicId, draft] of drafts) {
+    if (!topics.has(topicId)) topics.set(topicId, []);
+    topics.get(topicId)!.push(draft);
+  }
+  return Array.from(topics, ([topicId, partitions]) => ({ topicId, partitions }));
+}

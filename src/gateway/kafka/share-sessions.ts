@@ -1,0 +1,140 @@
+/**
+ * The share sessions of a door (KIP-932): one for each group and member. A session knows the partitions that its member
+ * fetches here, and counts its requests. When it ends, as it does with the connection that opened it, the broker gives back
+ * the records that the member holds.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
+import type { ShareMember } from '../../share/requests.ts';
+
+export const OPENING_EPOCH = 0;
+export const CLOSING_EPOCH = -1;
+const EPOCH_MAX = 0x7fff_ffff;
+
+export interface ShareSessionLimits {
+  /** group.share.max.share.sessions */
+  readonly shareSessionsMax: number;
+  /** Of one session. */
+  readonly shareSessionPartitionsMax: number;
+  readonly shareSessionPartitionsOfAllMax: number;
+}
+
+export interface SessionPartition {
+  readonly topicId: Uuid;
+  readonly partition: number;
+}
+
+export function keyOfPartition({ topicId, partition }: SessionPartition): string {
+  return `${topicId}:${partition}`;
+}
+
+export interface ShareSession {
+  readonly member: ShareMember;
+  readonly partitions: ReadonlyMap<string, SessionPartition>;
+  /** Stands for the session in calls of the broker. */
+  readonly signal: AbortSignal;
+}
+
+interface Entry extends ShareSession {
+  readonly partitions: Map<string, SessionPartition>;
+  readonly life: AbortController;
+  /** Of the connection that opened it. */
+  readonly gone: AbortSignal;
+  nextEpoch: number;
+}
+
+export class ShareSessions {
+  private readonly limits: ShareSessionLimits;
+  private readonly entries = new Map<string, Entry>();
+  private readonly ofConnections = new WeakMap<AbortSignal, Set<Entry>>();
+  private partitionCount = 0;
+
+  constructor(limits: ShareSessionLimits) {
+    this.limits = limits;
+  }
+
+  get size(): number {
+    return this.entries.size;
+  }
+
+  /** A member that begins again on the same connection keeps its records, as in Kafka: it may still acknowledge them. */
+  open(member: ShareMember, gone: AbortSignal): ShareSession {
+    const before = this.entries.get(keyOf(member));
+    if (before?.gone === gone) {
+      this.change(before, [], [...before.partitions.values()]);
+      before.nextEpoch = OPENING_EPOCH + 1;
+      return before;
+    }
+    if (before !== undefined) this.end(before);
+    const { shareSessionsMax } = this.limits;
+    if (this.entries.size >= shareSessionsMax) {
+      throw new BrokerError(
+        'SHARE_SESSION_LIMIT_REACHED',
+        `This broker has ${shareSessionsMax} share sessions, the maximum that group.share.max.share.sessions allows.`,
+      );
+    }
+    const life = new AbortController();
+    const entry: Entry = {
+      ...{ member, life, gone, signal: life.signal },
+      ...{ partitions: new Map(), nextEpoch: OPENING_EPOCH + 1 },
+    };
+    this.entries.set(keyOf(member), entry);
+    this.openedBy(gone).add(entry);
+    return entry;
+  }
+
+  /** Counts a request. The caller ends the session after one with `CLOSING_EPOCH`. */
+  next(member: ShareMember, epoch: number): ShareSession {
+    const entry = this.entries.get(keyOf(member));
+    if (epoch === OPENING_EPOCH) throw new BrokerError('INVALID_SHARE_SESSION_EPOCH');
+    if (entry === undefined) throw new BrokerError('SHARE_SESSION_NOT_FOUND');
+    if (epoch === CLOSING_EPOCH) return entry;
+    if (epoch !== entry.nextEpoch) throw new BrokerError('INVALID_SHARE_SESSION_EPOCH');
+    entry.nextEpoch = epoch === EPOCH_MAX ? OPENING_EPOCH + 1 : epoch + 1;
+    return entry;
+  }
+
+  /** A partition in both lists is removed: a client names it to acknowledge its last records. */
+  change(
+    session: ShareSession,
+    added: readonly SessionPartition[],
+    removed: readonly SessionPartition[],
+  ): void {
+    const { partitions } = session as Entry;
+    this.partitionCount -= partitions.size;
+    for (const { topicId, partition } of added) {
+      const one = { topicId, partition };
+      partitions.set(keyOfPartition(one), one);
+    }
+    for (const one of removed) partitions.delete(keyOfPartition(one));
+    this.partitionCount += partitions.size;
+    const { shareSessionPartitionsMax: most, shareSessionPartitionsOfAllMax } = this.limits;
+    if (partitions.size <= most && this.partitionCount <= shareSessionPartitionsOfAllMax) return;
+    this.end(session);
+    throw partitions.size > most
+      ? new BrokerError('INVALID_REQUEST', `A share session has at most ${most} partitions.`)
+      : new BrokerError('SHARE_SESSION_LIMIT_REACHED');
+  }
+
+  end(session: ShareSession): void {
+    const entry = this.entries.get(keyOf(session.member));
+    if (entry !== session) return;
+    this.entries.delete(keyOf(entry.member));
+    this.ofConnections.get(entry.gone)?.delete(entry);
+    this.partitionCount -= entry.partitions.size;
+    entry.life.abort(entry.gone.reason);
+  }
+
+  private openedBy(gone: AbortSignal): Set<Entry> {
+    const known = this.ofConnections.get(gone);
+    if (known !== undefined) return known;
+    const entries = new Set<Entry>();
+    this.ofConnections.set(gone, entries);
+    gone.addEventListener('abort', () => entries.forEach((entry) => this.end(entry)));
+    return entries;
+  }
+}
+
+function keyOf({ groupId, memberId }: ShareMember): string {
+  return `${groupId.length} ${groupId}${memberId}`;
+}

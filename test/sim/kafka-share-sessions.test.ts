@@ -1,0 +1,237 @@
+// Goal: share sessions count their requests, end with their connection, and answer bad input with Kafka's codes without
+// disturbing anybody. Method: one simulated broker with three records, and single requests at its Kafka door.
+import { describe, expect, test } from 'vitest';
+import { uuid } from '../../src/model/ids.ts';
+import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
+import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
+import { atDoor, JOBS, nameOf, type DoorWorld } from '../support/kafka-door-world.ts';
+import { batchOf, pause } from '../support/sim-broker.ts';
+
+const [ACCEPT, RELEASE, RENEW] = [1, 2, 4];
+
+type Fetch = Partial<RequestDraft<'ShareFetch'>>;
+type Range = readonly [first: number, last: number, ...types: number[]];
+
+class Member {
+  private readonly world: DoorWorld;
+  private readonly client: RawKafkaClient;
+  private readonly id: { readonly groupId: string; readonly memberId: string };
+
+  constructor(world: DoorWorld, memberId: string, client = world.client) {
+    this.world = world;
+    this.client = client;
+    this.id = { groupId: 'queue', memberId };
+  }
+
+  topics(...ranges: readonly Range[]) {
+    const acknowledgementBatches = ranges.map(([firstOffset, lastOffset, ...acknowledgeTypes]) => ({
+      firstOffset,
+      lastOffset,
+      acknowledgeTypes,
+    }));
+    return [
+      { topicId: this.world.topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] },
+    ];
+  }
+
+  /** The errors, and the acquired ranges with their counts, such as `0-2#1`. */
+  async fetch(shareSessionEpoch: number, fields: Fetch = {}): Promise<string> {
+    const answer = await this.client.ask('ShareFetch', 2, {
+      ...{
+        ...this.id,
+        shareSessionEpoch,
+        maxWaitMs: 500,
+        minBytes: 1,
+        maxRecords: 10,
+        batchSize: 10,
+      },
+      ...{ topics: this.topics(), forgottenTopicsData: [], ...fields },
+    });
+    const partitions = answer.responses.flatMap((topic) => topic.partitions);
+    const words = partitions.flatMap((one) => [
+      ...[nameOf(one), nameOf({ errorCode: one.acknowledgeErrorCode })],
+      ...one.acquiredRecords.map(
+        (range) => `${range.firstOffset}-${range.lastOffset}#${range.deliveryCount}`,
+      ),
+    ]);
+    return [nameOf(answer), ...words].filter((word) => word !== 'ok').join(' ');
+  }
+
+  async acknowledge(shareSessionEpoch: number, ...ranges: readonly Range[]): Promise<string> {
+    const request = { ...this.id, shareSessionEpoch, topics: this.topics(...ranges) };
+    const answer = await this.client.ask('ShareAcknowledge', 2, request);
+    return nameOf(answer.responses[0]?.partitions[0] ?? answer);
+  }
+}
+
+function withQueue(script: (a: Member, world: DoorWorld) => Promise<void>): Promise<void> {
+  return atDoor(async (world) => {
+    const records = batchOf('one', 'two', 'three');
+    await world.cluster
+      .broker(1)
+      .produce({ topic: JOBS, partition: 0, records, acks: -1, timeoutMs: 1000 });
+    const topics = [{ topicName: JOBS, partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
+    await world.client.ask('AlterShareGroupOffsets', 0, { groupId: 'queue', topics });
+    const join = { groupId: 'queue', memberId: 'a', memberEpoch: 0, subscribedTopicNames: [JOBS] };
+    await world.client.ask('ShareGroupHeartbeat', 1, join);
+    await script(new Member(world, 'a'), world);
+  });
+}
+
+describe('a share session', () => {
+  test('counts fetches and acknowledgements together', () =>
+    withQueue(async (a) => {
+      expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
+      expect(await a.fetch(0, { topics: a.topics([0, 0, ACCEPT]) })).toBe('INVALID_REQUEST');
+      expect(await a.fetch(0)).toBe('0-2#1');
+      expect(await a.acknowledge(0, [0, 0, ACCEPT])).toBe('INVALID_SHARE_SESSION_EPOCH');
+      expect(await a.acknowledge(1, [0, 0, ACCEPT])).toBe('ok');
+      expect(await a.fetch(1)).toBe('INVALID_SHARE_SESSION_EPOCH');
+      expect(await a.fetch(2, { topics: a.topics([1, 2, ACCEPT, RELEASE]) })).toBe('2-2#2');
+    }));
+
+  test('that is closed stores its last acknowledgements, and gives the rest back', () =>
+    withQueue(async (a, world) => {
+      await a.fetch(0);
+      expect(await a.acknowledge(-1, [0, 0, ACCEPT])).toBe('ok');
+      expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
+      expect(await new Member(world, 'b').fetch(0)).toBe('1-2#2');
+    }));
+
+  test('ends with its connection', () =>
+    withQueue(async (a, world) => {
+      const connection = await world.connect();
+      expect(await new Member(world, 'b', connection).fetch(0)).toBe('0-2#1');
+      expect(await a.fetch(0)).toBe('');
+      connection.close();
+      expect(await a.fetch(1)).toBe('0-2#2');
+      expect(await new Member(world, 'b').fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
+    }));
+
+  test('that begins again on its connection keeps its records', () =>
+    withQueue(async (a) => {
+      await a.fetch(0);
+      expect(await a.fetch(0)).toBe('');
+      expect(await a.acknowledge(1, [0, 2, ACCEPT])).toBe('ok');
+    }));
+
+  test('acquires nothing in a partition that it names only to acknowledge', () =>
+    withQueue(async (a, world) => {
+      await a.fetch(0);
+      const forgottenTopicsData = [{ topicId: world.topicId, partitions: [0] }];
+      expect(await a.fetch(1, { topics: a.topics([0, 2, RELEASE]), forgottenTopicsData })).toBe('');
+      expect(await a.fetch(2, { topics: [] })).toBe('');
+      expect(await new Member(world, 'b').fetch(0)).toBe('0-2#2');
+    }));
+
+  test('answers acknowledgements without waiting for records', () =>
+    withQueue(async (a) => {
+      await a.fetch(0);
+      // The world ends before this wait would.
+      expect(await a.fetch(1, { topics: a.topics([0, 2, ACCEPT]), maxWaitMs: 300_000 })).toBe('');
+    }));
+
+  test('limits the records exactly if it is told to, and renews locks', () =>
+    withQueue(async (a, world) => {
+      expect(await a.fetch(0, { maxRecords: 2, shareAcquireMode: 1 })).toBe('0-1#1');
+      await pause(world.simulation, 20_000);
+      const renewal = { isRenewAck: true, topics: a.topics([0, 0, RENEW]) };
+      expect(await a.fetch(1, renewal)).toBe('INVALID_REQUEST');
+      const nothing = { maxRecords: 0, maxBytes: 0, minBytes: 0, maxWaitMs: 0 };
+      expect(await a.fetch(1, { ...renewal, ...nothing })).toBe('');
+      await pause(world.simulation, 20_000);
+      expect(await a.acknowledge(2, [1, 1, ACCEPT])).toBe('INVALID_RECORD_STATE');
+      expect(await a.acknowledge(3, [0, 0, ACCEPT])).toBe('ok');
+    }));
+});
+
+describe('bad input', () => {
+  test.each<[string, Range[], string]>([
+    ['of a record that was never acquired', [[0, 3, ACCEPT]], 'INVALID_RECORD_STATE'],
+    ['of all offsets there can be', [[0, 2 ** 53 - 2, ACCEPT]], 'INVALID_RECORD_STATE'],
+    ['that ends before it begins', [[2, 0, ACCEPT]], 'INVALID_REQUEST'],
+    [
+      'that overlaps another',
+      [
+        [0, 1, ACCEPT],
+        [1, 2, ACCEPT],
+      ],
+      'INVALID_REQUEST',
+    ],
+    ['without a type', [[0, 2]], 'INVALID_REQUEST'],
+    ['with too few types', [[0, 2, ACCEPT, ACCEPT]], 'INVALID_REQUEST'],
+    ['of an unknown type', [[0, 2, 5]], 'INVALID_REQUEST'],
+    ['that renews without saying so', [[0, 2, RENEW]], 'INVALID_REQUEST'],
+  ])('an acknowledgement %s is refused, and changes nothing', (_, ranges, error) =>
+    withQueue(async (a) => {
+      await a.fetch(0);
+      expect(await a.acknowledge(1, ...ranges)).toBe(error);
+      expect(await a.acknowledge(2, [0, 2, ACCEPT])).toBe('ok');
+    }),
+  );
+
+  test('nobody acknowledges the records of another', () =>
+    withQueue(async (a, world) => {
+      await a.fetch(0);
+      const b = new Member(world, 'b');
+      await b.fetch(0);
+      expect(await b.acknowledge(1, [0, 2, ACCEPT])).toBe('INVALID_RECORD_STATE');
+      expect(await a.acknowledge(1, [0, 2, ACCEPT])).toBe('ok');
+    }));
+
+  test('unknown partitions have their error, beside the records of the others', () =>
+    withQueue(async (a, { topicId, simulation }) => {
+      const partitions = [{ partitionIndex: 7, acknowledgementBatches: [] }];
+      const unknown = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partitions };
+      const words = await a.fetch(0, { topics: [...a.topics(), { topicId, partitions }, unknown] });
+      expect(words).toMatch(/UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID$/);
+      // An error ends the wait, perhaps before the leader has opened the partition.
+      await pause(simulation, 100);
+      expect(`${words} ${await a.fetch(1)}`).toContain('0-2#1');
+    }));
+
+  test('a session has a member, a known mode, and not too many partitions', () =>
+    withQueue(async (a, { topicId }) => {
+      const partitions = Array.from({ length: 10_001 }, (_, partitionIndex) => ({
+        partitionIndex,
+        acknowledgementBatches: [],
+      }));
+      const wrong: Fetch[] = [
+        { groupId: null },
+        { memberId: null },
+        { memberId: 'm'.repeat(256) },
+        { shareAcquireMode: 2 },
+        { topics: [{ topicId, partitions }] },
+      ];
+      for (const fields of wrong) expect(await a.fetch(0, fields)).toBe('INVALID_REQUEST');
+      expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
+    }));
+
+  test('session 2,001 is refused until another ends, and the others go on', () =>
+    withQueue(async (a, world) => {
+      await a.fetch(0);
+      const crowd = await world.connect();
+      const open = (id: string, client = crowd) =>
+        new Member(world, id, client).fetch(0, { topics: [] });
+      const answers = await Promise.all(Array.from({ length: 1999 }, (_, at) => open(`m${at}`)));
+      expect(new Set(answers)).toEqual(new Set(['']));
+      expect(await open('late', world.client)).toBe('SHARE_SESSION_LIMIT_REACHED');
+      expect(await a.acknowledge(1, [0, 2, ACCEPT])).toBe('ok');
+      crowd.close();
+      await pause(world.simulation, 100);
+      expect(await open('late', world.client)).toBe('');
+    }));
+});
+
+test('the state of a share partition is found at the coordinator of its group', () =>
+  atDoor(async ({ client, topicId }) => {
+    const coordinatorKeys = [`a:b:${topicId}:0`, 'queue'];
+    const { coordinators } = await client.ask('FindCoordinator', 6, {
+      keyType: 2,
+      coordinatorKeys,
+    });
+    expect(coordinators.map((one) => [nameOf(one), one.nodeId])).toEqual([
+      ['ok', 1],
+      ['INVALID_REQUEST', -1],
+    ]);
+  }));
