@@ -101,6 +101,8 @@ export interface GroupCallOptions {
   readonly signal?: AbortSignal;
   /** Its heartbeats do not wait for its handlers, and it connects again at once. */
   readonly returnsSoon?: boolean;
+  /** Which topics the regex of a member may match. Only for `own.group`, which passes nothing on. Default: all. */
+  readonly mayDescribe?: (topic: string) => boolean;
 }
 
 export interface BrokerDescription extends BrokerAddresses {

@@ -4,6 +4,7 @@ import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { showTopicPartition, topicNameFault } from '../model/topic-partition.ts';
 import type { ProducerIdentity } from '../model/transactions.ts';
 import type { Group } from './group.ts';
+import { checkConsumerCommit } from './modern/offsets.ts';
 import {
   encodeOffsetKey,
   encodeOffsetValue,
@@ -42,7 +43,8 @@ export function commitInTransaction(turn: Turn, request: AdmittedCommit, token: 
   }
   const group = groupOf(turn, request);
   if (generationId >= 0 || memberId !== '' || groupInstanceId !== undefined) {
-    group.memberOfGeneration(request);
+    if (group.consumers) checkConsumerCommit(group.consumers, request, true);
+    else group.memberOfGeneration(request);
   }
   const records: GroupRecord[] = [];
   const partitions = request.offsets.map((committed) => {
@@ -119,13 +121,14 @@ function checkMayCommit(turn: Turn, group: Group, request: CommitOffsetsRequest)
   const { generationId, memberId, groupInstanceId } = request;
   // The phase counts, and not the number of members: while the group waits for a new member, it still records the last
   // ones.
-  if (generationId < 0 && group.phase.kind === 'Empty') return;
+  if (generationId < 0 && group.isEmpty) return;
   if (generationId < 0 && memberId === '' && groupInstanceId === undefined) {
     throw new BrokerError(
       'UNKNOWN_MEMBER_ID',
       'Only members may commit offsets while the group has any; stop its consumers first.',
     );
   }
+  if (group.consumers) return checkConsumerCommit(group.consumers, request, false);
   const member = group.memberOfGeneration(request);
   // The member knows the generation, but not what it reads in it.
   if (group.phase.kind === 'CompletingRebalance') throw new BrokerError('REBALANCE_IN_PROGRESS');

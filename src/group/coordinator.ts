@@ -23,9 +23,22 @@ import type { GroupImage } from './image.ts';
 import { clientOfMemberGone, noteReturn, signsOf } from './inspect.ts';
 import { joinGroup } from './join.ts';
 import { leaveGroup } from './leave.ts';
+import {
+  classicHeartbeat,
+  classicJoin,
+  classicLeave,
+  classicSync,
+} from './modern/classic-members.ts';
+import type { ConsumerGroup } from './modern/consumer-group.ts';
+import { downgradeEmpty } from './modern/convert.ts';
+import { consumerHeartbeat, type GuardedHeartbeat } from './modern/heartbeat.ts';
+import { forgetHeld } from './modern/held.ts';
+import { recallTargets } from './modern/restore.ts';
+import type { ConsumerSurroundings } from './modern/surroundings.ts';
+import { lookAtTopics, wakeConsumers } from './modern/time-outs.ts';
 import type { Outcome } from './outcome.ts';
 import { clientGone } from './rebalance.ts';
-import type { GroupRequest, MemberSigns } from './requests.ts';
+import type { GroupRequest, GroupRequestOf, MemberSigns } from './requests.ts';
 import { restoreGroups } from './restore.ts';
 import type { GroupSettings } from './settings.ts';
 import { ShareGroups } from './share/share-groups.ts';
@@ -34,11 +47,12 @@ import { assignedPartitions } from './subscription.ts';
 import { syncGroup } from './sync.ts';
 import { timeOut } from './time-outs.ts';
 import { type CoordinatorState, type PartitionAge, Turn } from './turn.ts';
-import { checkGroupId } from './validate.ts';
+import { checkGroupId, checkJoin } from './validate.ts';
 
 /** Offsets are read from the image: fetch-offsets.ts. Who inspects a group calls `signsOf`. */
 export type CoordinatorRequest =
-  | Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' }>
+  | Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' | 'consumer-heartbeat' }>
+  | GuardedHeartbeat
   | AdmittedCommit
   /** Answered as a commit without partitions. */
   | { readonly kind: 'end-transaction'; readonly marker: TransactionMarker };
@@ -59,6 +73,10 @@ export interface CoordinatorOptions {
   /** How much of the time since a date does not count for the age of an offset. */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
   readonly nowMs: number;
+  /** Without it the new consumer protocol is refused. */
+  readonly consumers?: ConsumerSurroundings | undefined;
+  /** True: topics that the metadata lacks may exist all the same, until `metadataCaughtUp` is called. */
+  readonly mayLagBehind?: boolean;
   readonly shares?: ShareSurroundings | undefined;
 }
 
@@ -70,6 +88,8 @@ type Chore =
 const KAFKA_METADATA_BYTES_MAX = 32_767;
 /** Many of them only look at the offsets of their group, and write nothing. */
 const CHORES_AT_ONCE = 200;
+/** Topics often come many at a time, and each group then looks at all its own. */
+const TOPICS_SETTLE_MS = 50;
 
 /** All but a commit of nobody. */
 function needsGroupId(request: CoordinatorRequest): boolean {
@@ -80,6 +100,7 @@ export class GroupCoordinator {
   private readonly state: CoordinatorState;
   private chores: Chore[] = [];
   private retentionCheckAtMs: number;
+  private topicsCheckAtMs = Number.POSITIVE_INFINITY;
   private readonly alarms = new Alarms();
 
   constructor(options: CoordinatorOptions) {
@@ -90,11 +111,12 @@ export class GroupCoordinator {
       'the metadata of an offset fits into a string of its record',
     );
     const tally = { bytes: 0 };
-    const groups = restoreGroups(image, tally, nowMs);
+    const groups = restoreGroups(image, tally, nowMs, options.consumers);
     const ahead = image.copy();
     this.state = {
       ...{ settings, randomId, addedAtMs, clockAheadMs, skippedSince },
       ...{ ahead, repeatedAtMs: new WeakMap(), groups, waiting: new Map(), tally },
+      ...{ held: new Map(), cluster: options.consumers, isMetadataCurrent: !options.mayLagBehind },
       shares: new ShareGroups(ahead.shares, nowMs, options.shares),
     };
     this.retentionCheckAtMs = nowMs + settings.offsetsRetentionCheckMs;
@@ -123,11 +145,19 @@ export class GroupCoordinator {
   /** Session, rebalance and other time-outs, and expiry of offsets. Harmless when nothing is due. */
   tick(nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
+    if (nowMs >= this.topicsCheckAtMs) {
+      this.topicsCheckAtMs = Number.POSITIVE_INFINITY;
+      for (const group of this.state.groups.values()) {
+        if (group.consumers) lookAtTopics(turn, group.consumers);
+        this.alarms.set(group);
+      }
+    }
     // What is left is still due. The host calls again at once.
     while (!turn.isLong && turn.hasRoomForGeneration) {
       const groupId = this.alarms.take(nowMs);
       if (groupId === undefined) break;
       const group = turn.group(groupId);
+      if (group?.consumers) wakeConsumers(turn, group.consumers);
       if (group !== undefined) timeOut(turn, group);
     }
     this.state.shares.tick(turn);
@@ -144,12 +174,18 @@ export class GroupCoordinator {
   /** When `tick` is due next, perhaps long ago; it may change with every call. */
   nextDeadlineMs(): number {
     if (this.chores.length > 0) return 0;
-    return Math.min(this.alarms.nextMs, this.retentionCheckAtMs, this.state.shares.nextDeadlineMs);
+    return Math.min(
+      this.alarms.nextMs,
+      this.retentionCheckAtMs,
+      this.topicsCheckAtMs,
+      this.state.shares.nextDeadlineMs,
+    );
   }
 
   /** The client of this token went away: there will be no reply for it. */
   forget(token: number, nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
+    forgetHeld(turn, token);
     const waiting = this.state.waiting.get(token);
     if (waiting !== undefined) {
       this.state.waiting.delete(token);
@@ -157,6 +193,18 @@ export class GroupCoordinator {
       clientGone(turn, waiting.group, waiting.member);
     }
     return this.finish(turn);
+  }
+
+  /** Topics have come, gone or grown. The next ticks do what follows from it. */
+  topicsChanged(nowMs: number): void {
+    this.topicsCheckAtMs = Math.min(this.topicsCheckAtMs, nowMs + TOPICS_SETTLE_MS);
+  }
+
+  /** This broker has all metadata that was committed before the coordinator took office. */
+  metadataCaughtUp(nowMs: number): void {
+    this.state.isMetadataCurrent = true;
+    for (const group of this.state.groups.values()) recallTargets(group);
+    if (this.state.ahead.consumers.sizeBytes > 0) this.topicsChanged(nowMs);
   }
 
   /** Its committed offsets go. What would take too long at once goes with the next ticks. */
@@ -207,7 +255,8 @@ export class GroupCoordinator {
   /** How many members each group has that has any. */
   memberCounts(): ReadonlyMap<string, number> {
     const counts = new Map(this.state.shares.memberCounts());
-    for (const { id, size } of this.state.groups.values()) counts.set(id, size);
+    for (const { id, size, consumers } of this.state.groups.values())
+      counts.set(id, consumers?.members.size ?? size);
     return counts;
   }
 
@@ -251,18 +300,53 @@ function doChore(turn: Turn, chore: Chore): boolean {
   return dropTopic(turn, group, chore.topic);
 }
 
+type ClassicRequest = GroupRequestOf<'join' | 'sync' | 'heartbeat' | 'leave'>;
+
+function dispatchClassic(turn: Turn, request: ClassicRequest, token: number): void {
+  const consumers = consumersFor(turn, request);
+  switch (request.kind) {
+    case 'join':
+      return consumers
+        ? classicJoin(turn, consumers, request, token)
+        : joinGroup(turn, request, token);
+    case 'sync':
+      return consumers
+        ? classicSync(turn, consumers, request, token)
+        : syncGroup(turn, request, token);
+    case 'heartbeat':
+      return consumers
+        ? classicHeartbeat(turn, consumers, request, token)
+        : heartbeat(turn, request, token);
+    case 'leave':
+      return consumers
+        ? classicLeave(turn, consumers, request, token)
+        : leaveGroup(turn, request, token);
+    default:
+      return unreachable(request);
+  }
+}
+
+/** Undefined: the group is classic, or has just become so for its first member. */
+function consumersFor(turn: Turn, request: ClassicRequest): ConsumerGroup | undefined {
+  const group = turn.group(request.groupId);
+  if (group?.consumers === undefined || !group.isEmpty || request.kind !== 'join')
+    return group?.consumers;
+  checkJoin(request, turn.settings);
+  if (request.memberId !== '' && !group.isPending(request.memberId))
+    throw new BrokerError('UNKNOWN_MEMBER_ID');
+  downgradeEmpty(turn, group.consumers);
+  return undefined;
+}
+
 function dispatch(turn: Turn, request: CoordinatorRequest, token: number): void {
   switch (request.kind) {
     case 'join':
-      return joinGroup(turn, request, token);
     case 'sync':
-      return syncGroup(turn, request, token);
     case 'heartbeat':
-      return heartbeat(turn, request, token);
-    case 'consumer-heartbeat':
-      throw new BrokerError('UNSUPPORTED_VERSION');
     case 'leave':
-      return leaveGroup(turn, request, token);
+      return dispatchClassic(turn, request, token);
+    case 'consumer-heartbeat':
+      return consumerHeartbeat(turn, request, token);
     case 'commit-offsets':
       return commitOffsets(turn, request, token);
     case 'commit-in-transaction':

@@ -17,7 +17,7 @@ function deleteGroup(turn: Turn, groupId: string): ErrorName | undefined {
   if (turn.state.ahead.shares.has(groupId)) return turn.state.shares.delete(turn, groupId);
   const group = turn.group(groupId);
   if (group === undefined) return 'GROUP_ID_NOT_FOUND';
-  if (group.phase.kind !== 'Empty') return 'NON_EMPTY_GROUP';
+  if (!group.isEmpty) return 'NON_EMPTY_GROUP';
   const tombstones = tombstonesOf(turn, group);
   // It happens whole or not at all. What is larger goes by DeleteOffsets first.
   const bytes = tombstones.reduce((sum, record) => sum + recordBytes(record), 0);
@@ -34,7 +34,7 @@ function tombstonesOf(turn: Turn, group: Group): readonly GroupRecord[] {
   if (ahead.generation(group.id) !== undefined) {
     tombstones.push({ key: encodeGenerationKey(group.id), value: null });
   }
-  return tombstones;
+  return [...tombstones, ...ahead.consumers.tombstonesOf(group.id)];
 }
 
 /** The caller has seen that it has no members, and room for its tombstones. */

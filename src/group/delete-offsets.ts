@@ -36,6 +36,10 @@ function deleteOffset(
 /** The topics that any protocol of any member names: an offset that may be in use stays. */
 function subscribedTopics(group: Group): ReadonlySet<string> | 'unknown' {
   const all = new Set<string>();
+  const { consumers } = group;
+  for (const member of consumers?.members.values() ?? []) {
+    for (const topic of consumers!.topicsOf(member)) all.add(topic);
+  }
   for (const { metadata } of group.members.flatMap((member) => member.protocols)) {
     const topics = topicsOf(metadata);
     if (topics === undefined) return 'unknown';

@@ -1,8 +1,10 @@
 /** DescribeGroups and ListGroups, as the coordinator sees its groups, decided and not yet committed included. */
 import type { Group } from './group.ts';
+import { describeConsumers } from './modern/describe.ts';
 import type {
   DescribeGroupsRequest,
   GroupDescription,
+  GroupListing,
   GroupMemberDescription,
   ListGroupsRequest,
 } from './requests.ts';
@@ -21,13 +23,16 @@ export function describeGroups(turn: Turn, request: DescribeGroupsRequest, token
 
 export function listGroups(turn: Turn, request: ListGroupsRequest, token: number): void {
   const states = request.states?.map((state) => state.toLowerCase());
-  const all = Array.from(turn.state.groups.values(), (group) => ({
+  const types = request.types?.map((type) => type.toLowerCase());
+  const all = Array.from(turn.state.groups.values(), (group): GroupListing => ({
     groupId: group.id,
     protocolType: group.protocolType ?? '',
-    state: group.phase.kind,
+    state: group.consumers?.state ?? group.phase.kind,
+    ...(group.consumers && { type: 'consumer' }),
   }));
   const groups = [...all, ...turn.state.shares.listings()].filter(
-    ({ state }) => states?.includes(state.toLowerCase()) ?? true,
+    ({ state, type = 'classic' }) =>
+      (states?.includes(state.toLowerCase()) ?? true) && (!types?.length || types.includes(type)),
   );
   turn.answer(token, { kind: 'list', groups });
 }
@@ -44,6 +49,7 @@ function deadGroup(groupId: string): GroupDescription {
 }
 
 function describe(group: Group): GroupDescription {
+  if (group.consumers) return describeConsumers(group.consumers);
   const isStable = group.phase.kind === 'Stable';
   const protocolName = isStable ? (group.protocolName ?? '') : '';
   const members = group.members.map((member): GroupMemberDescription => {

@@ -11,7 +11,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 
 /** False: there is more to do for this group, in the next turn. */
 export function expireOffsets(turn: Turn, group: Group): boolean {
-  if (group.phase.kind !== 'Empty' || group.pendingCount > 0) return true;
+  if (!group.isEmpty || group.pendingCount > 0) return true;
   // A transaction is using it.
   if (turn.state.ahead.pending.hasGroup(group.id)) return true;
   const offsets = [...turn.state.ahead.offsetsOf(group.id)];

@@ -1,5 +1,6 @@
 import { BrokerError } from '../model/errors.ts';
 import type { GroupImage } from './image.ts';
+import { checkConsumerFetch } from './modern/offsets.ts';
 import type { CommittedOffset, GroupRequestOf, GroupResponseOf } from './requests.ts';
 import { checkGroupId } from './validate.ts';
 
@@ -34,6 +35,7 @@ function shown(committed: CommittedOffset): CommittedOffset {
 function checkMember(image: GroupImage, request: GroupRequestOf<'fetch-offsets'>): void {
   const { groupId, memberId, generationId } = request;
   if (!memberId) return;
+  if (image.consumers.has(groupId)) return checkConsumerFetch(image.consumers, request);
   const generation = image.generation(groupId);
   if (!generation?.members.some((member) => member.memberId === memberId)) {
     throw new BrokerError('UNKNOWN_MEMBER_ID');

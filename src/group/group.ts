@@ -14,6 +14,7 @@ import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import { withoutSubscription, type Member } from './member.ts';
 import { MissedMembers } from './missed-members.ts';
+import type { ConsumerGroup } from './modern/consumer-group.ts';
 import { selectProtocol, Supporters } from './protocols.ts';
 import { memberRecordBytes, type RecordedGeneration } from './records.ts';
 import type { GroupProtocol, MemberIdentity } from './requests.ts';
@@ -48,7 +49,7 @@ export interface PastAssignment {
 
 const INT32_MAX = 0x7fff_ffff;
 /** A client that lives connects and joins again at once. */
-const RETURN_MS_MAX = 10_000;
+export const RETURN_MS_MAX = 10_000;
 
 export class Group {
   readonly id: string;
@@ -74,6 +75,8 @@ export class Group {
   isExpiryAnnounced = false;
   /** The last assignment, for new-partitions.ts. Undefined: the group had none yet. */
   past: PastAssignment | undefined;
+  /** Set while it uses the new consumer protocol. All its members are in there, and the phase here is Empty. */
+  consumers: ConsumerGroup | undefined;
   /** 0: before this coordinator. */
   readonly bornAtMs: number;
 
@@ -99,6 +102,11 @@ export class Group {
     return this.membersById.size;
   }
 
+  /** False while it has members of either protocol, or waits for one. */
+  get isEmpty(): boolean {
+    return this.phase.kind === 'Empty' && (this.consumers?.members.size ?? 0) === 0;
+  }
+
   get pendingCount(): number {
     return this.pending.size;
   }
@@ -115,7 +123,7 @@ export class Group {
 
   /** Never later than the first of its deadlines, but perhaps before it. */
   get wakeAtMs(): number {
-    return this.wakeAt;
+    return Math.min(this.wakeAt, this.consumers?.wakeAtMs ?? this.wakeAt);
   }
 
   enter(phase: Phase, dateMs: number): void {

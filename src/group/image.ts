@@ -12,6 +12,8 @@ import {
   isInTransaction,
   isTransactionMarker,
 } from '../record/transaction-marker.ts';
+import { ConsumerImage } from './modern/image.ts';
+import { isConsumerKey } from './modern/records.ts';
 import { PendingOffsets } from './pending-offsets.ts';
 import {
   decodeGenerationValue,
@@ -50,6 +52,7 @@ const NO_BYTES = new Uint8Array();
 
 export class GroupImage {
   pending = new PendingOffsets();
+  consumers = new ConsumerImage();
   /** Apart from all else here: `has` and `groupIds` do not know share groups. */
   shares = new ShareImage();
   private readonly generations = new Map<string, Sized<RecordedGeneration>>();
@@ -58,8 +61,9 @@ export class GroupImage {
 
   /** Throws GroupLogTooNew, or MalformedBytes. */
   static fromSnapshot(bytes: Uint8Array): GroupImage {
-    const { generations, offsets, pending, ended, shares } = decodeSnapshot(bytes);
+    const { generations, offsets, pending, ended, shares, consumers } = decodeSnapshot(bytes);
     const image = new GroupImage();
+    for (const { key, value } of consumers) image.consumers.replay(key, value);
     for (const { key, value } of shares) image.shares.replay(key, value);
     for (const { groupId, value } of generations) {
       image.replay(encodeGenerationKey(groupId), value);
@@ -84,6 +88,7 @@ export class GroupImage {
   /** Every broker gets the same bytes at the same place of the log. */
   snapshot(): Uint8Array {
     return encodeSnapshot({
+      consumers: [...this.consumers.records()],
       shares: [...this.shares.records()],
       generations: Array.from(this.generations, ([groupId, { value }]) => {
         return { groupId, value: encodeGenerationValue(value) };
@@ -141,6 +146,7 @@ export class GroupImage {
 
   /** One record of the log, in order. Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
+    if (isConsumerKey(keyBytes)) return this.consumers.replay(keyBytes, valueBytes);
     if (isShareKey(keyBytes)) return this.shares.replay(keyBytes, valueBytes);
     const key = decodeKey(keyBytes);
     const size = keyBytes.length + (valueBytes?.length ?? 0);
@@ -162,6 +168,7 @@ export class GroupImage {
       const topics = Array.from(ofGroup, ([topic, ofTopic]) => [topic, new Map(ofTopic)] as const);
       copy.offsets.set(groupId, new Map(topics));
     }
+    copy.consumers = this.consumers.copy();
     copy.shares = this.shares.copy();
     copy.size = this.size;
     copy.pending = this.pending.copy();
@@ -170,12 +177,18 @@ export class GroupImage {
 
   /** The size of all records from which this image can be built. */
   get sizeBytes(): number {
-    return this.size + this.pending.sizeBytes + this.shares.sizeBytes;
+    return this.size + this.pending.sizeBytes + this.consumers.sizeBytes + this.shares.sizeBytes;
   }
 
   /** The groups with a generation, even without members, and those that only have offsets. */
   get groupIds(): ReadonlySet<string> {
-    return new Set([...this.generations.keys(), ...this.offsets.keys(), ...this.pending.groupIds]);
+    const { generations, consumers, offsets, pending } = this;
+    return new Set([
+      ...generations.keys(),
+      ...consumers.groupIds,
+      ...offsets.keys(),
+      ...pending.groupIds,
+    ]);
   }
 
   /** Undefined when the group never had members. */
@@ -185,7 +198,12 @@ export class GroupImage {
 
   has(groupId: string): boolean {
     const { generations, offsets, pending } = this;
-    return generations.has(groupId) || offsets.has(groupId) || pending.hasGroup(groupId);
+    return (
+      generations.has(groupId) ||
+      this.consumers.has(groupId) ||
+      offsets.has(groupId) ||
+      pending.hasGroup(groupId)
+    );
   }
 
   offset(groupId: string, topic: string, partition: number): RecordedOffset | undefined {

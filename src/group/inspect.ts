@@ -1,11 +1,13 @@
 /** What a coordinator knows of its members beside what it tells Kafka's clients, and what it learns of their connections. */
 import type { Group } from './group.ts';
 import type { Member } from './member.ts';
+import { connectionEnded, signsOfConsumers } from './modern/describe.ts';
 import type { ClientGoneRequest, MemberSigns } from './requests.ts';
 import { topicsOf } from './subscription.ts';
 import type { Turn } from './turn.ts';
 
 export function signsOf(group: Group): MemberSigns[] {
+  if (group.consumers) return signsOfConsumers(group.consumers);
   const isPreparing = group.phase.kind === 'PreparingRebalance';
   return group.members.map((member) => {
     const { memberId, joinedAtMs, heardAtMs, connection } = member;
@@ -29,7 +31,9 @@ export function clientOfMemberGone(turn: Turn, request: ClientGoneRequest, token
   const { groupId, memberId, how, returnsSoon = false } = request;
   const group = turn.group(groupId);
   const member = group?.member(memberId);
-  if (group !== undefined && member !== undefined) {
+  const consumer = group?.consumers?.members.get(memberId);
+  if (consumer !== undefined) connectionEnded(group!.consumers!, consumer, request, turn.nowMs);
+  else if (group !== undefined && member !== undefined) {
     member.connection = { how, atMs: turn.nowMs };
     if (how === 'closed' && returnsSoon) group.expectReturn(member, turn.nowMs);
   } else {

@@ -47,7 +47,7 @@ function memberBefore(
 }
 
 function joinAsNew(turn: Turn, group: Group, request: JoinGroupRequest, token: number): void {
-  const { groupInstanceId, clientId, sessionTimeoutMs } = request;
+  const { groupInstanceId, clientId } = request;
   const memberId = `${groupInstanceId ?? clientId}-${turn.state.randomId()}`;
   const before = groupInstanceId === undefined ? undefined : group.staticMember(groupInstanceId);
   if (before !== undefined) {
@@ -58,12 +58,16 @@ function joinAsNew(turn: Turn, group: Group, request: JoinGroupRequest, token: n
     addMember(turn, group, { request, memberId, token });
     return;
   }
-  // KIP-394: only who comes back with its id can hold up a rebalance.
+  handOutId(turn, group, { request, memberId, token });
+}
+
+/** KIP-394: only who comes back with its id can hold up a rebalance. */
+export function handOutId(turn: Turn, group: Group, { request, memberId, token }: NewMember): void {
   const oldest = group.oldestPending();
   if (group.pendingCount >= turn.settings.groupSizeMax && oldest !== undefined) {
     group.removePending(oldest);
   }
-  group.addPending(memberId, turn.nowMs + sessionTimeoutMs);
+  group.addPending(memberId, turn.nowMs + request.sessionTimeoutMs);
   turn.answer(token, {
     kind: 'join',
     isMemberIdRequired: true,

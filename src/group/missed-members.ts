@@ -11,7 +11,7 @@ const MISSED_MAX = 16;
 export class MissedMembers {
   private readonly byId = new Map<string, MissedMember>();
 
-  add({ memberId, clientId, clientHost, heardAtMs }: Member): void {
+  add({ memberId, clientId, clientHost, heardAtMs }: MissedMember): void {
     this.byId.set(memberId, { memberId, clientId, clientHost, heardAtMs });
     if (this.byId.size > MISSED_MAX) this.byId.delete(this.byId.keys().next().value!);
   }

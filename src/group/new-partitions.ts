@@ -17,6 +17,7 @@ export function beginNewPartitions(
   turn: Turn,
   group: Group,
   assignments: readonly Uint8Array[],
+  bytesKept = 0,
 ): void {
   const past = group.past ?? pastOfOffsets(turn, group);
   if (past === undefined || group.protocolType !== 'consumer') return;
@@ -37,7 +38,7 @@ export function beginNewPartitions(
       value: encodeOffsetValue({ offset: 0, metadata: '', committedAtMs: turn.dateMs }),
     };
     const isFull = ahead.sizeBytes >= turn.settings.stateBytesMax;
-    if (isFull || recordBytes(record) > turn.bytesLeft) break;
+    if (isFull || recordBytes(record) > turn.bytesLeft - bytesKept) break;
     turn.write(record);
     partitions += 1;
   }

@@ -217,7 +217,7 @@ function atEnd<T>(reader: ByteReader, value: T): T {
   return value;
 }
 
-function tooNew(what: string, version: number): GroupLogTooNew {
+export function tooNew(what: string, version: number): GroupLogTooNew {
   return new GroupLogTooNew(
     `__consumer_offsets contains ${what} of version ${version}, which this version of Flotilla does not support; start the newer version that wrote it.`,
   );

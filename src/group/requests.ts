@@ -147,7 +147,7 @@ export interface ConsumerHeartbeatRequest {
   /** How long the member may take to give partitions back. */
   readonly rebalanceTimeoutMs?: number;
   readonly topics?: readonly string[];
-  /** In RE2's syntax, for whole names. Empty: no regex any more. */
+  /** In RE2's syntax, for whole names. Empty: no regex any more. Only through Kafka's door. */
   readonly regex?: string;
   /** 'uniform' or 'range'. */
   readonly assignor?: string;

@@ -1,6 +1,8 @@
 import { Group, type MemberTally, type PastAssignment } from './group.ts';
 import type { GroupImage } from './image.ts';
 import { Member } from './member.ts';
+import { restoreConsumers } from './modern/restore.ts';
+import type { ConsumerSurroundings } from './modern/surroundings.ts';
 import type { RecordedGeneration } from './records.ts';
 
 /**
@@ -10,12 +12,15 @@ export function restoreGroups(
   image: GroupImage,
   tally: MemberTally,
   nowMs: number,
+  cluster: ConsumerSurroundings | undefined,
 ): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const groupId of image.groupIds) {
     const group = new Group(groupId, tally, 0);
     const generation = image.generation(groupId);
     if (generation !== undefined) restoreGeneration(group, generation, nowMs);
+    if (cluster && image.consumers.has(groupId))
+      restoreConsumers(group, image.consumers, cluster, nowMs);
     groups.set(groupId, group);
   }
   return groups;
@@ -30,7 +35,13 @@ function restoreGeneration(group: Group, recorded: RecordedGeneration, nowMs: nu
     member.awaitsSync = !isAssigned;
     group.add(member);
   }
-  if (isAssigned) {
+  if (hasAssignments && recorded.leader === undefined) {
+    // It has just left the new consumer protocol, and none of its members watches the topics yet.
+    group.enter(
+      { kind: 'PreparingRebalance', deadlineMs: nowMs + group.rebalanceTimeoutMs },
+      nowMs,
+    );
+  } else if (isAssigned) {
     group.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, nowMs);
   } else if (members.length > 0) {
     // The members have joined. The leader sends its assignment to this coordinator now.

@@ -28,6 +28,7 @@ interface SnapshotContent {
       }[];
     }[];
   }[];
+  readonly consumers: readonly GroupRecord[];
   readonly shares: readonly GroupRecord[];
   /** The records of open transactions. */
   readonly pending: readonly (GroupRecord & { readonly producerId: number })[];
@@ -38,6 +39,7 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   const { generations, offsets, pending, ended } = content;
   const snapshot = GroupSnapshot.encode({
     version: versionOf(content),
+    consumers: [...content.consumers],
     shares: [...content.shares],
     pending: [...pending],
     ended: [...ended],
@@ -60,8 +62,8 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
 }
 
 /** The lowest that has all of it. */
-function versionOf({ pending, ended, shares }: SnapshotContent): number {
-  if (shares.length > 0) return SNAPSHOT_VERSION;
+function versionOf({ pending, ended, consumers, shares }: SnapshotContent): number {
+  if (consumers.length + shares.length > 0) return SNAPSHOT_VERSION;
   return pending.length + ended.length === 0 ? PLAIN_VERSION : TRANSACTIONS_VERSION;
 }
 
@@ -75,6 +77,10 @@ export function decodeSnapshot(source: Uint8Array): SnapshotContent {
     );
   }
   return {
+    consumers: (wire.consumers ?? []).map(({ key, value }) => ({
+      key: bytes(key),
+      value: bytes(value),
+    })),
     shares: (wire.shares ?? []).map(({ key, value }) => ({ key: bytes(key), value: bytes(value) })),
     pending: (wire.pending ?? []).map(({ producerId, key, value }) => ({
       producerId: producerId ?? 0,

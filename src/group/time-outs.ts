@@ -35,7 +35,7 @@ function expireSessions(turn: Turn, group: Group): void {
   if (expired.length > 0) rebalance(turn, group, 'the session of a member timed out');
 }
 
-function afterEnd({ connection }: Member): string {
+export function afterEnd({ connection }: Pick<Member, 'connection'>): string {
   if (connection === undefined) return '';
   return connection.how === 'closed'
     ? ' after its client had closed the connection'

@@ -5,6 +5,8 @@ import type { ProducerIdentity, TransactionMarker } from '../model/transactions.
 import { Group, type MemberTally } from './group.ts';
 import type { GroupImage } from './image.ts';
 import type { Member, WaitingRequest } from './member.ts';
+import type { ConsumerMember } from './modern/consumer-group.ts';
+import type { ConsumerSurroundings } from './modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from './outcome.ts';
 import {
   encodeGenerationKey,
@@ -33,6 +35,12 @@ export interface CoordinatorState {
   readonly groups: Map<string, Group>;
   /** The members whose requests wait, by token. */
   readonly waiting: Map<number, { readonly group: Group; readonly member: Member }>;
+  /** The members of consumer groups whose heartbeats wait for news, by token. */
+  readonly held: Map<number, ConsumerMember>;
+  /** Undefined: the coordinator has only classic groups. */
+  readonly cluster: ConsumerSurroundings | undefined;
+  /** Whether this broker knows every topic that an earlier coordinator knew, or knows that it is deleted. */
+  isMetadataCurrent: boolean;
   readonly tally: MemberTally;
   readonly shares: OtherGroups;
 }
@@ -65,6 +73,8 @@ export class Turn implements Outcome {
   readonly state: CoordinatorState;
   readonly nowMs: number;
   readonly touched = new Set<Group>();
+  /** A regex has had its slice of this turn. */
+  hasSearched = false;
   private bytes = 0;
 
   constructor(state: CoordinatorState, nowMs: number) {
@@ -96,6 +106,11 @@ export class Turn implements Outcome {
     const group = this.state.groups.get(groupId);
     if (group !== undefined) this.touched.add(group);
     return group;
+  }
+
+  /** The group that keeps the offsets of a consumer group. */
+  homeOf({ id }: { readonly id: string }): Group {
+    return this.state.groups.get(id)!;
   }
 
   /** Returns the group for a client that says it is a member. */

@@ -36,13 +36,8 @@ const PROTOCOLS_MAX = 100;
 export function checkJoin(request: JoinGroupRequest, settings: GroupSettings): void {
   checkGroupId(request.groupId, true);
   const { sessionTimeoutMs, protocols, groupInstanceId } = request;
-  const { sessionTimeoutMinMs, sessionTimeoutMaxMs, memberBytesMax } = settings;
-  if (!(sessionTimeoutMs >= sessionTimeoutMinMs && sessionTimeoutMs <= sessionTimeoutMaxMs)) {
-    throw new BrokerError(
-      'INVALID_SESSION_TIMEOUT',
-      `The session time-out is ${sessionTimeoutMs} ms; this cluster allows ${sessionTimeoutMinMs} to ${sessionTimeoutMaxMs} ms.`,
-    );
-  }
+  const { memberBytesMax } = settings;
+  checkSessionTimeout(sessionTimeoutMs, settings);
   checkName('The client id', request.clientId);
   checkName('The host of the client', request.clientHost);
   checkName('The protocol type', request.protocolType);
@@ -55,13 +50,23 @@ export function checkJoin(request: JoinGroupRequest, settings: GroupSettings): v
   }
 }
 
-function checkName(what: string, name: string): void {
+export function checkSessionTimeout(sessionTimeoutMs: number, settings: GroupSettings): void {
+  const { sessionTimeoutMinMs, sessionTimeoutMaxMs } = settings;
+  if (!(sessionTimeoutMs >= sessionTimeoutMinMs && sessionTimeoutMs <= sessionTimeoutMaxMs)) {
+    throw new BrokerError(
+      'INVALID_SESSION_TIMEOUT',
+      `The session time-out is ${sessionTimeoutMs} ms; this cluster allows ${sessionTimeoutMinMs} to ${sessionTimeoutMaxMs} ms.`,
+    );
+  }
+}
+
+export function checkName(what: string, name: string): void {
   if (name.length > NAME_LENGTH_MAX) {
     throw invalid(`${what} has ${name.length} characters; the maximum is ${NAME_LENGTH_MAX}.`);
   }
   if (!isWellFormed(name)) throw invalid(`${what} is not well-formed text.`);
 }
 
-function invalid(what: string): BrokerError {
+export function invalid(what: string): BrokerError {
   return new BrokerError('INVALID_REQUEST', what);
 }

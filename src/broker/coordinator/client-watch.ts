@@ -23,7 +23,8 @@ export class ClientWatch {
   heard(request: GroupRequest, { signal, returnsSoon = false }: GroupCallOptions): void {
     if (signal === undefined || signal.aborted) return;
     const { kind } = request;
-    if (kind !== 'heartbeat' && kind !== 'sync' && kind !== 'join') return;
+    if (kind !== 'heartbeat' && kind !== 'sync' && kind !== 'join' && kind !== 'consumer-heartbeat')
+      return;
     const { groupId, memberId } = request;
     // A new member gets its id first.
     if (memberId === '') return;

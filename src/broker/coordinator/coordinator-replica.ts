@@ -156,6 +156,7 @@ export class CoordinatorReplica implements StateMachine {
     }
     if (this.officeIfAny !== office) return;
     this.deletedMeanwhile = undefined;
+    office.metadataCaughtUp();
     for (const { topic } of this.committed.allOffsets()) meanwhile.add(topic);
     for (const { topic } of this.committed.pending.all()) meanwhile.add(topic);
     for (const name of meanwhile) if (topicId(name) === undefined) office.topicDeleted(name);

@@ -67,6 +67,8 @@ export interface GroupRouterModules extends HandlerModules {
 /** Only joins and syncs wait longer than a commit may take. This is the extra time for the rest of the way. */
 const ANSWER_SLACK_MS = 5000;
 
+const ALL_TOPICS = (): boolean => true;
+
 export class GroupRouter {
   private readonly options: GroupRouterOptions;
   private readonly modules: GroupRouterModules;
@@ -76,6 +78,7 @@ export class GroupRouter {
   private readonly calls: ForwardedCalls;
   /** Topic ids by name, as of the last change of the metadata. */
   private topics: ReadonlyMap<string, Uuid> = new Map();
+  private partitionCount = 0;
 
   constructor(options: GroupRouterOptions, modules: GroupRouterModules) {
     this.options = options;
@@ -113,9 +116,15 @@ export class GroupRouter {
     const topics = new Map(image.topics.map(({ name, topicId }) => [name, topicId]));
     const gone: string[] = [];
     for (const [name, topicId] of this.topics) if (topics.get(name) !== topicId) gone.push(name);
+    const partitionCount = image.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    const hasGrown = partitionCount !== this.partitionCount;
     this.topics = topics;
-    if (gone.length === 0) return;
-    for (const replica of this.replicas.values()) replica.topicsDeleted(gone);
+    this.partitionCount = partitionCount;
+    if (gone.length === 0 && !hasGrown) return;
+    for (const replica of this.replicas.values()) {
+      replica.topicsDeleted(gone);
+      replica.officeIfAny?.topicsChanged();
+    }
   }
 
   /** Undefined during an election, and before the first group. */
@@ -155,7 +164,10 @@ export class GroupRouter {
     this.clients.heard(request, options);
     const response = isOfSeveral(request)
       ? await askSeveral(this.ownCoordinators(), request)
-      : await this.handleOnceLoaded(this.knownPartitionOf(request.groupId), request, options);
+      : await this.handleOnceLoaded(this.knownPartitionOf(request.groupId), request, {
+          mayDescribe: ALL_TOPICS,
+          ...options,
+        });
     return response as GroupResponseOf<Kind>;
   }
 
@@ -203,13 +215,17 @@ export class GroupRouter {
   ): Promise<GroupResponse> {
     const { membersWaitMsMax, commitMsMax } = this.options;
     const isLong = request.kind === 'join' || request.kind === 'sync';
-    const timeoutMs = isLong ? membersWaitMsMax : commitMsMax + ANSWER_SLACK_MS;
+    const heldMs =
+      request.kind === 'consumer-heartbeat'
+        ? Math.min(Math.max(request.waitMs ?? 0, 0), membersWaitMsMax)
+        : 0;
+    const timeoutMs = isLong ? membersWaitMsMax : heldMs + commitMsMax + ANSWER_SLACK_MS;
     const remote = new RemoteBroker(this.modules.host.peers, leader, timeoutMs);
     const bytes = encodeGroupRequest(request);
     const ask = (call?: string) => remote.group(partition, bytes, call);
     try {
       const answer =
-        isLong && signal !== undefined
+        (isLong || heldMs > 0) && signal !== undefined
           ? await this.calls.ask(signal, ask, (call) => remote.callEnded(call))
           : await ask();
       return decodeGroupResponse(answer);

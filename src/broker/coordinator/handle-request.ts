@@ -11,6 +11,7 @@ import type {
 } from '../../group/requests.ts';
 import { assignedPartitions } from '../../group/subscription.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import { GROUPS_LEVEL, requireLevel } from '../../metadata/level.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { GroupCallOptions } from '../api.ts';
 import type { Admit } from '../transactions/transaction-gate.ts';
@@ -54,6 +55,17 @@ export async function handleRequest(
       // As in Kafka. Every member gets a new session when the loading ends, and hears the rest then.
       if (replica.incumbency.isLoading) return { kind: 'heartbeat' };
       return replica.incumbency.inOffice().handle(request);
+    case 'consumer-heartbeat': {
+      // A client that is refused stops for good, or falls back to the classic protocol.
+      if (image.level < GROUPS_LEVEL) await metadataCaughtUp(modules);
+      requireLevel(
+        modules.metadata.image,
+        GROUPS_LEVEL,
+        'Groups can use the new consumer protocol',
+      );
+      const { mayDescribe, signal } = options;
+      return replica.incumbency.inOffice().handle({ ...request, mayDescribe }, signal);
+    }
     case 'sync':
       if (!areKnown(request, image)) await metadataCaughtUp(modules);
       return replica.incumbency.inOffice().handle(request, options.signal);

@@ -1,12 +1,13 @@
 /** Assembles the parts of consumer groups with the settings of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
+import type { ConsumerSurroundings } from '../../group/modern/surroundings.ts';
 import type { GroupEvent } from '../../group/outcome.ts';
 import type { GroupSettings } from '../../group/settings.ts';
 import type { ShareSurroundings } from '../../group/share/share-turn.ts';
 import type { Host } from '../../host/host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
+import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
@@ -71,6 +72,7 @@ export function hostGroups(
   const office = {
     settings: groupSettingsOf(config),
     commitMsMax: config.offsetsCommitTimeoutMs,
+    consumers: consumerSurroundings(config, modules),
     shares: shareSurroundings(config, metadata),
   };
   const logs = new LogEnds(modules);
@@ -119,6 +121,24 @@ export function hostGroups(
   );
   showGroups(meter, router, new GroupLagView(router, logs, tails, clock));
   return router;
+}
+
+function consumerSurroundings(
+  config: BrokerConfig,
+  { metadata, lookup }: GroupHostingModules,
+): ConsumerSurroundings {
+  return {
+    migrationPolicy: config.groupConsumerMigrationPolicy,
+    topic: (name) => {
+      const topic = metadata.image.topic(name);
+      return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };
+    },
+    nameOf: (topicId) => metadata.image.topicById(topicId)?.name,
+    topicNames: () =>
+      metadata.image.topics.map(({ name }) => name).filter((name) => !isOwnTopic(name)),
+    hasLeader: (topicId, partition) => lookup.known({ topicId, partition }) !== undefined,
+    timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).consumer,
+  };
 }
 
 function shareSurroundings(config: BrokerConfig, metadata: MetadataPartition): ShareSurroundings {

@@ -15,6 +15,7 @@ import {
   GroupCoordinator,
 } from '../../group/coordinator.ts';
 import type { GroupImage } from '../../group/image.ts';
+import type { ConsumerSurroundings } from '../../group/modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from '../../group/outcome.ts';
 import type { GroupListing, GroupResponse, MemberSigns } from '../../group/requests.ts';
 import type { GroupSettings } from '../../group/settings.ts';
@@ -36,6 +37,7 @@ export interface GroupOfficeOptions {
   readonly settings: GroupSettings;
   /** offsets.commit.timeout.ms: how long a request waits for its commit. */
   readonly commitMsMax: number;
+  readonly consumers?: ConsumerSurroundings;
   readonly shares?: ShareSurroundings;
 }
 
@@ -73,9 +75,14 @@ const WAITING_MAX = 20_000;
 const MEMBER_ID_BYTES = 16;
 /**
  * Joins and syncs wait for members, and some clients take nothing but a few errors in answer to them. A heartbeat waits
- * only for the record that its refusal rests on.
+ * only for the record that its refusal rests on. One of the new consumer protocol may be held until there is news.
  */
-const HAS_NO_TIME_LIMIT: ReadonlySet<string> = new Set(['join', 'sync', 'heartbeat']);
+const HAS_NO_TIME_LIMIT: ReadonlySet<string> = new Set([
+  'join',
+  'sync',
+  'heartbeat',
+  'consumer-heartbeat',
+]);
 const WRITES_NOTHING: ReadonlySet<string> = new Set(['describe', 'list']);
 
 export class GroupOffice {
@@ -113,6 +120,8 @@ export class GroupOffice {
     this.coordinator = new GroupCoordinator({
       image,
       settings: options.settings,
+      consumers: options.consumers,
+      mayLagBehind: true,
       shares: options.shares,
       randomId: () => uuidToText(random.bytes(MEMBER_ID_BYTES)),
       addedAtMs: modules.addedAtMs,
@@ -137,6 +146,16 @@ export class GroupOffice {
     if (!this.waiting.has(token)) return answered;
     if (!HAS_NO_TIME_LIMIT.has(request.kind)) return this.untilLate(answered, token);
     return signal === undefined ? answered : this.untilAborted(answered, token, signal);
+  }
+
+  topicsChanged(): void {
+    this.coordinator.topicsChanged(this.nowMs());
+    this.ownWork.setTimer();
+  }
+
+  metadataCaughtUp(): void {
+    this.coordinator.metadataCaughtUp(this.nowMs());
+    this.ownWork.setTimer();
   }
 
   topicDeleted(topic: string): void {
@@ -351,7 +370,7 @@ function transactionalBatchOf(batch: TransactionalBatch, timestampMs: number): U
   return batchOf(batch.records, timestampMs, new BatchBuilder({ kind: 'transactional', producer }));
 }
 
-/** A heartbeat's answer (the member is alive, or must rejoin) stays true whatever happens to the log. */
+/** A classic heartbeat's answer (the member is alive, or must rejoin) stays true whatever happens to the log. */
 function restsOnNothing(reply: Reply): boolean {
   if ('response' in reply) return reply.response.kind === 'heartbeat';
   return reply.error.errorName === 'REBALANCE_IN_PROGRESS';

@@ -10,6 +10,7 @@ import type {
 } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { GroupCallOptions } from '../api.ts';
 import { refusalOf, topicOf, transactionalIdOf, type Access, type Resource } from './access.ts';
 import { deadGroup } from '../coordinator/several-coordinators.ts';
 
@@ -32,6 +33,16 @@ export async function askAllowed<Kind extends GroupRequestKind>(
 ): Promise<GroupResponseOf<Kind>> {
   const kind: Kind = request.kind;
   return GUARDS[kind](access, request, ask);
+}
+
+/** For a coordinator on this broker, which can ask the client's rights whenever a regex meets a new topic. */
+export function askAllowedHere<Kind extends GroupRequestKind>(
+  access: Access,
+  request: GroupRequestOf<Kind>,
+  ask: (request: GroupRequestOf<Kind>, limits: GroupCallOptions) => Promise<GroupResponseOf<Kind>>,
+): Promise<GroupResponseOf<Kind>> {
+  const mayDescribe = (topic: string): boolean => access.allows('describe', topicOf({ topic }));
+  return askAllowed(access, request, (allowed) => ask(allowed, { mayDescribe }));
 }
 
 const asMember = <Kind extends GroupRequestKind>(

@@ -17,7 +17,7 @@ import {
 import { targetOf } from './acl/refusal.ts';
 import type { BrokerApi, ShareApi, TopicDescription } from '../api.ts';
 import type { AuditDetails } from './audit.ts';
-import { askAllowed } from './authorize-group.ts';
+import { askAllowed, askAllowedHere } from './authorize-group.ts';
 import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './authorize-keys.ts';
 import { askAllowedOfShares } from './authorize-share.ts';
 import { askAllowedOfTransactions } from './authorize-transaction.ts';
@@ -189,7 +189,9 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
       own.checkTopicConfig(name, changes);
     },
     group: (request, options) =>
-      askAllowed(access, request, (allowed) => own.group(allowed, options)),
+      askAllowedHere(access, request, (allowed, limits) =>
+        own.group(allowed, { ...options, ...limits }),
+      ),
     transaction: (request) =>
       askAllowedOfTransactions(access, request, () => own.transaction(request)),
     share: (request, options) =>

@@ -1,6 +1,7 @@
 import { GroupCoordinator, type CoordinatorRequest } from '../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../src/group/image.ts';
+import type { ConsumerSurroundings } from '../../../src/group/modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply } from '../../../src/group/outcome.ts';
 import type { GroupRecord } from '../../../src/group/records.ts';
 import type {
@@ -67,11 +68,15 @@ export class GroupRig {
   onAnswer: (token: number, answer: Answer) => void = () => {};
   /** After the image has it. */
   onRecord: (record: GroupRecord) => void = () => {};
+  /** Whether the next coordinator begins with metadata that may be behind. */
+  mayLagBehind = false;
+  private readonly consumers: ConsumerSurroundings | undefined;
   private readonly uncommitted: Outcome[] = [];
   private tokens = 0;
   private ids = 0;
 
-  constructor(settings: Partial<GroupSettings> = {}) {
+  constructor(settings: Partial<GroupSettings> = {}, consumers?: ConsumerSurroundings) {
+    this.consumers = consumers;
     this.settings = { ...SETTINGS, ...settings };
     this.coordinator = this.newCoordinator();
   }
@@ -198,6 +203,8 @@ export class GroupRig {
       clockAheadMs: () => this.clockAheadMs,
       skippedSince: () => this.skippedMs,
       nowMs: this.nowMs,
+      consumers: this.consumers,
+      mayLagBehind: this.mayLagBehind,
     });
   }
 }

@@ -1,0 +1,160 @@
+/** The changes of a consumer group that are on record. Each changes the group and writes its record, so the two never differ. */
+import { invariant } from '../../base/invariant.ts';
+import { areSameBytes } from '../../base/same-bytes.ts';
+import { utf8Length } from '../records.ts';
+import type { Turn } from '../turn.ts';
+import { NO_PROGRESS, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts';
+import type { Partitions } from './partitions.ts';
+import {
+  consumerRecord,
+  type Profile,
+  type Progress,
+  type RecordKind,
+  type RecordValues,
+} from './records.ts';
+
+const INT32_MAX = 0x7fff_ffff;
+/** What a record of a member needs in a batch besides the two ids and its partitions. */
+const RECORD_BYTES = 64;
+
+function write<Kind extends RecordKind>(
+  turn: Turn,
+  group: ConsumerGroup,
+  [kind, name = '']: readonly [Kind, string?],
+  value: RecordValues[Kind] | null,
+): void {
+  turn.write(consumerRecord({ kind, groupId: group.id, name }, value));
+}
+
+export function setEpoch(
+  turn: Turn,
+  group: ConsumerGroup,
+  epoch: number,
+  topicsHash = group.topicsHash,
+): void {
+  invariant(epoch <= INT32_MAX, 'an epoch is an int32');
+  group.epoch = epoch;
+  group.topicsHash = topicsHash;
+  write(turn, group, ['group'], { epoch, topicsHash });
+}
+
+/** The targets are outdated. `reason` is for the history of the group, if no rebalance is under way. */
+export function raiseEpoch(turn: Turn, group: ConsumerGroup, reason: string): void {
+  if (group.epoch === group.assignmentEpoch)
+    turn.note({ kind: 'rebalance-began', groupId: group.id, reason });
+  setEpoch(turn, group, group.epoch + 1);
+}
+
+/** The targets are those of the group's epoch. */
+export function setAssigned(turn: Turn, group: ConsumerGroup): void {
+  group.assignmentEpoch = group.epoch;
+  turn.homeOf(group).stateSinceMs = turn.dateMs;
+  turn.homeOf(group).isExpiryAnnounced = false;
+  write(turn, group, ['assignment'], { epoch: group.epoch, atMs: turn.dateMs });
+}
+
+export function keyBytesOf(groupId: string, memberId: string, { regex = '' }: Profile): number {
+  return RECORD_BYTES + utf8Length(groupId + memberId + regex);
+}
+
+/** Without a record: for a member that is on record, or as the first step of `addMember`. */
+export function enter(group: ConsumerGroup, member: ConsumerMember): void {
+  const { memberId, profile, progress } = member;
+  invariant(!group.members.has(memberId), 'a member is added once');
+  group.members.set(memberId, member);
+  if (profile.groupInstanceId !== undefined) group.byInstance.set(profile.groupInstanceId, member);
+  group.keyBytes += keyBytesOf(group.id, memberId, profile);
+  own(group, member, progress);
+}
+
+export function addMember(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
+  const { memberId, profile, target, progress } = member;
+  enter(group, member);
+  write(turn, group, ['profile', memberId], profile);
+  if (target.size > 0) write(turn, group, ['target', memberId], target);
+  if (progress !== NO_PROGRESS) write(turn, group, ['progress', memberId], progress);
+}
+
+export function dropMember(turn: Turn, group: ConsumerGroup, member: ConsumerMember): void {
+  const { memberId, profile } = member;
+  invariant(group.members.delete(memberId), 'only a member is removed');
+  if (profile.groupInstanceId !== undefined) group.byInstance.delete(profile.groupInstanceId);
+  group.keyBytes -= keyBytesOf(group.id, memberId, profile);
+  disown(group, member.progress);
+  for (const kind of ['progress', 'target', 'profile'] as const)
+    write(turn, group, [kind, memberId], null);
+  group.stir(turn.nowMs);
+}
+
+/** Writes nothing if it is the same as before. */
+export function setProfile(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  profile: Profile,
+): void {
+  const { memberId, profile: before } = member;
+  invariant(profile.groupInstanceId === before.groupInstanceId, 'a member keeps its instance id');
+  const key = { kind: 'profile', groupId: group.id, name: memberId } as const;
+  const record = consumerRecord(key, profile);
+  if (areSameBytes(record.value!, consumerRecord(key, before).value!)) return;
+  group.keyBytes +=
+    keyBytesOf(group.id, memberId, profile) - keyBytesOf(group.id, memberId, before);
+  member.profile = profile;
+  turn.write(record);
+}
+
+export function setTarget(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  target: Partitions,
+): void {
+  member.target = target;
+  write(turn, group, ['target', member.memberId], target);
+}
+
+export function setProgress(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  progress: Progress,
+): void {
+  const before = member.progress;
+  disown(group, before);
+  own(group, member, progress);
+  member.progress = progress;
+  write(turn, group, ['progress', member.memberId], progress);
+  const hasFreed = [...before.assigned.keys(), ...before.revoking.keys()].some(
+    (key) => !group.owners.has(key),
+  );
+  if (hasFreed) group.stir(turn.nowMs);
+}
+
+/** Null: no member has this regex any more. */
+export function setResolved(
+  turn: Turn,
+  group: ConsumerGroup,
+  regex: string,
+  topics: readonly string[] | null,
+): void {
+  const resolved = topics && { topics, atMs: turn.dateMs };
+  if (resolved === null) group.resolved.delete(regex);
+  else group.resolved.set(regex, resolved);
+  write(turn, group, ['regex', regex], resolved);
+}
+
+function own(
+  { owners }: ConsumerGroup,
+  member: ConsumerMember,
+  { assigned, revoking }: Progress,
+): void {
+  for (const key of [...assigned.keys(), ...revoking.keys()]) {
+    invariant(!owners.has(key), 'a partition has one owner');
+    owners.set(key, member);
+  }
+}
+
+function disown({ owners }: ConsumerGroup, { assigned, revoking }: Progress): void {
+  for (const key of [...assigned.keys(), ...revoking.keys()]) owners.delete(key);
+}

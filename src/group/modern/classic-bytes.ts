@@ -1,0 +1,133 @@
+/** Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment, for classic members and for tools that read them. */
+import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
+import { ByteWriter } from '../../base/byte-writer.ts';
+import { TOPIC_NAME_LENGTH_MAX, type PartitionKey } from '../../model/topic-partition.ts';
+import type { AssignedTopic } from '../requests.ts';
+import { byTopic, keyOf } from './partitions.ts';
+import type { ConsumerSurroundings } from './surroundings.ts';
+
+interface TopicPartitions {
+  readonly topic: string;
+  readonly partitions: readonly number[];
+}
+
+export interface ClassicSubscription {
+  readonly version: number;
+  /** Sorted, each once. */
+  readonly topics: readonly string[];
+  /** What a cooperative consumer keeps while it joins. Others give everything back first. */
+  readonly owned: readonly TopicPartitions[];
+  readonly rackId: string | undefined;
+}
+
+const VERSION_MAX = 3;
+const RACK_BYTES_MAX = 255;
+
+/** Undefined if the bytes are not one. Some clients name a version and leave out its fields. */
+export function decodeSubscription(metadata: Uint8Array): ClassicSubscription | undefined {
+  return read(metadata, (reader) => {
+    const version = Math.min(Math.max(reader.int16(), 0), VERSION_MAX);
+    const topics = sortedNames(listOf(reader, () => reader.string()));
+    skipUserData(reader);
+    const has = (since: number): boolean => version >= since && reader.remaining > 0;
+    const owned = has(1) ? partitionsIn(reader) : [];
+    if (has(2)) reader.int32();
+    const rackBytes = has(3) ? reader.int16() : 0;
+    const hasRack = rackBytes > 0 && rackBytes <= RACK_BYTES_MAX;
+    return {
+      version,
+      topics,
+      owned,
+      rackId: hasRack ? new TextDecoder().decode(reader.bytes(rackBytes)) : undefined,
+    };
+  });
+}
+
+/** Undefined if the bytes are not one. No bytes at all assign nothing. */
+export function decodeAssignment(
+  assignment: Uint8Array,
+): { readonly topics: readonly TopicPartitions[]; readonly hasUserData: boolean } | undefined {
+  if (assignment.length === 0) return { topics: [], hasUserData: false };
+  return read(assignment, (reader) => {
+    reader.int16();
+    return { topics: partitionsIn(reader), hasUserData: skipUserData(reader) > 0 };
+  });
+}
+
+export function encodeSubscription(topics: readonly string[]): Uint8Array {
+  const writer = new ByteWriter().int16(0).int32(topics.length);
+  for (const topic of topics) writer.string(topic);
+  return writer.int32(0).finish();
+}
+
+/** All versions have the same fields. */
+export function encodeAssignment(topics: readonly TopicPartitions[], version: number): Uint8Array {
+  const writer = new ByteWriter().int16(version).int32(topics.length);
+  for (const { topic, partitions } of topics) {
+    writer.string(topic).int32(partitions.length);
+    for (const partition of partitions) writer.int32(partition);
+  }
+  return writer.int32(0).finish();
+}
+
+/** Leaves out what no topic can be called. */
+export function sortedNames(names: readonly string[]): string[] {
+  return [...new Set(names)].filter(({ length }) => length <= TOPIC_NAME_LENGTH_MAX).toSorted();
+}
+
+/** In the order of their names. Leaves out deleted topics. */
+export function named(
+  cluster: ConsumerSurroundings,
+  keys: Iterable<PartitionKey>,
+): AssignedTopic[] {
+  const topics = byTopic(keys).flatMap((one) => {
+    const topic = cluster.nameOf(one.topicId);
+    return topic === undefined ? [] : [{ topic, ...one }];
+  });
+  return topics.toSorted((a, b) => (a.topic < b.topic ? -1 : 1));
+}
+
+/** Leaves out partitions that do not exist. */
+export function identified(
+  cluster: ConsumerSurroundings,
+  topics: readonly TopicPartitions[],
+): Set<PartitionKey> {
+  const keys = new Set<PartitionKey>();
+  for (const { topic, partitions } of topics) {
+    const known = cluster.topic(topic);
+    if (known === undefined) continue;
+    for (const partition of partitions) {
+      if (partition >= 0 && partition < known.partitionCount)
+        keys.add(keyOf(known.topicId, partition));
+    }
+  }
+  return keys;
+}
+
+function partitionsIn(reader: ByteReader): TopicPartitions[] {
+  return listOf(reader, () => ({
+    topic: reader.string(),
+    partitions: listOf(reader, () => reader.int32()),
+  }));
+}
+
+/** Returns its length. */
+function skipUserData(reader: ByteReader): number {
+  return reader.remaining === 0 ? 0 : reader.bytes(Math.max(reader.int32(), 0)).length;
+}
+
+/** Grows with what is there, whatever the count claims. */
+function listOf<T>(reader: ByteReader, item: () => T): T[] {
+  const items: T[] = [];
+  for (let count = reader.int32(); count > 0; count -= 1) items.push(item());
+  return items;
+}
+
+function read<T>(bytes: Uint8Array, decode: (reader: ByteReader) => T): T | undefined {
+  try {
+    return decode(new ByteReader(bytes));
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}

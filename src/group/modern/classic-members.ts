@@ -1,0 +1,201 @@
+/**
+ * Members that speak the classic protocol in a consumer group. The coordinator assigns for them too: a join reports what the
+ * member owns and is answered at once, a sync fetches its partitions, and a heartbeat tells it when to join again.
+ */
+import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import { because, handOutId } from '../join.ts';
+import type {
+  HeartbeatRequest,
+  JoinGroupRequest,
+  LeaveGroupRequest,
+  MemberIdentity,
+  SyncGroupRequest,
+} from '../requests.ts';
+import type { Turn } from '../turn.ts';
+import { checkJoin } from '../validate.ts';
+import { requireRoom } from './bounds.ts';
+import { decodeSubscription, identified, type ClassicSubscription } from './classic-bytes.ts';
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
+import { afterLoss, classicAssignmentOf, downgradeIfDue } from './convert.ts';
+import { admit, remove, replace, update } from './membership.ts';
+import { reconcile } from './reconcile.ts';
+import type { Profile } from './records.ts';
+import { assignIfDue, isMetadataBehind } from './targets.ts';
+
+export function classicJoin(
+  turn: Turn,
+  group: ConsumerGroup,
+  request: JoinGroupRequest,
+  token: number,
+): void {
+  checkJoin(request, turn.settings);
+  const { groupId, groupInstanceId, clientId } = request;
+  const subscription = subscriptionOf(request);
+  requireKnownTopics(turn, group);
+  const isKnown = request.memberId !== '' && !turn.homeOf(group).isPending(request.memberId);
+  const before = isKnown
+    ? classicMember(group, request)
+    : groupInstanceId === undefined
+      ? undefined
+      : group.byInstance.get(groupInstanceId);
+  if (before === undefined && group.cluster.migrationPolicy === 'disabled') {
+    throw inconsistent(
+      'The group uses the new consumer protocol, and group.consumer.migration.policy is disabled.',
+    );
+  }
+  const memberId = request.memberId || `${groupInstanceId ?? clientId}-${turn.state.randomId()}`;
+  const profile = {
+    ...profileOf(request, subscription),
+    ...(isKnown && { groupInstanceId: before!.profile.groupInstanceId }),
+  };
+  requireRoom(turn, group, { groupId, memberId, profile, before });
+  if (request.memberId === '' && groupInstanceId === undefined && request.requiresKnownMemberId) {
+    return handOutId(turn, turn.homeOf(group), { request, memberId, token });
+  }
+  turn.homeOf(group).removePending(memberId);
+  let member = before;
+  if (member === undefined) member = admit(turn, group, { memberId, profile });
+  else if (isKnown) update(turn, group, member, profile);
+  else member = replace(turn, group, member, { memberId, profile });
+  group.hear(member, turn.nowMs);
+  assignIfDue(turn, group);
+  // A static member that is back owns nothing, whatever it remembers.
+  const owned = identified(group.cluster, isKnown ? subscription.owned : []);
+  reconcile(turn, group, member, { epoch: member.progress.epoch, owned });
+  member.duty = undefined;
+  group.demand(member, 'sync', turn.nowMs);
+  turn.answer(token, {
+    ...{ kind: 'join', isMemberIdRequired: false, memberId, generationId: member.progress.epoch },
+    ...{ protocolType: 'consumer', protocolName: request.protocols[0]!.name },
+    ...{ leader: '', skipAssignment: false, members: [] },
+  });
+}
+
+export function classicSync(
+  turn: Turn,
+  group: ConsumerGroup,
+  request: SyncGroupRequest,
+  token: number,
+): void {
+  const member = memberOfEpoch(group, request);
+  const protocols = member.profile.classicProtocols!;
+  const { protocolType = 'consumer', protocolName = protocols[0]!.name } = request;
+  if (protocolType !== 'consumer' || !protocols.some(({ name }) => name === protocolName)) {
+    throw new BrokerError('INCONSISTENT_GROUP_PROTOCOL');
+  }
+  requireKnownTopics(turn, group);
+  group.hear(member, turn.nowMs);
+  if (member.duty?.kind === 'sync') member.duty = undefined;
+  turn.answer(token, {
+    kind: 'sync',
+    protocolType,
+    protocolName,
+    assignment: classicAssignmentOf(group, member),
+  });
+  downgradeIfDue(turn, group);
+}
+
+/** Writes nothing, as in a classic group: it is answered also while the log takes nothing. */
+export function classicHeartbeat(
+  turn: Turn,
+  group: ConsumerGroup,
+  request: HeartbeatRequest,
+  token: number,
+): void {
+  const member = memberOfEpoch(group, request);
+  group.hear(member, turn.nowMs);
+  const { epoch, state, assigned } = member.progress;
+  const canTakeMore =
+    state === 'awaiting' &&
+    [...member.target].some((key) => !assigned.has(key) && !group.owners.has(key));
+  if (epoch < group.assignmentEpoch || state === 'revoking' || canTakeMore) {
+    group.demand(member, 'join', turn.nowMs);
+    throw new BrokerError('REBALANCE_IN_PROGRESS');
+  }
+  turn.answer(token, { kind: 'heartbeat' });
+}
+
+/** Administrators remove members of either protocol with it. */
+export function classicLeave(
+  turn: Turn,
+  group: ConsumerGroup,
+  request: LeaveGroupRequest,
+  token: number,
+): void {
+  const sizeBefore = group.members.size;
+  const members = request.members.map((leaving) => {
+    const { memberId, groupInstanceId } = leaving;
+    const error = leave(turn, group, leaving);
+    return {
+      memberId,
+      ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
+      ...(error && { error }),
+    };
+  });
+  if (group.members.size < sizeBefore) afterLoss(turn, group, 'a member left');
+  turn.answer(token, { kind: 'leave', members });
+}
+
+function leave(
+  turn: Turn,
+  group: ConsumerGroup,
+  leaving: LeaveGroupRequest['members'][number],
+): ErrorName | undefined {
+  const { memberId, groupInstanceId } = leaving;
+  if (groupInstanceId === undefined && turn.homeOf(group).removePending(memberId)) return undefined;
+  const member =
+    groupInstanceId === undefined
+      ? group.members.get(memberId)
+      : group.byInstance.get(groupInstanceId);
+  if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+  if (memberId !== '' && memberId !== member.memberId) return 'FENCED_INSTANCE_ID';
+  remove(turn, group, member, { loss: 'left', why: `it left${because(leaving)}` });
+  return undefined;
+}
+
+function classicMember(
+  group: ConsumerGroup,
+  identity: Pick<MemberIdentity, 'memberId' | 'groupInstanceId'>,
+): ConsumerMember {
+  const member = group.existingMember(identity);
+  if (!member.isClassic) throw new BrokerError('UNKNOWN_MEMBER_ID');
+  return member;
+}
+
+function memberOfEpoch(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember {
+  const member = classicMember(group, identity);
+  if (identity.generationId !== member.progress.epoch) throw new BrokerError('ILLEGAL_GENERATION');
+  return member;
+}
+
+/** Classic members name their partitions by topic. Every client joins again after this error. */
+function requireKnownTopics(turn: Turn, group: ConsumerGroup): void {
+  if (isMetadataBehind(turn, group)) throw new BrokerError('REBALANCE_IN_PROGRESS');
+}
+
+function subscriptionOf({ protocolType, protocols }: JoinGroupRequest): ClassicSubscription {
+  const subscription =
+    protocolType === 'consumer' && protocols[0] && decodeSubscription(protocols[0].metadata);
+  if (!subscription)
+    throw inconsistent('The group uses the new consumer protocol, so only consumers can join it.');
+  return subscription;
+}
+
+function profileOf(request: JoinGroupRequest, { topics, rackId }: ClassicSubscription): Profile {
+  const { groupInstanceId, clientId, clientHost, sessionTimeoutMs, rebalanceTimeoutMs } = request;
+  return {
+    ...{ groupInstanceId, rackId, clientId, clientHost, topics, sessionTimeoutMs },
+    regex: undefined,
+    assignor: undefined,
+    rebalanceTimeoutMs: rebalanceTimeoutMs > 0 ? rebalanceTimeoutMs : sessionTimeoutMs,
+    // Copies: they may be views of a large frame.
+    classicProtocols: request.protocols.map(({ name, metadata }) => ({
+      name,
+      metadata: new Uint8Array(metadata),
+    })),
+  };
+}
+
+function inconsistent(message: string): BrokerError {
+  return new BrokerError('INCONSISTENT_GROUP_PROTOCOL', message);
+}

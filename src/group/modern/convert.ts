@@ -1,0 +1,257 @@
+/** A group changes its protocol while it works. Members keep their partitions, and committed offsets stay. */
+import { invariant } from '../../base/invariant.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { PartitionKey } from '../../model/topic-partition.ts';
+import type { Group } from '../group.ts';
+import { Member } from '../member.ts';
+import { Supporters } from '../protocols.ts';
+import { rebalance } from '../rebalance.ts';
+import { encodeGenerationKey, memberRecordBytes, type RecordedMember } from '../records.ts';
+import { recordBytes, type Turn } from '../turn.ts';
+import { partBytesMax, partitionsMax } from './bounds.ts';
+import { addMember, keyBytesOf, raiseEpoch, setAssigned, setEpoch } from './changes.ts';
+import {
+  decodeAssignment,
+  decodeSubscription,
+  encodeAssignment,
+  identified,
+  named,
+} from './classic-bytes.ts';
+import { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
+import { grantedAt, NO_GRANTS } from './partitions.ts';
+import { consumerRecord, type Profile } from './records.ts';
+import type { ConsumerSurroundings } from './surroundings.ts';
+import { assignIfDue } from './targets.ts';
+
+/** For a member with the new protocol that joins. Throws before anything is changed. */
+export function upgrade(turn: Turn, home: Group, instanceId: string | undefined): ConsumerGroup {
+  const group = new ConsumerGroup(home.id, turn.state.cluster!);
+  const members = home.size === 0 ? [] : convertedMembers(turn, group, instanceId);
+  for (const member of home.members) {
+    turn.settle(member, new BrokerError('REBALANCE_IN_PROGRESS'));
+    home.remove(member);
+  }
+  if (turn.state.ahead.generation(home.id) !== undefined)
+    turn.write({ key: encodeGenerationKey(home.id), value: null });
+  home.enter({ kind: 'Empty' }, turn.dateMs);
+  home.protocolType = 'consumer';
+  home.consumers = group;
+  setEpoch(turn, group, home.generationId);
+  setAssigned(turn, group);
+  for (const member of members) {
+    addMember(turn, group, member);
+    group.wakeBy(member.deadlineMs);
+  }
+  // The first targets come from what the members have, however the newcomer fares.
+  if (members.length > 0) raiseEpoch(turn, group, 'the group changes to the new consumer protocol');
+  return group;
+}
+
+function convertedMembers(
+  turn: Turn,
+  group: ConsumerGroup,
+  instanceId: string | undefined,
+): ConsumerMember[] {
+  const { cluster } = group;
+  const home = turn.homeOf(group);
+  if (cluster.migrationPolicy !== 'bidirectional' && cluster.migrationPolicy !== 'upgrade') {
+    throw notConverted(`group.consumer.migration.policy is ${cluster.migrationPolicy}`);
+  }
+  if (home.protocolType !== 'consumer') throw notConverted('its members are not consumers');
+  if (!turn.state.isMetadataCurrent) {
+    throw new BrokerError(
+      'COORDINATOR_LOAD_IN_PROGRESS',
+      'The coordinator may not know all topics yet; try again.',
+    );
+  }
+  // A client that has no id yet starts over when its join is refused.
+  const classic = home.members.filter(
+    ({ isNew, groupInstanceId }) => !isNew || groupInstanceId !== undefined,
+  );
+  const { groupSizeMax, batchBytesMax } = turn.settings;
+  if (
+    classic.length >= groupSizeMax &&
+    (instanceId === undefined || home.staticMember(instanceId) === undefined)
+  ) {
+    throw new BrokerError(
+      'GROUP_MAX_SIZE_REACHED',
+      `The group has ${groupSizeMax} members, the maximum that group.max.size allows.`,
+    );
+  }
+  const taken = new Set<PartitionKey>();
+  const take = (keys: Iterable<PartitionKey>) =>
+    [...keys].filter((key) => !taken.has(key) && taken.add(key));
+  const read = classic.map((member) => readMember(home, cluster, member));
+  const assigned = read.map((one) => take(one.assigned));
+  const members = read.map(({ member, profile, owned }, at) => {
+    const converted = new ConsumerMember(member.memberId, profile);
+    const epoch = home.generationId;
+    // A cooperative member may still read what its last assignment took away.
+    const revoking = take(owned);
+    converted.target = new Set(assigned[at]);
+    converted.progress = {
+      ...{ epoch, previousEpoch: epoch, state: revoking.length > 0 ? 'revoking' : 'stable' },
+      assigned: grantedAt(assigned[at]!, epoch),
+      revoking: revoking.length > 0 ? grantedAt(revoking, epoch) : NO_GRANTS,
+    };
+    const { joinedAtMs, heardAtMs, connection, waiting } = member;
+    const sessionDeadlineMs = waiting
+      ? turn.nowMs + member.sessionTimeoutMs
+      : member.sessionDeadlineMs;
+    return Object.assign(converted, { joinedAtMs, heardAtMs, connection, sessionDeadlineMs });
+  });
+  const sumOf = (bytesOf: (member: ConsumerMember) => number) =>
+    members.reduce((sum, one) => sum + bytesOf(one), 0);
+  const isTooLarge =
+    taken.size > partitionsMax(turn) / 2 ||
+    sumOf(({ memberId, profile }) => keyBytesOf(home.id, memberId, profile)) > partBytesMax(turn) ||
+    sumOf(({ memberId: name, profile }) =>
+      recordBytes(consumerRecord({ kind: 'profile', groupId: home.id, name }, profile)),
+    ) >
+      batchBytesMax / 4;
+  if (isTooLarge) throw notConverted('it is too large for one batch of records');
+  return members;
+}
+
+function readMember(home: Group, cluster: ConsumerSurroundings, member: Member) {
+  const chosen =
+    member.protocols.find(({ name }) => name === home.protocolName) ?? member.protocols[0]!;
+  const subscription = decodeSubscription(chosen.metadata);
+  const assignment = decodeAssignment(member.assignment);
+  if (subscription === undefined || assignment === undefined) {
+    throw notConverted(
+      `the coordinator cannot read what member ${member.memberId} subscribes to or was assigned`,
+    );
+  }
+  if (assignment.hasUserData)
+    throw notConverted('its assignor sends data of its own to the members');
+  const profile: Profile = {
+    groupInstanceId: member.groupInstanceId,
+    rackId: subscription.rackId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    topics: subscription.topics,
+    regex: undefined,
+    rebalanceTimeoutMs: member.rebalanceTimeoutMs,
+    assignor: undefined,
+    sessionTimeoutMs: member.sessionTimeoutMs,
+    classicProtocols: member.protocols,
+  };
+  const owned = identified(cluster, subscription.owned);
+  // Between join and sync a member has no assignment, and what it kept during its join.
+  const assigned = member.assignment.length === 0 ? owned : identified(cluster, assignment.topics);
+  return { member, profile, assigned, owned };
+}
+
+function notConverted(why: string): BrokerError {
+  return new BrokerError(
+    'GROUP_ID_NOT_FOUND',
+    `The group has members with the classic protocol and cannot change to the new one, because ${why}.`,
+  );
+}
+
+/** Members have gone. */
+export function afterLoss(turn: Turn, group: ConsumerGroup, reason: string): void {
+  if (downgradeIfDue(turn, group)) return;
+  raiseEpoch(turn, group, reason);
+  if (turn.isHalfFull) group.wakeBy(turn.nowMs);
+  else assignIfDue(turn, group);
+}
+
+/**
+ * A group of only classic members becomes classic again. It waits until all have the latest epoch, which becomes the
+ * generation: a member with another one could not commit what it has read.
+ */
+export function downgradeIfDue(turn: Turn, group: ConsumerGroup): boolean {
+  const { cluster } = group;
+  const home = turn.homeOf(group);
+  const members = [...group.members.values()];
+  const epoch = group.assignmentEpoch;
+  const isReady = (one: ConsumerMember) =>
+    one.isClassic && one.progress.epoch === epoch && one.duty?.kind !== 'sync';
+  if (members.length === 0 || !members.every(isReady) || !turn.state.isMetadataCurrent)
+    return false;
+  if (cluster.migrationPolicy !== 'bidirectional' && cluster.migrationPolicy !== 'downgrade')
+    return false;
+  const supporters = new Supporters();
+  for (const { profile } of members) supporters.count(profile.classicProtocols!, 1);
+  const protocolName = members[0]!.profile.classicProtocols!.find(({ name }) =>
+    supporters.haveInCommon(name),
+  )?.name;
+  if (protocolName === undefined) return false;
+  const recorded = members.map((member) => recordedOf(group, member, protocolName));
+  const tombstones = turn.state.ahead.consumers.tombstonesOf(home.id);
+  const bytes = [...recorded.map(memberRecordBytes), ...tombstones.map(recordBytes)].reduce(
+    (sum, one) => sum + one,
+  );
+  if (bytes > turn.bytesLeft / 2) return false;
+  endConsumerGroup(turn, home, epoch);
+  for (const [
+    at,
+    { profile, joinedAtMs, heardAtMs, connection, sessionDeadlineMs },
+  ] of members.entries()) {
+    const member = Member.restored(recorded[at]!, protocolName, turn.nowMs);
+    const protocols = profile.classicProtocols!;
+    home.add(
+      Object.assign(member, {
+        protocols,
+        hasUnknownProtocols: false,
+        joinedAtMs,
+        heardAtMs,
+        connection,
+        sessionDeadlineMs,
+      }),
+    );
+  }
+  home.protocolName = protocolName;
+  home.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, turn.dateMs);
+  // Assignments without a leader tell the next coordinator that this rebalance is due.
+  turn.writeGeneration(home);
+  rebalance(turn, home, 'the group changes to the classic protocol');
+  return true;
+}
+
+/** An empty group takes the protocol of its next member. */
+export function downgradeEmpty(turn: Turn, group: ConsumerGroup): void {
+  invariant(group.members.size === 0, 'the group is empty');
+  endConsumerGroup(turn, turn.homeOf(group), group.epoch);
+  turn.writeGeneration(turn.homeOf(group));
+}
+
+function endConsumerGroup(turn: Turn, home: Group, generationId: number): void {
+  for (const tombstone of turn.state.ahead.consumers.tombstonesOf(home.id)) turn.write(tombstone);
+  home.consumers = undefined;
+  home.restore({
+    protocolType: 'consumer',
+    generationId,
+    stateSinceMs: home.stateSinceMs,
+    members: [],
+  });
+}
+
+function recordedOf(
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  protocolName: string,
+): RecordedMember {
+  const { groupInstanceId, clientId, clientHost, rebalanceTimeoutMs, classicProtocols } =
+    member.profile;
+  return {
+    memberId: member.memberId,
+    ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
+    ...{ clientId, clientHost, rebalanceTimeoutMs },
+    sessionTimeoutMs: group.sessionTimeoutOf(member),
+    subscription: classicProtocols!.find(({ name }) => name === protocolName)!.metadata,
+    assignment: classicAssignmentOf(group, member),
+  };
+}
+
+/** In the version of its subscription. */
+export function classicAssignmentOf(
+  { cluster }: ConsumerGroup,
+  { profile, progress }: ConsumerMember,
+): Uint8Array {
+  const metadata = profile.classicProtocols?.[0]?.metadata;
+  const version = (metadata && decodeSubscription(metadata)?.version) ?? 0;
+  return encodeAssignment(named(cluster, progress.assigned.keys()), version);
+}

@@ -1,0 +1,109 @@
+/** The answers to heartbeats. Our own client lets one without news wait, and so hears of each step of a rebalance at once. */
+import { BrokerError } from '../../model/errors.ts';
+import type { ConsumerHeartbeatResponse } from '../requests.ts';
+import type { Turn } from '../turn.ts';
+import { named } from './classic-bytes.ts';
+import type { ConsumerGroup, ConsumerMember, HeldHeartbeat } from './consumer-group.ts';
+import { topicIdIn } from './partitions.ts';
+import { reconcile } from './reconcile.ts';
+
+/** A member that must ask for its partitions does so this often. */
+const PENDING_INTERVAL_MS = 500;
+
+export function intervalOf(group: ConsumerGroup, { profile }: ConsumerMember): number {
+  const { sessionTimeoutMs = Number.POSITIVE_INFINITY } = profile;
+  return Math.min(group.times.heartbeatIntervalMs, Math.floor(sessionTimeoutMs / 3));
+}
+
+export function answer(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  how: { readonly token: number; readonly withAssignment: boolean; readonly mayWait: boolean },
+): void {
+  const { memberId, progress } = member;
+  const isUnknown = () =>
+    [...progress.assigned.keys()].some((key) => group.cluster.nameOf(topicIdIn(key)) === undefined);
+  if (how.withAssignment && !turn.state.isMetadataCurrent && isUnknown()) {
+    const message = 'The coordinator does not know all topics of the group yet; try again.';
+    return turn.refuse(how.token, new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', message));
+  }
+  const pending = isPending(group, member);
+  const intervalMs = intervalOf(group, member);
+  const mustAsk = pending && !how.mayWait && progress.state !== 'revoking';
+  const response: ConsumerHeartbeatResponse = {
+    kind: 'consumer-heartbeat',
+    memberId,
+    memberEpoch: progress.epoch,
+    heartbeatIntervalMs: mustAsk ? Math.min(intervalMs, PENDING_INTERVAL_MS) : intervalMs,
+    ...(how.withAssignment && { assignment: named(group.cluster, progress.assigned.keys()) }),
+    ...(pending && { isPending: true }),
+  };
+  turn.answer(how.token, response);
+}
+
+export function isPending(group: ConsumerGroup, member: ConsumerMember): boolean {
+  const { regex } = member.profile;
+  const isSearching = regex !== undefined && !group.resolved.has(regex);
+  return isSearching || group.epoch > group.assignmentEpoch || !group.hasArrived(member);
+}
+
+export function hold(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  held: HeldHeartbeat,
+): void {
+  member.held = held;
+  turn.state.held.set(held.token, member);
+  group.wakeBy(held.untilMs);
+}
+
+/** Answers the heartbeat of the member that is held, if there is one. */
+export function release(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  hasNews = false,
+): void {
+  const held = take(turn, member);
+  if (held === undefined) return;
+  answer(turn, group, member, {
+    token: held.token,
+    withAssignment: hasNews || held.isFull,
+    mayWait: true,
+  });
+}
+
+export function refuseHeld(turn: Turn, member: ConsumerMember, error: BrokerError): void {
+  const held = take(turn, member);
+  if (held !== undefined) turn.refuse(held.token, error);
+}
+
+/** Nobody would take the answer. */
+export function forgetHeld(turn: Turn, token: number): void {
+  const member = turn.state.held.get(token);
+  if (member !== undefined) take(turn, member);
+}
+
+/** Answers the heartbeats that have news, or have waited long enough. */
+export function releaseDue(turn: Turn, group: ConsumerGroup): void {
+  const { isStirred } = group;
+  group.isStirred = false;
+  for (const member of group.members.values()) {
+    const { held, progress } = member;
+    if (held === undefined) continue;
+    if (turn.isHalfFull) return group.stir(turn.nowMs);
+    // What it owned when it asked may have changed since.
+    if (isStirred) reconcile(turn, group, member, { epoch: progress.epoch, owned: undefined });
+    const hasNews = member.progress !== progress || (held.wasPending && !isPending(group, member));
+    if (hasNews || held.untilMs <= turn.nowMs) release(turn, group, member, hasNews);
+  }
+}
+
+function take(turn: Turn, member: ConsumerMember): HeldHeartbeat | undefined {
+  const { held } = member;
+  member.held = undefined;
+  if (held !== undefined) turn.state.held.delete(held.token);
+  return held;
+}

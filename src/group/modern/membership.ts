@@ -1,0 +1,117 @@
+/** Members of either protocol that come to a consumer group, change, or go. */
+import { BrokerError } from '../../model/errors.ts';
+import type { Loss } from '../outcome.ts';
+import type { Turn } from '../turn.ts';
+import { addMember, dropMember, raiseEpoch, setProfile } from './changes.ts';
+import { ConsumerMember, NO_PROGRESS, type ConsumerGroup } from './consumer-group.ts';
+import { refuseHeld } from './held.ts';
+import { grantedAt, topicIdIn } from './partitions.ts';
+import type { Profile } from './records.ts';
+import { hideForbidden, regexUsersChanged } from './regex.ts';
+import type { TopicFilter } from './surroundings.ts';
+
+export interface Arrival {
+  readonly memberId: string;
+  readonly profile: Profile;
+  readonly mayDescribe?: TopicFilter | undefined;
+}
+
+export function admit(turn: Turn, group: ConsumerGroup, arrival: Arrival): ConsumerMember {
+  const member = newMember(turn, group, arrival);
+  addMember(turn, group, member);
+  raiseEpoch(turn, group, `member ${member.memberId} joins`);
+  regexChanged(turn, group, member, undefined);
+  return member;
+}
+
+/** A static member is back, perhaps under a new id. It takes over the partitions, and nobody else notices. */
+export function replace(
+  turn: Turn,
+  group: ConsumerGroup,
+  before: ConsumerMember,
+  arrival: Arrival,
+): ConsumerMember {
+  refuseHeld(turn, before, new BrokerError('FENCED_INSTANCE_ID'));
+  dropMember(turn, group, before);
+  const member = newMember(turn, group, arrival);
+  member.target = before.target;
+  member.progress = { ...NO_PROGRESS, assigned: grantedAt(before.progress.assigned.keys(), 0) };
+  addMember(turn, group, member);
+  subscriptionChanged(turn, group, member, before.profile);
+  regexChanged(turn, group, member, before.profile.regex);
+  return member;
+}
+
+export function update(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  profile: Profile,
+): void {
+  const before = member.profile;
+  setProfile(turn, group, member, profile);
+  subscriptionChanged(turn, group, member, before);
+  if (profile.regex !== before.regex) regexChanged(turn, group, member, before.regex);
+}
+
+/** The caller goes on with `afterLoss` of convert.ts, once for all that it removes. */
+export function remove(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  reason: { readonly loss: Loss; readonly why: string },
+): void {
+  const { memberId, profile, heardAtMs, connection } = member;
+  const { clientId, clientHost } = profile;
+  refuseHeld(turn, member, new BrokerError('UNKNOWN_MEMBER_ID'));
+  dropMember(turn, group, member);
+  regexUsersChanged(turn, group, profile.regex);
+  if (reason.loss !== 'left')
+    turn.homeOf(group).missed.add({ memberId, clientId, clientHost, heardAtMs });
+  turn.note({
+    ...{ kind: 'member-removed', groupId: group.id, memberId, clientId, clientHost },
+    ...{ ...reason, heardAtMs },
+    ...(connection && { connection: connection.how, connectionEndedAtMs: connection.atMs }),
+  });
+}
+
+function newMember(
+  turn: Turn,
+  group: ConsumerGroup,
+  { memberId, profile, mayDescribe }: Arrival,
+): ConsumerMember {
+  const member = new ConsumerMember(memberId, profile);
+  member.joinedAtMs = turn.nowMs;
+  member.mayDescribe = mayDescribe;
+  const { clientId, clientHost } = profile;
+  turn.note({ kind: 'member-joined', groupId: group.id, memberId, clientId, clientHost });
+  return member;
+}
+
+function regexChanged(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  before: string | undefined,
+): void {
+  regexUsersChanged(turn, group, before);
+  regexUsersChanged(turn, group, member.profile.regex);
+  hideForbidden(turn, group, member);
+}
+
+function subscriptionChanged(
+  turn: Turn,
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  before: Profile,
+): void {
+  const { topics, regex, assignor } = member.profile;
+  const hasSameTopics =
+    topics.length === before.topics.length &&
+    topics.every((name, at) => name === before.topics[at]);
+  if (hasSameTopics && regex === before.regex && assignor === before.assignor) return;
+  raiseEpoch(turn, group, `member ${member.memberId} has changed its subscription`);
+  // Clients do not expect a topic that they have just given up, so the next targets cannot wait.
+  const wanted = new Set(group.topicsOf(member).map((name) => group.cluster.topic(name)?.topicId));
+  if ([...member.target].some((key) => !wanted.has(topicIdIn(key)))) group.assignableAtMs = 0;
+}

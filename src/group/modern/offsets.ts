@@ -1,0 +1,50 @@
+/** Whether a member of a consumer group may commit offsets, or read them. */
+import { BrokerError } from '../../model/errors.ts';
+import type { CommitOffsetsRequest, FetchOffsetsRequest } from '../requests.ts';
+import type { ConsumerGroup } from './consumer-group.ts';
+import type { ConsumerImage } from './image.ts';
+import { keyOf } from './partitions.ts';
+
+/**
+ * KIP-1251. The answer with a new epoch may still be under way, so an older one counts for the partitions that the member
+ * has had since then.
+ */
+export function checkConsumerCommit(
+  group: ConsumerGroup,
+  request: Omit<CommitOffsetsRequest, 'kind'>,
+  isInTransaction: boolean,
+): void {
+  const { generationId, offsets } = request;
+  const member = group.existingMember(request);
+  if (request.predatesEpochs && !member.isClassic) {
+    throw new BrokerError(
+      'UNSUPPORTED_VERSION',
+      'A member with the new consumer protocol needs OffsetCommit 9 or later.',
+    );
+  }
+  const { epoch, assigned, revoking } = member.progress;
+  if (generationId === epoch && !member.isAway) return;
+  const hasHadAll = offsets.every(({ topic, partition }) => {
+    const topicId = group.cluster.topic(topic)?.topicId;
+    const key = topicId && keyOf(topicId, partition);
+    const grantEpoch = key && (assigned.get(key) ?? revoking.get(key));
+    return grantEpoch !== undefined && grantEpoch <= generationId;
+  });
+  if (generationId < epoch && hasHadAll) return;
+  // Producers and classic members do not know the newer error.
+  throw new BrokerError(
+    member.isClassic || isInTransaction ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH',
+  );
+}
+
+/** An epoch is in the image before its member hears of it. */
+export function checkConsumerFetch(
+  image: ConsumerImage,
+  { groupId, memberId, generationId }: FetchOffsetsRequest,
+): void {
+  const progress = image.get('progress', groupId, memberId);
+  if (progress === undefined) throw new BrokerError('UNKNOWN_MEMBER_ID');
+  if (generationId === undefined || generationId === progress.epoch) return;
+  const isClassic = image.get('profile', groupId, memberId)?.classicProtocols !== undefined;
+  throw new BrokerError(isClassic ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH');
+}

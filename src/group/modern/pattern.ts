@@ -1,0 +1,65 @@
+/**
+ * The regex of a subscription, in RE2's syntax as in Kafka. It never goes to `RegExp`: one pattern that backtracks would
+ * block the broker for all its partitions. re2js takes the size of the pattern times the length of the name.
+ */
+import { RE2JS, RE2JSException } from 're2js';
+import { BrokerError } from '../../model/errors.ts';
+
+export interface Pattern {
+  /** About how many steps one character of a name takes at most. */
+  readonly size: number;
+  /** The whole name must match. */
+  matches(name: string): boolean;
+}
+
+const LENGTH_MAX = 4096;
+/** With its repetitions written out. */
+const SIZE_MAX = 5000;
+/** A class of Unicode, and even more a range of it without case, takes long to compile. Topic names need neither. */
+const UNICODE_CLASS_SIZE = 100;
+const WIDE_CHARACTER_SIZE = 1000;
+/** A quoted text, an escape, a class, a count, or one character. Each alternative reads on without going back. */
+const TOKEN =
+  /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|[^]/g;
+
+/** Throws INVALID_REGULAR_EXPRESSION. */
+export function compilePattern(regex: string): Pattern {
+  if (regex.length > LENGTH_MAX)
+    throw invalid(`has ${regex.length} characters; the maximum is ${LENGTH_MAX}`);
+  if (sizeOf(regex) > SIZE_MAX) throw invalid('is too large; use fewer repetitions and only ASCII');
+  try {
+    const compiled = RE2JS.compile(regex);
+    return { size: compiled.programSize(), matches: (name) => compiled.matcher(name).matches() };
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error;
+    throw invalid(`is not valid in RE2's syntax: ${error.message.slice(0, 200)}`);
+  }
+}
+
+/** Estimated before compiling, because `x{1000}` a few hundred times would take seconds to compile. */
+function sizeOf(regex: string): number {
+  const opened: number[] = [];
+  let [size, last] = [0, 0];
+  for (const [token] of regex.matchAll(TOKEN)) {
+    if (token === '(') opened.push(size);
+    else if (token === ')') last = size - (opened.pop() ?? 0);
+    else if (token.length > 1 && token.startsWith('{')) {
+      const times = Math.max(1, ...token.slice(1, -1).split(',').map(Number));
+      size += last * (times - 1);
+      last *= times;
+    } else {
+      last = token.startsWith('\\Q') ? token.length : 1;
+      size += last;
+    }
+  }
+  const count = (what: RegExp): number => regex.match(what)?.length ?? 0;
+  return (
+    size +
+    count(/\\p/gi) * UNICODE_CLASS_SIZE +
+    count(/\\x\{|[\u0080-\uFFFF]/g) * WIDE_CHARACTER_SIZE
+  );
+}
+
+function invalid(what: string): BrokerError {
+  return new BrokerError('INVALID_REGULAR_EXPRESSION', `The regex of the subscription ${what}.`);
+}

@@ -1,0 +1,142 @@
+/**
+ * Finds the topics of each regex that members subscribe with. Until then a regex matches nothing. Members with the same
+ * regex share its topics, so it matches only what all of them may describe.
+ */
+import type { Turn } from '../turn.ts';
+import { isStateFull, partBytesMax } from './bounds.ts';
+import { raiseEpoch, setResolved } from './changes.ts';
+import type { ConsumerGroup, ConsumerMember, Resolution } from './consumer-group.ts';
+import { compilePattern } from './pattern.ts';
+import type { TopicFilter } from './surroundings.ts';
+
+/** Topics that come in quick succession cost one search. */
+const PAUSE_MS = 10_000;
+/** Permissions change without notice. */
+const REFRESH_MS = 600_000;
+const RETRY_MS = 1000;
+/** Steps of a pattern in one turn: a few milliseconds. */
+const SLICE_STEPS = 200_000;
+const STEPS_PER_PERMISSION = 50;
+
+/** Call this when a member with this regex has come or gone. */
+export function regexUsersChanged(
+  turn: Turn,
+  group: ConsumerGroup,
+  regex: string | undefined,
+): void {
+  if (regex === undefined) return;
+  if (usersOf(group, regex).length === 0) {
+    group.resolutions.delete(regex);
+    if (group.resolved.has(regex)) setResolved(turn, group, regex, null);
+    return;
+  }
+  const known = group.resolutions.get(regex);
+  if (known !== undefined) return searchSoon(turn, group, known);
+  group.resolutions.set(regex, { dueAtMs: turn.nowMs, beganAtMs: 0, search: undefined });
+  group.wakeBy(turn.nowMs);
+}
+
+/** A member that is new to a regex must not get a topic that only the others may know of, not even until the next search. */
+export function hideForbidden(
+  turn: Turn,
+  group: ConsumerGroup,
+  { profile, mayDescribe }: ConsumerMember,
+): void {
+  const { regex } = profile;
+  if (regex === undefined || mayDescribe === undefined) return;
+  const resolution = group.resolutions.get(regex);
+  if (resolution?.search !== undefined)
+    Object.assign(resolution, { search: undefined, dueAtMs: turn.nowMs });
+  const topics = group.resolved.get(regex)?.topics ?? [];
+  const allowed = topics.filter((topic) => mayDescribe(topic));
+  if (allowed.length === topics.length) return;
+  setResolved(turn, group, regex, allowed);
+  raiseEpoch(turn, group, 'a member may not describe all topics of its regex');
+  group.assignableAtMs = 0;
+}
+
+export function searchAllSoon(turn: Turn, group: ConsumerGroup): void {
+  for (const resolution of group.resolutions.values()) searchSoon(turn, group, resolution);
+}
+
+function searchSoon(turn: Turn, group: ConsumerGroup, resolution: Resolution): void {
+  resolution.dueAtMs = Math.min(
+    resolution.dueAtMs,
+    Math.max(turn.nowMs, resolution.beganAtMs + PAUSE_MS),
+  );
+  group.wakeBy(resolution.dueAtMs);
+}
+
+/** One slice of one search, if any is due. */
+export function resolveSome(turn: Turn, group: ConsumerGroup): void {
+  const dueAtMs = ({ search, dueAtMs: atMs }: Resolution): number => (search ? turn.nowMs : atMs);
+  const due = [...group.resolutions].find(([, resolution]) => dueAtMs(resolution) <= turn.nowMs);
+  if (due !== undefined && !turn.hasSearched) searchOn(turn, group, ...due);
+  for (const resolution of group.resolutions.values()) group.wakeBy(dueAtMs(resolution));
+}
+
+function searchOn(turn: Turn, group: ConsumerGroup, regex: string, resolution: Resolution): void {
+  const filters = filtersOf(group, regex);
+  // Older metadata would take topics away that an earlier coordinator has found.
+  const mayLose = !turn.state.isMetadataCurrent && group.resolved.has(regex);
+  if (filters === undefined || mayLose) {
+    Object.assign(resolution, { search: undefined, dueAtMs: turn.nowMs + RETRY_MS });
+    return;
+  }
+  turn.hasSearched = true;
+  if (resolution.search === undefined) {
+    resolution.search = {
+      pattern: compilePattern(regex),
+      names: group.cluster.topicNames(),
+      matched: [],
+      next: 0,
+    };
+    resolution.beganAtMs = turn.nowMs;
+    resolution.dueAtMs = turn.nowMs + REFRESH_MS;
+  }
+  const { search } = resolution;
+  const { pattern, names, matched } = search;
+  for (let steps = 0; steps < SLICE_STEPS && search.next < names.length; search.next += 1) {
+    const name = names[search.next]!;
+    steps += (name.length + 1) * pattern.size;
+    if (!pattern.matches(name)) continue;
+    steps += filters.length * STEPS_PER_PERMISSION;
+    if (filters.every((mayDescribe) => mayDescribe(name))) matched.push(name);
+  }
+  if (search.next < names.length) return;
+  resolution.search = undefined;
+  found(turn, group, regex, matched);
+}
+
+function found(turn: Turn, group: ConsumerGroup, regex: string, matched: readonly string[]): void {
+  const before = group.resolved.get(regex)?.topics;
+  const known = new Set(before);
+  let room = isStateFull(turn)
+    ? 0
+    : partBytesMax(turn) - [...known].reduce((sum, name) => sum + name.length + 2, 0);
+  const topics = matched
+    .filter((name) => known.has(name) || (room -= name.length + 2) >= 0)
+    .toSorted();
+  if (topics.length < matched.length) {
+    const reason = `${matched.length - topics.length} topics of a regex stay unread, because the coordinator has no room for their names`;
+    turn.note({ kind: 'rebalance-began', groupId: group.id, reason });
+  }
+  const isSame = topics.length === known.size && topics.every((name) => known.has(name));
+  if (!isSame || before === undefined) setResolved(turn, group, regex, topics);
+  if (!isSame) raiseEpoch(turn, group, 'a regex matches other topics');
+}
+
+/** Undefined while it is not known what its members may describe. */
+function filtersOf(group: ConsumerGroup, regex: string): TopicFilter[] | undefined {
+  const present = usersOf(group, regex).filter(
+    (member) => !member.isAway && member.connection === undefined,
+  );
+  const filters = present.flatMap(({ mayDescribe }) => mayDescribe ?? []);
+  return present.length > 0 && filters.length === present.length
+    ? [...new Set(filters)]
+    : undefined;
+}
+
+function usersOf({ members }: ConsumerGroup, regex: string): ConsumerMember[] {
+  return [...members.values()].filter(({ profile }) => profile.regex === regex);
+}

@@ -1,0 +1,49 @@
+import type { Group } from '../group.ts';
+import { enter } from './changes.ts';
+import { ConsumerGroup, ConsumerMember, NO_PROGRESS } from './consumer-group.ts';
+import type { ConsumerImage } from './image.ts';
+import { NO_PARTITIONS } from './partitions.ts';
+import type { ConsumerSurroundings } from './surroundings.ts';
+import { targetsAsAssignments } from './targets.ts';
+
+/** For a new coordinator. Members keep their epochs and partitions, and their time-outs begin anew. */
+export function restoreConsumers(
+  home: Group,
+  image: ConsumerImage,
+  cluster: ConsumerSurroundings,
+  nowMs: number,
+): void {
+  const { id } = home;
+  const group = new ConsumerGroup(home.id, cluster);
+  Object.assign(group, image.get('group', id));
+  const { epoch = 0, atMs = nowMs } = image.get('assignment', id) ?? {};
+  group.assignmentEpoch = epoch;
+  for (const [regex, resolved] of image.all('regex', id)) group.resolved.set(regex, resolved);
+  for (const [memberId, profile] of image.all('profile', id)) {
+    const member = new ConsumerMember(memberId, profile);
+    member.target = image.get('target', id, memberId) ?? NO_PARTITIONS;
+    member.progress = image.get('progress', id, memberId) ?? NO_PROGRESS;
+    enter(group, member);
+    group.hear(member, nowMs);
+    if (member.progress.state === 'revoking' && !member.isClassic)
+      group.demand(member, 'revoke', nowMs);
+    if (profile.regex === undefined) continue;
+    group.resolutions.set(profile.regex, { dueAtMs: nowMs, beganAtMs: 0, search: undefined });
+  }
+  home.consumers = group;
+  home.protocolType = 'consumer';
+  home.stateSinceMs = atMs;
+  if (group.members.size === 0) {
+    home.past = { atMs, isOver: true };
+    return;
+  }
+  home.past = { assignments: targetsAsAssignments(group), atMs, isOver: false };
+  group.lookBy(nowMs);
+}
+
+/** The past of the group names topics, and the metadata may have lacked some when the group was restored. */
+export function recallTargets(home: Group): void {
+  const { consumers: group } = home;
+  if (group && home.past?.isOver === false)
+    home.past = { ...home.past, assignments: targetsAsAssignments(group) };
+}

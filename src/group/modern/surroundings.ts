@@ -1,0 +1,29 @@
+/** What groups with the new consumer protocol need to know of the cluster. */
+import type { Uuid } from '../../model/ids.ts';
+
+export interface KnownTopic {
+  readonly topicId: Uuid;
+  readonly partitionCount: number;
+}
+
+export interface ConsumerTimes {
+  readonly sessionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number;
+  readonly assignmentIntervalMs: number;
+}
+
+export type MigrationPolicy = 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
+
+/** All answers come from this broker's metadata, which may lag behind when a coordinator takes office. */
+export interface ConsumerSurroundings {
+  readonly migrationPolicy: MigrationPolicy;
+  topic(name: string): KnownTopic | undefined;
+  nameOf(topicId: Uuid): string | undefined;
+  /** The topics that a regex can match: all but the broker's own. */
+  topicNames(): readonly string[];
+  hasLeader(topicId: Uuid, partition: number): boolean;
+  timesOf(groupId: string): ConsumerTimes;
+}
+
+/** Whether a member may describe a topic. */
+export type TopicFilter = (topic: string) => boolean;

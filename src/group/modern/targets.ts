@@ -1,0 +1,180 @@
+/** When a consumer group gets new targets, and of which topics. */
+import type { Uuid } from '../../model/ids.ts';
+import { beginNewPartitions, datesOfTopics } from '../new-partitions.ts';
+import type { Turn } from '../turn.ts';
+import { ASSIGNORS, DEFAULT_ASSIGNOR, type Subscriber } from './assignors.ts';
+import { isStateFull, partitionsMax } from './bounds.ts';
+import { raiseEpoch, setAssigned, setEpoch, setTarget } from './changes.ts';
+import { encodeAssignment, named } from './classic-bytes.ts';
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
+import { areSamePartitions, numberIn, topicIdIn } from './partitions.ts';
+import type { KnownTopic } from './surroundings.ts';
+
+/** A new partition waits this long for its first leader. A client that gets it earlier may not look for it again. */
+const YOUNG_MS = 10_000;
+const LOOK_AGAIN_MS = 100;
+
+/**
+ * Computes targets if the group's epoch is newer than theirs, or its topics have changed. It does so at most once in the
+ * group's assignment interval: otherwise 50 members that start together cost 50 assignments.
+ */
+export function assignIfDue(turn: Turn, group: ConsumerGroup): void {
+  const isOutdated = group.epoch > group.assignmentEpoch;
+  if (group.members.size === 0) {
+    group.lookAtMs = Number.POSITIVE_INFINITY;
+    if (isOutdated) becomeEmpty(turn, group);
+    return;
+  }
+  const dueAtMs = Math.max(group.assignableAtMs, isOutdated ? 0 : group.lookAtMs);
+  if (dueAtMs > turn.nowMs) return group.wakeBy(dueAtMs);
+  if (isMetadataBehind(turn, group)) return group.wakeBy(turn.nowMs + LOOK_AGAIN_MS);
+  group.lookAtMs = Number.POSITIVE_INFINITY;
+  const { topics, leftOut } = topicsToAssign(turn, group);
+  const topicsHash = hashOf(topics.values());
+  if (topicsHash === group.topicsHash && !isOutdated) return;
+  if (!isOutdated) raiseEpoch(turn, group, 'the subscribed topics have changed');
+  if (topicsHash !== group.topicsHash) setEpoch(turn, group, group.epoch, topicsHash);
+  if (leftOut > 0) {
+    const reason = `${leftOut} of its topics stay unread, because the coordinator has no room for their partitions`;
+    turn.note({ kind: 'rebalance-began', groupId: group.id, reason });
+  }
+  assign(turn, group, topics);
+}
+
+/** The one that most members name. */
+export function assignorOf({ members }: ConsumerGroup): string {
+  const votes = new Map([[DEFAULT_ASSIGNOR, 0]]);
+  for (const { profile } of members.values()) {
+    const { assignor } = profile;
+    if (assignor !== undefined) votes.set(assignor, (votes.get(assignor) ?? 0) + 1);
+  }
+  return [...votes].reduce((most, one) => (one[1] > most[1] ? one : most))[0];
+}
+
+/** An earlier coordinator knew partitions that this broker has not heard of yet. They must not count as deleted. */
+export function isMetadataBehind(turn: Turn, group: ConsumerGroup): boolean {
+  if (turn.state.isMetadataCurrent) return false;
+  const { cluster } = group;
+  return [...partitionCountsInUse(group)].some(([topicId, count]) => {
+    const name = cluster.nameOf(topicId);
+    return name === undefined || cluster.topic(name)!.partitionCount < count;
+  });
+}
+
+/** For new-partitions.ts and for the lag, which read classic bytes. */
+export function targetsAsAssignments({ cluster, members }: ConsumerGroup): Uint8Array[] {
+  const all = [...members.values()].flatMap(({ target }) => [...target]);
+  return [encodeAssignment(named(cluster, all), 0)];
+}
+
+function becomeEmpty(turn: Turn, group: ConsumerGroup): void {
+  const home = turn.homeOf(group);
+  setAssigned(turn, group);
+  group.assignableAtMs = 0;
+  if (home.past) home.past = { ...home.past, atMs: turn.dateMs, isOver: true };
+  turn.note({ kind: 'generation-began', groupId: group.id, generationId: group.epoch, members: 0 });
+}
+
+function assign(turn: Turn, group: ConsumerGroup, topics: ReadonlyMap<string, KnownTopic>): void {
+  const members = [...group.members.values()];
+  const counts = new Map(Array.from(topics.values(), (one) => [one.topicId, one.partitionCount]));
+  const subscribers = members.map((member) => subscriberOf(group, member, topics));
+  const targets = ASSIGNORS.get(assignorOf(group))!(subscribers, counts);
+  for (const [at, member] of members.entries()) {
+    if (!areSamePartitions(member.target, targets[at]!))
+      setTarget(turn, group, member, targets[at]!);
+  }
+  setAssigned(turn, group);
+  group.assignableAtMs = turn.nowMs + group.times.assignmentIntervalMs;
+  group.stir(turn.nowMs);
+  const { id: groupId, epoch: generationId } = group;
+  const home = turn.homeOf(group);
+  turn.note({ kind: 'generation-began', groupId, generationId, members: members.length });
+  const assignments = targetsAsAssignments(group);
+  // Half of the batch stays free for the records that grant the partitions.
+  beginNewPartitions(turn, home, assignments, turn.settings.batchBytesMax / 2);
+  const madeAtMs = datesOfTopics(turn, assignments);
+  home.past = { assignments, madeAtMs, atMs: turn.dateMs, isOver: false };
+}
+
+function subscriberOf(
+  group: ConsumerGroup,
+  member: ConsumerMember,
+  topics: ReadonlyMap<string, KnownTopic>,
+): Subscriber {
+  const ids = new Set<Uuid>();
+  for (const name of group.topicsOf(member)) {
+    const topic = topics.get(name);
+    if (topic !== undefined) ids.add(topic.topicId);
+  }
+  const { memberId, profile, target } = member;
+  return { memberId, groupInstanceId: profile.groupInstanceId, topics: ids, before: target };
+}
+
+/** By name. Topics that the group reads come first, so that a new one never pushes them out. */
+function topicsToAssign(
+  turn: Turn,
+  group: ConsumerGroup,
+): { topics: Map<string, KnownTopic>; leftOut: number } {
+  const names = new Set<string>();
+  for (const member of group.members.values())
+    for (const name of group.topicsOf(member)) names.add(name);
+  const inUse = partitionCountsInUse(group);
+  const known = [...names].toSorted().flatMap((name) => {
+    const topic = group.cluster.topic(name);
+    return topic === undefined ? [] : [{ name, ...topic, before: inUse.get(topic.topicId) ?? 0 }];
+  });
+  let room = isStateFull(turn)
+    ? 0
+    : partitionsMax(turn) - known.reduce((sum, { before }) => sum + before, 0);
+  const topics = new Map<string, KnownTopic>();
+  let leftOut = 0;
+  for (const topic of known) {
+    const { name, topicId, before } = topic;
+    const more = topic.partitionCount - before;
+    if (more > 0 && more > room) leftOut += 1;
+    const isTaken = more <= room && areLed(turn, group, topic);
+    if (isTaken) room -= more;
+    const partitionCount = isTaken ? topic.partitionCount : before;
+    if (partitionCount > 0) topics.set(name, { topicId, partitionCount });
+  }
+  return { topics, leftOut };
+}
+
+/** Whether the partitions that are new to the group have leaders, or have had time enough to get them. */
+function areLed(
+  turn: Turn,
+  group: ConsumerGroup,
+  topic: KnownTopic & { readonly name: string; readonly before: number },
+): boolean {
+  for (let partition = topic.before; partition < topic.partitionCount; partition += 1) {
+    const isYoung = Math.abs(turn.dateMs - turn.state.addedAtMs(topic.name, partition)) < YOUNG_MS;
+    if (!isYoung || group.cluster.hasLeader(topic.topicId, partition)) continue;
+    group.lookBy(turn.nowMs + LOOK_AGAIN_MS);
+    return false;
+  }
+  return true;
+}
+
+function partitionCountsInUse({ members }: ConsumerGroup): Map<Uuid, number> {
+  const counts = new Map<Uuid, number>();
+  for (const { target } of members.values()) {
+    for (const key of target) {
+      const topicId = topicIdIn(key);
+      counts.set(topicId, Math.max(counts.get(topicId) ?? 0, numberIn(key) + 1));
+    }
+  }
+  return counts;
+}
+
+/** 52 bits, from two hashes in the manner of FNV-1a. Topic ids are random, so nobody can aim at a collision. */
+function hashOf(topics: Iterable<KnownTopic>): number {
+  let [low, high] = [0x811c_9dc5, 0x9e37_79b9];
+  for (const { topicId, partitionCount } of topics) {
+    for (const character of `${topicId}${partitionCount},`) {
+      low = Math.imul(low ^ character.codePointAt(0)!, 0x0100_0193);
+      high = Math.imul(high ^ character.codePointAt(0)!, 0x5bd1_e995);
+    }
+  }
+  return (high >>> 12) * 2 ** 32 + (low >>> 0);
+}
