@@ -72,6 +72,12 @@ export function decodeCall(bytes: Uint8Array): CoordinatorCall {
   return { kind: 'write', writes };
 }
 
+/** It writes no record, so a deposed coordinator would not notice that its answer is outdated. */
+export function onlyReads(call: CoordinatorCall): boolean {
+  if (call.kind === 'write') return call.writes.every(({ state }) => state === undefined);
+  return call.kind === 'describe' || call.kind === 'offsets';
+}
+
 export function encodeAnswer(answer: CoordinatorAnswer): Uint8Array {
   const finish = (wire: flotilla.delivery.v1.CoordinatorAnswer.$Properties): Uint8Array =>
     plainBytes(WireAnswer.encode(wire).finish());

@@ -13,6 +13,7 @@ import { assignedPartitions } from '../../group/subscription.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { GROUPS_LEVEL, requireLevel } from '../../metadata/level.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
+import { decodeCall, onlyReads } from '../../share/coordinator-calls.ts';
 import type { GroupCallOptions } from '../api.ts';
 import type { Admit } from '../transactions/transaction-gate.ts';
 import { deadGroup } from './several-coordinators.ts';
@@ -69,6 +70,9 @@ export async function handleRequest(
     case 'sync':
       if (!areKnown(request, image)) await metadataCaughtUp(modules);
       return replica.incumbency.inOffice().handle(request, options.signal);
+    case 'share':
+      if (onlyReads(decodeCall(request.call))) await replica.incumbency.confirmedInOffice();
+      return replica.incumbency.inOffice().handle(request);
     case 'list':
       return list(replica, request, modules);
     case 'inspect':

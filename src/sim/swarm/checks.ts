@@ -13,6 +13,7 @@ import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftWatch } from '../checkers/raft-watch.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';
+import { ShareCheckers } from '../checkers/shares/share-checkers.ts';
 import { Tallies } from '../checkers/tallies.ts';
 import { TransactionCheckers } from '../checkers/transactions/transaction-checkers.ts';
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
@@ -23,7 +24,7 @@ import { BROKERS_MAX } from './member-changes.ts';
 import { originOf } from './values.ts';
 import { PartitionHistory } from './history.ts';
 import type { SwarmPlan } from './plan.ts';
-import { BALANCES, OUTPUTS, TABLE, TOPIC } from './plan.ts';
+import { BALANCES, LETTERS, OUTPUTS, TABLE, TOPIC } from './plan.ts';
 
 const REPLICAS = 3;
 
@@ -41,6 +42,7 @@ export class SwarmChecks {
   readonly histories: readonly HistoryCheckers[];
   readonly lastValues: LastValues;
   readonly transactions: TransactionCheckers;
+  readonly shares: ShareCheckers;
 
   constructor(plan: SwarmPlan, simulation: Simulation, broken: (error: unknown) => void) {
     const { tallies } = this;
@@ -60,6 +62,7 @@ export class SwarmChecks {
       TABLE,
       OUTPUTS,
       BALANCES,
+      LETTERS,
       METADATA_TOPIC,
       GROUPS_TOPIC,
       TRANSACTIONS_TOPIC,
@@ -85,6 +88,7 @@ export class SwarmChecks {
     this.lastValues = new LastValues(tallies.of('LastValues'), this.raft.disks);
     if (!plan.hasTable) tallies.excuse('LastValues');
     this.transactions = new TransactionCheckers(tallies, plan);
+    this.shares = new ShareCheckers(tallies, plan.hasShareGroup);
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.histories = Array.from(
       { length: plan.partitions },

@@ -5,8 +5,10 @@ import { consumeForEver, produceForEver } from './shipped-clients.ts';
 import { writeCompacted } from './compacted-table.ts';
 import { changeMembers } from './members.ts';
 import { changeTopics } from './operator.ts';
+import { hasGroups } from './plan.ts';
 import { RawReader } from './raw-readers.ts';
 import { writeRaw } from './raw-writers.ts';
+import { shareClients } from './shares/load.ts';
 import { compactTables, writeTable } from './tables.ts';
 import { transactionClients } from './transactions/load.ts';
 import { noteBroken, pause, type SwarmWorld } from './world.ts';
@@ -26,8 +28,10 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
     ...(mix === 'raw' ? [] : shippedClients(world)),
     ...(mix === 'all' ? [talkKafka(world, 0), talkKafka(world, 1)] : []),
     ...Array.from({ length: committers }, (_, n) => commitForEver(world, n)),
-    // A life can afford one of the two.
-    ...(world.plan.hasTransactions ? transactionClients(world) : [changeTopics(world)]),
+    ...(world.plan.hasTransactions ? transactionClients(world) : []),
+    ...(world.plan.hasShareGroup ? shareClients(world) : []),
+    // A life cannot afford both.
+    ...(world.plan.hasTransactions || hasGroups(world.plan) ? [] : [changeTopics(world)]),
     ...(world.plan.changesMembers ? [changeMembers(world)] : []),
     ...(world.table === undefined
       ? []
@@ -44,6 +48,7 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
 function rawClients(world: SwarmWorld): Promise<void>[] {
   const { isLight } = world.plan;
   const writers = Array.from({ length: isLight ? 1 : WRITERS }, (_, n) => writeRaw(world, n));
+  if (hasGroups(world.plan)) return writers;
   const readers = world.histories.flatMap((history, partition) =>
     Array.from({ length: isLight ? 1 : READERS_A_PARTITION }, (_, n) =>
       new RawReader(world, history, partition).run(n),

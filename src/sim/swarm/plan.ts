@@ -9,6 +9,8 @@ export const TABLE = 'table';
 /** Only transactions write to these two (transactions/topics.ts). The second is compacted. */
 export const OUTPUTS = 'outputs';
 export const BALANCES = 'balances';
+/** What the share group gives up (shares/queue.ts). */
+export const LETTERS = 'dlq.queue';
 
 /**
  * The clients that write and read: direct calls to the brokers, the shipped client, or both together with Kafka's
@@ -63,6 +65,10 @@ export interface SwarmPlan {
   readonly hasTransactions: boolean;
   /** How many aborted transactions a partition lists. Undefined: the usual number, which no life reaches. */
   readonly abortedTransactionsMax?: number | undefined;
+  /** Members with the new consumer protocol share partitions. */
+  readonly hasConsumerGroups: boolean;
+  /** A share group works off `TOPIC`. */
+  readonly hasShareGroup: boolean;
   /** `TOPIC` has fewer writers and readers, and quiet stretches are shorter. */
   readonly isLight: boolean;
 }
@@ -86,6 +92,8 @@ const FIRST_SHORT = 20_000;
 const FIRST_WITH_TABLE = 30_000;
 /** Short lives in which compaction and transactions come independently. */
 const FIRST_WITH_TRANSACTIONS = 40_000;
+/** Short lives with a consumer group of the new protocol, a share group, or both. */
+const FIRST_WITH_GROUPS = 50_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 
 /** `kinds`: those of which some are left out. */
@@ -100,9 +108,12 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     hasTable: false,
     hasCompaction: false,
     hasTransactions: false,
+    hasConsumerGroups: false,
+    hasShareGroup: false,
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withSickDisks(plan) : plan;
+  if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
   // Who is a majority changes all the time, and a damaged replica does not stay so.
@@ -143,13 +154,34 @@ function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   };
 }
 
+/** Of 20 seeds in a row, 8 have a consumer group, 8 a share group, and 4 both. The queue is checked against the whole log. */
+function withGroups(plan: SwarmPlan): SwarmPlan {
+  const kind = Math.floor(plan.seed / 4) % 5;
+  return {
+    ...plan,
+    ...{ isLight: true, hasTable: false, hasCompaction: false, retentionBytes: undefined },
+    ...{ hasConsumerGroups: kind % 2 === 0, hasShareGroup: kind % 2 === 1 || kind === 4 },
+  };
+}
+
+export function hasGroups({ hasConsumerGroups, hasShareGroup }: SwarmPlan): boolean {
+  return hasConsumerGroups || hasShareGroup;
+}
+
 function drawUsualPlan(
   seed: number,
   random: SimRandom,
   kinds: readonly string[],
 ): Omit<
   SwarmPlan,
-  'hasNewAddresses' | 'hasSickDisks' | 'hasTable' | 'hasCompaction' | 'hasTransactions' | 'isLight'
+  | 'hasNewAddresses'
+  | 'hasSickDisks'
+  | 'hasTable'
+  | 'hasCompaction'
+  | 'hasTransactions'
+  | 'hasConsumerGroups'
+  | 'hasShareGroup'
+  | 'isLight'
 > {
   const brokers = random.chance(0.25) ? (random.chance(0.3) ? 7 : 5) : 3;
   const missing = random.integer(0, 60) / 100;
@@ -224,6 +256,8 @@ export function showPlan(plan: SwarmPlan): string {
   if (plan.endsInBlackout) parts.push('blackout');
   if (plan.hasTable) parts.push(plan.hasCompaction ? 'compaction' : 'table');
   if (plan.hasTransactions) parts.push('transactions');
+  if (plan.hasConsumerGroups) parts.push('consumer-groups');
+  if (plan.hasShareGroup) parts.push('share-group');
   if (plan.abortedTransactionsMax !== undefined)
     parts.push(`aborted=${plan.abortedTransactionsMax}`);
   return parts.join(' ');

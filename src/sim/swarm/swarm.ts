@@ -15,10 +15,13 @@ import { SwarmChecks } from './checks.ts';
 import { startClients } from './clients.ts';
 import { inflictOne, USUAL_KINDS } from './faults.ts';
 import { Fleet, type BrokerStart } from './fleet.ts';
+import { groupSettings } from './group-settings.ts';
 import { healMajority } from './majority.ts';
 import { noChanges } from './member-changes.ts';
-import { drawPlan, PACES, showPlan, type SwarmPlan } from './plan.ts';
+import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './plan.ts';
 import { isRaftFrame } from './raft-frames.ts';
+import { checkQueue } from './shares/load.ts';
+import { createQueue } from './shares/queue.ts';
 import { noFaults, type FaultCounts, type SwarmSummary } from './summary.ts';
 import { compactionSettings, createCompacted } from './compacted-table.ts';
 import { createTable } from './tables.ts';
@@ -107,6 +110,7 @@ async function live(
   await clients;
   throwIfBroken(world);
   simulation.trace(CHECKS_BEGIN);
+  if (plan.hasShareGroup) await checkQueue(world);
   await checkAll(world);
   if (plan.endsInBlackout) {
     for (const id of world.fleet.ids) {
@@ -114,6 +118,7 @@ async function live(
     }
     world.fleet.startDown();
     recoveryMsMax = Math.max(recoveryMsMax, await awaitHealth(world));
+    if (plan.hasShareGroup) await checkQueue(world);
     await checkAll(world);
   }
   throwIfBroken(world);
@@ -186,6 +191,7 @@ async function begin(
       'group.min.session.timeout.ms': 500,
       ...(plan.hasCompaction ? compactionSettings(random) : {}),
       ...(plan.hasTransactions ? transactionSettings(random) : {}),
+      ...(hasGroups(plan) ? groupSettings(random) : {}),
     },
     hasDoors: plan.clients !== 'raw',
     limits: limitsOf(plan),
@@ -204,6 +210,7 @@ async function begin(
     simulation,
     fleet: new Fleet(simulation, cluster, (id) => startOf(checks, id, onBroken)),
     checks,
+    topicId: undefined,
     histories: [],
     table: undefined,
     ledgers: [],
@@ -219,10 +226,12 @@ async function begin(
   onBroken = (error) => noteBroken(world, error);
   for (const error of earlyBroken) onBroken(error);
   await awaitHealth(world);
-  world.histories = checks.makeHistories(await createTopic(world));
+  world.topicId = await createTopic(world);
+  world.histories = checks.makeHistories(world.topicId);
   if (plan.hasTable)
     world.table = await (plan.hasCompaction ? createCompacted(world) : createTable(world));
   if (plan.hasTransactions) await createTransactionTopics(world);
+  if (plan.hasShareGroup) await createQueue(world);
   return { world, resets: countResets(world) };
 }
 

@@ -1,5 +1,6 @@
 /** What the clients, the faults and the checks of one run share. */
 import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Fleet } from './fleet.ts';
 import { BrokenPromise } from '../checkers/checker.ts';
@@ -15,6 +16,8 @@ export interface SwarmWorld {
   readonly simulation: Simulation;
   readonly fleet: Fleet;
   readonly checks: SwarmChecks;
+  /** Of `TOPIC`, once it exists. */
+  topicId: Uuid | undefined;
   /** One history for each partition of `TOPIC`. */
   histories: readonly PartitionHistory[];
   /** The partition of `TABLE`, if there is one. */
