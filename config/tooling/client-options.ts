@@ -1,5 +1,5 @@
 /**
- * The tables of options in docs/client.md, made from the comments of the types, so that editors and the manual say the same.
+ * The tables of options in docs/client.md and docs/queues.md, made from the comments of the types, so that editors and the manual say the same.
  * `npx tsx config/tooling/generate-client-options.ts` writes them; a test compares.
  */
 import { readFileSync } from 'node:fs';
@@ -11,8 +11,12 @@ export interface ClientOption {
   readonly usual: string | undefined;
 }
 
+export const PAGES = ['docs/client.md', 'docs/queues.md'].map(
+  (name) => new URL(`../../${name}`, import.meta.url),
+);
+
 const TYPES = new URL('../../src/client/types/', import.meta.url);
-const FILES = ['config.ts', 'login.ts', 'producer.ts', 'consumer.ts', 'read.ts'];
+const FILES = ['config.ts', 'login.ts', 'producer.ts', 'consumer.ts', 'read.ts', 'share.ts'];
 /** What the comments of options say that stay out of the manual. */
 const UNLISTED = /\b(no effect|for simulations)\b/i;
 

@@ -16,7 +16,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
   let page: Page;
 
   beforeAll(async () => {
-    cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1 } });
+    cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1, jobs: 1 } });
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     page = await browser.newPage({ bypassCSP: true });
     // A page of the broker's own origin, as its console would be; its other pages run no scripts.
@@ -88,6 +88,34 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
       return [];
     }, cluster.urls as string[]);
     expect(values).toEqual(['committed']);
+  });
+
+  it('works on a queue, with a retry and a dead letter', async () => {
+    const seen = await page.evaluate(async (brokers) => {
+      const kafka = new (globalThis as unknown as { flotilla: typeof Full }).flotilla.Kafka({
+        brokers,
+      });
+      const producer = kafka.producer();
+      await producer.connect();
+      const messages = [{ value: 'good '.repeat(99) }, { value: 'bad' }];
+      await producer.send({ topic: 'jobs', messages, compression: 1 });
+      await producer.disconnect();
+      const attempts: string[] = [];
+      const worker = kafka.shareConsumer({ groupId: 'tabs', retryDelay: () => 0 });
+      await worker.subscribe({ topics: ['jobs'] });
+      await worker.run(async ({ value, attempt, reject }) => {
+        attempts.push(`${String(value).split(' ')[0]} ${attempt}`);
+        if (String(value) !== 'bad') return;
+        if (attempt === 1) throw new Error('once more');
+        await reject('never');
+      });
+      for await (const { value } of kafka.read('dlq.tabs')) {
+        await worker.stop();
+        return { attempts, letter: String(value) };
+      }
+      return undefined;
+    }, cluster.urls as string[]);
+    expect(seen).toEqual({ attempts: ['good 1', 'bad 1', 'bad 2'], letter: 'bad' });
   });
 
   it('produces and reads over one connection with the core build', async () => {

@@ -37,6 +37,7 @@ import type { Acl } from '../../src/model/acl.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId, uuid } from '../../src/model/ids.ts';
 import { REQUEST_KINDS, type RequestKind } from '../../src/protocol/client-frame.ts';
+import type { ShareRequestKind } from '../../src/share/requests.ts';
 import { oneRecord } from './one-record.ts';
 import {
   HIDDEN,
@@ -149,6 +150,34 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
 };
 
 /** The first view, or why there is none. */
+/** A release only gives back what the connection holds, so it needs no right. */
+const SHARE: Readonly<Record<Exclude<ShareRequestKind, 'release'>, Ask>> = {
+  heartbeat: (client, { group: groupId, topic }) =>
+    client.share({
+      ...{ kind: 'heartbeat' as const, groupId, memberId: 'm', memberEpoch: 0, topics: [topic] },
+      ...{ clientId: 'c', clientHost: '' },
+    }),
+  describe: (client, { group: groupId }) => client.share({ kind: 'describe', groupId }),
+  offsets: (client, { group: groupId }) => client.share({ kind: 'offsets', groupId }),
+  'set-offsets': (client, names) =>
+    client.share({
+      ...{ kind: 'set-offsets' as const, groupId: names.group },
+      partitions: [{ ...partitionOf(names), offset: 0 }],
+    }),
+  'delete-offsets': (client, { group: groupId, topic }) =>
+    client.share({ kind: 'delete-offsets', groupId, topics: [topic] }),
+  fetch: (client, { group: groupId, topic }) =>
+    client.share({
+      ...{ kind: 'fetch' as const, groupId, memberId: 'm', topics: [topic] },
+      ...{ recordsMax: 1, bytesMax: 1, waitMsMax: 30_000 },
+    }),
+  acknowledge: (client, names) =>
+    client.share({
+      ...{ kind: 'acknowledge' as const, groupId: names.group, memberId: 'm' },
+      partitions: [{ ...partitionOf(names), acknowledgements: [] }],
+    }),
+};
+
 function viewOf(client: FlotillaConnection, path: string): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const watch = client.watch({
@@ -263,7 +292,7 @@ const FRAMES: Readonly<
     outcome: ON_GROUP,
   },
   group: { asks: Object.values(GROUP), outcome: ON_GROUP },
-  share: { asks: [], outcome: ON_GROUP },
+  share: { asks: Object.values(SHARE), outcome: ON_GROUP },
   // Most are about the cluster; a history is about a topic or a group.
   administer: { asks: Object.values(CLUSTER), outcome: 'AUTHORIZATION_FAILED' },
 };

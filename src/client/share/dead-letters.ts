@@ -6,6 +6,7 @@ import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../err
 import type { MemberContext } from './context.ts';
 
 const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
+const ISOLATION = 'share.isolation.level';
 const TOPIC_NAME_LENGTH_MAX = 249;
 const TOPIC_CONFIGS = [
   { name: 'errors.deadletterqueue.group.enable', value: 'true' },
@@ -25,9 +26,24 @@ export async function setUpDeadLetters(context: MemberContext): Promise<void> {
     );
   }
   if (topic === present) return;
-  await explained(groupId, `create the topic ${topic}`, createIfMissing(context, topic));
-  const configs = { [TOPIC_NAME]: topic, 'errors.deadletterqueue.copy.record.enable': 'true' };
-  await explained(groupId, 'change its configs', changeGroupConfigs(cluster, groupId, configs));
+  const hasIsolation = entries.some(({ name, source }) => name === ISOLATION && source === 'group');
+  const configs = {
+    // Like every reader of this client, a new queue should not see aborted transactions.
+    ...(present === undefined && !hasIsolation && { [ISOLATION]: 'read_committed' }),
+    [TOPIC_NAME]: topic,
+    'errors.deadletterqueue.copy.record.enable': 'true',
+  };
+  const change = () => changeGroupConfigs(cluster, groupId, configs);
+  // The configs come first, so that a missing right or a forbidden name leaves no topic behind.
+  if (await explained(groupId, 'change its configs', lacksTopic(change()))) {
+    const wanted = [{ topic, numPartitions: 1, configEntries: TOPIC_CONFIGS }];
+    await explained(
+      groupId,
+      `create the topic ${topic}`,
+      createTopics(cluster, { topics: wanted, waitForLeaders: false }),
+    );
+    await explained(groupId, 'change its configs', change());
+  }
   logger.info('The group has a topic for dead letters now', { groupId, topic });
 }
 
@@ -35,14 +51,14 @@ function usualTopicOf(groupId: string): string {
   return `dlq.${groupId.replace(/[^\w.-]/g, '_')}`.slice(0, TOPIC_NAME_LENGTH_MAX);
 }
 
-/** A topic that is there needs no right to create it. */
-async function createIfMissing({ cluster }: MemberContext, topic: string): Promise<void> {
+/** Kafka has one error code for all faults of a config, so only the text tells this one from the others. */
+async function lacksTopic(change: Promise<void>): Promise<boolean> {
   try {
-    await cluster.topics.renewed(topic);
+    await change;
+    return false;
   } catch (error) {
-    if (typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
-    const wanted = { topic, numPartitions: 1, configEntries: TOPIC_CONFIGS };
-    await createTopics(cluster, { topics: [wanted] });
+    if (typeOf(error) === 'INVALID_CONFIG' && /There is no topic/.test(String(error))) return true;
+    throw error;
   }
 }
 

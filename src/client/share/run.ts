@@ -4,6 +4,7 @@ import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSError } from '../errors.ts';
 import type { FlotillaConnection } from '../open-connection.ts';
 import { isRetriable } from '../retry.ts';
+import { askShare } from './ask.ts';
 import { type MemberContext, pauseMs } from './context.ts';
 import { setUpDeadLetters } from './dead-letters.ts';
 import { type Delivery, retryOf } from './delivery.ts';
@@ -56,6 +57,21 @@ export class ShareRun {
       connected: (connection) => this.connected(connection),
       refused: (error) => this.refused(error),
     });
+    if (!this.context.fromBeginning && this.taker.demand > 0) await this.untilBegun();
+  }
+
+  /** The first fetch fixes where a partition ends. A job that is sent after the start must lie behind that. */
+  private async untilBegun(): Promise<void> {
+    const { cluster, groupId, topics, platform } = this.context;
+    const deadlineMs = platform.clock.monotonic() + cluster.options.requestTimeoutMs;
+    for (let looks = 1; !this.isStopping && platform.clock.monotonic() < deadlineMs; looks += 1) {
+      const { partitions } = await cluster.request('DescribeShareGroupOffsets', (broker) =>
+        askShare<'offsets'>(broker, { kind: 'offsets', groupId }),
+      );
+      const own = partitions.filter(({ topic }) => topics.includes(topic));
+      if (own.every(({ startOffset }) => startOffset !== undefined)) return;
+      await this.until(() => this.isStopping, pauseMs(looks));
+    }
   }
 
   /** There may be room for more records. Handlers that end together share a fetch. */

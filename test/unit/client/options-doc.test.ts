@@ -1,19 +1,21 @@
-// Goal: docs/client.md and the types say which defaults the client has. Method: make the tables anew and compare; compare the
+// Goal: the manual and the types say which defaults the client has. Method: make the tables anew and compare; compare the
 // defaults that the comments name with the settings of a client without options.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { optionsOf, withOptions } from '../../../config/tooling/client-options.ts';
+import { optionsOf, PAGES, withOptions } from '../../../config/tooling/client-options.ts';
 import { createConsumerContext } from '../../../src/client/consumer/consumer-context.ts';
 import type { ClientContext } from '../../../src/client/context.ts';
 import { KafkaCore } from '../../../src/client/kafka-core.ts';
 import { nodePlatform } from '../../../src/client/node/node-platform.ts';
 import { producerSettings } from '../../../src/client/producer/producer-settings.ts';
+import { shareSettings } from '../../../src/client/share/consumer.ts';
 
 const STALE = 'run: npx tsx config/tooling/generate-client-options.ts';
 
 it('the tables of options are up to date', () => {
-  const page = readFileSync(new URL('../../../docs/client.md', import.meta.url), 'utf8');
-  expect(page, STALE).toBe(withOptions(page));
+  for (const page of PAGES.map((url) => readFileSync(url, 'utf8'))) {
+    expect(page, STALE).toBe(withOptions(page));
+  }
 });
 
 it('the defaults in the tables are those of a client without options', () => {
@@ -21,6 +23,7 @@ it('the defaults in the tables are those of a client without options', () => {
   const { settings } = createConsumerContext(context, {});
   expect(checked('ConsumerConfig', settings)).toContain('sessionTimeout');
   expect(checked('ProducerConfig', producerSettings({}, {}))).toContain('deliveryTimeoutMs');
+  expect(checked('ShareConsumerConfig', shareSettings({ groupId: 'g' }))).toHaveLength(3);
   const { connectionTimeoutMs: connectionTimeout, requestTimeoutMs: requestTimeout } = context;
   expect(checked('KafkaConfig', { connectionTimeout, requestTimeout })).toHaveLength(2);
 });

@@ -2,12 +2,15 @@
 import type { ClientContext } from '../../../../src/client/context.ts';
 import { createConsumer } from '../../../../src/client/consumer/index.ts';
 import { createLogger } from '../../../../src/client/logger.ts';
+import { createShareConsumer } from '../../../../src/client/share/consumer.ts';
 import type {
   Consumer,
   ConsumerConfig,
   ConsumerPayloads,
   ConsumerRunConfig,
   KafkaMessage,
+  ShareConsumer,
+  ShareConsumerConfig,
 } from '../../../../src/client/types.ts';
 import { Session } from '../../../../src/gateway/ws/session.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
@@ -52,6 +55,10 @@ export class ConsumerWorld {
     const consumer = createConsumer(this.context(name), { heartbeatInterval: 1000, ...config });
     this.consumers.set(consumer, name);
     return consumer;
+  }
+
+  shareConsumer(config: ShareConsumerConfig): ShareConsumer {
+    return createShareConsumer(this.context('worker'), config);
   }
 
   /** Connected, subscribed to `t` from its beginning, and running; resolves when it has its partitions. */

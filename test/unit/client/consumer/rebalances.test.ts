@@ -25,6 +25,18 @@ function collecting(seen: string[]) {
 }
 
 describe('a consumer', () => {
+  it('that wants the new protocol uses the classic one until the cluster has it', async () => {
+    await worldWith(2);
+    world.broker.intercept = ({ kind }) => {
+      if (kind === 'consumer-heartbeat') throw new BrokerError('UNSUPPORTED_VERSION');
+    };
+    const seen: string[] = [];
+    const config = { groupId: GROUP, groupProtocol: 'consumer' } as const;
+    await world.running({ eachMessage: collecting(seen) }, config);
+    expect([world.broker.count('consumer-heartbeat'), world.broker.count('sync')]).toEqual([1, 1]);
+    await world.until(() => world.broker.committed(GROUP, 't') === 2);
+  });
+
   it('goes on when a broker lost the one to which it had forwarded the subscription', async () => {
     await worldWith(2);
     const { api } = world.broker;

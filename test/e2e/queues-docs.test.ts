@@ -1,0 +1,72 @@
+// Goal: the programs of docs/queues.md do what the page says. Method: as they stand there, as processes, on a test cluster.
+import { outputFileSync, removeSync } from 'fs-extra/esm';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { startCluster } from '../../src/testing/index.ts';
+import { Program } from '../kafka-apps/program.ts';
+import { ROOT } from '../support/built-command.ts';
+import { projectDirectory } from '../support/project-directory.ts';
+
+const PATIENCE = { timeout: 60_000, interval: 50 };
+const TEST_MS_MAX = 120_000;
+let cluster: Awaited<ReturnType<typeof startCluster>>;
+let directory: string;
+
+beforeAll(async () => {
+  directory = await projectDirectory();
+  cluster = await startCluster();
+  const page = readFileSync(join(ROOT, 'docs/queues.md'), 'utf8');
+  for (const [, name, code] of page.matchAll(/```js\n\/\/ (\S+)\n([^]*?)```/g)) {
+    outputFileSync(join(directory, name!), code!.replace('ws://127.0.0.1:8081', cluster.url));
+  }
+}, TEST_MS_MAX);
+afterAll(async () => {
+  await cluster?.[Symbol.asyncDispose]();
+  removeSync(directory);
+});
+
+function start(name: string, lines: string[]): Program {
+  const program = new Program([process.execPath, join(directory, name)], join(directory, 'log'));
+  program.onLine((line) => lines.push(line));
+  return program;
+}
+
+it(
+  'sends one mail at once and one later, keeps the third as a dead letter, and ends at Ctrl-C',
+  async () => {
+    const lines: string[] = [];
+    await using mails = start('mails.mjs', lines);
+    const sent = ['sent to ann@example.org at attempt 1', 'sent to full@example.org at attempt 2'];
+    await vi.waitFor(() => expect(lines).toEqual(sent), PATIENCE);
+    await mails.interrupt();
+    for await (const _ of cluster.kafka().read('dlq.mailer')) break;
+    const letters: string[] = [];
+    await using reader = start('dead-letters.mjs', letters);
+    await reader.finish();
+    expect(letters).toEqual([expect.stringMatching(/^nobody: .*This is no address\./)]);
+  },
+  TEST_MS_MAX,
+);
+
+it(
+  'books orders in a loop, which ends at Ctrl-C',
+  async () => {
+    await using producer = cluster.kafka().producer();
+    await producer.connect();
+    await producer.send({ topic: 'orders', messages: [{ value: 'tea' }, { value: 'cake' }] });
+    const lines: string[] = [];
+    await using orders = start('orders.mjs', lines);
+    await vi.waitFor(
+      () => expect(lines.toSorted()).toEqual(['booked cake', 'booked tea']),
+      PATIENCE,
+    );
+    await orders.interrupt();
+    await using admin = cluster.kafka().admin();
+    await admin.connect();
+    const [offsets] = await admin.fetchShareGroupOffsets({ groupId: 'bookkeeping' });
+    expect(offsets!.partitions.filter(({ lag }) => lag !== 0)).toEqual([]);
+    expect((await admin.describeShareGroup('bookkeeping')).state).toBe('Empty');
+  },
+  TEST_MS_MAX,
+);

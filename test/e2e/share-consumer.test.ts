@@ -1,0 +1,61 @@
+// Goal: what a share consumer does where simulated doors differ from real ones: planned stops, and permissions. Method: real
+// brokers in this process.
+import { expect, it, vi } from 'vitest';
+import { createAcls } from '../../src/broker/operations.ts';
+import { deferred } from '../../src/client/deferred.ts';
+import type { BrokerSlot } from '../../src/testing/broker-slot.ts';
+import { startCluster } from '../../src/testing/index.ts';
+import { acl } from '../unit/broker/acl/acls.ts';
+
+const PATIENCE = { timeout: 50_000, interval: 20 };
+
+it('finishes its jobs at a broker that stops, which waits for that and no longer', async () => {
+  // Longer than the test may take.
+  const config = { 'websocket.drain.ms': 60_000 };
+  await using cluster = await startCluster({ topics: { jobs: 1 }, config });
+  const producer = cluster.kafka().producer();
+  await producer.connect();
+  await producer.send({ topic: 'jobs', messages: [{ value: 'a' }, { value: 'b' }] });
+  await producer.disconnect();
+  const other = ((await cluster.leaderOf('jobs')) % 3) + 1;
+  const kafka = cluster.kafka({ brokers: [cluster.urls[other - 1]!], logLevel: 0 });
+  await using worker = kafka.shareConsumer({ groupId: 'workers' });
+  await worker.subscribe({ topics: ['jobs'] });
+  const moved = deferred<void>();
+  const outcomes: Promise<boolean>[] = [];
+  await worker.run(({ ack }) => (outcomes[outcomes.length] = moved.promise.then(ack)));
+  await vi.waitFor(() => expect(outcomes).toHaveLength(2), PATIENCE);
+  const statuses = worker.status();
+  await statuses.next();
+  const stopped = cluster.stop(other);
+  for await (const { kind } of statuses) if (kind === 'connected') break;
+  moved.resolve();
+  await stopped;
+  expect(await Promise.all(outcomes)).toEqual([true, true]);
+}, 55_000);
+
+it('names each right that dead letters need, and works without them if told so', async () => {
+  const config = { 'anonymous.access': 'acl' };
+  await using cluster = await startCluster({ brokers: 1, topics: { jobs: 1 }, config });
+  // Asked directly, the broker does everything.
+  const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
+  const allow = (what: string) => broker.ask(createAcls, [acl(`allow User:ANONYMOUS ${what}`)]);
+  const start = async (options = {}): Promise<void> => {
+    await using worker = cluster.kafka().shareConsumer({ groupId: 'workers', ...options });
+    await worker.subscribe({ topics: ['jobs'] });
+    await worker.run(() => undefined);
+  };
+  await allow('read topic jobs');
+  await expect(start()).rejects.toMatchObject({ type: 'GROUP_AUTHORIZATION_FAILED' });
+  await allow('read group workers');
+  await start({ deadLetterTopic: false });
+  for (const [step, right] of [
+    ['read its configs', 'describe-configs group workers'],
+    ['change its configs', 'alter-configs group workers'],
+    ['create the topic dlq.workers', 'create topic dlq.workers'],
+  ] as const) {
+    await expect(start()).rejects.toThrow(new RegExp(`must ${step}.*deadLetterTopic: false`));
+    await allow(right);
+  }
+  await start();
+});

@@ -1,0 +1,79 @@
+/** Queues in virtual time: whole simulated brokers, and the client as applications have it. */
+import type { Kafka } from '../../src/client/kafka.ts';
+import type { Admin, ShareConsumer, ShareConsumerConfig } from '../../src/client/types.ts';
+import type { Connection } from '../../src/platform/network.ts';
+import { simulate } from '../../src/testing/index.ts';
+import type { SimulateOptions } from '../../src/testing/simulate.ts';
+import type { SimulatedCluster } from '../../src/testing/simulated-cluster.ts';
+import type { ClientContext } from '../../src/client/context.ts';
+
+export const QUEUE = { groupId: 'workers', topic: 'jobs', deadLetters: 'dlq.workers' };
+
+export class QueueWorld {
+  readonly cluster: SimulatedCluster;
+  readonly kafka: Kafka;
+  readonly admin: Admin;
+
+  constructor(cluster: SimulatedCluster) {
+    this.cluster = cluster;
+    this.kafka = cluster.kafka({ retry: { retries: 20 } });
+    this.admin = this.kafka.admin();
+  }
+
+  async send(...values: (string | number)[]): Promise<void> {
+    await using producer = this.kafka.producer();
+    await producer.connect();
+    const messages = values.map((value) => ({ value: String(value) }));
+    await producer.send({ topic: QUEUE.topic, messages });
+  }
+
+  /** Subscribed, and not running yet. `sockets` gets its connections; `brokers` are those that it knows at first. */
+  async worker(
+    config: Partial<ShareConsumerConfig> = {},
+    { sockets, brokers }: { sockets?: Connection[]; brokers?: readonly number[] } = {},
+  ): Promise<ShareConsumer> {
+    const { platform } = (this.kafka as unknown as { context: ClientContext }).context;
+    const kafka = this.cluster.kafka({
+      retry: { retries: 20 },
+      ...(brokers && { brokers: brokers.map((id) => this.cluster.urls[id - 1]!) }),
+      createSocket: async (url, signal) => {
+        const socket = await platform.createSocket(url, signal);
+        sockets?.push(socket);
+        return socket;
+      },
+    });
+    const worker = kafka.shareConsumer({ groupId: QUEUE.groupId, ...config });
+    await worker.subscribe({ topics: [QUEUE.topic] });
+    return worker;
+  }
+
+  /** Until every job is done or a dead letter. */
+  async drained(withinMax: `${number}s` = '60s'): Promise<void> {
+    await this.cluster.until(async () => {
+      // Each question costs real time.
+      await this.cluster.sleep(200);
+      const topics = await this.admin.fetchShareGroupOffsets(QUEUE);
+      return topics[0]?.partitions.every(({ lag }) => lag === 0) === true;
+    }, withinMax);
+  }
+
+  async deadLetters(topic = QUEUE.deadLetters): Promise<{ value: string; reason: string }[]> {
+    const letters = [];
+    for await (const { value, headers } of this.kafka.read(topic, { until: 'now' })) {
+      letters.push({ value: String(value), reason: String(headers['__dlq.errors.message']) });
+    }
+    return letters;
+  }
+}
+
+export function withQueue(
+  test: (world: QueueWorld) => Promise<void>,
+  { partitions = 1, ...options }: SimulateOptions & { partitions?: number } = {},
+): Promise<void> {
+  const usual = { brokers: 1, seed: 1, topics: { [QUEUE.topic]: partitions } };
+  return simulate({ ...usual, ...options }, async (cluster) => {
+    const world = new QueueWorld(cluster);
+    await world.admin.connect();
+    await test(world);
+  });
+}

@@ -1,0 +1,123 @@
+// A share consumer copes with answers that a healthy broker seldom gives. Method: the real client and door in virtual time, and a
+// broker that answers as the test says.
+import { beforeEach, expect, it } from 'vitest';
+import type { ShareConsumer, SharedMessage } from '../../../../src/client/types.ts';
+import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
+import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
+import type {
+  Acknowledgement,
+  FetchedPartition,
+  ShareRequest,
+} from '../../../../src/share/requests.ts';
+import { ConsumerWorld } from '../consumer/consumer-world.ts';
+
+const PLACE = { topic: 't', partition: 0 };
+
+let world: ConsumerWorld;
+let fetches: (FetchedPartition | BrokerError)[];
+let stored: string[];
+let refuse: (ranges: readonly Acknowledgement[]) => ErrorName | undefined;
+
+function batchOf(count: number): Uint8Array {
+  const builder = new BatchBuilder();
+  const record = { key: null, value: new Uint8Array(1), headers: [], timestampMs: 0 };
+  for (let i = 0; i < count; i += 1) builder.append(record);
+  return builder.finish();
+}
+
+function acquire(firstOffset: number, lastOffset: number, batch = batchOf(8), attempt = 1): void {
+  fetches.push({ ...PLACE, batches: [batch], acquired: [{ firstOffset, lastOffset, attempt }] });
+}
+
+async function share(request: ShareRequest): Promise<object> {
+  const { kind } = request;
+  if (kind === 'heartbeat') return { kind, memberEpoch: 1, heartbeatIntervalMs: 5000 };
+  if (kind === 'fetch') {
+    if (fetches.length === 0) await new Promise<void>((resolve) => world.sim.after(100, resolve));
+    const next = fetches.shift();
+    if (next instanceof BrokerError) throw next;
+    return { kind, lockMs: request.lockMs, partitions: next ? [next] : [] };
+  }
+  if (kind !== 'acknowledge') return { kind };
+  const ranges = request.partitions[0]!.acknowledgements;
+  const name = refuse(ranges);
+  for (const { firstOffset, lastOffset, types } of name ? [] : ranges) {
+    for (let at = firstOffset; at <= lastOffset; at += 1) stored.push(`${at} ${types[0]}`);
+  }
+  return { kind, lockMs: 1, partitions: [{ ...PLACE, error: name && { name, message: name } }] };
+}
+
+async function running(handler: (job: SharedMessage) => unknown): Promise<ShareConsumer> {
+  const worker = world.shareConsumer({ groupId: 'g', deadLetterTopic: false });
+  await world.sim.run(worker.subscribe({ topics: ['t'] }));
+  await world.sim.run(worker.run(handler));
+  return worker;
+}
+
+beforeEach(async () => {
+  // A consumer could not load it in virtual time.
+  await import('../../../../src/client/share/index.ts');
+  [fetches, stored, refuse] = [[], [], () => undefined];
+  world = await ConsumerWorld.start();
+  world.broker.addTopic('t', 1);
+  Object.assign(world.broker.api, { share });
+});
+
+it('skips the records of a batch that it has not acquired, and calls missing ones a gap', async () => {
+  acquire(6, 9);
+  const worker = await running(() => undefined);
+  await world.until(() => stored.length === 4);
+  expect(stored.toSorted()).toEqual(['6 accept', '7 accept', '8 gap', '9 gap']);
+  await world.sim.run(worker.stop());
+  expect(world.timers.size).toBe(0);
+});
+
+it('gives back the records of a batch that it cannot read', async () => {
+  const damaged = batchOf(2);
+  damaged[damaged.length - 2]! ^= 1;
+  acquire(0, 1, damaged);
+  await running(() => expect.unreachable());
+  await world.until(() => stored.length === 2);
+  expect(stored).toEqual(['0 release', '1 release']);
+  expect(world.logs.join()).toContain('its checksum is wrong');
+});
+
+it('stores the other acknowledgements of a partition when one lock is lost', async () => {
+  acquire(0, 4);
+  refuse = (ranges) =>
+    ranges.some(({ firstOffset, lastOffset }) => firstOffset <= 3 && 3 <= lastOffset)
+      ? 'INVALID_RECORD_STATE'
+      : undefined;
+  const outcomes: Promise<boolean>[] = [];
+  await running(({ ack }) => outcomes.push(ack()));
+  await world.until(() => outcomes.length === 5);
+  expect(await world.sim.run(Promise.all(outcomes))).toEqual([true, true, true, false, true]);
+});
+
+it('repeats acknowledgements through an outage, and fetches only so much meanwhile', async () => {
+  for (let at = 0; at < 200; at += 10) acquire(at, at + 9, batchOf(200));
+  refuse = () => 'COORDINATOR_NOT_AVAILABLE';
+  let handled = 0;
+  await running(() => (handled += 1));
+  await world.sim.runFor(20_000);
+  expect(handled).toBeLessThanOrEqual(100);
+  refuse = () => undefined;
+  await world.until(() => stored.length === 200);
+});
+
+it('starts no second handler for a record that a new leader delivers again', async () => {
+  acquire(0, 0);
+  acquire(0, 0, batchOf(1), 2);
+  let handled = 0;
+  await running(() => ((handled += 1), new Promise<void>((done) => world.sim.after(1000, done))));
+  await world.sim.runFor(5000);
+  expect([handled, stored]).toEqual([1, ['0 accept']]);
+});
+
+it('reports a refused fetch, and goes on when it is allowed again', async () => {
+  fetches.push(new BrokerError('TOPIC_AUTHORIZATION_FAILED'));
+  acquire(0, 0);
+  await running(() => undefined);
+  await world.until(() => stored.length === 1);
+  expect(world.logs.filter((line) => line.includes('Cannot fetch records'))).toHaveLength(1);
+});

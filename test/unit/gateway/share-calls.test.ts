@@ -1,0 +1,75 @@
+// What the WebSocket door adds to requests about share groups. Method: a session with a recording connection, and a broker that
+// notes what it is asked.
+import { beforeEach, expect, it } from 'vitest';
+import type { ShareApi } from '../../../src/broker/api.ts';
+import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
+import { Session } from '../../../src/gateway/ws/session.ts';
+import { encodeRequest } from '../../../src/protocol/client-frame.ts';
+import { encodeShareRequest } from '../../../src/share/codec.ts';
+import type { ShareRequest } from '../../../src/share/requests.ts';
+import { brokerWith, recordingLogger } from './broker.ts';
+import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
+import { sessionModules } from './session-modules.ts';
+
+const MEMBER = { groupId: 'g', memberId: 'm' };
+const FETCH = { kind: 'fetch', ...MEMBER, topics: ['t'], recordsMax: 1, bytesMax: 9 } as const;
+const ACQUIRED = [{ firstOffset: 0, lastOffset: 0, attempt: 1 }];
+
+let connection: RecordingConnection;
+let session: Session;
+let calls: { request: ShareRequest; signal: AbortSignal | undefined }[];
+let lastId: number;
+
+/** A fetch that may wait never ends. */
+const share: ShareApi['share'] = (request: ShareRequest, options) => {
+  calls.push({ request, signal: options?.signal });
+  if (request.kind !== 'fetch') return Promise.resolve({ kind: 'release' } as never);
+  if (request.waitMsMax > 0) return new Promise(() => undefined);
+  const partitions = [{ topic: 't', partition: 0, batches: [], acquired: ACQUIRED }];
+  return Promise.resolve({ kind: 'fetch', lockMs: 1, partitions } as never);
+};
+
+async function ask(request: ShareRequest | Uint8Array): Promise<void> {
+  const bytes = request instanceof Uint8Array ? request : encodeShareRequest(request);
+  connection.deliver(encodeRequest((lastId += 1), { share: bytes }));
+  await settle();
+}
+
+beforeEach(async () => {
+  [connection, calls, lastId] = [new RecordingConnection(), [], 1];
+  const broker = Object.assign(brokerWith(), { share });
+  const limits = { fetchesInFlightMax: 2 };
+  const modules = sessionModules(broker, new ManualClock(), recordingLogger(), limits);
+  session = new Session(modules, connection);
+  connection.deliver(encodeRequest(1, { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } }));
+  await settle();
+  connection.take();
+});
+
+it('bounds fetches in size, time and number', async () => {
+  for (let i = 0; i < 3; i += 1) await ask({ ...FETCH, bytesMax: 2e9, waitMsMax: 2e9 });
+  const { fetchBytesMax: bytesMax, waitMsMax } = SESSION_LIMITS;
+  expect(calls).toMatchObject([{ request: { bytesMax, waitMsMax } }, {}]);
+  expect(connection.take()).toMatchObject([{ error: { name: 'THROTTLING_QUOTA_EXCEEDED' } }]);
+});
+
+it('says itself where a member is', async () => {
+  await ask({ kind: 'heartbeat', ...MEMBER, memberEpoch: 0, clientId: 'c', clientHost: 'a lie' });
+  expect(calls[0]!.request).toMatchObject({ clientHost: `/${connection.remote.host}` });
+});
+
+it('answers bytes that are no request with an error, and goes on', async () => {
+  for (const bytes of [[0xff], [0x0a, 0x01, 0x67]]) await ask(new Uint8Array(bytes));
+  await ask({ kind: 'release', ...MEMBER });
+  const outcomes = connection.take().map(({ error, response }) => error?.name ?? response);
+  expect(outcomes).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST', 'share']);
+});
+
+it('keeps the connection of a worker through a planned stop until it has released, then reports its end', async () => {
+  await ask({ ...FETCH, waitMsMax: 0 });
+  await ask({ ...FETCH, waitMsMax: 1000 });
+  session.drain(1000);
+  expect(calls.map(({ signal }) => signal?.aborted)).toEqual([false, false]);
+  await ask({ kind: 'release', ...MEMBER });
+  expect(calls.map(({ signal }) => signal?.aborted)).toEqual([true, true, true]);
+});
