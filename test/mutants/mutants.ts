@@ -3,6 +3,7 @@ import { COMPACTION_MUTANTS } from './compaction-mutants.ts';
 import { GROUP_MUTANTS } from './group-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
+import { SHARE_MUTANTS } from './share-mutants.ts';
 import { STORAGE_MUTANTS } from './storage-mutants.ts';
 import { TRANSACTION_MUTANTS } from './transaction-mutants.ts';
 
@@ -14,4 +15,5 @@ export const MUTANTS: Mutants = {
   ...GROUP_MUTANTS,
   ...COMPACTION_MUTANTS,
   ...TRANSACTION_MUTANTS,
+  ...SHARE_MUTANTS,
 };

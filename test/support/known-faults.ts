@@ -49,6 +49,11 @@ export const KNOWN_FAULTS = {
   'half-transaction': 'A part of a committed transaction is lost: a record or an offset.',
   'failed-producer': 'A transactional producer gets an error that it cannot handle.',
   'endless-id': 'A transactional id never expires.',
+  'lost-job': 'A record of a queue is neither done nor a dead letter.',
+  'stuck-job': 'A record of a queue is never delivered again, and never finished.',
+  'job-returns': 'A queue forgets an acknowledgement or a reset.',
+  'endless-job': 'The attempts of a record fall, so it may come for ever.',
+  'innocent-dead-letter': 'A record is given up for the fault of another one.',
 } as const;
 
 export type KnownFault = keyof typeof KNOWN_FAULTS;

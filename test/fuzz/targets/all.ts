@@ -15,6 +15,7 @@ import { loginHeaders, tokenGrants, wsStranger } from './logins.ts';
 import { kafkaStranger, saslMessages } from './sasl.ts';
 import { logRecovery, peersFile } from './log.ts';
 import { schemaValue } from './schema-values.ts';
+import { shareRequest, shareResponse, shareSnapshot, shareState } from './shares.ts';
 import { peerFrame, peerHello } from './peer.ts';
 import {
   groupRequest,
@@ -76,6 +77,10 @@ export const TARGETS: readonly Target[] = [
   transactionResponse,
   transactionSnapshot,
   transactionMarker,
+  shareRequest,
+  shareResponse,
+  shareState,
+  shareSnapshot,
   logFiles,
   indexFiles,
   journalFile,

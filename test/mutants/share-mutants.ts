@@ -1,0 +1,155 @@
+/** Bugs of share groups. Most of them were in Kafka. */
+import type { Finder, Mutants } from './mutant.ts';
+
+const tests = (file: string, title: string): Finder => ({ kind: 'tests', file, title });
+const traps = (title: string): Finder => tests('sim/share-traps.test.ts', title);
+const delivery = (title: string): Finder => tests('sim/share-delivery.test.ts', title);
+/** It begins with the first seed that has a share group. */
+const SWARM: Finder = { kind: 'swarm', firstSeed: 50_004, seedsMax: 100 };
+
+export const SHARE_MUTANTS: Mutants = {
+  'poison-takes-others': {
+    what: 'a record that kills its consumer comes with others until their attempts are used up',
+    faults: ['innocent-dead-letter'],
+    edits: [
+      {
+        file: 'share/portion.ts',
+        search: 'if (attempts > 0 && attempts + 1 >= attemptsMax) return 1;',
+        replace: '',
+      },
+    ],
+    finders: [traps('kills its consumer')],
+  },
+  'closing-lowers-attempts': {
+    what: 'an attempt does not count if the connection of its member ends',
+    faults: ['endless-job'],
+    edits: [
+      {
+        file: 'share/delivery.ts',
+        search: "entry.silence = 'connection';",
+        replace: 'entry.attempts -= 1;',
+      },
+    ],
+    finders: [delivery('come again after')],
+  },
+  'retry-before-stored': {
+    what: 'a released record comes again before its attempt is stored',
+    faults: ['endless-job'],
+    edits: [
+      {
+        file: 'share/delivery.ts',
+        search: 'this.available) if (pair[1].changedIn <= this.storedVersion) yield',
+        replace: 'this.available) yield',
+      },
+    ],
+    finders: [traps('only when it is stored')],
+  },
+  'compacted-job-stays': {
+    what: 'a record that compaction has removed stays unfinished',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'broker/share/acquire.ts',
+        search: '!== offset) delivery.finish(offset);',
+        replace: '!== offset) continue;',
+      },
+    ],
+    finders: [traps('compaction has removed')],
+  },
+  'stored-ranges-overlap': {
+    what: 'the stored state joins unfinished records across finished ones',
+    faults: ['job-returns'],
+    edits: [
+      {
+        file: 'share/delivery.ts',
+        search: 'last?.lastOffset === offset - 1 &&',
+        replace: 'last !== undefined &&',
+      },
+    ],
+    finders: [tests('unit/share/delivery.test.ts', 'one state for each offset'), SWARM],
+  },
+  'deleted-job-refused': {
+    what: 'acknowledgements below the start of the log are not ignored',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'share/delivery.ts',
+        search: 'Math.max(one.firstOffset, this.logStart)',
+        replace: 'one.firstOffset',
+      },
+    ],
+    finders: [traps('deleted records')],
+  },
+  'added-partition-at-end': {
+    what: 'a share group begins an added partition at its end',
+    faults: ['lost-job'],
+    edits: [
+      {
+        file: 'group/share/positions.ts',
+        search: "id.partition >= topic.oldPartitions ? 'start' : wished",
+        replace: 'wished',
+      },
+    ],
+    finders: [delivery('younger than its subscription')],
+  },
+  'latest-found-twice': {
+    what: 'the leader does not store where the group began',
+    faults: ['lost-job'],
+    edits: [
+      {
+        file: 'broker/share/share-partition.ts',
+        search: 'if (begun.isNew) delivery.version += 1;',
+        replace: '',
+      },
+    ],
+    finders: [traps('the end of the log again')],
+  },
+  'reset-undone': {
+    what: 'the coordinator takes a write with any token',
+    faults: ['job-returns'],
+    edits: [
+      {
+        file: 'group/share/positions.ts',
+        search: "token === '' || stored?.token !== token",
+        replace: 'stored === undefined',
+      },
+    ],
+    finders: [traps('does not undo a reset')],
+  },
+  'early-acknowledgement': {
+    what: 'the leader confirms an acknowledgement before it is stored',
+    faults: ['job-returns'],
+    edits: [
+      {
+        file: 'broker/share/share-partition.ts',
+        search: 'if (version === before) return;',
+        replace: 'if (version >= before) return;',
+      },
+    ],
+    finders: [traps('only when it is stored'), SWARM],
+  },
+  'lost-broker-holds': {
+    what: 'a leader keeps the locks of members whose broker is lost',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'broker/share/host-shares.ts',
+        search: 'one !== self && !host.peers.isConnected(one)',
+        replace: 'one < 0',
+      },
+    ],
+    finders: [traps('a broker that it has lost'), SWARM],
+  },
+  'letter-not-awaited': {
+    what: 'a record is finished although its dead letter failed',
+    faults: ['lost-job'],
+    edits: [
+      {
+        file: 'broker/share/dead-letters.ts',
+        search: 'await source.post(destination.topic, builder.finish());',
+        replace: 'await source.post(destination.topic, builder.finish()).catch(() => undefined);',
+      },
+    ],
+    finders: [delivery('cannot be written'), SWARM],
+  },
+};
