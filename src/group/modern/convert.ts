@@ -42,8 +42,15 @@ export function upgrade(turn: Turn, home: Group, instanceId: string | undefined)
     addMember(turn, group, member);
     group.wakeBy(member.deadlineMs);
   }
-  // The first targets come from what the members have, however the newcomer fares.
-  if (members.length > 0) raiseEpoch(turn, group, 'the group changes to the new consumer protocol');
+  // Not every partition has an owner yet, also if the newcomer only replaces a static member.
+  group.lookBy(turn.nowMs);
+  if (members.length > 0) {
+    turn.note({
+      kind: 'rebalance-began',
+      groupId: home.id,
+      reason: 'the group changes to the new consumer protocol',
+    });
+  }
   return group;
 }
 

@@ -1,0 +1,245 @@
+import { describe, expect, test } from 'vitest';
+import { bytesOf, SECOND, stableGroup, TestMember } from '../rig.ts';
+import {
+  classicAssignment,
+  ClassicConsumer,
+  classicGroup,
+  Consumer,
+  consumers,
+  ModernRig,
+  settle,
+  show,
+  wordFor,
+} from './rig.ts';
+
+const ALL = ['t/0', 't/1', 't/2', 't/3', 't/4', 't/5'];
+const HALVES = [
+  [0, 1, 2],
+  [3, 4, 5],
+];
+
+/** Two classic members in generation 2. */
+function classic() {
+  const rig = new ModernRig(6);
+  const [x, y] = classicGroup(rig, HALVES) as [ClassicConsumer, ClassicConsumer];
+  return { rig, x, y, a: new Consumer(rig, 'a') };
+}
+
+function mixed() {
+  const stage = classic();
+  settle(stage.a, stage.x, stage.y);
+  return stage;
+}
+
+describe('to the new protocol', () => {
+  test('classic members keep their partitions and offsets, and give up only what moves', () => {
+    const { rig, x, y, a } = classic();
+    x.commit(5);
+    expect(a.beat()).toMatchObject({ memberEpoch: 3, assignment: [] });
+    expect([rig.type, rig.image.generation('g'), rig.committed()]).toEqual([
+      'consumer',
+      undefined,
+      5,
+    ]);
+    rig.failOver();
+    expect(x.heartbeat()).toBe('REBALANCE_IN_PROGRESS');
+    expect(wordFor(x.commit(6))).toBe('ok');
+    expect(x.join()).toMatchObject({
+      generationId: 3,
+      leader: '',
+      members: [],
+      protocolName: 'range',
+    });
+    x.fetchAssignment();
+    expect(settle(a, x, y)).toEqual([
+      ['t/2', 't/5'],
+      ['t/0', 't/1'],
+      ['t/3', 't/4'],
+    ]);
+    expect(rig.state()).toBe('Stable 3');
+    expect(rig.describe().members.map(({ details }) => details!.isClassic)).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  test('a cooperative member has a partition until a join no longer names it', () => {
+    const { x, a } = classic();
+    x.isCooperative = true;
+    a.beat();
+    x.beat();
+    expect([x.generationId, x.owned, settle(a)]).toEqual([2, ['t/0', 't/1'], [[]]]);
+    x.beat();
+    expect([x.generationId, settle(a)]).toEqual([3, [['t/2']]]);
+  });
+
+  test('while joins wait, they are refused, and a member without an id is forgotten', () => {
+    const { rig, x, y, a } = classic();
+    const z = new ClassicConsumer(rig);
+    const tokens = [z.startJoin(), x.startJoin()];
+    a.beat();
+    expect(tokens.map((token) => rig.answers.get(token))).toEqual([
+      'REBALANCE_IN_PROGRESS',
+      'REBALANCE_IN_PROGRESS',
+    ]);
+    expect(settle(a, x, y, z).flat().toSorted()).toEqual(ALL);
+    expect(rig.describe().members).toHaveLength(4);
+  });
+
+  test('between join and sync nobody has an assignment, but cooperative members still read', () => {
+    const { rig, x, y, a } = classic();
+    x.isCooperative = true;
+    const tokens = [x.startJoin(), y.startJoin()];
+    for (const [at, member] of [x, y].entries()) member.joined(tokens[at]!);
+    const waiting = y.startSync();
+    expect(wordFor(a.beat())).toBe('ok');
+    expect(rig.answers.get(waiting)).toBe('REBALANCE_IN_PROGRESS');
+    expect(a.owned.filter((one) => x.owned.includes(one))).toEqual([]);
+    expect(show(rig.describe().members[0]!.details!.assigned)).toEqual(['t/0', 't/1', 't/2']);
+    expect(settle(a, x, y).flat().toSorted()).toEqual(ALL);
+  });
+
+  test('during the first rebalance of a group', () => {
+    const rig = new ModernRig(6, { initialRebalanceDelayMs: 3 * SECOND });
+    const x = new ClassicConsumer(rig);
+    x.join({ requiresKnownMemberId: true });
+    x.startJoin();
+    expect(settle(new Consumer(rig, 'a'), x).map(({ length }) => length)).toEqual([3, 3]);
+  });
+
+  test('static members switch one by one, although their classic selves never leave', () => {
+    const rig = new ModernRig(6);
+    const [x, y] = classicGroup(rig, HALVES, (at) => ({ groupInstanceId: `i${at}` }));
+    const next = [0, 1].map((at) => new Consumer(rig, `m${at}`, { groupInstanceId: `i${at}` }));
+    expect(settle(next[0]!, y!)).toEqual([ALL.slice(0, 3), ALL.slice(3)]);
+    expect(x!.heartbeat()).toBe('FENCED_INSTANCE_ID');
+    expect(settle(...next)).toEqual([ALL.slice(0, 3), ALL.slice(3)]);
+  });
+
+  test.each<[string, (rig: ModernRig) => unknown]>([
+    [
+      'the policy',
+      (rig) => [classicGroup(rig, HALVES), (rig.cluster.migrationPolicy = 'downgrade')],
+    ],
+    ['the protocol type', (rig) => new TestMember(rig).join({ protocolType: 'connect' })],
+    ['an assignment that is none', (rig) => stableGroup(rig, 1)],
+    [
+      'user data',
+      (rig) => {
+        const x = new ClassicConsumer(rig);
+        x.fetchAssignment([
+          { memberId: x.join().memberId, assignment: classicAssignment([0], Uint8Array.of(1)) },
+        ]);
+      },
+    ],
+    [
+      'the size',
+      (rig) => {
+        const x = new ClassicConsumer(rig);
+        x.join({
+          protocols: [
+            ...x.joinRequest().protocols,
+            { name: 'large', metadata: new Uint8Array(60_000) },
+          ],
+        });
+      },
+    ],
+  ])('%s can forbid it, and then nothing changes', (_, prepare) => {
+    const rig = new ModernRig(6, { batchBytesMax: 200_000 });
+    prepare(rig);
+    const before = [rig.log.length, rig.describe()];
+    expect(new Consumer(rig, 'a').beat()).toBe('GROUP_ID_NOT_FOUND');
+    expect([rig.log.length, rig.describe()]).toEqual(before);
+  });
+});
+
+describe('a classic member of a consumer group', () => {
+  test('gets its id first, and must be a consumer', () => {
+    const rig = new ModernRig(6);
+    const [a, x] = [consumers(rig, 1)[0]!, new ClassicConsumer(rig)];
+    expect(rig.ask(x.joinRequest({ protocolType: 'connect' }))).toBe('INCONSISTENT_GROUP_PROTOCOL');
+    expect(rig.ask(x.joinRequest({ protocols: [{ name: 'r', metadata: bytesOf('?') }] }))).toBe(
+      'INCONSISTENT_GROUP_PROTOCOL',
+    );
+    expect(rig.ask(x.joinRequest({ memberId: 'a' }))).toBe('UNKNOWN_MEMBER_ID');
+    expect(x.join({ requiresKnownMemberId: true })).toMatchObject({ isMemberIdRequired: true });
+    expect(rig.state()).toBe('Stable 1');
+    expect(settle(x, a)).toEqual([ALL.slice(3), ALL.slice(0, 3)]);
+    rig.cluster.migrationPolicy = 'disabled';
+    expect(rig.ask(new ClassicConsumer(rig).joinRequest())).toBe('INCONSISTENT_GROUP_PROTOCOL');
+  });
+
+  test('is removed when it only sends heartbeats for its rebalance time-out', () => {
+    const { rig, x, y, a } = classic();
+    for (let seconds = 0; seconds < 60; seconds += 10) {
+      settle(a, y);
+      x.heartbeat();
+      rig.advance(10 * SECOND);
+    }
+    expect(x.heartbeat()).toBe('UNKNOWN_MEMBER_ID');
+    expect(settle(a, y).flat().toSorted()).toEqual(ALL);
+  });
+
+  test('hears of an old generation in its own words', () => {
+    const { x } = mixed();
+    x.generationId = 1;
+    expect([x.heartbeat(), x.fetchAssignment(), x.commit(1)]).toEqual([
+      'ILLEGAL_GENERATION',
+      'ILLEGAL_GENERATION',
+      'ILLEGAL_GENERATION',
+    ]);
+  });
+});
+
+describe('back to the classic protocol', () => {
+  test.each([false, true])(
+    'members commit and then rebalance; the coordinator changes: %s',
+    (changes) => {
+      const { rig, x, y, a } = mixed();
+      a.leave();
+      if (changes) rig.failOver();
+      expect([rig.type, rig.state(), rig.image.consumers.sizeBytes]).toEqual([
+        'classic',
+        'PreparingRebalance 3',
+        0,
+      ]);
+      expect([x.heartbeat(), wordFor(x.commit(9))]).toEqual(['REBALANCE_IN_PROGRESS', 'ok']);
+      const [token] = [x.startJoin(), y.startJoin()];
+      expect(x.joined(token)).toMatchObject({ generationId: 4, leader: x.memberId });
+      expect(a.beat()).toBe('UNKNOWN_MEMBER_ID');
+    },
+  );
+
+  test('waits until all members have the same epoch, so that each can still commit', () => {
+    const { rig, x, y, a } = classic();
+    a.beat();
+    x.beat();
+    a.leave();
+    expect([rig.type, wordFor(y.commit(1, { partition: 3 }))]).toEqual(['consumer', 'ok']);
+    x.beat();
+    y.beat();
+    expect(rig.state()).toBe('PreparingRebalance 4');
+  });
+
+  test('not against the policy', () => {
+    const { rig, x, y, a } = mixed();
+    rig.cluster.migrationPolicy = 'upgrade';
+    a.leave();
+    expect([settle(x, y), rig.type]).toEqual([[ALL.slice(0, 3), ALL.slice(3)], 'consumer']);
+  });
+});
+
+test('an empty group takes the protocol of its next member, whatever the policy, and counts on', () => {
+  const rig = new ModernRig(6);
+  rig.cluster.migrationPolicy = 'disabled';
+  const a = consumers(rig, 1)[0]!;
+  a.commit('t/0');
+  a.leave();
+  const x = new ClassicConsumer(rig);
+  expect(x.join()).toMatchObject({ generationId: 3, leader: x.memberId });
+  x.leave();
+  rig.failOver();
+  expect(new Consumer(rig, 'b').beat()).toMatchObject({ memberEpoch: 5 });
+  expect(rig.committed()).toBe(7);
+});
