@@ -7,6 +7,7 @@ import { ByteEqualLogs } from '../checkers/byte-equal-logs.ts';
 import { DamageIsTold } from '../checkers/damage-is-told.ts';
 import { DurableBeforeAck } from '../checkers/durable-before-ack.ts';
 import { GroupOffsetMonotone } from '../checkers/group-offset-monotone.ts';
+import { ConsumerCheckers } from '../checkers/groups/consumer-checkers.ts';
 import { HistoryCheckers } from '../checkers/history-checkers.ts';
 import { LastValues } from '../checkers/last-values.ts';
 import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
@@ -42,6 +43,7 @@ export class SwarmChecks {
   readonly histories: readonly HistoryCheckers[];
   readonly lastValues: LastValues;
   readonly transactions: TransactionCheckers;
+  readonly consumers: ConsumerCheckers;
   readonly shares: ShareCheckers;
 
   constructor(plan: SwarmPlan, simulation: Simulation, broken: (error: unknown) => void) {
@@ -89,6 +91,7 @@ export class SwarmChecks {
     if (!plan.hasTable) tallies.excuse('LastValues');
     this.transactions = new TransactionCheckers(tallies, plan);
     this.shares = new ShareCheckers(tallies, plan.hasShareGroup);
+    this.consumers = new ConsumerCheckers(tallies, plan.hasConsumerGroups);
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.histories = Array.from(
       { length: plan.partitions },

@@ -3,6 +3,7 @@ import { commitForEver } from './committers.ts';
 import { talkKafka } from './kafka-clients.ts';
 import { consumeForEver, produceForEver } from './shipped-clients.ts';
 import { writeCompacted } from './compacted-table.ts';
+import { runConsumerGroup } from './groups/consumers.ts';
 import { changeMembers } from './members.ts';
 import { changeTopics } from './operator.ts';
 import { hasGroups } from './plan.ts';
@@ -30,6 +31,7 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
     ...Array.from({ length: committers }, (_, n) => commitForEver(world, n)),
     ...(world.plan.hasTransactions ? transactionClients(world) : []),
     ...(world.plan.hasShareGroup ? shareClients(world) : []),
+    ...(world.plan.hasConsumerGroups ? [runConsumerGroup(world)] : []),
     // A life cannot afford both.
     ...(world.plan.hasTransactions || hasGroups(world.plan) ? [] : [changeTopics(world)]),
     ...(world.plan.changesMembers ? [changeMembers(world)] : []),

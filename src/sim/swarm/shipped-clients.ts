@@ -149,6 +149,8 @@ export async function consumeForEver(world: SwarmWorld, number: number): Promise
 async function consume(world: SwarmWorld, { kafka }: Application): Promise<() => Promise<void>> {
   const consumer = kafka.consumer({
     groupId: GROUP,
+    // Kept seeds stay the lives that they were. groups/consumers.ts has the new protocol.
+    groupProtocol: 'classic',
     sessionTimeout: SESSION_MS,
     rebalanceTimeout: 2 * SESSION_MS,
     heartbeatInterval: 300,

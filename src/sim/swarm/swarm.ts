@@ -16,6 +16,7 @@ import { startClients } from './clients.ts';
 import { inflictOne, USUAL_KINDS } from './faults.ts';
 import { Fleet, type BrokerStart } from './fleet.ts';
 import { groupSettings } from './group-settings.ts';
+import { consumerSettings, createConsumerTopic } from './groups/consumers.ts';
 import { healMajority } from './majority.ts';
 import { noChanges } from './member-changes.ts';
 import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './plan.ts';
@@ -192,6 +193,7 @@ async function begin(
       ...(plan.hasCompaction ? compactionSettings(random) : {}),
       ...(plan.hasTransactions ? transactionSettings(random) : {}),
       ...(hasGroups(plan) ? groupSettings(random) : {}),
+      ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
     hasDoors: plan.clients !== 'raw',
     limits: limitsOf(plan),
@@ -232,6 +234,7 @@ async function begin(
     world.table = await (plan.hasCompaction ? createCompacted(world) : createTable(world));
   if (plan.hasTransactions) await createTransactionTopics(world);
   if (plan.hasShareGroup) await createQueue(world);
+  if (plan.hasConsumerGroups) await createConsumerTopic(world);
   return { world, resets: countResets(world) };
 }
 

@@ -1,0 +1,40 @@
+/**
+ * A member that has not given a partition back can commit for it, also while its new epoch is under way (KIP-1251). Another
+ * member gets the partition only when the first is out of the group, and then the first can commit no more. Looks at the
+ * answer to every commit.
+ */
+import { Checker } from '../checker.ts';
+
+export class OnlyOwnersCommit extends Checker {
+  /** Who got each partition last, and in which epoch. */
+  private readonly latest = new Map<
+    string,
+    { readonly memberId: string; readonly epoch: number }
+  >();
+
+  assigned(memberId: string, epoch: number, partitions: readonly string[]): void {
+    for (const partition of partitions) {
+      if (epoch > (this.latest.get(partition)?.epoch ?? 0))
+        this.latest.set(partition, { memberId, epoch });
+    }
+  }
+
+  /** Call this when a member sends a commit for a partition that it holds. The result takes the answer: 'done', or the error. */
+  committing(memberId: string, epoch: number, partition: string): (outcome: string) => void {
+    const latest = this.latest.get(partition);
+    const successor =
+      latest !== undefined && latest.epoch > epoch && latest.memberId !== memberId
+        ? latest
+        : undefined;
+    return (outcome) => {
+      this.looked();
+      if (outcome === 'STALE_MEMBER_EPOCH')
+        this.broken(`${memberId} holds ${partition}, and may not commit in epoch ${epoch}`);
+      if (outcome === 'done' && successor !== undefined) {
+        this.broken(
+          `${memberId} holds and commits ${partition}, which ${successor.memberId} has got in epoch ${successor.epoch}`,
+        );
+      }
+    };
+  }
+}

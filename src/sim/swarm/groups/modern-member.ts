@@ -1,0 +1,80 @@
+/** A member with the new consumer protocol. It sends only what has changed, loses answers, and takes its time to give partitions back. */
+import type { AssignedTopic, ConsumerHeartbeatRequest } from '../../../group/requests.ts';
+import { BrokenPromise } from '../../checkers/checker.ts';
+import { TOPIC } from '../plan.ts';
+import { pause } from '../world.ts';
+import { HEARTBEAT_MS, REBALANCE_MS, SwarmMember, type MemberSetting } from './member.ts';
+
+const LOST_ANSWERS = 0.1;
+
+export class ModernMember extends SwarmMember {
+  private assignment: readonly AssignedTopic[] = [];
+  private sendsNext: 'all' | 'owned' | 'nothing' = 'all';
+  /** As our own client: through any broker, with heartbeats that wait. Otherwise as Kafka's clients. */
+  private readonly waits: boolean;
+  private readonly subscription: Pick<ConsumerHeartbeatRequest, 'topics' | 'regex'>;
+
+  constructor(setting: MemberSetting) {
+    super(setting);
+    const { random, name, topics } = setting;
+    this.memberId = name;
+    this.waits = random.chance(0.5);
+    this.subscription =
+      !this.waits && random.chance(0.5) ? { regex: `${TOPIC}.*` } : { topics: [...topics.keys()] };
+  }
+
+  async step(): Promise<void> {
+    const { world, random } = this.setting;
+    const request = this.request();
+    this.sendsNext = 'all';
+    const answer = await this.ask(request, !this.waits);
+    if (answer === 'FENCED_MEMBER_EPOCH' && !this.hasStragglers) {
+      throw new BrokenPromise(
+        `${this.memberId} is fenced in epoch ${this.epoch}, and has only lost answers`,
+      );
+    }
+    if (answer === 'FENCED_MEMBER_EPOCH' || answer === 'UNKNOWN_MEMBER_ID') this.take(0, []);
+    if (typeof answer !== 'object') return;
+    const { memberEpoch, assignment = this.assignment } = answer;
+    this.noteAssigned(memberEpoch, partitionsOf(assignment));
+    if (!world.isRepairing && random.chance(LOST_ANSWERS)) return this.commit();
+    const hasChanged = JSON.stringify(assignment) !== JSON.stringify(this.assignment);
+    if (hasChanged) {
+      await pause(
+        world,
+        random.integer(0, world.isRepairing || random.chance(0.95) ? 200 : 1.5 * REBALANCE_MS),
+      );
+      await this.commit();
+    }
+    this.take(memberEpoch, assignment);
+    this.sendsNext = this.waits ? 'all' : hasChanged ? 'owned' : 'nothing';
+    if (!hasChanged) await pause(world, this.waits ? 1 : answer.heartbeatIntervalMs);
+  }
+
+  async leave(): Promise<void> {
+    this.take(this.setting.instanceId === undefined ? -1 : -2, []);
+    await this.ask(this.request(), !this.waits);
+  }
+
+  private take(epoch: number, assignment: readonly AssignedTopic[]): void {
+    this.epoch = epoch;
+    this.assignment = assignment;
+    this.held = partitionsOf(assignment);
+  }
+
+  private request(): ConsumerHeartbeatRequest {
+    return {
+      ...{ kind: 'consumer-heartbeat', ...this.identity, memberEpoch: this.epoch },
+      ...{ clientId: 'swarm', clientHost: '' },
+      ...(this.sendsNext === 'all' && { ...this.subscription, rebalanceTimeoutMs: REBALANCE_MS }),
+      ...(this.sendsNext !== 'nothing' && { owned: this.assignment }),
+      ...(this.waits && { waitMs: HEARTBEAT_MS }),
+    };
+  }
+}
+
+function partitionsOf(assignment: readonly AssignedTopic[]) {
+  return assignment.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => ({ topic, partition })),
+  );
+}

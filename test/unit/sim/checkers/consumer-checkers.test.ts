@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { ConsumerCheckers } from '../../../../src/sim/checkers/groups/consumer-checkers.ts';
+import { Tallies } from '../../../../src/sim/checkers/tallies.ts';
+
+const checkers = () => new ConsumerCheckers(new Tallies(), true);
+
+test('OneOwnerPerEpoch sees a second owner in one epoch', () => {
+  const { oneOwnerPerEpoch } = checkers();
+  oneOwnerPerEpoch.assigned('a', 1, ['t/0']);
+  oneOwnerPerEpoch.assigned('a', 1, ['t/0']);
+  oneOwnerPerEpoch.assigned('b', 2, ['t/0']);
+  expect(() => oneOwnerPerEpoch.assigned('b', 1, ['t/0'])).toThrow('a and b have t/0 in epoch 1');
+});
+
+test('OnlyOwnersCommit sees an owner that is refused, and a commit after a successor', () => {
+  const { onlyOwnersCommit } = checkers();
+  onlyOwnersCommit.assigned('a', 1, ['t/0']);
+  const early = onlyOwnersCommit.committing('a', 1, 't/0');
+  expect(() => early('STALE_MEMBER_EPOCH')).toThrow('may not commit');
+  onlyOwnersCommit.assigned('b', 2, ['t/0']);
+  early('done');
+  const late = onlyOwnersCommit.committing('a', 1, 't/0');
+  late('UNKNOWN_MEMBER_ID');
+  expect(() => late('done')).toThrow('which b has got in epoch 2');
+});
+
+test.each([
+  ['Reconciling', [['t/0'], ['t/1']]],
+  ['Stable', [['t/0'], []]],
+  ['Stable', [['t/0', 't/1'], ['t/1']]],
+  ['Stable', [['t/0', 't/1'], []]],
+])('GroupConverges waits for, and then refuses, %s with %j', (state, shares) => {
+  const { converges } = checkers();
+  const partitions = ['t/0', 't/1'];
+  expect(converges.look({ state: 'Stable', partitions, shares: [['t/1'], ['t/0']] }, 0)).toBe(true);
+  expect(converges.look({ state, partitions, shares }, 0)).toBe(false);
+  expect(() => converges.look({ state, partitions, shares }, 60_000)).toThrow('GroupConverges');
+});
