@@ -95,8 +95,14 @@ function dealAlike(hands: readonly Hand[], free: PartitionKey[]): void {
 
 interface Reader {
   readonly hand: Hand;
-  /** What it has of one topic. */
-  readonly keys: PartitionKey[];
+  size: number;
+}
+
+interface Pile {
+  readonly free: readonly PartitionKey[];
+  readonly readers: Reader[];
+  /** Only readers that have something of the topic. Most have nothing if there are many topics and many members. */
+  readonly held: Map<Reader, PartitionKey[]>;
 }
 
 /** Each move makes the sizes more even, so this ends. */
@@ -104,37 +110,48 @@ function dealUnlike(
   hands: readonly Hand[],
   free: ReadonlyMap<Uuid, readonly PartitionKey[]>,
 ): void {
-  const readersOf = new Map<Uuid, Reader[]>(Array.from(free.keys(), (topicId) => [topicId, []]));
-  const sizes = new Map(hands.map((hand) => [hand, hand.keys.length]));
+  const pileOf = new Map<Uuid, Pile>();
+  for (const [topicId, keys] of free)
+    pileOf.set(topicId, { free: keys, readers: [], held: new Map() });
   for (const hand of hands) {
-    const own = new Map<Uuid, PartitionKey[]>(Array.from(hand.topics, (topicId) => [topicId, []]));
-    for (const key of hand.keys.splice(0).toSorted()) own.get(topicIdIn(key))!.push(key);
-    for (const [topicId, keys] of own) readersOf.get(topicId)!.push({ hand, keys });
+    const reader = { hand, size: 0 };
+    for (const topicId of hand.topics) pileOf.get(topicId)!.readers.push(reader);
+    for (const key of hand.keys.splice(0).toSorted())
+      give(pileOf.get(topicIdIn(key))!, reader, key);
   }
-  const sizeOf = ({ hand }: Reader): number => sizes.get(hand)!;
-  const give = (reader: Reader, key: PartitionKey): void => {
-    reader.keys.push(key);
-    sizes.set(reader.hand, sizeOf(reader) + 1);
-  };
-  const poorest = (readers: readonly Reader[]) =>
-    readers.reduce((a, b) => (sizeOf(b) < sizeOf(a) ? b : a));
-  const moveOne = (readers: readonly Reader[]): boolean => {
-    const to = poorest(readers);
-    const from = readers.reduce((a, b) => (b.keys.length > 0 && sizeOf(b) > sizeOf(a) ? b : a), to);
-    if (sizeOf(from) - sizeOf(to) < 2) return false;
-    sizes.set(from.hand, sizeOf(from) - 1);
-    give(to, from.keys.pop()!);
-    return true;
-  };
   // Topics with few readers leave little choice, so they come first.
-  const topics = [...readersOf].toSorted(([, a], [, b]) => a.length - b.length);
-  for (const [topicId, readers] of topics)
-    for (const key of free.get(topicId)!) give(poorest(readers), key);
-  for (let open = topics; open.length > 0;) {
-    const moved = open.filter(([, readers]) => moveOne(readers));
+  const piles = [...pileOf.values()].toSorted((a, b) => a.readers.length - b.readers.length);
+  for (const pile of piles) for (const key of pile.free) give(pile, poorest(pile), key);
+  for (let open = piles; open.length > 0;) {
+    const moved = open.filter((pile) => moveOne(pile));
     // Only a round over all topics in which nothing moves shows that it is done.
-    open = moved.length > 0 || open === topics ? moved : topics;
+    open = moved.length > 0 || open === piles ? moved : piles;
   }
-  for (const [, readers] of topics)
-    for (const { hand, keys } of readers) for (const key of keys) hand.keys.push(key);
+  for (const { held } of piles)
+    for (const [{ hand }, keys] of held) for (const key of keys) hand.keys.push(key);
+}
+
+function give({ held }: Pile, reader: Reader, key: PartitionKey): void {
+  const keys = held.get(reader);
+  if (keys === undefined) held.set(reader, [key]);
+  else keys.push(key);
+  reader.size += 1;
+}
+
+function poorest({ readers }: Pile): Reader {
+  let found = readers[0]!;
+  for (const reader of readers) if (reader.size < found.size) found = reader;
+  return found;
+}
+
+function moveOne(pile: Pile): boolean {
+  const to = poorest(pile);
+  let from = to;
+  for (const reader of pile.held.keys()) if (reader.size > from.size) from = reader;
+  if (from.size - to.size < 2) return false;
+  const keys = pile.held.get(from)!;
+  give(pile, to, keys.pop()!);
+  from.size -= 1;
+  if (keys.length === 0) pile.held.delete(from);
+  return true;
 }
