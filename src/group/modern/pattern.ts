@@ -18,9 +18,11 @@ const SIZE_MAX = 5000;
 /** A class of Unicode, and even more a range of it without case, takes long to compile. Topic names need neither. */
 const UNICODE_CLASS_SIZE = 100;
 const WIDE_CHARACTER_SIZE = 1000;
-/** A quoted text, an escape, a class, a count, or one character. Each alternative reads on without going back. */
+/** A quoted text, an escape, a class, a count, flags, or one character. Each alternative reads on without going back. */
 const TOKEN =
-  /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|[^]/g;
+  /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|\(\?[imsU-]*\)|[^]/g;
+/** After one of these, a count still repeats what stands before it. */
+const NO_OPERAND = /^(?:[*+?]|\(\?[imsU-]*\)|\\Q\\E)$/;
 
 /** Throws INVALID_REGULAR_EXPRESSION. */
 export function compilePattern(regex: string): Pattern {
@@ -43,7 +45,10 @@ function sizeOf(regex: string): number {
   for (const [token] of regex.matchAll(TOKEN)) {
     if (token === '(') opened.push(size);
     else if (token === ')') last = size - (opened.pop() ?? 0);
-    else if (token.length > 1 && token.startsWith('{')) {
+    else if (NO_OPERAND.test(token)) {
+      size += 1;
+      last += 1;
+    } else if (token.length > 1 && token.startsWith('{')) {
       const times = Math.max(1, ...token.slice(1, -1).split(',').map(Number));
       size += last * (times - 1);
       last *= times;
