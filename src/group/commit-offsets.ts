@@ -128,7 +128,12 @@ function checkMayCommit(turn: Turn, group: Group, request: CommitOffsetsRequest)
       'Only members may commit offsets while the group has any; stop its consumers first.',
     );
   }
-  if (group.consumers) return checkConsumerCommit(group.consumers, request, false);
+  if (group.consumers) {
+    checkConsumerCommit(group.consumers, request, false);
+    const committer = group.consumers.existingMember(request);
+    if (committer.isClassic) group.consumers.hear(committer, turn.nowMs);
+    return;
+  }
   const member = group.memberOfGeneration(request);
   // The member knows the generation, but not what it reads in it.
   if (group.phase.kind === 'CompletingRebalance') throw new BrokerError('REBALANCE_IN_PROGRESS');

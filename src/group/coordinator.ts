@@ -153,11 +153,15 @@ export class GroupCoordinator {
       }
     }
     // What is left is still due. The host calls again at once.
-    while (!turn.isLong && turn.hasRoomForGeneration) {
+    for (let woken = 0; woken < CHORES_AT_ONCE && !turn.isLong && turn.hasRoomForGeneration;) {
       const groupId = this.alarms.take(nowMs);
       if (groupId === undefined) break;
       const group = turn.group(groupId);
-      if (group?.consumers) wakeConsumers(turn, group.consumers);
+      if (group?.consumers) {
+        // It may go through all its partitions and write nothing.
+        woken += 1;
+        wakeConsumers(turn, group.consumers);
+      }
       if (group !== undefined) timeOut(turn, group);
     }
     this.state.shares.tick(turn);

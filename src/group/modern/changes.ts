@@ -4,7 +4,7 @@ import { areSameBytes } from '../../base/same-bytes.ts';
 import { utf8Length } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { NO_PROGRESS, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts';
-import type { Partitions } from './partitions.ts';
+import { areSamePartitions, type Partitions } from './partitions.ts';
 import {
   consumerRecord,
   type Profile,
@@ -124,6 +124,7 @@ export function setProgress(
   disown(group, before);
   own(group, member, progress);
   member.progress = progress;
+  member.hasConfirmed &&= areSamePartitions(before.assigned, progress.assigned);
   write(turn, group, ['progress', member.memberId], progress);
   const hasFreed = [...before.assigned.keys(), ...before.revoking.keys()].some(
     (key) => !group.owners.has(key),

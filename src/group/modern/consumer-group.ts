@@ -9,6 +9,7 @@
  * It decides nothing. What is on record changes only through changes.ts.
  */
 import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { GroupState, MemberIdentity, MemberSigns } from '../requests.ts';
 import { NO_GRANTS, NO_PARTITIONS, type Partitions } from './partitions.ts';
@@ -61,6 +62,8 @@ export class ConsumerMember {
   /** What the group waits for, and until when: partitions, or a classic member's join or sync. */
   duty: { readonly kind: 'revoke' | 'join' | 'sync'; readonly byMs: number } | undefined;
   held: HeldHeartbeat | undefined;
+  /** It has reported just the partitions that it is assigned. */
+  hasConfirmed = false;
   /** Undefined until this coordinator hears from it. */
   mayDescribe: TopicFilter | undefined;
   /** Undefined: before this coordinator. */
@@ -101,6 +104,8 @@ export class ConsumerGroup {
   readonly resolved = new Map<string, RecordValues['regex']>();
   /** One for each regex that a member has. */
   readonly resolutions = new Map<string, Resolution>();
+  /** What the last targets were made of, also the partitions of members that have gone since. */
+  partitionCounts: ReadonlyMap<Uuid, number> = new Map();
   /** The size of one record for each member, without values. */
   keyBytes = 0;
   /** Targets are not computed again before this time. */

@@ -43,6 +43,7 @@ export function consumerHeartbeat(turn: Turn, request: GuardedHeartbeat, token: 
   const before = member.progress;
   reconcile(turn, group, member, { epoch: request.memberEpoch, owned });
   const { epoch, assigned } = member.progress;
+  if (owned !== undefined) member.hasConfirmed = areSamePartitions(owned, assigned);
   const hasNews = epoch !== request.memberEpoch || !areSamePartitions(assigned, before.assigned);
   const waitMs = Math.min(
     request.waitMs ?? 0,
@@ -81,6 +82,7 @@ function join(turn: Turn, request: GuardedHeartbeat): Found {
   const memberId = request.memberId || turn.state.randomId();
   const profile = profileOf(request, undefined);
   const home = turn.groupOrNew(groupId);
+  if (home.isPending(memberId) || home.member(memberId) !== undefined) throw idIsTaken();
   if (home.consumers === undefined) {
     // A member that is refused converts nothing.
     requireRoom(turn, undefined, { groupId, memberId, profile, before: undefined });
@@ -91,7 +93,7 @@ function join(turn: Turn, request: GuardedHeartbeat): Found {
     known !== undefined &&
     (known.isClassic || known.profile.groupInstanceId !== groupInstanceId)
   ) {
-    throw invalid('Another member of the group has this member id.');
+    throw idIsTaken();
   }
   const before = groupInstanceId === undefined ? known : group.byInstance.get(groupInstanceId);
   if (before !== undefined && before !== known) requireReleased(before);
@@ -103,6 +105,10 @@ function join(turn: Turn, request: GuardedHeartbeat): Found {
   before.mayDescribe = mayDescribe;
   update(turn, group, before, profile);
   return { group, member: before };
+}
+
+function idIsTaken(): BrokerError {
+  return invalid('Another member of the group has this member id.');
 }
 
 /** A classic owner never says that it goes, and neither does a process that was killed. Its connection tells. */

@@ -70,7 +70,8 @@ export function release(
   if (held === undefined) return;
   answer(turn, group, member, {
     token: held.token,
-    withAssignment: hasNews || held.isFull,
+    // The news may have gone to a heartbeat that came late, and whose answer the client no longer waited for.
+    withAssignment: hasNews || held.isFull || !member.hasConfirmed,
     mayWait: true,
   });
 }

@@ -4,7 +4,7 @@ import { ConsumerGroup, ConsumerMember, NO_PROGRESS } from './consumer-group.ts'
 import type { ConsumerImage } from './image.ts';
 import { NO_PARTITIONS } from './partitions.ts';
 import type { ConsumerSurroundings } from './surroundings.ts';
-import { targetsAsAssignments } from './targets.ts';
+import { partitionCountsInUse, targetsAsAssignments } from './targets.ts';
 
 /** For a new coordinator. Members keep their epochs and partitions, and their time-outs begin anew. */
 export function restoreConsumers(
@@ -30,6 +30,7 @@ export function restoreConsumers(
     if (profile.regex === undefined) continue;
     group.resolutions.set(profile.regex, { dueAtMs: nowMs, beganAtMs: 0, search: undefined });
   }
+  group.partitionCounts = partitionCountsInUse(group);
   home.consumers = group;
   home.protocolType = 'consumer';
   home.stateSinceMs = atMs;

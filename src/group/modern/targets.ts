@@ -13,6 +13,7 @@ import type { KnownTopic } from './surroundings.ts';
 /** A new partition waits this long for its first leader. A client that gets it earlier may not look for it again. */
 const YOUNG_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
+const LOOK_FOR_ROOM_MS = 30_000;
 
 /**
  * Computes targets if the group's epoch is newer than theirs, or its topics have changed. It does so at most once in the
@@ -30,6 +31,7 @@ export function assignIfDue(turn: Turn, group: ConsumerGroup): void {
   if (isMetadataBehind(turn, group)) return group.wakeBy(turn.nowMs + LOOK_AGAIN_MS);
   group.lookAtMs = Number.POSITIVE_INFINITY;
   const { topics, leftOut } = topicsToAssign(turn, group);
+  if (leftOut > 0) group.lookBy(turn.nowMs + LOOK_FOR_ROOM_MS);
   const topicsHash = hashOf(topics.values());
   if (topicsHash === group.topicsHash && !isOutdated) return;
   if (!isOutdated) raiseEpoch(turn, group, 'the subscribed topics have changed');
@@ -71,6 +73,7 @@ function becomeEmpty(turn: Turn, group: ConsumerGroup): void {
   const home = turn.homeOf(group);
   setAssigned(turn, group);
   group.assignableAtMs = 0;
+  group.partitionCounts = new Map();
   if (home.past) home.past = { ...home.past, atMs: turn.dateMs, isOver: true };
   turn.note({ kind: 'generation-began', groupId: group.id, generationId: group.epoch, members: 0 });
 }
@@ -78,6 +81,7 @@ function becomeEmpty(turn: Turn, group: ConsumerGroup): void {
 function assign(turn: Turn, group: ConsumerGroup, topics: ReadonlyMap<string, KnownTopic>): void {
   const members = [...group.members.values()];
   const counts = new Map(Array.from(topics.values(), (one) => [one.topicId, one.partitionCount]));
+  group.partitionCounts = counts;
   const subscribers = members.map((member) => subscriberOf(group, member, topics));
   const targets = ASSIGNORS.get(assignorOf(group))!(subscribers, counts);
   for (const [at, member] of members.entries()) {
@@ -156,8 +160,11 @@ function areLed(
   return true;
 }
 
-function partitionCountsInUse({ members }: ConsumerGroup): Map<Uuid, number> {
-  const counts = new Map<Uuid, number>();
+export function partitionCountsInUse({
+  members,
+  partitionCounts,
+}: ConsumerGroup): Map<Uuid, number> {
+  const counts = new Map(partitionCounts);
   for (const { target } of members.values()) {
     for (const key of target) {
       const topicId = topicIdIn(key);
