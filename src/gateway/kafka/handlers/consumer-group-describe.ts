@@ -50,7 +50,7 @@ function draftOf(group: GroupDescription): Draft {
 
 function memberOf(member: GroupMemberDescription): Draft['members'][number] {
   const { memberId, groupInstanceId: instanceId = null, clientId, clientHost } = member;
-  const { memberEpoch, isClassic, rackId = null, topics, regex = null, ...more } = member.details!;
+  const { memberEpoch, isClassic, rackId = null, topics, regex = '', ...more } = member.details!;
   return {
     ...{ memberId, instanceId, rackId, memberEpoch, clientId, clientHost },
     ...{ subscribedTopicNames: topics, subscribedTopicRegex: regex },

@@ -9,6 +9,9 @@ const UNCHANGED = -1;
 
 export const consumerGroupHeartbeat: Handler<'ConsumerGroupHeartbeat'> = async (request, at) => {
   try {
+    if (request.body.groupId === '') {
+      throw new BrokerError('INVALID_REQUEST', 'The request has no group id.');
+    }
     if (request.version >= 1 && request.body.memberId === '') {
       throw new BrokerError('INVALID_REQUEST', 'The request has no member id.');
     }

@@ -61,7 +61,13 @@ async function askedTopics(
   asked: NonNullable<RequestBody<'Metadata'>['topics']>,
   { version, at, naming, mayCreate }: Asking,
 ): Promise<TopicDraft[]> {
-  const names = asked.map(({ name, topicId }) => name ?? at.broker.own.topicName(topicId));
+  // Java sends an empty name beside an id.
+  const isById = asked.map(
+    ({ name, topicId }) => name === null || (name === '' && topicId !== NO_ID),
+  );
+  const names = asked.map(({ name, topicId }, index) =>
+    isById[index] ? at.broker.own.topicName(topicId) : name!,
+  );
   const known = names.filter((name) => name !== undefined);
   const described = new Map((await at.broker.describeTopics(known)).map((one) => [one.name, one]));
   if (mayCreate) await createMissing(described, at);
@@ -69,7 +75,7 @@ async function askedTopics(
     const name = names[index];
     if (name === undefined) return unknownId(topicId, version);
     const topic = topicOf(described.get(name)!, naming);
-    if (asked[index]!.name !== null || !isNameHidden(name, at.access)) return topic;
+    if (!isById[index] || !isNameHidden(name, at.access)) return topic;
     return { ...unknownId(topicId, version), errorCode: topic.errorCode };
   });
 }

@@ -14,7 +14,8 @@ export const shareGroupHeartbeat: Handler<'ShareGroupHeartbeat'> = async (
       ...{ clientId: clientId ?? '', clientHost: `/${client.host}` },
     });
     return {
-      ...{ errorCode: NO_ERROR, memberId, memberEpoch, heartbeatIntervalMs },
+      ...{ errorCode: NO_ERROR, memberId, memberEpoch },
+      heartbeatIntervalMs: memberEpoch < 0 ? 0 : heartbeatIntervalMs,
       assignment: assignment === undefined ? null : { topicPartitions: assignment },
     };
   } catch (error) {
