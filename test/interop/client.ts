@@ -14,6 +14,9 @@ export interface PartitionShown {
   readonly isr: readonly number[];
 }
 
+/** Only clients that have both are told one. */
+type GroupProtocol = 'classic' | 'consumer';
+
 /** What each operation takes and gives. Partition 0 is meant where none is named. */
 export interface Operations {
   /** All records of the corpus at `path` to partition 0, or where their keys belong; each acknowledged by a majority. */
@@ -61,9 +64,20 @@ export interface Operations {
   createPartitions: [{ topic: string; count: number }, unknown];
   deleteTopic: [{ topic: string }, unknown];
   /** As a member of a group from the beginning, or from where it has committed: so many records, each committed. */
-  consumeGroup: [{ topic: string; group: string; count: number }, string[]];
+  consumeGroup: [
+    { topic: string; group: string; count: number; protocol?: GroupProtocol },
+    string[],
+  ];
   /** As a member of a group of all topics whose names match, from the beginning: so many records. */
-  consumePattern: [{ pattern: string; group: string; count: number }, string[]];
+  consumePattern: [
+    { pattern: string; group: string; count: number; protocol?: GroupProtocol },
+    string[],
+  ];
+  /** As a member of a share group: so many deliveries, each as its value and its count. It accepts all but two values. */
+  consumeShared: [
+    { topic: string; group: string; count: number; released: string; rejected: string },
+    string[],
+  ];
   /** -1 where nothing is. */
   committed: [{ topic: string; group: string; partitions: number }, number[]];
   listGroups: [Record<string, never>, string[]];

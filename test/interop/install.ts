@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { ROOT } from '../support/built-command.ts';
 import { said } from './results.ts';
 
-const INSTALLED = join(ROOT, 'node_modules/.cache/flotilla-interop');
+export const INSTALLED = join(ROOT, 'node_modules/.cache/flotilla-interop');
 
 /** Where pip puts packages: beside those of the system, which stay as they are. */
 export const PYTHON_PACKAGES = join(INSTALLED, 'python');

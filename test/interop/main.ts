@@ -13,6 +13,7 @@ import { flotillaClient, kafkajsClient } from './kafkajs-shaped.ts';
 import { runKcatCases } from './kcat-cases.ts';
 import { runLoginCases } from './login-cases.ts';
 import { runMatrix } from './matrix.ts';
+import { runModernGroupCases } from './modern-group-cases.ts';
 import { Results } from './results.ts';
 import { runTransactionCases } from './transaction-cases.ts';
 
@@ -77,6 +78,7 @@ async function runAll(
     await runCases(client, cluster, results);
     await runCompactedCases(client, compacted, { cluster, results });
     await runTransactionCases(client, { cluster, writer, results });
+    await runModernGroupCases(client, cluster, results);
   }
   // These come last, because one kills a broker, and leaders keep moving for a while after that.
   if (clients.some(({ name }) => name === 'kcat')) {

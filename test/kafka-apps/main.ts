@@ -1,6 +1,6 @@
 /**
- * `npm run kafka-apps`: programs that need compacted topics or transactions, unchanged, against three broker processes. Without Java,
- * Python or the programs it skips them by name. Exit code 1 when one fails.
+ * `npm run kafka-apps`: programs that need compacted topics, transactions or the new kinds of groups, unchanged, against three
+ * broker processes. Without Java, Python or the programs it skips them by name. Exit code 1 when one fails.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { commandLine } from '../support/command-line.ts';
 import { COMPACTS_OFTEN } from './compaction.ts';
 import { showConnect } from './connect.ts';
 import { showDebezium } from './debezium.ts';
+import { showConsumerTools, showShareTools } from './group-tools.ts';
 import { APPS_CLASS_PATH, APPS_PYTHON, installApps } from './install.ts';
 import { showFaust, showQuix } from './python-tables.ts';
 import { showRegistry } from './registry.ts';
@@ -28,6 +29,8 @@ const APPS: Readonly<Record<string, App>> = {
   'kafka-streams': { runtime: 'java', show: showStreams },
   'word-count': { runtime: 'java', show: showWordCount },
   'kafka-transactions': { runtime: 'java', show: showTransactionsTool },
+  'consumer-tools': { runtime: 'java', show: showConsumerTools },
+  'share-tools': { runtime: 'java', show: showShareTools },
   'schema-registry': { runtime: 'java', show: showRegistry },
   debezium: { runtime: 'java', show: showDebezium },
   faust: { runtime: 'python3', show: showFaust },

@@ -11,7 +11,7 @@ export type Answer = string | number | boolean | null | { readonly [field: strin
 const ANY_VALUE: ReadonlySet<string> = new Set([
   ...['throttleTimeMs', 'producerId', 'logDir', 'partitionSize', 'totalBytes', 'usableBytes'],
   ...['topicId', 'replicaDirectoryId', 'port', 'leaderEpoch', 'errorMessage', 'documentation'],
-  ...['logEndOffset'],
+  ...['logEndOffset', 'acknowledgeErrorMessage', 'memberEpoch', 'groupEpoch', 'assignmentEpoch'],
 ]);
 const NOTHING: ReadonlySet<unknown> = new Set([-1, null, '', NO_ID]);
 /** The fields by which elements of a list are told apart; the first that is there. */

@@ -15,7 +15,7 @@ export interface KnownDifference {
 const NAMES_THE_FAULT =
   'Where Kafka answers UNKNOWN_SERVER_ERROR or closes the connection, Flotilla names the fault.';
 const BESIDE_AN_ERROR = 'Beside an error, fields such as the high watermark may have other values.';
-const NO_CONFIGS = 'Groups, loggers and client metrics have no configs.';
+const NO_CONFIGS = 'Loggers and client metrics have no configs, and groups only [some]';
 const NOT_THERE = 'Not there: message formats before v2, and changes of';
 
 /** The first that matches counts. */
@@ -27,12 +27,11 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     where: /^ApiVersions .*: (apiKeys|supportedFeatures|finalizedFeatures)/,
   },
   {
-    sentence: 'Topics do not have the configs that came with Kafka 4.4.',
-    where: /configs\.(errors\.deadletterqueue|max\.decompressed|remote\.copy\.lag)/,
+    sentence: 'Of the topic configs that came with Kafka 4.4, only that for dead letters is there.',
+    where: /configs\.(max\.decompressed|remote\.copy\.lag)/,
   },
   { sentence: NO_CONFIGS, where: /^DescribeConfigs .*a group: results\.g\.configs/ },
   { sentence: NO_CONFIGS, where: /^ListConfigResources .*: configResources\.1/ },
-  { sentence: NO_CONFIGS, where: /^DescribeGroups .*authorizedOperations$/ },
   {
     sentence: '`log.retention.ms` always has a value',
     where: /^DescribeConfigs .*log\.retention\.ms(\.value)?$/,
@@ -86,6 +85,32 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     sentence: 'For a repeated batch, Kafka answers with its timestamp as LogAppendTime.',
     where: /^Produce 9, the same again: .*logAppendTimeMs$/,
+  },
+  {
+    sentence: 'DescribeGroups below version 6 describes groups of every type',
+    where: /^DescribeGroups 5, a consumer group/,
+  },
+  {
+    sentence: 'A heartbeat for a group that does not exist gets UNKNOWN_MEMBER_ID',
+    where: /^ConsumerGroupHeartbeat 1, an unknown group: errorCode$/,
+    kafka: 69,
+  },
+  {
+    sentence: 'An acknowledgement beyond the delivered records gets INVALID_RECORD_STATE',
+    where: /^ShareAcknowledge 2, a record that was never acquired: .*errorCode$/,
+    kafka: 42,
+  },
+  {
+    sentence: 'In answers about share groups, an unknown leader or leader epoch is -1, not 0.',
+    where: /^(Share(Fetch|Acknowledge)|DescribeShareGroupOffsets) .*leader(Id|Epoch)$/,
+  },
+  {
+    sentence: 'ShareFetch cuts a batch down to the acquired records',
+    where: /^ShareFetch 1, after a release: .*records$/,
+  },
+  {
+    sentence: BESIDE_AN_ERROR,
+    where: /^ShareAcknowledge 2, an? (unknown type|renewal that).*: acquisitionLock/,
   },
   { sentence: BESIDE_AN_ERROR, where: /^DescribeQuorum 2, .*(not there|another topic): nodes/ },
   { sentence: BESIDE_AN_ERROR, where: /^(Fetch|Produce|DescribeQuorum) /, isBesideError: true },

@@ -28,6 +28,9 @@ const OF_KAFKA = {
   'log.cleaner.dedupe.buffer.size': 2 * 1024 * 1024,
   'transaction.state.log.replication.factor': 1,
   'transaction.state.log.min.isr': 1,
+  'share.coordinator.state.topic.replication.factor': 1,
+  'share.coordinator.state.topic.min.isr': 1,
+  'share.coordinator.state.topic.num.partitions': 1,
 };
 
 const tell = (line: string): void => console.log(line);

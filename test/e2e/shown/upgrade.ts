@@ -1,7 +1,8 @@
 /**
  * A cluster goes from an earlier release to this one and back, one broker at a time, while producers and readers work. Then
  * the upgrade is finished: a partition moves, which the first release could not do, a topic is compacted, transactions
- * work, and the earlier release refuses the data. `UPGRADE_FROM` chooses one of the earlier releases.
+ * work, a group that has read all the time changes to the new consumer protocol, and the earlier release refuses the data.
+ * `UPGRADE_FROM` chooses one of the earlier releases.
  */
 import { spawnSync } from 'node:child_process';
 import { listMoves, movePartitions } from '../../../src/broker/operations.ts';
@@ -10,6 +11,7 @@ import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { History } from '../history.ts';
 import { compactTable, refuseCompaction } from './compaction.ts';
+import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
 import { commandOf, type Release } from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
@@ -49,6 +51,7 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   });
   await cluster.createTopic('numbers', PARTITIONS);
   const history = new History(cluster, 'numbers', PARTITIONS);
+  await using group = await ConvertedGroup.start(cluster, 'numbers');
   for (const command of [current, released, current]) {
     for (const nodeId of cluster.nodeIds) {
       await history.progress(300);
@@ -69,6 +72,7 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   }
   await refuseCompaction(cluster);
   await refuseTransactions(cluster, tell);
+  await group.refuseConversion();
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
@@ -78,8 +82,9 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   });
   const transacted = await runTransactions(cluster);
   const compacted = await compactTable(cluster);
-  await history.progress(300);
+  await group.convert(() => history.progress(300));
   await history.stopProducers();
+  const converted = await group.finish();
   await history.stopReaders();
   const { violations, figures } = await history.check();
   assertNone(violations);
@@ -95,6 +100,6 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   }
   return (
     `three brokers from ${commit} to this release, back, and up again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; once the upgrade was finished, a partition moved, ${transacted}, and ${compacted}`
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; once the upgrade was finished, a partition moved, ${transacted}, ${converted}, and ${compacted}`
   );
 }

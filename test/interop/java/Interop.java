@@ -30,9 +30,12 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -96,6 +99,7 @@ public class Interop {
         all.put("read", this::read);
         all.put("consumeGroup", this::consumeGroup);
         all.put("consumePattern", this::consumePattern);
+        all.put("consumeShared", this::consumeShared);
         all.put("readFrom", this::readFrom);
         all.put("readToEnd", args -> readToEnd(args, "read_uncommitted").stream().map(ConsumerRecord::offset).toList());
         all.put("readCommitted", args -> readToEnd(args, "read_committed").stream().map(Interop::text).toList());
@@ -235,11 +239,12 @@ public class Interop {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String group) {
-        return consumer(group, "read_uncommitted");
+        return consumer(group, "read_uncommitted", "classic");
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer(String group, String isolation) {
+    private KafkaConsumer<byte[], byte[]> consumer(String group, String isolation, String protocol) {
         Map<String, Object> settings = new HashMap<>();
+        settings.put("group.protocol", protocol);
         settings.put("isolation.level", isolation);
         settings.put("bootstrap.servers", bootstrap);
         settings.put("group.id", group == null ? "java-" + UUID.randomUUID() : group);
@@ -292,13 +297,42 @@ public class Interop {
 
     private Object consumePattern(JsonNode args) throws Exception {
         Pattern pattern = Pattern.compile("^" + args.get("pattern").asText());
-        return consumeSubscribed(args, consumer -> consumer.subscribe(pattern));
+        if (!args.has("protocol")) return consumeSubscribed(args, consumer -> consumer.subscribe(pattern));
+        return consumeSubscribed(args, consumer -> consumer.subscribe(new SubscriptionPattern(pattern.pattern())));
+    }
+
+    private Object consumeShared(JsonNode args) {
+        Map<String, Object> settings = Map.of(
+            "bootstrap.servers", bootstrap,
+            "group.id", args.get("group").asText(),
+            "share.acknowledgement.mode", "explicit");
+        var types = Map.of(
+            args.get("released").asText(), AcknowledgeType.RELEASE,
+            args.get("rejected").asText(), AcknowledgeType.REJECT);
+        long deadline = System.currentTimeMillis() + PATIENCE_MS;
+        List<String> deliveries = new ArrayList<>();
+        var bytes = new ByteArrayDeserializer();
+        try (var consumer = new KafkaShareConsumer<>(settings, bytes, bytes)) {
+            consumer.subscribe(List.of(args.get("topic").asText()));
+            while (deliveries.size() < args.get("count").asInt()) {
+                if (System.currentTimeMillis() > deadline)
+                    throw new IllegalStateException(deliveries.size() + " records came");
+                for (var record : consumer.poll(Duration.ofMillis(200))) {
+                    deliveries.add(text(record) + " " + record.deliveryCount().orElseThrow());
+                    consumer.acknowledge(record, types.getOrDefault(text(record), AcknowledgeType.ACCEPT));
+                }
+                for (var error : consumer.commitSync().values())
+                    if (error.isPresent()) throw error.get();
+            }
+        }
+        return deliveries;
     }
 
     private Object consumeSubscribed(JsonNode args, java.util.function.Consumer<KafkaConsumer<byte[], byte[]>> subscribe)
             throws Exception {
         List<String> values = new ArrayList<>();
-        try (var consumer = consumer(args.get("group").asText())) {
+        String protocol = args.path("protocol").asText("classic");
+        try (var consumer = consumer(args.get("group").asText(), "read_uncommitted", protocol)) {
             subscribe.accept(consumer);
             poll(consumer, args.get("count").asInt(), record -> {
                 values.add(text(record));
@@ -393,7 +427,7 @@ public class Interop {
         long end = args.get("end").asLong();
         long deadlineMs = System.currentTimeMillis() + PATIENCE_MS;
         List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
-        try (var consumer = consumer(null, isolation)) {
+        try (var consumer = consumer(null, isolation, "classic")) {
             consumer.assign(at);
             consumer.seekToBeginning(at);
             while (consumer.position(at.get(0)) < end) {

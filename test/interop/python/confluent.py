@@ -134,16 +134,35 @@ def delete_topic(topic):
     done(ADMIN.delete_topics([topic], operation_timeout=10))
 
 
-def consume_group(topic, group, count):
-    return consume_subscribed(topic, group, count)
+def consume_group(topic, group, count, protocol=None):
+    return consume_subscribed(topic, group, count, protocol)
 
 
-def consume_pattern(pattern, group, count):
-    return consume_subscribed('^' + pattern, group, count)
+def consume_pattern(pattern, group, count, protocol=None):
+    return consume_subscribed('^' + pattern, group, count, protocol)
 
 
-def consume_subscribed(topic, group, count):
-    source = consumer(group)
+def consume_shared(topic, group, count, released, rejected):
+    types = confluent_kafka.AcknowledgeType
+    settings = {'bootstrap.servers': BOOTSTRAP, 'group.id': group, 'share.acknowledgement.mode': 'explicit'}
+    deadline = time.monotonic() + PATIENCE_S
+    deliveries = []
+    with confluent_kafka.ShareConsumer(settings) as source:
+        source.subscribe([topic])
+        while len(deliveries) < count:
+            if time.monotonic() > deadline:
+                raise TimeoutError('%d of %d records came' % (len(deliveries), count))
+            for message in source.poll(0.2):
+                value = checked(message).value().decode()
+                deliveries.append('%s %d' % (value, message.delivery_count()))
+                source.acknowledge(message, {released: types.RELEASE, rejected: types.REJECT}.get(value, types.ACCEPT))
+            for error in filter(None, source.commit_sync().values()):
+                raise error
+    return deliveries
+
+
+def consume_subscribed(topic, group, count, protocol):
+    source = consumer(group, **({'group.protocol': protocol} if protocol else {}))
     source.subscribe([topic])
     values = []
     for message in poll(source, count):
@@ -295,6 +314,7 @@ serve({
     'deleteTopic': delete_topic,
     'consumeGroup': consume_group,
     'consumePattern': consume_pattern,
+    'consumeShared': consume_shared,
     'committed': committed,
     'listGroups': list_groups,
     'describeGroup': describe_group,

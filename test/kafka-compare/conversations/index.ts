@@ -3,8 +3,10 @@ import { brokers } from './brokers.ts';
 import { configs } from './configs.ts';
 import { frames } from './frames.ts';
 import { groups } from './groups.ts';
+import { consumerProtocol } from './consumer-protocol.ts';
 import { records } from './records.ts';
 import { sessions } from './sessions.ts';
+import { shareGroups } from './share-groups.ts';
 import { topics } from './topics.ts';
 import { transactions } from './transactions.ts';
 
@@ -20,5 +22,7 @@ export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
   sessions,
   groups,
   transactions,
+  'consumer-protocol': consumerProtocol,
+  'share-groups': shareGroups,
   frames,
 };

@@ -131,6 +131,9 @@ func consumePattern(args lines.Args) (any, error) {
 }
 
 func consumeSubscribed(args lines.Args, subscription ...kgo.Opt) (any, error) {
+	if args.Protocol == "consumer" {
+		subscription = append(subscription, kgo.ServerSideBalancer())
+	}
 	consumer, err := client(append(subscription, kgo.ConsumerGroup(args.Group), kgo.DisableAutoCommit(),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))...)
 	if err != nil {
@@ -297,6 +300,7 @@ func main() {
 		"read":             read,
 		"consumeGroup":     consumeGroup,
 		"consumePattern":   consumePattern,
+		"consumeShared":    consumeShared,
 		"readFrom":         readFrom,
 		"readCommitted":    readCommitted,
 		"beginTransaction": beginTransaction,

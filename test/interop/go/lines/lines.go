@@ -47,6 +47,10 @@ type Args struct {
 	Input           string
 	Commit          bool
 	End             int64
+
+	Protocol string
+	Released string
+	Rejected string
 }
 
 type Header struct {

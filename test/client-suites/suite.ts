@@ -1,0 +1,48 @@
+/** The tests of a client, as programs that are started one by one. */
+import { spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import type { Step } from '../interop/install.ts';
+import type { ClusterOptions, ClusterProcesses } from '../support/cluster-processes.ts';
+
+export interface SuiteTest {
+  readonly name: string;
+  readonly command: readonly [string, ...string[]];
+  readonly cwd?: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface Suite {
+  /** The program that `steps` build. */
+  readonly program: string;
+  readonly steps: readonly Step[];
+  /** What the suite expects of its brokers. */
+  readonly settings: NonNullable<ClusterOptions['settings']>;
+  readonly atOnce: number;
+  tests(cluster: ClusterProcesses): readonly SuiteTest[];
+  /** Says what has passed. Throws if the output shows that nothing has run: such a program ends with 0 too. */
+  judge(output: string): string;
+  /** Matches the lines that say why a test has failed. */
+  readonly failure: RegExp;
+}
+
+const TEST_MS_MAX = 1_200_000;
+
+export async function runTest(suite: Suite, test: SuiteTest, logPath: string): Promise<string> {
+  const [command, ...args] = test.command;
+  const log = openSync(logPath, 'w');
+  const child = spawn(command, args, {
+    ...{ cwd: test.cwd, env: { ...process.env, ...test.env } },
+    ...{ stdio: ['ignore', log, log], timeout: TEST_MS_MAX, killSignal: 'SIGKILL' },
+  });
+  closeSync(log);
+  const kill = (): void => void child.kill('SIGKILL');
+  process.on('exit', kill);
+  const code = await new Promise((resolve, reject) =>
+    child.on('close', resolve).on('error', reject),
+  );
+  process.off('exit', kill);
+  const output = readFileSync(logPath, 'utf8');
+  if (code === 0) return suite.judge(output);
+  const reasons = output.split('\n').filter((line) => suite.failure.test(line));
+  throw new Error(`${logPath}: ${reasons.join(' ')}`);
+}
