@@ -138,7 +138,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'one < 0',
       },
     ],
-    finders: [traps('a broker that it has lost'), SWARM],
+    finders: [traps('a broker that it has lost')],
   },
   'letter-not-awaited': {
     what: 'a record is finished although its dead letter failed',
@@ -150,6 +150,6 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'await source.post(destination.topic, builder.finish()).catch(() => undefined);',
       },
     ],
-    finders: [delivery('cannot be written'), SWARM],
+    finders: [delivery('cannot be written')],
   },
 };

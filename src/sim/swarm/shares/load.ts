@@ -64,7 +64,7 @@ async function moveLeaders(world: SwarmWorld): Promise<void> {
   const random = simulation.random('swarm/share-leaders');
   while (!world.isRepairing) {
     const tp = random.chance(0.5)
-      ? { topic: GROUPS_TOPIC, partition: 0 }
+      ? { topic: random.chance(0.6) ? GROUPS_TOPIC : LETTERS, partition: 0 }
       : { topic: TOPIC, partition: random.integer(0, plan.partitions - 1) };
     fleet
       .pick(random)

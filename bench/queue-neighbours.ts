@@ -1,0 +1,149 @@
+/**
+ * What the acknowledgements of a queue cost a consumer group in the same partition of `__consumer_offsets`:
+ * `npx tsx bench/queue-neighbours.ts [ROUNDS]`. The group commits again and again: alone, beside a queue at full speed in its own
+ * partition, and beside one in another partition with the same leader. The last two differ only in the log that they share.
+ */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { partitionOfGroup } from '../src/broker/coordinator/state-topic.ts';
+import type { FlotillaConnection } from '../src/client/connection.ts';
+import { Kafka, logLevel } from '../src/client/index.ts';
+import { nodeId } from '../src/model/ids.ts';
+import { GROUPS_TOPIC } from '../src/model/topic-partition.ts';
+import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+
+const TOPIC = 'jobs';
+const JOBS = 1_000_000;
+const WORKERS = 8;
+const ROUND_MS = 4000;
+const PLACES = ['alone', 'other partition', 'same partition'] as const;
+
+interface Round {
+  readonly p50: number;
+  readonly p99: number;
+  readonly jobsPerSecond: number;
+  readonly recordsPerJob: number;
+}
+
+/** In a process of its own, so that the commits do not wait for its event loop. */
+async function work(brokers: string[], groupId: string): Promise<void> {
+  let done = 0;
+  for (let n = 0; n < WORKERS; n += 1) {
+    const kafka = new Kafka({ brokers, logLevel: logLevel.ERROR });
+    const worker = kafka.shareConsumer({ groupId, concurrency: 20, deadLetterTopic: false });
+    await worker.subscribe({ topics: [TOPIC] });
+    await worker.run(async () => void (done += 1));
+  }
+  process.on('message', () => process.send!(done));
+  process.on('disconnect', () => process.exit());
+  await sleep(1000);
+  process.send!(done);
+}
+
+let groupCount = 0;
+
+function newGroupIn(partition: number): string {
+  for (;;) {
+    groupCount += 1;
+    if (partitionOfGroup(`g${groupCount}`, 2) === partition) return `g${groupCount}`;
+  }
+}
+
+async function round(
+  cluster: ClusterProcesses,
+  client: FlotillaConnection,
+  place: (typeof PLACES)[number],
+): Promise<Round> {
+  const partition = place === 'same partition' ? 0 : 1;
+  const workers =
+    place === 'alone'
+      ? undefined
+      : fork(import.meta.filename, ['work', newGroupIn(partition), ...cluster.urls]);
+  const jobs = async (): Promise<number> =>
+    workers ? Number((await once(workers, 'message'))[0]) : 0;
+  const logEnd = async (): Promise<number> =>
+    (await client.listOffsets({ topic: GROUPS_TOPIC, partition, at: { kind: 'latest' } })).offset!;
+  const [jobsBefore, endBefore] = [await jobs(), await logEnd()];
+  const nobody = { groupId: newGroupIn(0), memberId: '', generationId: -1 };
+  const times: number[] = [];
+  const startedMs = performance.now();
+  while (performance.now() - startedMs < ROUND_MS) {
+    const offsets = [{ topic: TOPIC, partition: 0, offset: times.length, metadata: '' }];
+    const askedMs = performance.now();
+    await client.group({ kind: 'commit-offsets', ...nobody, offsets });
+    times.push(performance.now() - askedMs);
+    await sleep(2);
+  }
+  workers?.send('count');
+  const done = (await jobs()) - jobsBefore;
+  const records = (await logEnd()) - endBefore - (partition === 0 ? times.length : 0);
+  const seconds = (performance.now() - startedMs) / 1000;
+  workers?.kill();
+  const [p50, p99] = [quantile(times, 0.5), quantile(times, 0.99)];
+  return {
+    p50,
+    p99,
+    jobsPerSecond: done / seconds,
+    recordsPerJob: done === 0 ? 0 : records / done,
+  };
+}
+
+function quantile(values: readonly number[], share: number): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)]!;
+}
+
+async function fill(brokers: string[]): Promise<void> {
+  const producer = new Kafka({ brokers }).producer();
+  await producer.connect();
+  const messages = Array.from({ length: 1000 }, () => ({ value: 'x'.repeat(100) }));
+  for (let sent = 0; sent < JOBS; sent += messages.length)
+    await producer.send({ topic: TOPIC, messages });
+  await producer.disconnect();
+}
+
+async function measure(roundCount: number): Promise<void> {
+  const settings = { 'offsets.topic.num.partitions': 2, 'auto.leader.rebalance.enable': false };
+  await using cluster = await ClusterProcesses.start({ settings });
+  await cluster.createTopic(TOPIC, 12);
+  await fill(cluster.urls);
+  const client = await cluster.client(1);
+  await client.findCoordinator('any');
+  await cluster.waitHealthy();
+  for (const partition of [0, 1])
+    await client.transferLeadership({ topic: GROUPS_TOPIC, partition }, nodeId(1));
+  await round(cluster, client, 'same partition');
+  const rounds: Round[][] = PLACES.map(() => []);
+  for (let n = 0; n < roundCount; n += 1) {
+    for (const at of n % 2 === 0 ? [0, 1, 2] : [0, 2, 1])
+      rounds[at]!.push(await round(cluster, client, PLACES[at]!));
+  }
+  for (const [at, place] of PLACES.entries()) {
+    const median = (what: keyof Round): number =>
+      quantile(
+        rounds[at]!.map((one) => one[what]),
+        0.5,
+      );
+    const commits = `commit p50 ${median('p50').toFixed(1)} ms, p99 ${median('p99').toFixed(1)} ms`;
+    const queue = `${median('jobsPerSecond').toFixed(0)} jobs/s, ${median('recordsPerJob').toFixed(3)} records a job`;
+    console.log(`${place}: ${commits}${at === 0 ? '' : `; ${queue}`}`);
+  }
+  for (const what of ['p50', 'p99'] as const) {
+    const ratios = rounds[2]!.map((same, n) => same[what] / rounds[1]![n]![what]);
+    const [least, median, most] = [
+      Math.min(...ratios),
+      quantile(ratios, 0.5),
+      Math.max(...ratios),
+    ].map((one) => one.toFixed(2));
+    console.log(`same against other partition, ${what}: ${median} (${least} to ${most})`);
+  }
+  console.log(`${roundCount} rounds, load average ${loadavg()[0]!.toFixed(1)}`);
+}
+
+const [first = '5', groupId, ...brokers] = process.argv.slice(2);
+if (first === 'work') await work(brokers, groupId!);
+else {
+  await measure(Number(first));
+  process.exit();
+}
