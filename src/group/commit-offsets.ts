@@ -129,9 +129,9 @@ function checkMayCommit(turn: Turn, group: Group, request: CommitOffsetsRequest)
     );
   }
   if (group.consumers) {
-    checkConsumerCommit(group.consumers, request, false);
-    const committer = group.consumers.existingMember(request);
-    if (committer.isClassic) group.consumers.hear(committer, turn.nowMs);
+    const consumer = checkConsumerCommit(group.consumers, request, false);
+    // As in a classic group: kafkajs sends no heartbeats while its handler works.
+    if (consumer.isClassic) group.consumers.hear(consumer, turn.nowMs);
     return;
   }
   const member = group.memberOfGeneration(request);

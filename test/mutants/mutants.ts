@@ -1,5 +1,6 @@
 import { BROKER_MUTANTS } from './broker-mutants.ts';
 import { COMPACTION_MUTANTS } from './compaction-mutants.ts';
+import { CONSUMER_MUTANTS } from './consumer-mutants.ts';
 import { GROUP_MUTANTS } from './group-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
@@ -15,5 +16,6 @@ export const MUTANTS: Mutants = {
   ...GROUP_MUTANTS,
   ...COMPACTION_MUTANTS,
   ...TRANSACTION_MUTANTS,
+  ...CONSUMER_MUTANTS,
   ...SHARE_MUTANTS,
 };

@@ -1,7 +1,7 @@
 /** Whether a member of a consumer group may commit offsets, or read them. */
 import { BrokerError } from '../../model/errors.ts';
 import type { CommitOffsetsRequest, FetchOffsetsRequest } from '../requests.ts';
-import type { ConsumerGroup } from './consumer-group.ts';
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerImage } from './image.ts';
 import { keyOf } from './partitions.ts';
 
@@ -13,7 +13,7 @@ export function checkConsumerCommit(
   group: ConsumerGroup,
   request: Omit<CommitOffsetsRequest, 'kind'>,
   isInTransaction: boolean,
-): void {
+): ConsumerMember {
   const { generationId, offsets } = request;
   const member = group.existingMember(request);
   if (request.predatesEpochs && !member.isClassic) {
@@ -23,14 +23,14 @@ export function checkConsumerCommit(
     );
   }
   const { epoch, assigned, revoking } = member.progress;
-  if (generationId === epoch && !member.isAway) return;
+  if (generationId === epoch && !member.isAway) return member;
   const hasHadAll = offsets.every(({ topic, partition }) => {
     const topicId = group.cluster.topic(topic)?.topicId;
     const key = topicId && keyOf(topicId, partition);
     const grantEpoch = key && (assigned.get(key) ?? revoking.get(key));
     return grantEpoch !== undefined && grantEpoch <= generationId;
   });
-  if (generationId < epoch && hasHadAll) return;
+  if (generationId < epoch && hasHadAll) return member;
   // Producers and classic members do not know the newer error.
   throw new BrokerError(
     member.isClassic || isInTransaction ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH',

@@ -181,6 +181,15 @@ describe('a classic member of a consumer group', () => {
     expect(settle(a, y).flat().toSorted()).toEqual(ALL);
   });
 
+  test('stays while it commits', () => {
+    const { rig, x, y, a } = mixed();
+    for (let times = 0; times < 2; times += 1) {
+      rig.advance(30 * SECOND);
+      settle(a, y);
+      expect(wordFor(x.commit(1))).toBe('ok');
+    }
+  });
+
   test('hears of an old generation in its own words', () => {
     const { x } = mixed();
     x.generationId = 1;

@@ -1,0 +1,143 @@
+/** Bugs of groups with the new consumer protocol. Kafka or its clients had those whose description names a report. */
+import type { Edit, Finder, Mutants } from './mutant.ts';
+
+const unit = (file: string, title: string): Finder => ({
+  kind: 'tests',
+  file: `unit/group/modern/${file}.test.ts`,
+  title,
+});
+const brokers = (title: string): Finder => ({
+  kind: 'tests',
+  file: 'sim/consumer-protocol.test.ts',
+  title,
+});
+const edit = (file: string, search: string, replace: string): Edit[] => [
+  { file: `group/modern/${file}.ts`, search, replace },
+];
+const SWARM: Finder = { kind: 'swarm', firstSeed: 50_000, seedsMax: 40 };
+
+export const CONSUMER_MUTANTS: Mutants = {
+  'unrecognised-full-request': {
+    what: 'a full heartbeat with only a regex gets no assignment, so its member never hears of a lost one (KAFKA-16367)',
+    faults: ['stuck-consumer'],
+    edits: edit('validate', '(topics ?? regex) !== undefined', 'topics !== undefined'),
+    finders: [unit('heartbeat', 'a full request gets the whole assignment')],
+  },
+  'assignment-told-once': {
+    what: 'an assignment is told only when it changes, also after a lost answer',
+    faults: ['stuck-consumer'],
+    edits: edit(
+      'heartbeat',
+      'withAssignment: hasNews || isFull(request)',
+      'withAssignment: hasNews',
+    ),
+    finders: [unit('heartbeat', 'a full request gets the whole assignment'), SWARM],
+  },
+  'epoch-rises-in-revocation': {
+    what: 'a member takes the new epoch while it still has partitions of others (KAFKA-19974)',
+    faults: ['two-owners'],
+    edits: edit(
+      'reconcile',
+      "{ ...progress, state: 'revoking',",
+      "{ ...progress, epoch: group.assignmentEpoch, state: 'revoking',",
+    ),
+    finders: [unit('heartbeat', 'its epoch rises only then')],
+  },
+  'granted-before-given-back': {
+    what: 'a partition goes to its next owner before the last one has given it back',
+    faults: ['two-owners'],
+    edits: edit('reconcile', '[...revoking.keys()].some(mayHave)', 'false'),
+    finders: [unit('heartbeat', 'its epoch rises only then'), SWARM],
+  },
+  'commit-needs-latest-epoch': {
+    what: 'a commit is refused while the answer with the new epoch is under way (KAFKA-20066)',
+    faults: ['refused-member'],
+    edits: edit('offsets', 'if (generationId < epoch && hasHadAll) return member;', ''),
+    finders: [unit('heartbeat', 'a commit counts from the epoch'), SWARM],
+  },
+  'first-members-get-extra': {
+    what: 'the first members must have the extra partitions, so a balanced group moves some (KAFKA-18688)',
+    faults: ['needless-move'],
+    edits: edit('assignors', '(a, b) => b.keys.length - a.keys.length', '() => 0'),
+    finders: [unit('assignors', 'moves nothing if nothing has changed')],
+  },
+  'regex-topic-not-watched': {
+    what: 'only groups that name a topic notice that it grows (KAFKA-18916)',
+    faults: ['stuck-consumer'],
+    edits: edit(
+      'time-outs',
+      'group.lookBy(turn.nowMs);',
+      'if (group.resolved.size === 0) group.lookBy(turn.nowMs);',
+    ),
+    finders: [unit('regex', 'known by regex grows')],
+  },
+  'unsynced-member-stops-upgrade': {
+    what: 'a classic member without an assignment keeps its group from being converted (KAFKA-17733)',
+    faults: ['refused-member'],
+    edits: edit(
+      'classic-bytes',
+      'if (assignment.length === 0) return { topics: [], hasUserData: false };',
+      '',
+    ),
+    finders: [unit('conversion', 'between join and sync')],
+  },
+  'classic-owner-never-released': {
+    what: 'a static member cannot switch to the new protocol, because its classic self never leaves (KAFKA-17228)',
+    faults: ['refused-member'],
+    edits: edit('heartbeat', 'owner.isAway || owner.isClassic ||', 'owner.isAway ||'),
+    finders: [unit('conversion', 'static members switch one by one')],
+  },
+  'repeated-join-fenced': {
+    what: 'a join whose answer was lost cannot be sent again (KAFKA-19233)',
+    faults: ['refused-member'],
+    edits: edit(
+      'heartbeat',
+      'before.mayDescribe = mayDescribe;',
+      "if (before.progress.epoch > 0) throw new BrokerError('FENCED_MEMBER_EPOCH');",
+    ),
+    finders: [unit('heartbeat', 'a join can be sent twice'), SWARM],
+  },
+  'group-not-found-while-loading': {
+    what: 'a coordinator that loads says that the group does not exist (librdkafka #5485)',
+    faults: ['unloaded-coordinator'],
+    edits: [
+      {
+        file: 'broker/coordinator/handle-request.ts',
+        search: 'const { mayDescribe, signal } = options;',
+        replace:
+          "const { mayDescribe, signal } = options; if (replica.incumbency.isLoading) throw new BrokerError('GROUP_ID_NOT_FOUND');",
+      },
+    ],
+    finders: [brokers('while the next coordinator loads')],
+  },
+  'assigned-without-leader': {
+    what: 'a new topic is assigned before it has leaders, and a client leaves it unread (franz-go 9b92299f)',
+    faults: ['stuck-consumer'],
+    edits: edit('targets', 'more <= room && areLed(turn, group, topic)', 'more <= room'),
+    finders: [unit('heartbeat', 'when they have leaders')],
+  },
+  'working-group-shown-empty': {
+    what: 'tools that know only classic groups see no members in a group that works (redpanda-data/console #1815)',
+    faults: ['hidden-group'],
+    edits: [
+      {
+        file: 'group/describe.ts',
+        search: 'if (group.consumers) return describeConsumers(group.consumers);',
+        replace: '',
+      },
+    ],
+    finders: [unit('heartbeat', 'also in classic bytes')],
+  },
+  'epoch-told-before-commit': {
+    what: 'a member hears of an epoch whose record can still be lost',
+    faults: ['two-owners'],
+    edits: [
+      {
+        file: 'broker/coordinator/office.ts',
+        search: "return reply.response.kind === 'heartbeat';",
+        replace: "return reply.response.kind.endsWith('heartbeat');",
+      },
+    ],
+    finders: [brokers('no epoch is told before')],
+  },
+};

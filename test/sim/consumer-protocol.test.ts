@@ -1,0 +1,155 @@
+// Goal: groups with the new consumer protocol work on whole brokers: through any of them, with permissions, and while
+// coordinators change. Method: simulated brokers; every test is one script in virtual time.
+import { expect, test } from 'vitest';
+import type { BrokerApi } from '../../src/broker/api.ts';
+import { accessOf } from '../../src/broker/guard/access.ts';
+import { guarded } from '../../src/broker/guard/authorize.ts';
+import type {
+  ConsumerHeartbeatRequest,
+  ConsumerHeartbeatResponse,
+} from '../../src/group/requests.ts';
+import { GROUPS_LEVEL } from '../../src/metadata/level.ts';
+import { BrokerError } from '../../src/model/errors.ts';
+import { anonymous } from '../../src/model/principal.ts';
+import { errorOf } from '../support/group-member.ts';
+import { GROUP, TOPIC, withCoordinator } from '../support/group-world.ts';
+import { batchOf, inWorld, pause } from '../support/sim-broker.ts';
+
+const SETTINGS = { 'group.consumer.assignment.interval.ms': 0 };
+
+type Heard = ConsumerHeartbeatResponse;
+
+/** A full heartbeat of who has heard `last`, or a join. */
+function beat(
+  broker: Pick<BrokerApi, 'group'>,
+  last: Heard | string,
+  more: Partial<ConsumerHeartbeatRequest> = {},
+): Promise<Heard> {
+  const {
+    memberId,
+    memberEpoch = 0,
+    assignment = [],
+  } = typeof last === 'string' ? { memberId: last } : last;
+  return broker.group<'consumer-heartbeat'>({
+    ...{
+      kind: 'consumer-heartbeat',
+      groupId: GROUP,
+      memberId,
+      memberEpoch,
+      clientId: 'c',
+      clientHost: 'h',
+    },
+    ...{ topics: [TOPIC], rebalanceTimeoutMs: 60_000, owned: assignment, ...more },
+  });
+}
+
+function ownedBy({ assignment = [] }: Heard): string[] {
+  return assignment.map(({ topic, partitions }) => `${topic} ${partitions.join()}`);
+}
+
+test('heartbeats that wait at another broker hear of a rebalance, and of new partitions, at once', async () => {
+  await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
+    const { simulation, cluster } = world;
+    const broker = cluster.broker(((await withCoordinator(world)) % 3) + 1);
+    const wait = { waitMs: 5000 };
+    const startedMs = simulation.now;
+    const told = beat(broker, await beat(broker, 'a'), wait);
+    const granted = beat(broker, await beat(broker, 'b'), wait);
+    const a = await beat(broker, await told);
+    expect([a, await granted].map(ownedBy)).toEqual([['orders 0,1'], ['orders 2,3']]);
+    const grown = beat(broker, a, wait);
+    await broker.addPartitions(TOPIC, 6);
+    expect(ownedBy(await grown)).toEqual(['orders 0,1,4']);
+    expect(simulation.now - startedMs).toBeLessThan(wait.waitMs / 2);
+  });
+});
+
+test('no epoch is told before its record is committed', async () => {
+  await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
+    const coordinator = await withCoordinator(world);
+    for (const id of world.cluster.ids) if (id !== coordinator) world.cluster.kill(id, 'power');
+    expect(await errorOf(beat(world.cluster.broker(coordinator), 'a'))).toBe('NOT_COORDINATOR');
+  });
+});
+
+test('while the next coordinator loads, members are told to try again, and then go on as they were', async () => {
+  await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
+    const { simulation, cluster } = world;
+    const coordinator = await withCoordinator(world);
+    const others = cluster.ids.filter((id) => id !== coordinator).map((id) => cluster.broker(id));
+    const before = await beat(others[0]!, 'a');
+    cluster.kill(coordinator, 'power');
+    const errors = new Set<BrokerError>();
+    let after: Heard | undefined;
+    while (after === undefined) {
+      for (const broker of others) {
+        beat(broker, before).then(
+          (heard) => (after = heard),
+          (error: BrokerError) => errors.add(error),
+        );
+      }
+      await pause(simulation, 2);
+    }
+    expect(after).toEqual(before);
+    expect([...errors].filter(({ retriable }) => !retriable)).toEqual([]);
+    expect([...errors].map(({ errorName }) => errorName)).toContain('COORDINATOR_LOAD_IN_PROGRESS');
+  });
+});
+
+test('a member needs the group and the topics that it names, and its regex finds only what it may describe', async () => {
+  await inWorld({ brokers: 1, settings: SETTINGS }, async (world) => {
+    await withCoordinator(world);
+    await world.cluster
+      .broker(1)
+      .createTopic({ name: 'secret', partitionCount: 1, replicationFactor: 1 });
+    const allows = (_who: unknown, _operation: unknown, resource: object) =>
+      !('name' in resource) || resource.name !== 'secret';
+    const check = (who: unknown, operation: unknown, resource: { kind: string }) => {
+      if (allows(who, operation, resource)) return;
+      throw new BrokerError(
+        resource.kind === 'group' ? 'GROUP_AUTHORIZATION_FAILED' : 'TOPIC_AUTHORIZATION_FAILED',
+      );
+    };
+    const client = guarded(
+      world.cluster.broker(1),
+      accessOf({ allows, check }, () => anonymous({ host: 'h', door: 'kafka' })),
+    );
+    const all = { topics: [], regex: '.*' };
+    expect(await errorOf(beat(client, 'a', { groupId: 'secret' }))).toBe(
+      'GROUP_AUTHORIZATION_FAILED',
+    );
+    expect(await errorOf(beat(client, 'a', { topics: [TOPIC, 'secret'] }))).toBe(
+      'TOPIC_AUTHORIZATION_FAILED',
+    );
+    expect(await errorOf(beat(client, 'a', all))).toBe('INVALID_REQUEST');
+    expect(ownedBy(await beat(client.own, 'a', all))).toEqual(['orders 0,1,2,3']);
+  });
+});
+
+test('the lag counts partitions that are assigned and not committed', async () => {
+  await inWorld({ brokers: 1, settings: SETTINGS }, async (world) => {
+    await withCoordinator(world);
+    const broker = world.cluster.broker(1);
+    await broker.produce({
+      topic: TOPIC,
+      partition: 2,
+      records: batchOf('x', 'y'),
+      acks: -1,
+      timeoutMs: 1000,
+    });
+    await beat(broker, 'a');
+    await broker.group({ kind: 'list', withLag: true });
+    await pause(world.simulation, 1000);
+    const { groups } = await broker.group<'list'>({ kind: 'list', withLag: true });
+    expect(groups).toMatchObject([
+      { groupId: GROUP, type: 'consumer', state: 'Stable', members: 1, lag: 2 },
+    ]);
+  });
+});
+
+test('a cluster that is not finalised refuses the protocol', async () => {
+  await inWorld({ brokers: 1, metadataLevel: GROUPS_LEVEL - 1 }, async (world) => {
+    await withCoordinator(world);
+    expect(await errorOf(beat(world.cluster.broker(1), 'a'))).toBe('UNSUPPORTED_VERSION');
+  });
+});
