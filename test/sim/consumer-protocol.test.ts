@@ -112,7 +112,7 @@ test('a member needs the group and the topics that it names, and its regex finds
     };
     const client = guarded(
       world.cluster.broker(1),
-      accessOf({ allows, check }, () => anonymous({ host: 'h', door: 'kafka' })),
+      accessOf({ allows, check }, () => anonymous({ host: 'h', door: 'kafka', listener: 'kafka' })),
     );
     const all = { topics: [], regex: '.*' };
     expect(await errorOf(beat(client, 'a', { groupId: 'secret' }))).toBe(

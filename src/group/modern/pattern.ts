@@ -43,8 +43,10 @@ function sizeOf(regex: string): number {
   const opened: number[] = [];
   let [size, last] = [0, 0];
   for (const [token] of regex.matchAll(TOKEN)) {
-    if (token === '(') opened.push(size);
-    else if (token === ')') last = size - (opened.pop() ?? 0);
+    if (token === '(') {
+      opened.push(size);
+      size += 1;
+    } else if (token === ')') last = size - (opened.pop() ?? 0);
     else if (NO_OPERAND.test(token)) {
       size += 1;
       last += 1;
