@@ -19,7 +19,7 @@ import { areSamePartitions, keysOf, NO_GRANTS, type Partitions } from './partiti
 import { compilePattern } from './pattern.ts';
 import { isDeleted, reconcile } from './reconcile.ts';
 import type { Profile } from './records.ts';
-import { resolveSome } from './regex.ts';
+import { hideForbidden, resolveSome } from './regex.ts';
 import type { TopicFilter } from './surroundings.ts';
 import { assignIfDue } from './targets.ts';
 import { checkHeartbeat, isFull } from './validate.ts';
@@ -37,6 +37,8 @@ export function consumerHeartbeat(turn: Turn, request: GuardedHeartbeat, token: 
   const { group, member } =
     request.memberEpoch === JOIN_EPOCH ? join(turn, request) : carryOn(turn, request, owned);
   release(turn, group, member);
+  // Searches have not asked for its rights since its connection ended.
+  if (member.connection !== undefined) hideForbidden(turn, group, member);
   group.hear(member, turn.nowMs);
   resolveSome(turn, group);
   assignIfDue(turn, group);

@@ -111,3 +111,18 @@ test('one tick looks at the topics of only some of very many groups', () => {
   rig.advance(0);
   expect(looks).toBe(500);
 });
+
+test('a member gets no hidden topic that its regex matched while it had no connection', () => {
+  const rig = new ModernRig(1);
+  const a = new Consumer(rig, 'a', { topics: [], regex: '.*' });
+  const b = new Consumer(rig, 'b', {
+    topics: [],
+    regex: '.*',
+    mayDescribe: (name) => name === 't',
+  });
+  settle(a, b);
+  rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'b', how: 'closed' });
+  rig.setTopic('secret', 2);
+  rig.advance(20 * SECOND);
+  expect(settle(a, b).flat()).toEqual(['t/0']);
+});
