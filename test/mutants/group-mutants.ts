@@ -58,7 +58,7 @@ export const GROUP_MUTANTS: Mutants = {
     edits: [
       {
         file: 'group/expire-offsets.ts',
-        search: "if (group.phase.kind !== 'Empty' || group.pendingCount > 0) return true;",
+        search: 'if (!group.isEmpty || group.pendingCount > 0) return true;',
         replace: '',
       },
     ],
