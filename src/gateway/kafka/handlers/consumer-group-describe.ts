@@ -15,7 +15,9 @@ type Draft = ResponseDraft<'ConsumerGroupDescribe'>['groups'][number];
 const [CLASSIC_MEMBER, CONSUMER_MEMBER] = [0, 1];
 
 export const consumerGroupDescribe: Handler<'ConsumerGroupDescribe'> = async ({ body }, at) => {
-  const { groupIds, includeAuthorizedOperations } = body;
+  const { includeAuthorizedOperations } = body;
+  // Else a short request could ask for a million copies of a large group.
+  const groupIds = [...new Set(body.groupIds)];
   const { groups } = await at.broker.group({ kind: 'describe', groupIds }, PATIENT);
   const drafts = groups.map((group): Draft => {
     try {
