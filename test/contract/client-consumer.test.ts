@@ -1,13 +1,23 @@
-// The contract of consumers, for our client over WebSocket and brokers in this process.
+// The contract of consumers, for our client over WebSocket with both group protocols, and brokers in this process.
 import { Kafka } from '../../src/client/node/kafka.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { type ContractClient, consumerCases } from './client-consumer.cases.ts';
+import { type ContractServer, consumerCases } from './client-consumer.cases.ts';
 
-consumerCases('flotilla/client', async () => {
+for (const groupProtocol of ['classic', 'consumer'] as const) {
+  consumerCases(`flotilla/client, ${groupProtocol} protocol`, () => open(groupProtocol));
+}
+
+async function open(groupProtocol: 'classic' | 'consumer'): Promise<ContractServer> {
   const cluster = await startCluster({ brokers: 3 });
   const connection = await cluster.client();
   return {
-    client: (): ContractClient => new Kafka({ brokers: cluster.urls, logLevel: 0 }),
+    client: () => {
+      const kafka = new Kafka({ brokers: cluster.urls, logLevel: 0 });
+      return {
+        producer: () => kafka.producer(),
+        consumer: (config) => kafka.consumer({ ...config, groupProtocol }),
+      };
+    },
     createTopic: async (name, partitionCount) => {
       await connection.createTopic({ name, partitionCount, replicationFactor: 3 });
       await cluster.ready(name);
@@ -18,4 +28,4 @@ consumerCases('flotilla/client', async () => {
       await cluster[Symbol.asyncDispose]();
     },
   };
-});
+}

@@ -26,19 +26,26 @@ const KILLS = 20;
 const INPUTS_A_KILL = 6;
 const VICTIMS = ['app-1', 'out', TRANSACTIONS_TOPIC, 'app-2', GROUPS_TOPIC];
 const SEEDS = Array.from({ length: Number(process.env['FLOTILLA_RUNS'] ?? 1) }, (_, at) => at + 1);
+const PROTOCOLS = ['classic', 'consumer'] as const;
+type Protocol = (typeof PROTOCOLS)[number];
 
 /** An instance that ends with an error starts again, as under a supervisor. */
-async function startApplication(world: TransactionWorld, host: string): Promise<void> {
+async function startApplication(
+  world: TransactionWorld,
+  host: string,
+  groupProtocol: Protocol,
+): Promise<void> {
   const kafka = clientIn(world, { host });
   const producer = await producerOf(kafka, { transactionalId: host, transactionTimeout: 20_000 });
   await producer.transaction(() => undefined);
   const consumer = kafka.consumer({
     groupId: GROUP,
+    groupProtocol,
     sessionTimeout: 6000,
     heartbeatInterval: 1000,
   });
   consumer.on(consumer.events.CRASH, ({ payload }) => {
-    if (!payload.restart) replace(world, host);
+    if (!payload.restart) replace(world, host, groupProtocol);
   });
   await consumer.connect();
   await consumer.subscribe({ topics: ['in'], fromBeginning: true });
@@ -56,20 +63,22 @@ async function startApplication(world: TransactionWorld, host: string): Promise<
   });
 }
 
-function replace(world: TransactionWorld, host: string): void {
+function replace(world: TransactionWorld, host: string, groupProtocol: Protocol): void {
   world.simulation.killNode(host);
-  startApplication(world, host).catch(() => replace(world, host));
+  startApplication(world, host, groupProtocol).catch(() => replace(world, host, groupProtocol));
 }
 
-test.each(SEEDS)(
-  'each input has exactly one output after 20 kills (seed %i)',
-  (seed) =>
+test.each(SEEDS.flatMap((seed) => PROTOCOLS.map((protocol) => [seed, protocol] as const)))(
+  'each input has exactly one output after 20 kills (seed %i, %s)',
+  (seed, groupProtocol) =>
     withTopics(
       async (world) => {
         const { simulation } = world;
         const random = simulation.random('kills');
         const source = await producerOf(world.kafka, { transactionalId: 'source' });
-        await Promise.all(['app-1', 'app-2'].map((host) => startApplication(world, host)));
+        await Promise.all(
+          ['app-1', 'app-2'].map((host) => startApplication(world, host, groupProtocol)),
+        );
         const inputs: string[] = [];
         for (let kill = 0; kill < KILLS; kill += 1) {
           const moment = deferred<void>();
@@ -89,7 +98,7 @@ test.each(SEEDS)(
           await moment.promise;
           await pause(simulation, random.integer(0, 4));
           const victim = VICTIMS[kill % VICTIMS.length]!;
-          if (victim.startsWith('app')) replace(world, victim);
+          if (victim.startsWith('app')) replace(world, victim, groupProtocol);
           else {
             const id = await killLeader(world, victim);
             await pause(simulation, random.integer(200, 2000));

@@ -153,6 +153,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     if (this.stopping) return;
     switch (effect.kind) {
       case 'joined':
+        void this.lookAtTopics();
         return this.begin();
       case 'adopt':
         return void this.adopt(this.turn!, effect.partitions);
@@ -165,6 +166,11 @@ export class IncrementalOwnership implements Ownership, LocalMember {
         void this.stop();
         return this.useClassic(effect.error.message);
     }
+  }
+
+  /** A pattern may match more than when the application subscribed. If this fails, the next regular look finds that. */
+  private async lookAtTopics(): Promise<void> {
+    this.topicsChanged(await this.host.topics.refresh().catch(() => 'none' as const));
   }
 
   private begin(): void {

@@ -11,11 +11,12 @@ import type {
 import { type CoordinatorRequest, GroupCoordinator } from '../../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../../src/group/image.ts';
+import type { ConsumerSurroundings } from '../../../../src/group/modern/surroundings.ts';
 import type { Outcome } from '../../../../src/group/outcome.ts';
 import type { GroupRequest, GroupResponse } from '../../../../src/group/requests.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { nodeId, offset, term } from '../../../../src/model/ids.ts';
+import { nodeId, offset, term, uuid, type Uuid } from '../../../../src/model/ids.ts';
 import type { TopicPartition } from '../../../../src/model/topic-partition.ts';
 import type { Clock, Timer } from '../../../../src/platform/clock.ts';
 import { brokerWith, RECEIPT, TOPIC_ID } from '../../gateway/broker.ts';
@@ -123,7 +124,28 @@ export class MemoryBroker {
       randomId,
       addedAtMs,
       nowMs,
+      consumers: this.surroundings(),
     });
+  }
+
+  private surroundings(): ConsumerSurroundings {
+    const names = (): string[] => [...this.topics.keys()];
+    const idOf = (name: string): Uuid => uuid(`${names().indexOf(name)}A`.padStart(22, 'B'));
+    return {
+      migrationPolicy: 'bidirectional',
+      topic: (name) => {
+        const partitions = this.topics.get(name);
+        return partitions && { topicId: idOf(name), partitionCount: partitions.length };
+      },
+      nameOf: (topicId) => names().find((name) => idOf(name) === topicId),
+      topicNames: names,
+      hasLeader: () => true,
+      timesOf: () => ({
+        sessionTimeoutMs: 45_000,
+        heartbeatIntervalMs: 5000,
+        assignmentIntervalMs: 1000,
+      }),
+    };
   }
 
   private coordinate(request: CoordinatorRequest): Promise<GroupResponse> {

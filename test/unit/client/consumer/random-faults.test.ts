@@ -6,6 +6,7 @@ import type { Consumer } from '../../../../src/client/types.ts';
 import { ConsumerWorld, GROUP, textOf } from './consumer-world.ts';
 
 const PARTITIONS = 6;
+const SEEDS = Number(process.env['FLOTILLA_RUNS'] ?? 12);
 const STEPS = 60;
 const FAILURES: readonly ErrorName[] = [
   'NOT_COORDINATOR',
@@ -18,8 +19,8 @@ const FAILURES: readonly ErrorName[] = [
 let world: ConsumerWorld;
 afterEach(() => world.close());
 
-describe('a group of three', () => {
-  for (let seed = 1; seed <= 12; seed += 1) {
+describe.each(['classic', 'consumer'] as const)('a group of three (%s)', (groupProtocol) => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
     it(`sees every record, whatever happens, and takes no commit back (seed ${seed})`, async () => {
       world = await ConsumerWorld.start();
       const { broker, sim } = world;
@@ -65,6 +66,7 @@ describe('a group of three', () => {
       const consumers = [1, 2, 3].map(() =>
         world.consumer({
           ...config,
+          groupProtocol,
           retry: { retries: 20, initialRetryTime: 50, maxRetryTime: 500 },
         }),
       );
@@ -96,6 +98,7 @@ describe('a group of three', () => {
         60_000,
       );
       expect(wentBack).toEqual([]);
+      expect(broker.count('join') > 0).toBe(groupProtocol === 'classic');
     });
   }
 });

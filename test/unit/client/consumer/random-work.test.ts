@@ -12,7 +12,7 @@ import { ConsumerWorld, GROUP } from './consumer-world.ts';
 const PARTITIONS = 3;
 const KEYS = 8;
 const STEPS = 50;
-const [FIRST, LAST] = (process.env['WORK_SEEDS'] ?? '1..3').split('..').map(Number);
+const [FIRST, LAST] = (process.env['WORK_SEEDS'] ?? '1..4').split('..').map(Number);
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -119,6 +119,7 @@ describe.each<[string, ConsumerRunConfig['retryLater']]>([
       const start = async (): Promise<Consumer> => {
         const consumer = world.consumer({
           groupId: GROUP,
+          groupProtocol: seed % 2 === 0 ? 'consumer' : 'classic',
           sessionTimeout: 6000,
           rebalanceTimeout: 10_000,
           retry: { retries: 20, initialRetryTime: 50, maxRetryTime: 500 },

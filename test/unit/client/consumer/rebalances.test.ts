@@ -52,18 +52,21 @@ describe('a consumer', () => {
     await world.until(() => seen.length === 2);
   });
 
-  it('reads a topic that a pattern matches and the leader found only while it assigned', async () => {
-    await worldWith(1);
-    const seen: string[] = [];
-    const consumer = world.consumer();
-    await world.sim.run(consumer.connect());
-    await world.sim.run(consumer.subscribe({ topics: [/^t/], fromBeginning: true }));
-    world.broker.addTopic('t2', 1);
-    world.broker.produce('t2', 1);
-    await world.sim.run(consumer.run({ eachMessage: collecting(seen) }));
-    await world.until(() => seen.length === 2);
-    expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
-  });
+  it.each(['classic', 'consumer'] as const)(
+    'reads a topic that a pattern matches and that came just before it joined (%s)',
+    async (groupProtocol) => {
+      await worldWith(1);
+      const seen: string[] = [];
+      const consumer = world.consumer({ groupId: GROUP, groupProtocol });
+      await world.sim.run(consumer.connect());
+      await world.sim.run(consumer.subscribe({ topics: [/^t/], fromBeginning: true }));
+      world.broker.addTopic('t2', 1);
+      world.broker.produce('t2', 1);
+      await world.sim.run(consumer.run({ eachMessage: collecting(seen) }));
+      await world.until(() => seen.length === 2);
+      expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
+    },
+  );
 
   it('reads a topic that it found while the group rebalanced', async () => {
     await worldWith(1);
