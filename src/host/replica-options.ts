@@ -30,6 +30,8 @@ export function replicaOptions(
       inflightBytesMax: limits.inflightBytesMax,
       inflightMessagesMax: 512,
       hasBeats: true,
+      // Only a state machine waits for commits on a follower. With many partitions, telling them costs as many messages as the entries.
+      tellsCommitsSoon: spec.stateMachine !== undefined,
       drawElectionTicks: () => draw(electionTicksMin, electionTicksMax),
     },
   };

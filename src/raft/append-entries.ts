@@ -58,8 +58,8 @@ export function sendHeartbeat(raft: RaftState, leader: Leader, peer: Peer): void
 }
 
 /**
- * Followers learn a new commit position with the next entries. If there are none, they get an empty AppendEntries at
- * the next tick instead of waiting for the next heartbeat.
+ * Followers learn a new commit position with the next entries. If there are none, those with `tellsCommitsSoon` get an empty
+ * AppendEntries at the next tick instead of waiting for the next heartbeat.
  */
 export function sendCommit(raft: RaftState, peer: Peer): void {
   if (peer.progress.kind !== 'replicate') return;

@@ -23,6 +23,8 @@ export interface RaftOptions {
   readonly inflightMessagesMax?: number;
   /** The host carries beats, the heartbeats of quiet Raft groups (beat.ts). Default false. */
   readonly hasBeats?: boolean;
+  /** Followers hear of a commit at the next tick, and not only with the next entries or heartbeat. Default true. */
+  readonly tellsCommitsSoon?: boolean;
   /** For golden traces and coverage marks. Without it, the events are not even built. */
   readonly trace?: (event: TraceEvent) => void;
 }
@@ -44,6 +46,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
     inflightBytesMax: 8 * 1024 * 1024,
     inflightMessagesMax: 256,
     hasBeats: false,
+    tellsCommitsSoon: true,
     ...options,
   };
   invariant(settings.heartbeatTicks > 0, 'heartbeats are at least a tick apart');

@@ -41,7 +41,7 @@ function tickLeader(raft: RaftState, leader: Leader, isHeartbeatDue: boolean): v
     checkForLoss(raft, peer);
     if (isHeartbeatDue && isQuiet(raft, leader, peer)) sendBeat(raft, peer);
     else if (isHeartbeatDue) sendHeartbeat(raft, leader, peer);
-    else sendCommit(raft, peer);
+    else if (raft.settings.tellsCommitsSoon) sendCommit(raft, peer);
   }
   if (isHeartbeatDue) sendTimeoutNowIfCaughtUp(raft);
 }

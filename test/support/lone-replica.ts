@@ -29,6 +29,7 @@ const WINDOWS = {
   inflightBytesMax: 1 << 23,
   inflightMessagesMax: 100,
   hasBeats: false,
+  tellsCommitsSoon: true,
 };
 
 interface LoneOptions {

@@ -1,0 +1,15 @@
+// Goal: a batch does not cost more work than it does today, whether a topic has few partitions or many.
+// Method: counts on simulated brokers at 8,000 batches a second. They do not depend on the machine. Lower a bound when you can.
+import { expect, test } from 'vitest';
+import { countBatchCosts } from '../support/batch-costs.ts';
+
+test.each([
+  [1, { messages: 0.55, pumps: 1.1, diskWrites: 0.4, promises: 36 }],
+  [100, { messages: 4.8, pumps: 9.2, diskWrites: 0.8, promises: 105 }],
+])('with %i partitions a batch costs at most %j', async (partitionCount, bounds) => {
+  const costs = await countBatchCosts({ partitionCount, batchesPerMs: 8, durationMs: 300 });
+  for (const [what, bound] of Object.entries(bounds)) {
+    expect.soft(costs[what as keyof typeof bounds], what).toBeLessThanOrEqual(bound);
+    expect.soft(costs[what as keyof typeof bounds], what).toBeGreaterThan(bound / 2);
+  }
+});
