@@ -6,7 +6,7 @@ import type { BrokerApi, ShareApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import { decodeShareRequest, encodeShareResponse } from '../../share/codec.ts';
-import type { ShareRequest } from '../../share/requests.ts';
+import type { ShareMember, ShareRequest } from '../../share/requests.ts';
 import type { Answer } from './operations.ts';
 
 interface ShareSession {
@@ -20,15 +20,16 @@ interface ShareSession {
 
 export class ShareCalls {
   private readonly session: ShareSession;
-  private isHolding = false;
+  /** The members that have fetched records and not released since. The broker bounds those of one connection. */
+  private readonly holders = new Set<string>();
 
   constructor(session: ShareSession) {
     this.session = session;
   }
 
-  /** The client has fetched records and not released since. If the connection ended now, its workers' jobs would be done twice. */
+  /** If the connection ended now, its workers' jobs would be done twice. */
   get mayHoldRecords(): boolean {
-    return this.isHolding;
+    return this.holders.size > 0;
   }
 
   /** Throws MalformedBytes or a BrokerError. */
@@ -49,10 +50,15 @@ export class ShareCalls {
   ): Promise<Answer> {
     if (broker.share === undefined) throw new BrokerError('UNSUPPORTED_VERSION');
     const response = await broker.share(request, { signal: this.session.signal });
-    if (response.kind === 'release') this.isHolding = false;
-    if (response.kind === 'fetch') {
-      this.isHolding ||= response.partitions.some(({ acquired }) => acquired.length > 0);
+    if (request.kind === 'release') this.holders.delete(keyOf(request));
+    if (request.kind === 'fetch' && response.kind === 'fetch') {
+      const hasRecords = response.partitions.some(({ acquired }) => acquired.length > 0);
+      if (hasRecords) this.holders.add(keyOf(request));
     }
     return encodeResponse(correlationId, { share: encodeShareResponse(response) });
   }
+}
+
+function keyOf({ groupId, memberId }: ShareMember): string {
+  return `${groupId.length} ${groupId}${memberId}`;
 }

@@ -1,0 +1,21 @@
+// Goal: a door that drains keeps a connection as long as any of its members may hold records.
+// Method: the calls of one connection, and a broker that gives a record to every fetch.
+import { expect, test } from 'vitest';
+import type { BrokerApi } from '../../../src/broker/api.ts';
+import { ShareCalls } from '../../../src/gateway/ws/share-calls.ts';
+import type { ShareRequest } from '../../../src/share/requests.ts';
+
+test('the release of one member does not speak for another on the same connection', async () => {
+  const acquired = [{ firstOffset: 0, lastOffset: 0, attempt: 1 }];
+  const partitions = [{ topic: 'jobs', partition: 0, batches: [], acquired }];
+  const share = async ({ kind }: ShareRequest) => ({ kind, lockMs: 1, partitions });
+  const broker = { share } as unknown as BrokerApi;
+  const { signal } = new AbortController();
+  const calls = new ShareCalls({ signal, host: 'h', waitMsMax: 0, fetchShare: (bytes) => bytes });
+  const fetch = { kind: 'fetch', groupId: 'g', recordsMax: 1, bytesMax: 1, waitMsMax: 0 } as const;
+  for (const memberId of ['a', 'b']) await calls.answer(broker, 1, { ...fetch, memberId });
+  await calls.answer(broker, 1, { kind: 'release', groupId: 'g', memberId: 'a' });
+  expect(calls.mayHoldRecords).toBe(true);
+  await calls.answer(broker, 1, { kind: 'release', groupId: 'g', memberId: 'b' });
+  expect(calls.mayHoldRecords).toBe(false);
+});
