@@ -26,6 +26,8 @@ export class OpenBatch {
   readonly baseOffset: number;
   /** Exclusive. */
   readonly endOffset: number;
+  /** Its bytes, and what looking into it has taken. */
+  heldBytes: number;
   private readonly count: number;
   /** Null: it cannot be decoded here. Then every offset counts as a record, and the reader gets all of it. */
   private found: Places | null | undefined;
@@ -34,6 +36,7 @@ export class OpenBatch {
   /** `grew` hears of the memory that looking into it takes. */
   constructor(bytes: Uint8Array, grew: (bytes: number) => void) {
     this.bytes = bytes;
+    this.heldBytes = bytes.length;
     this.baseOffset = baseOffsetAt(bytes);
     this.endOffset = this.baseOffset + lastOffsetDeltaAt(bytes) + 1;
     this.count = recordsCountAt(bytes);
@@ -84,10 +87,11 @@ export class OpenBatch {
     if (this.found !== undefined) return this.found;
     const found = placesIn(this.bytes, this.count);
     this.found = found;
-    if (found)
-      this.grew(
-        3 * found.deltas.byteLength + (found.bytes === this.bytes ? 0 : found.bytes.length),
-      );
+    if (found === null) return null;
+    const more =
+      3 * found.deltas.byteLength + (found.bytes === this.bytes ? 0 : found.bytes.length);
+    this.heldBytes += more;
+    this.grew(more);
     return found;
   }
 

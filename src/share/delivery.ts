@@ -181,13 +181,21 @@ export class Delivery {
     }
   }
 
-  /** The holder has gone, or never heard of the records of one fetch. */
-  release(holder: Lease['holder'], serial?: number): void {
+  /** The holder has gone. */
+  release(holder: Lease['holder']): void {
     for (const [offset, entry] of this.entries) {
-      const { lease } = entry;
-      if (lease?.holder !== holder || (serial !== undefined && lease.serial !== serial)) continue;
+      if (entry.lease?.holder !== holder) continue;
       entry.silence = 'connection';
       this.fail(offset, entry);
+    }
+  }
+
+  /** The member never heard of the records of this fetch, so that was no attempt. The stored state has not counted it. */
+  takeBack(holder: Lease['holder'], serial: number): void {
+    for (const [offset, entry] of this.entries) {
+      if (entry.lease?.holder !== holder || entry.lease.serial !== serial) continue;
+      entry.attempts -= 1;
+      this.move(offset, entry, 'available');
     }
   }
 

@@ -65,7 +65,7 @@ test('records whose answer came too late for the broker that asked are released'
       const member = await queue.join('one');
       await member.tell('accept', await member.fetch(1));
       stage.simulation.network.stall(hostOf(2), hostOf(1), 3500);
-      expect(seen(await member.fetch(1, { ...LONG, lockMs: 300_000 }))).toEqual(['b#2']);
+      expect(seen(await member.fetch(1, { ...LONG, lockMs: 300_000 }))).toEqual(['b#1']);
     },
   ));
 

@@ -20,11 +20,18 @@ export interface Acquisition {
 
 /** Aborted transactions may be huge. The next fetch goes on. */
 const READS_MAX = 64;
+const LARGE_BATCH_BYTES = 256 * 1024;
 
 /** What a fetch has acquired so far. It stays valid when a later read fails. */
 export class Haul {
   readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];
   private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
+
+  /** Its last batch has more records, and would be costly to read again. Ask this after `finish`. */
+  get leavesLargeBatch(): boolean {
+    const { batch, offsets } = this.parts.at(-1)!;
+    return batch.heldBytes > LARGE_BATCH_BYTES && offsets.at(-1)! + 1 < batch.endOffset;
+  }
 
   /** A batch that was read twice is the same one. */
   has(batch: OpenBatch): boolean {

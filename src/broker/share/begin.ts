@@ -15,10 +15,16 @@ export interface Begun {
   readonly logEnd: number;
 }
 
+interface Beginning {
+  readonly open: () => Promise<Opened>;
+  /** With every change that was committed before the fetch came: a wrong start would skip records for good. */
+  readonly currentConfig: () => Promise<GroupConfig['share']>;
+  readonly nowMs: number;
+}
+
 export async function begin(
   replica: Replica,
-  open: () => Promise<Opened>,
-  { config, nowMs }: { readonly config: GroupConfig['share']; readonly nowMs: number },
+  { open, currentConfig, nowMs }: Beginning,
 ): Promise<Begun> {
   // A deposed leader must not take the token from its successor again and again.
   const endBefore = highWatermark(await replica.confirmLeadership());
@@ -26,7 +32,7 @@ export async function begin(
   const logEnd = highWatermark(await replica.confirmLeadership());
   if (state !== undefined) return { token, stored: decodeDelivery(state), isNew: false, logEnd };
   const wished = begins === undefined ? 'latest' : 'earliest';
-  const reset = begins === 'start' ? undefined : config.offsetReset;
+  const reset = begins === 'start' ? undefined : (await currentConfig()).offsetReset;
   let nextOffset = (reset?.kind ?? wished) === 'earliest' ? replica.log.logStartOffset : endBefore;
   if (reset?.kind === 'by-duration') {
     const found = await findCommitted(replica, Math.max(0, nowMs - reset.durationMs), endBefore);

@@ -2,6 +2,7 @@
  * Writes the dead letters of one share partition, at least once: a record is stored as archiving before its letter is written,
  * and as finished after that. A letter that fails is tried for ever. A full queue is better than a lost record.
  */
+import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -17,8 +18,7 @@ export interface LetterSource extends TopicPartition {
   readonly clock: Clock;
   readonly delivery: Delivery;
   readonly isOpen: () => boolean;
-  readonly destination: () =>
-    { readonly topic: string; readonly copiesRecord: boolean } | undefined;
+  readonly destination: () => Promise<GroupConfig['share']['deadLetters']>;
   /** Undefined if the log does not have it any more. */
   readonly recordAt: (offset: number) => Promise<RecordView | undefined>;
   /** Resolves when the batch is on a majority. */
@@ -75,8 +75,8 @@ export class DeadLetters {
   /** Returns the offsets of those that it has written. */
   private async write(due: readonly (readonly [number, Unfinished])[]): Promise<number[]> {
     const { source } = this;
-    const destination = source.destination();
-    // An operator has turned dead letters off.
+    const destination = await source.destination();
+    // The group has no dead letters after all, or an operator has turned them off.
     if (destination === undefined) return due.map(([offset]) => offset);
     const builder = new BatchBuilder();
     const written: number[] = [];

@@ -23,6 +23,7 @@ import {
   type WorkerId,
 } from './share-leader.ts';
 import { holdsNothing, SharePartition, type SharePartitionModules } from './share-partition.ts';
+import { Turns } from './turns.ts';
 import { Listeners, sleep, until } from './waiting.ts';
 
 export interface LedSharesModules extends SharePartitionModules {
@@ -56,11 +57,13 @@ export class LedShares implements ShareLeader {
   private readonly modules: LedSharesModules;
   private readonly partitions = new Map<string, SharePartition>();
   private readonly holders = new Map<string, Holder>();
+  private readonly turns: Turns;
   private sweeper: Timer | undefined;
   private hasStopped = false;
 
   constructor(modules: LedSharesModules) {
     this.modules = modules;
+    this.turns = new Turns(modules.clock);
   }
 
   get open(): Iterable<SharePartition> {
@@ -82,9 +85,7 @@ export class LedShares implements ShareLeader {
     const isWanted = (): boolean => holder.running.has(serial);
     const partitions: FetchedPartition[] = [];
     holder.running.add(serial);
-    // Each fetch begins elsewhere, so that a busy partition starves no other.
-    holder.turn += 1;
-    const first = holder.turn;
+    const first = this.turns.first(groupId, wanted, holder);
     for (
       let at = 0;
       at < wanted.length && !portion.isFull && portion.fits(1) && isWanted();
@@ -103,7 +104,9 @@ export class LedShares implements ShareLeader {
         const problem = problemOf(error);
         if (haul.acquired.length === 0) partitions.push({ ...tp, ...NOTHING, error: problem });
       }
-      if (haul.acquired.length > 0) partitions.push({ ...tp, ...haul.finish() });
+      if (haul.acquired.length === 0) continue;
+      partitions.push({ ...tp, ...haul.finish() });
+      if (haul.leavesLargeBatch) this.turns.stay(groupId, tp);
     }
     const isTold = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
@@ -125,7 +128,7 @@ export class LedShares implements ShareLeader {
     // The caller has just found nothing. If that repeats, the event loop must get its turn.
     if (partitions.some((partition) => partition.hasNewsFor(taker))) return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
-      const stops = partitions.map((one) => one.watch(() => one.hasNewsFor(taker) && wake()));
+      const stops = partitions.map((one) => one.watch(taker, wake));
       stops.push(holder.ended.add(wake));
       return () => stops.forEach((stop) => stop());
     });

@@ -25,7 +25,7 @@ import { begin } from './begin.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { BatchReader, type RecentBatches } from './recent-batches.ts';
 import type { AskCoordinator, PreparedWrite, StateWrites, Writer } from './state-writes.ts';
-import { Listeners, until } from './waiting.ts';
+import { Listeners, Readers, until } from './waiting.ts';
 
 export interface SharePlace extends TopicPartition {
   readonly groupId: string;
@@ -36,6 +36,7 @@ export interface SharePartitionModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly configOf: (groupId: string) => GroupConfig['share'];
+  readonly metadataCaughtUp: () => Promise<void>;
   readonly askCoordinator: AskCoordinator;
   readonly writes: StateWrites;
   readonly recent: RecentBatches;
@@ -71,12 +72,14 @@ export class SharePartition implements Writer {
   private readonly term: Term;
   private readonly modules: SharePartitionModules;
   private readonly reader: BatchReader;
-  private readonly readers = new Listeners();
+  private readonly readers: Readers;
   private readonly acknowledgers = new Listeners();
   private letters: DeadLetters | undefined;
   private token = '';
   /** The token counted at some time after this stamp was taken. */
   private confirmedStamp = 0;
+  /** This broker knows the configs that the group had when the first fetch came. */
+  private knowsConfig = false;
   private isCoordinatorFull = false;
   private writeFault: string | undefined;
   private isClosed = false;
@@ -91,6 +94,7 @@ export class SharePartition implements Writer {
     this.term = replica.raft.currentTerm;
     this.modules = modules;
     this.reader = new BatchReader(replica, modules.recent);
+    this.readers = new Readers(modules.clock);
     this.usedAtMs = modules.clock.monotonic();
     void this.open();
   }
@@ -143,9 +147,9 @@ export class SharePartition implements Writer {
     if (this.delivery !== undefined) this.modules.writes.add(this);
   }
 
-  /** The listener is called when there may be news. Returns how to stop. */
-  watch(listener: () => void): () => void {
-    const stop = this.readers.add(listener);
+  /** Calls `wake` when there is news for the taker. Returns how to stop. */
+  watch(taker: Taker, wake: () => void): () => void {
+    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(taker), wake });
     this.watchLog();
     return stop;
   }
@@ -202,7 +206,8 @@ export class SharePartition implements Writer {
   }
 
   release(holder: Lease['holder'], serial?: number): void {
-    this.delivery?.release(holder, serial);
+    if (serial === undefined) this.delivery?.release(holder);
+    else this.delivery?.takeBack(holder, serial);
     this.changed();
   }
 
@@ -240,7 +245,7 @@ export class SharePartition implements Writer {
     if (this.waiter !== undefined) this.replica.waiters.leave(this.waiter);
     this.reader.clear();
     this.acknowledgers.call();
-    this.readers.call();
+    this.readers.wakeAll();
   }
 
   private async open(): Promise<void> {
@@ -248,10 +253,14 @@ export class SharePartition implements Writer {
     const { clock } = modules;
     const stamp = modules.nextStamp();
     const { topicId, partition } = place;
-    const ask = () => modules.askCoordinator(groupId, { kind: 'open', topicId, partition });
+    const open = () =>
+      modules.askCoordinator(groupId, { kind: 'open', topicId, partition }) as Promise<Opened>;
+    // A group that has begun need not wait for the metadata, which may have no leader.
+    const config = this.currentConfig();
+    config.catch(() => undefined);
     try {
-      const now = { config: modules.configOf(groupId), nowMs: clock.now() };
-      const begun = await begin(this.replica, ask as () => Promise<Opened>, now);
+      const currentConfig = () => config;
+      const begun = await begin(this.replica, { open, currentConfig, nowMs: clock.now() });
       if (this.isClosed) return;
       const delivery = new Delivery(begun.stored, () => this.rules(), modules.ended);
       delivery.endAt(begun.logEnd);
@@ -268,8 +277,15 @@ export class SharePartition implements Writer {
       if (error instanceof BrokerError && REFUSALS.has(error.errorName)) this.refusal = error;
       else if (!(error instanceof BrokerError)) this.warn('share-open-failed', String(error));
       this.timer = { dueMs: 0, timer: clock.setTimer(REOPEN_MS, () => this.close()) };
-      this.readers.call();
+      this.readers.wakeAll();
     }
+  }
+
+  /** Throws BrokerErrors. */
+  private async currentConfig(): Promise<GroupConfig['share']> {
+    if (!this.knowsConfig) await this.modules.metadataCaughtUp();
+    this.knowsConfig = true;
+    return this.modules.configOf(this.groupId);
   }
 
   private lettersOf(delivery: Delivery): DeadLetters {
@@ -277,7 +293,7 @@ export class SharePartition implements Writer {
     return new DeadLetters({
       ...{ ...place, delivery, clock: modules.clock },
       isOpen: () => this.isCurrent,
-      destination: () => modules.configOf(place.groupId).deadLetters,
+      destination: async () => (await this.currentConfig()).deadLetters,
       recordAt: (offset) => this.recordAt(offset),
       post: (topic, batch) => modules.postLetters(topic, place, batch),
       changed: () => this.changed(),
@@ -302,7 +318,7 @@ export class SharePartition implements Writer {
     return {
       attemptsMax: deliveryCountLimit,
       unfinishedMax: Math.min(recordLocksMax, roomLeft),
-      hasDeadLetters: deadLetters !== undefined,
+      hasDeadLetters: deadLetters !== undefined || !this.knowsConfig,
     };
   }
 
@@ -327,7 +343,8 @@ export class SharePartition implements Writer {
   }
 
   private tellReaders(): void {
-    this.readers.call();
+    if (this.isCurrent) this.readers.wakeSome();
+    else this.readers.wakeAll();
     if (this.readers.size > 0) this.watchLog();
   }
 

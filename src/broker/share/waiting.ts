@@ -1,5 +1,5 @@
-/** The two ways in which the parts of share groups wait. */
-import type { Clock } from '../../platform/clock.ts';
+/** The ways in which the parts of share groups wait. */
+import type { Clock, Timer } from '../../platform/clock.ts';
 
 export function sleep(clock: Clock, ms: number): Promise<void> {
   return new Promise((resolve) => {
@@ -39,5 +39,62 @@ export class Listeners {
 
   call(): void {
     for (const listener of this.listeners) listener();
+  }
+}
+
+interface Reader {
+  readonly hasNews: () => boolean;
+  /** It stops waiting before this returns. */
+  readonly wake: () => void;
+}
+
+const FIRST_WAVE = 2;
+const WAVE_GROWTH = 4;
+const WAVE_MS = 5;
+
+/**
+ * The workers that wait for the records of one partition, the first come first. Each that wakes looks through all its partitions,
+ * so one record must not wake hundreds. But one that wakes may not come. So ever larger waves follow while there is news.
+ */
+export class Readers {
+  private readonly clock: Clock;
+  private readonly readers = new Set<Reader>();
+  private nextWave: Timer | undefined;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  get size(): number {
+    return this.readers.size;
+  }
+
+  /** Returns how to remove it. */
+  add(reader: Reader): () => void {
+    this.readers.add(reader);
+    return () => void this.readers.delete(reader);
+  }
+
+  wakeSome(count = FIRST_WAVE): void {
+    let left = count;
+    for (const reader of this.readers) {
+      if (!reader.hasNews()) continue;
+      if (left === 0) return this.wakeLater(count * WAVE_GROWTH);
+      left -= 1;
+      reader.wake();
+    }
+  }
+
+  wakeAll(): void {
+    this.nextWave?.cancel();
+    this.nextWave = undefined;
+    this.wakeSome(Number.POSITIVE_INFINITY);
+  }
+
+  private wakeLater(count: number): void {
+    this.nextWave ??= this.clock.setTimer(WAVE_MS, () => {
+      this.nextWave = undefined;
+      this.wakeSome(count);
+    });
   }
 }

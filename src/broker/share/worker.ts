@@ -66,10 +66,11 @@ export class Worker {
 
   /** From `topics`. Errors are returned only when the wait is over without records. */
   async fetchAnywhere(
-    { topics: _, ...request }: FetchRequest,
+    asked: FetchRequest,
     topics: readonly string[],
   ): Promise<readonly FetchedPartition[]> {
     const { clock, leadersOf } = this.modules;
+    const request = { ...asked, topics: undefined };
     const deadlineMs = clock.monotonic() + request.waitMsMax;
     const errors = new Map<NodeId, readonly FetchedPartition[]>();
     while (!this.hasEnded) {
