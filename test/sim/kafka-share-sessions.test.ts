@@ -133,6 +133,7 @@ describe('a share session', () => {
 
   test('limits the records exactly if it is told to, and renews locks', () =>
     withQueue(async (a, world) => {
+      expect(await a.fetch(0, { maxBytes: 0 })).toBe('');
       expect(await a.fetch(0, { maxRecords: 2, shareAcquireMode: 1 })).toBe('0-1#1');
       await pause(world.simulation, 20_000);
       const renewal = { isRenewAck: true, topics: a.topics([0, 0, RENEW]) };

@@ -44,6 +44,9 @@ describe('records', () => {
       for (let partition = 0; partition < 6; partition += 1)
         await queue.add(numbered(100), { ...A, partition });
       const member = await queue.join('one');
+      // The leaders open their partitions at the first fetch.
+      await member.fetch(1);
+      await stage.pause(100);
       const partitions = new Set<number>();
       for (let fetches = 0; fetches < 20; fetches += 1)
         partitions.add((await member.fetch(1))[0]!.partition);

@@ -2,6 +2,8 @@
 // or a record that kills its consumer.
 // Method: whole simulated brokers; every test is one script in virtual time. Broker 2 leads A, and 3 leads B and coordinates.
 import { expect, test } from 'vitest';
+import { nodeId } from '../../src/model/ids.ts';
+import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { numbered, onShareStage, QUEUE, seen, type Job } from '../support/share-stage.ts';
 import { A, B, GROUPS } from '../support/transaction-stage.ts';
@@ -191,4 +193,15 @@ test('a topic that is created again begins anew, also under a coordinator that m
     expect(seen(await member.fetch(1, LONG))).toEqual(['new#1']);
     const { partitions } = await stage.broker.share({ kind: 'offsets', groupId: QUEUE });
     expect(partitions).toHaveLength(1);
+  }));
+
+test('a leader that has not yet heard where the group begins skips nothing', () =>
+  onShareStage({}, async (queue, stage) => {
+    const metadata = { topic: METADATA_TOPIC, partition: 0 };
+    await stage.insist(() => stage.broker.transferLeadership(metadata, nodeId(1)));
+    await queue.add(['a']);
+    const member = await queue.join('one', 2, { fromBeginning: false });
+    stage.simulation.network.stall(hostOf(1), hostOf(2), 400);
+    await queue.configure({ 'share.auto.offset.reset': 'earliest' });
+    expect(seen(await member.fetch(10, LONG))).toEqual(['a#1']);
   }));

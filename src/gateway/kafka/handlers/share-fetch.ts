@@ -114,7 +114,7 @@ async function acquire(
   at: CallContext,
 ): Promise<Acquired> {
   const { member, signal } = session;
-  if (maxRecords <= 0 || signal.aborted) return NOTHING;
+  if (maxRecords <= 0 || maxBytes <= 0 || signal.aborted) return NOTHING;
   const { own } = at.broker;
   const unknown: Found[] = [];
   const partitions = [...session.partitions.values()].flatMap((one) => {
@@ -124,7 +124,7 @@ async function acquire(
   });
   if (partitions.length === 0) return { lockMs: 0, found: unknown };
   const room = at.openRoom();
-  const bytesMax = room.take(Math.max(maxBytes, 1));
+  const bytesMax = room.take(maxBytes);
   // While it waits it needs no memory.
   room.keep(0);
   try {
