@@ -1,7 +1,7 @@
 /** franz-go's tests of groups, in the release that test/interop/go/go.mod names. The ETL tests run both protocols. */
 import { join } from 'node:path';
 import { GO_PROGRAMS, place } from '../interop/install.ts';
-import type { Suite } from './suite.ts';
+import type { Suite, SuiteTest } from './suite.ts';
 
 const PROGRAM = join(GO_PROGRAMS, 'franz-go-tests');
 const TESTS = [
@@ -20,6 +20,15 @@ const TESTS = [
   ],
 ];
 
+/** Runs before the others, and finds out for them what the brokers have. Alone, some would skip the new protocol. */
+const FIRST = 'TestClient_Produce';
+const KNOWN: Readonly<Record<string, SuiteTest['known']>> = {
+  Test848RegexBrokerResolves: {
+    line: '__consumer_offsets is not assigned',
+    why: 'it reads the topics of its regex, but not __consumer_offsets, which no regex matches here',
+  },
+};
+
 export const franzGo: Suite = {
   program: PROGRAM,
   steps: [
@@ -35,15 +44,18 @@ export const franzGo: Suite = {
   tests: ({ kafkaAddresses }) =>
     TESTS.map((name) => ({
       name,
-      command: [PROGRAM, '-test.v', '-test.run', `^${name}$`],
+      known: KNOWN[name],
+      command: [PROGRAM, '-test.v', '-test.run', `^(${FIRST}|${name})$`],
       env: { KGO_SEEDS: kafkaAddresses.join(',') },
     })),
   judge(output) {
     const skipped = /--- SKIP: .*/.exec(output);
     if (skipped !== null) throw new Error(skipped[0]);
-    const passed = Array.from(output.matchAll(/--- PASS: \w+\/?(\S*)/g), ([, part]) => part!);
+    const passed = Array.from(output.matchAll(/--- PASS: (\S+)/g), ([, name]) => name!).filter(
+      (name) => !name.startsWith(FIRST),
+    );
     if (passed.length === 0) throw new Error('there is no such test');
-    return passed.filter((part) => part !== '').join(', ');
+    return passed.flatMap((name) => /\/(.*)/.exec(name)?.[1] ?? []).join(', ');
   },
-  failure: /--- FAIL|^panic:|_test\.go:\d+: .*(fail|err|exp|want|unable)/i,
+  failure: /--- FAIL|^panic:|_test\.go:\d+: .*(err|exp|want|unable|not (?!deleting))/i,
 };

@@ -63,5 +63,5 @@ export const librdkafka: Suite = {
     if (passed.size === 0) throw new Error('it has skipped all its tests');
     return [...passed].join(', ');
   },
-  failure: /### Test .* failed|^\S*Test assertion failed|timed out|FAILED.*:/,
+  failure: /^### Test "\d.* failed|^Test assertion failed|timed out/,
 };

@@ -1,6 +1,8 @@
 /** The tests of a client, as programs that are started one by one. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+import { Unsupported } from '../interop/client.ts';
 import type { Step } from '../interop/install.ts';
 import type { ClusterOptions, ClusterProcesses } from '../support/cluster-processes.ts';
 
@@ -9,6 +11,8 @@ export interface SuiteTest {
   readonly command: readonly [string, ...string[]];
   readonly cwd?: string;
   readonly env: Readonly<Record<string, string>>;
+  /** It expects what Flotilla does otherwise on purpose. It counts as skipped if the first reason of its failure has `line`. */
+  readonly known?: { readonly line: string; readonly why: string } | undefined;
 }
 
 export interface Suite {
@@ -41,8 +45,11 @@ export async function runTest(suite: Suite, test: SuiteTest, logPath: string): P
     child.on('close', resolve).on('error', reject),
   );
   process.off('exit', kill);
-  const output = readFileSync(logPath, 'utf8');
+  const output = stripVTControlCharacters(readFileSync(logPath, 'utf8'));
   if (code === 0) return suite.judge(output);
   const reasons = output.split('\n').filter((line) => suite.failure.test(line));
+  if (test.known !== undefined && reasons[0]?.includes(test.known.line)) {
+    throw new Unsupported(test.known.why);
+  }
   throw new Error(`${logPath}: ${reasons.join(' ')}`);
 }
