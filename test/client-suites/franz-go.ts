@@ -22,6 +22,8 @@ const TESTS = [
 
 /** Runs before the others, and finds out for them what the brokers have. Alone, some would skip the new protocol. */
 const FIRST = 'TestClient_Produce';
+/** For each ETL test. franz-go's default, 500,000, needs a large machine. */
+const { KGO_TEST_RECORDS = '50000' } = process.env;
 const KNOWN: Readonly<Record<string, SuiteTest['known']>> = {
   Test848RegexBrokerResolves: {
     line: '__consumer_offsets is not assigned',
@@ -46,7 +48,7 @@ export const franzGo: Suite = {
       name,
       known: KNOWN[name],
       command: [PROGRAM, '-test.v', '-test.run', `^(${FIRST}|${name})$`],
-      env: { KGO_SEEDS: kafkaAddresses.join(',') },
+      env: { KGO_SEEDS: kafkaAddresses.join(','), KGO_TEST_RECORDS },
     })),
   judge(output) {
     const skipped = /--- SKIP: .*/.exec(output);

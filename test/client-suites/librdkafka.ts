@@ -10,9 +10,12 @@ const SOURCE = join(INSTALLED, 'package/deps/librdkafka');
 const TESTS = join(SOURCE, 'tests');
 const WITHOUT = ['optimization', 'debug-symbols', 'ssl', 'gssapi', 'curl'];
 
-/** By their numbers. Left out: those with mock brokers, and those that need Kafka's scripts or other settings of the brokers. */
+/**
+ * By their numbers. Left out: those with mock brokers or only for the classic protocol, and
+ * those that need Kafka's scripts or change a broker's settings.
+ */
 const OF_CONSUMERS =
-  '0018 0019 0026 0029 0030 0033 0050 0056 0069 0081 0083 0084 0089 0091 0093 0099 0102 0103 0113 0118 0122 0130 0132 0137 0140';
+  '0018 0019 0026 0029 0030 0033 0050 0056 0069 0083 0089 0091 0093 0099 0102 0103 0113 0118 0122 0130 0137 0140';
 const OF_SHARE_GROUPS = '0170 0171 0172 0173 0174 0175 0176 0177 0178 0179 0180 0181 0184 0185';
 
 export const librdkafka: Suite = {
