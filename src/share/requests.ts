@@ -151,7 +151,7 @@ export interface UnfinishedRecords extends OffsetRange {
 export interface SetOffsetsRequest {
   readonly kind: 'set-offsets';
   readonly groupId: string;
-  /** An offset outside the log means its start or its end. */
+  /** An offset outside the log means its start or its end at the next fetch. */
   readonly partitions: readonly (TopicPartition & { readonly offset: number })[];
 }
 

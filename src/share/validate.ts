@@ -12,7 +12,6 @@ import {
 
 const NAME_LENGTH_MAX = 255;
 const TOPICS_MAX = 1000;
-const LOCK_MS_MAX = 86_400_000;
 const LONE_SURROGATES = /\p{Surrogate}/gu;
 
 export function checkMember({ memberId }: ShareMember): void {
@@ -36,9 +35,7 @@ export function checkFetch(request: FetchRequest): void {
   checkMember(request);
   checkTopics(request.topics ?? []);
   if (!(recordsMax >= 1)) throw invalid('A fetch must ask for at least one record.');
-  if (!(lockMs >= 1 && lockMs <= LOCK_MS_MAX)) {
-    throw invalid(`A lock lasts for 1 to ${LOCK_MS_MAX} ms, not for ${lockMs}.`);
-  }
+  if (!(lockMs >= 1)) throw invalid('A lock lasts for at least 1 ms.');
 }
 
 /** Returns them with reasons that can be stored. */

@@ -218,6 +218,13 @@ describe('dead letters', () => {
 });
 
 describe('bad input', () => {
+  test('a lock lasts for a day at most, however long the member wants it', () =>
+    onShareStage({}, async (queue) => {
+      await queue.add(['a']);
+      expect(await (await queue.join('one')).fetch(1, { lockMs: 2 ** 31 - 1 })).toHaveLength(1);
+      expect((await queue.progress())!.records![0]!.leftMs).toBeLessThanOrEqual(86_400_000);
+    }));
+
   test('an acknowledgement of a record that the member does not hold changes nothing', () =>
     onShareStage({}, async (queue) => {
       await queue.add(['a', 'b', 'c']);

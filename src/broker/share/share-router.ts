@@ -45,6 +45,8 @@ export interface ShareRouterModules extends WorkerModules {
 
 const WORKERS_OF_CONNECTION_MAX = 1000;
 const WAIT_MS_MAX = 300_000;
+/** The answer says how long the locks last. */
+const LOCK_MS_MAX = 86_400_000;
 
 export class ShareRouter {
   private readonly modules: ShareRouterModules;
@@ -119,8 +121,11 @@ export class ShareRouter {
       throw new BrokerError('INVALID_REQUEST', `A fetch through this door names ${what}.`);
     }
     const worker = this.workerOf(asked, signal);
-    const request = { ...asked, waitMsMax: Math.min(asked.waitMsMax, WAIT_MS_MAX) };
-    const lockMs = asked.lockMs ?? this.modules.configOf(asked.groupId).recordLockDurationMs;
+    const request = {
+      ...{ ...asked, waitMsMax: Math.min(asked.waitMsMax, WAIT_MS_MAX) },
+      lockMs: asked.lockMs && Math.min(asked.lockMs, LOCK_MS_MAX),
+    };
+    const lockMs = request.lockMs ?? this.modules.configOf(asked.groupId).recordLockDurationMs;
     const partitions = await (topics === undefined
       ? worker.fetchHere({ ...request, partitions: withoutRepeats(named) })
       : worker.fetchAnywhere({ ...request, lockMs }, [...new Set(topics)]));
