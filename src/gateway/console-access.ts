@@ -2,7 +2,7 @@
  * What the console may do where `console.writes` is off: read. Its connection is known by the name in its hello, which any program
  * could leave out, so this keeps people from slips and nobody from anything else. Permissions do that (broker/guard/authorize.ts).
  */
-import type { BrokerApi } from '../broker/api.ts';
+import type { BrokerApi, ShareApi } from '../broker/api.ts';
 import type { GroupRequestKind } from '../group/requests.ts';
 import { BrokerError } from '../model/errors.ts';
 
@@ -18,7 +18,7 @@ export function brokerFor(clientName: string, broker: BrokerApi, consoleWrites =
   return clientName === CONSOLE && !consoleWrites ? readOnly(broker) : broker;
 }
 
-function readOnly(broker: BrokerApi): BrokerApi {
+function readOnly(broker: BrokerApi & Partial<ShareApi>): BrokerApi & ShareApi {
   return {
     describeCluster: () => broker.describeCluster(),
     describeTopics: (names) => broker.describeTopics(names),
@@ -29,6 +29,10 @@ function readOnly(broker: BrokerApi): BrokerApi {
     clusterHealth: () => broker.clusterHealth(),
     group: (request, options) =>
       GROUP_READS.includes(request.kind) ? broker.group(request, options) : refuse(),
+    share: (request) =>
+      (request.kind === 'describe' || request.kind === 'offsets') && broker.share !== undefined
+        ? broker.share(request)
+        : refuse(),
     transaction: (request) =>
       request.kind === 'list' || request.kind === 'describe'
         ? broker.transaction(request)

@@ -246,7 +246,7 @@ export class GroupCoordinator {
   /** Changes nothing. */
   signsOf(groupId: string): readonly MemberSigns[] {
     const group = this.state.groups.get(groupId);
-    return group === undefined ? [] : signsOf(group);
+    return group === undefined ? this.state.shares.signsOf(groupId) : signsOf(group);
   }
 
   /** When this offset was last committed again without a new record. Changes nothing. */

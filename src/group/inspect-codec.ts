@@ -10,9 +10,10 @@ type WireTrail = flotilla.group.v1.OffsetTrail.$Properties;
 export function inspectedToWire({ atMs, members, partitions }: GroupResponseOf<'inspect'>): Wire {
   return {
     atMs,
-    members: members.map(({ joinedAtMs, connection, topics, ...others }) => ({
+    members: members.map(({ joinedAtMs, awaitedSinceMs, connection, topics, ...others }) => ({
       ...others,
       joinedAtMs: joinedAtMs ?? null,
+      awaitedSinceMs: awaitedSinceMs ?? null,
       connection: connection ?? null,
       topics: [...topics],
     })),
@@ -35,7 +36,7 @@ export function inspectedFromWire(wire: Wire): GroupResponseOf<'inspect'> {
 }
 
 function signsFromWire(wire: WireSigns): MemberSigns {
-  const { joinedAtMs, connection } = wire;
+  const { joinedAtMs, awaitedSinceMs, connection } = wire;
   return {
     memberId: text(wire.memberId),
     ...(typeof joinedAtMs === 'number' ? { joinedAtMs } : {}),
@@ -43,6 +44,7 @@ function signsFromWire(wire: WireSigns): MemberSigns {
     sessionTimeoutMs: wire.sessionTimeoutMs ?? 0,
     rebalanceTimeoutMs: wire.rebalanceTimeoutMs ?? 0,
     isAwaited: wire.isAwaited ?? false,
+    ...(typeof awaitedSinceMs === 'number' ? { awaitedSinceMs } : {}),
     ...(connection
       ? { connection: { how: connectionEnd(connection.how), atMs: connection.atMs ?? 0 } }
       : {}),

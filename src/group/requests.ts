@@ -360,6 +360,8 @@ export interface MemberSigns {
   readonly rebalanceTimeoutMs: number;
   /** The group rebalances, and waits for it. */
   readonly isAwaited: boolean;
+  /** Since when, in a group with the new consumer protocol. */
+  readonly awaitedSinceMs?: number;
   /** How and when the member's connection ended, if nothing has come from it since. */
   readonly connection?: { readonly how: ConnectionEnd; readonly atMs: number };
   /** What it subscribes to, if it is a consumer. */

@@ -16,7 +16,7 @@ import {
   type OffsetKey,
   type RecordedOffset,
 } from './records.ts';
-import type { GroupDescription, GroupListing, GroupResponse } from './requests.ts';
+import type { GroupDescription, GroupListing, MemberSigns, GroupResponse } from './requests.ts';
 import type { GroupSettings } from './settings.ts';
 
 /** When the partition was added to its topic, on a wall clock. 0: long ago, or there is no such partition. */
@@ -54,6 +54,7 @@ export interface OtherGroups {
   topicDeleted(topic: string): void;
   listings(): GroupListing[];
   memberCounts(): Iterable<[string, number]>;
+  signsOf(groupId: string): MemberSigns[];
   description(groupId: string): GroupDescription | undefined;
   delete(turn: Turn, groupId: string): ErrorName | undefined;
 }

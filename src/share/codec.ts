@@ -274,8 +274,8 @@ function fetchedOf(wire: WireOutcome): FetchedPartition {
 function progressToWire(one: PartitionProgress): WireProgress {
   const { startOffset = null, nextOffset = null, lag = null, obstacle = null } = one;
   const records = (one.records ?? []).map((some) => {
-    const { memberId = null, leftMs = null, reason = null } = some;
-    return { ...some, state: RECORD_STATES.indexOf(some.state), memberId, leftMs, reason };
+    const { memberId = null, leftMs = null, heldMs = null, reason = null } = some;
+    return { ...some, state: RECORD_STATES.indexOf(some.state), memberId, leftMs, heldMs, reason };
   });
   const hasRecords = one.records !== undefined;
   return { ...one, startOffset, nextOffset, lag, obstacle, hasRecords, records };
@@ -286,6 +286,7 @@ function progressOf(wire: WireProgress): PartitionProgress {
     ...{ ...rangeOf(one), state: nameOf(RECORD_STATES, one.state ?? 0) },
     ...{ attempts: one.attempts ?? 0, memberId: one.memberId ?? undefined },
     ...{ leftMs: one.leftMs ?? undefined, reason: one.reason ?? undefined },
+    heldMs: one.heldMs ?? undefined,
   }));
   return {
     ...{ ...placeOf(wire), topicId: idOf(wire.topicId), unfinished: wire.unfinished ?? 0 },

@@ -40,6 +40,8 @@ export interface Unfinished extends Attempts {
   readonly lease: Lease | undefined;
   /** When the lock or the delay ends. */
   readonly untilMs: number;
+  /** When the last attempt began. A renewed lock does not change it. */
+  readonly acquiredAtMs: number;
 }
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
@@ -108,6 +110,7 @@ export class Delivery {
     this.nextOffset = Math.max(this.nextOffset, offset + 1);
     this.move(offset, entry, 'acquired');
     entry.lease = lease;
+    entry.acquiredAtMs = nowMs;
     entry.attempts += 1;
     this.wakeAt(entry, nowMs + lease.lockMs);
     return entry.attempts;
@@ -269,6 +272,7 @@ export class Delivery {
       reason: undefined,
       lease: undefined,
       untilMs: 0,
+      acquiredAtMs: 0,
       changedIn: 0,
     };
     this.entries.set(offset, entry);

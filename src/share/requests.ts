@@ -143,6 +143,8 @@ export interface UnfinishedRecords extends OffsetRange {
   readonly memberId?: string | undefined;
   /** Until the lock or the delay ends. */
   readonly leftMs?: number | undefined;
+  /** How long the member has had the first of them. */
+  readonly heldMs?: number | undefined;
   /** Why the last attempt failed. */
   readonly reason?: string | undefined;
 }

@@ -5,6 +5,7 @@ import type { LogEnds } from '../replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import { EndTimes } from './end-times.ts';
 import type { GroupRouter } from './group-router.ts';
+import { lagAt, sharePlacesOf, type Delivered } from './share-places.ts';
 
 export interface GroupLag extends TopicPartition {
   readonly groupId: string;
@@ -51,6 +52,7 @@ export class GroupLagView {
   private measure(): GroupLags {
     const nowMs = this.clock.monotonic();
     const found: (Place & Record<'offset' | 'records' | 'end', number>)[] = [];
+    const log = { tails: this.tails, endOf: this.logs.get.bind(this.logs) };
     let omitted = 0;
     for (const place of placesOf(this.groups, this.logs)) {
       if (found.length >= LOOKED_AT_MAX) {
@@ -60,7 +62,7 @@ export class GroupLagView {
       const { offset } = place;
       const end = this.logs.get(place, 'latest');
       if (end === undefined || offset === undefined) continue;
-      found.push({ ...place, offset, records: this.tails.lag(place, offset, end), end });
+      found.push({ ...place, offset, records: lagAt(place, { from: offset, end }, log), end });
     }
     if (found.length > SHOWN_MAX) {
       found.sort((a, b) => b.records - a.records);
@@ -77,7 +79,7 @@ export class GroupLagView {
   }
 }
 
-interface Place extends TopicPartition {
+interface Place extends TopicPartition, Delivered {
   readonly groupId: string;
   /** Undefined if not known, or not known yet. */
   readonly offset: number | undefined;
@@ -88,6 +90,9 @@ function* placesOf(groups: GroupRouter, logs: LogEnds): Generator<Place, void, u
   for (const { officeIfAny, image } of groups.hosted) {
     if (officeIfAny === undefined) continue;
     yield* image.allOffsets();
+    for (const groupId of image.shares.groupIds) {
+      for (const place of sharePlacesOf(image.shares, groupId)) yield { ...place, groupId };
+    }
     // A consumer that fails at its first record commits nothing, and must not look as if it kept up. Whether it began at
     // the first record or at the end, only the client knows.
     for (const assigned of officeIfAny.assigned()) {

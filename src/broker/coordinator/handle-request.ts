@@ -70,9 +70,13 @@ export async function handleRequest(
     case 'sync':
       if (!areKnown(request, image)) await metadataCaughtUp(modules);
       return replica.incumbency.inOffice().handle(request, options.signal);
-    case 'share':
+    case 'share': {
       if (onlyReads(decodeCall(request.call))) await replica.incumbency.confirmedInOffice();
-      return replica.incumbency.inOffice().handle(request);
+      const office = replica.incumbency.inOffice();
+      const response = await office.handle(request);
+      modules.trails.committed(request.groupId, replica, office);
+      return response;
+    }
     case 'list':
       return list(replica, request, modules);
     case 'inspect':

@@ -9,6 +9,7 @@ import type { LogEnds } from '../replicas/log-ends.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import type { GroupOffice } from './office.ts';
+import { lagAt, sharePlacesOf, type Delivered } from './share-places.ts';
 
 interface Trail {
   readonly measuredAtMs: number;
@@ -26,10 +27,10 @@ interface Trail {
 
 type ByPartition = ReadonlyMap<string, readonly LagSample[]>;
 
-interface Place extends TopicPartition {
+interface Place extends TopicPartition, Delivered {
   /** Where the group reads on. Undefined: nothing is committed. */
   readonly offset: number | undefined;
-  readonly committedAtMs: number | undefined;
+  readonly committedAtMs?: number | undefined;
 }
 
 export interface GroupLag {
@@ -144,13 +145,14 @@ export class LagTrails {
     const isNew = before === undefined || atMs - before.placedAtMs >= INTERVAL_MS;
     const detailsBefore = this.details.get(groupId);
     const details = new Map<string, readonly LagSample[]>();
+    const log = { tails: this.tails, endOf };
     let sum: number | undefined = 0;
     for (const place of placesOf(groupId, replica, office)) {
       const name = showTopicPartition(place);
       const end = endOf(place, 'latest');
       const from = place.offset ?? endOf(place, 'earliest');
       const lag =
-        end === undefined || from === undefined ? undefined : this.tails.lag(place, from, end);
+        end === undefined || from === undefined ? undefined : lagAt(place, { from, end }, log);
       sum = sum === undefined || lag === undefined ? undefined : sum + lag;
       details.set(name, withSample(detailsBefore?.get(name), { atMs, lag, isNew }));
     }
@@ -197,6 +199,7 @@ function* placesOf(
   office: GroupOffice,
 ): Generator<Place, void, undefined> {
   yield* image.offsetsOf(groupId);
+  yield* sharePlacesOf(image.shares, groupId);
   // A consumer that fails at its first record commits nothing, and must not look as if it kept up.
   for (const { topic, partition } of office.assignedTo(groupId)) {
     if (image.offset(groupId, topic, partition) !== undefined) continue;
@@ -214,6 +217,7 @@ function* placesOn(
 ): Generator<TopicPartition, void, undefined> {
   const { image } = replica;
   yield* image.offsetsOfTopic(groupId, topic);
+  for (const one of sharePlacesOf(image.shares, groupId)) if (one.topic === topic) yield one;
   for (const one of office.assignedTo(groupId)) {
     if (one.topic === topic && image.offset(groupId, topic, one.partition) === undefined) yield one;
   }

@@ -47,7 +47,7 @@ export function showGroups(meter: Meter, groups: GroupRouter, lags: GroupLagView
     lags.read().shown.map((lag) => ({ labels: labels(lag), value: value(lag) }));
   meter.gauge(
     'flotilla_group_lag',
-    'Records between the committed offset and the high watermark, for groups that this broker coordinates. If an assigned partition has no committed offset, all its records count.',
+    'Records between the committed offset and the high watermark, for groups that this broker coordinates. If an assigned partition has no committed offset, all its records count. For a share group: the records that are not finished.',
     ['group', 'topic', 'partition', 'partition_index'],
     perPlace(ownLabels, ({ records }) => records),
   );

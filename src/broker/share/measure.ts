@@ -45,8 +45,9 @@ function recordsOf(delivery: Delivery, nowMs: number): UnfinishedRecords[] {
     else {
       const isTimed = state === 'acquired' || state === 'delayed';
       const leftMs = isTimed ? Math.max(0, Math.ceil(record.untilMs - nowMs)) : undefined;
+      const heldMs = state === 'acquired' ? Math.floor(nowMs - record.acquiredAtMs) : undefined;
       const range = { firstOffset: offset, lastOffset: offset };
-      ranges.push({ ...range, state, attempts, memberId, leftMs, reason });
+      ranges.push({ ...range, state, attempts, memberId, leftMs, heldMs, reason });
     }
   }
   return ranges;

@@ -52,13 +52,15 @@ function describeMember(group: ConsumerGroup, member: ConsumerMember): GroupMemb
 export function signsOfConsumers(group: ConsumerGroup): MemberSigns[] {
   return Array.from(group.members.values(), (member) => {
     const { memberId, joinedAtMs, heardAtMs, connection, duty } = member;
+    const { rebalanceTimeoutMs } = member.profile;
     return {
       memberId,
       ...(joinedAtMs === undefined ? {} : { joinedAtMs }),
       heardAtMs,
       sessionTimeoutMs: group.sessionTimeoutOf(member),
-      rebalanceTimeoutMs: member.profile.rebalanceTimeoutMs,
+      rebalanceTimeoutMs,
       isAwaited: duty !== undefined && duty.kind !== 'sync',
+      ...(duty && duty.kind !== 'sync' && { awaitedSinceMs: duty.byMs - rebalanceTimeoutMs }),
       ...(connection && { connection }),
       topics: sortedNames(group.topicsOf(member)),
     };

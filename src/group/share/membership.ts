@@ -10,6 +10,7 @@ import type {
   TopicShare,
 } from '../../share/requests.ts';
 import type { Loss } from '../outcome.ts';
+import type { MemberSigns } from '../requests.ts';
 import { assignShares } from './assignor.ts';
 import type { StoredMember } from './records.ts';
 import type { ShareTurn } from './share-turn.ts';
@@ -77,6 +78,13 @@ export class ShareMembership {
       memberEpoch: this.present.get(memberId)?.epochs?.told ?? share.epoch,
       ...{ clientId: member.clientId, clientHost: member.clientHost, rackId: member.rackId },
       ...{ topics: member.topics, assignment: this.sharesOf(share, memberId) },
+    }));
+  }
+
+  signs(sessionTimeoutMs: number, members: ReadonlyMap<string, StoredMember>): MemberSigns[] {
+    return Array.from(this.present, ([memberId, { heardAtMs }]) => ({
+      ...{ memberId, heardAtMs, sessionTimeoutMs, rebalanceTimeoutMs: 0, isAwaited: false },
+      topics: members.get(memberId)?.topics ?? [],
     }));
   }
 

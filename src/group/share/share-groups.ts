@@ -11,7 +11,7 @@ import {
 } from '../../share/coordinator-calls.ts';
 import type { HeartbeatRequest } from '../../share/requests.ts';
 import { Alarms } from '../alarms.ts';
-import type { GroupDescription, GroupListing } from '../requests.ts';
+import type { GroupDescription, GroupListing, MemberSigns } from '../requests.ts';
 import type { OtherGroups, Turn } from '../turn.ts';
 import type { ShareImage } from './image.ts';
 import { findAwaitedTopics, ShareMembership } from './membership.ts';
@@ -99,6 +99,12 @@ export class ShareGroups implements OtherGroups {
 
   *memberCounts(): Generator<[string, number], void, undefined> {
     for (const id of this.memberships.keys()) yield [id, this.image.all('member', id).size];
+  }
+
+  signsOf(groupId: string): MemberSigns[] {
+    const { sessionTimeoutMs } = this.surroundings.timesOf(groupId);
+    const members = this.image.all('member', groupId);
+    return this.memberships.get(groupId)?.signs(sessionTimeoutMs, members) ?? [];
   }
 
   /** Undefined if it is no share group. */

@@ -1,0 +1,59 @@
+/** Where share groups stand, from what their coordinator has stored. Their lag needs no question to the partitions' leaders. */
+import type { ShareImage } from '../../group/share/image.ts';
+import { uuid } from '../../model/ids.ts';
+import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
+import { countOf, decodeDelivery } from '../../share/stored-delivery.ts';
+import type { LogEnds } from '../replicas/log-ends.ts';
+import type { EmptyTails } from './empty-tails.ts';
+
+interface Progress {
+  /** The first record that is not finished. */
+  readonly offset: number;
+  readonly delivered: { readonly nextOffset: number; readonly unfinished: number };
+}
+
+/** A write replaces the bytes, so each state is decoded at most once. */
+const decoded = new WeakMap<Uint8Array, Progress>();
+
+/** Leaves out partitions from which nobody has fetched: only the first fetch decides where the group begins. */
+export function* sharePlacesOf(
+  image: ShareImage,
+  groupId: string,
+): Generator<TopicPartition & Progress, void, undefined> {
+  const positions = image.all('partition', groupId);
+  for (const [id, { name: topic, partitionCount }] of image.all('topic', groupId)) {
+    for (let partition = 0; partition < partitionCount; partition += 1) {
+      const state = positions.get(partitionKey({ topicId: uuid(id), partition }))?.state;
+      if (state !== undefined) yield { topic, partition, ...progressIn(state) };
+    }
+  }
+}
+
+function progressIn(state: Uint8Array): Progress {
+  let progress = decoded.get(state);
+  if (progress === undefined) {
+    const { nextOffset, unfinished } = decodeDelivery(state);
+    const offset = unfinished[0]?.firstOffset ?? nextOffset;
+    progress = { offset, delivered: { nextOffset, unfinished: countOf(unfinished) } };
+    decoded.set(state, progress);
+  }
+  return progress;
+}
+
+export type Delivered = Partial<Pick<Progress, 'delivered'>>;
+
+interface Log {
+  readonly tails: Pick<EmptyTails, 'lag'>;
+  readonly endOf: LogEnds['get'];
+}
+
+/** Of a group of any type that stands at `from`. A share group has finished most records between its start offset and the end. */
+export function lagAt(
+  place: TopicPartition & Delivered,
+  { from, end }: { readonly from: number; readonly end: number },
+  { tails, endOf }: Log,
+): number {
+  if (place.delivered === undefined) return tails.lag(place, from, end);
+  const { nextOffset, unfinished } = place.delivered;
+  return unfinished + tails.lag(place, Math.max(nextOffset, endOf(place, 'earliest') ?? 0), end);
+}
