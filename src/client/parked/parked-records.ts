@@ -5,13 +5,8 @@
 import type { BrokerApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
-import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
-import { iterateRecords, type RecordHeader, type RecordView } from '../../record/records.ts';
-import { compressBatch } from '../codecs/batch-compression.ts';
-import { CompressionCodecs } from '../codecs/compression-codecs.ts';
-import { CompressionTypes } from '../constants.ts';
+import type { RecordHeader, RecordView } from '../../record/records.ts';
 import {
   factsIn,
   isRetryHeader,
@@ -21,7 +16,8 @@ import {
   type RetryFacts,
   toHeaders,
 } from '../consumer/retries/retry-headers.ts';
-import type { Bytes } from '../types/bytes.ts';
+import { Batches } from './batches.ts';
+import { partitionCountOf, recordsOf, type Reader } from './stored-records.ts';
 
 /** As it was in its first topic, which `facts` names. */
 export interface ParkedRecord {
@@ -36,7 +32,6 @@ export interface ParkedRecord {
   readonly place: TopicPartition;
 }
 
-type Reader = Pick<BrokerApi, 'describeTopics' | 'listOffsets' | 'fetch'>;
 type Writer = Pick<BrokerApi, 'describeTopics' | 'produce'>;
 
 export interface ReadOptions {
@@ -46,10 +41,6 @@ export interface ReadOptions {
   readonly decompress?: (batch: Uint8Array) => Promise<Uint8Array>;
 }
 
-const FETCH_BYTES = 1024 * 1024;
-const WRITE_TIMEOUT_MS = 30_000;
-/** Half of what topics take by default. A longer record has a batch of its own. */
-const BATCH_BYTES_MAX = 512 * 1024;
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
@@ -111,70 +102,6 @@ export async function deleteParked(
     deleted.add(place, { key: encoder.encode(id), value: null, timestampMs: Date.now() });
   }
   await deleted.write(broker);
-}
-
-/** As few for each partition as brokers take. */
-class Batches {
-  private readonly latest = new Map<string, BatchBuilder>();
-  private readonly all: { readonly tp: TopicPartition; readonly builder: BatchBuilder }[] = [];
-
-  add(tp: TopicPartition, record: NewRecord): void {
-    const name = `${tp.topic}/${tp.partition}`;
-    let builder = this.latest.get(name);
-    if (builder === undefined || builder.sizeBytes + sizeOf(record) > BATCH_BYTES_MAX) {
-      builder = new BatchBuilder();
-      this.latest.set(name, builder);
-      this.all.push({ tp, builder });
-    }
-    builder.append(record);
-  }
-
-  async write(broker: Pick<Writer, 'produce'>): Promise<void> {
-    for (const { tp, builder } of this.all) {
-      const records = await packed(builder.finish());
-      await broker.produce({ ...tp, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS });
-    }
-  }
-}
-
-/** A record that came compressed may be longer than what a topic takes. */
-async function packed(batch: Uint8Array): Promise<Uint8Array> {
-  const { GZIP } = CompressionTypes;
-  if (batch.length <= BATCH_BYTES_MAX || CompressionCodecs[GZIP] === undefined) return batch;
-  return compressBatch(GZIP, batch, (bytes) => bytes as Bytes);
-}
-
-function sizeOf({ key, value, headers = [] }: NewRecord): number {
-  const fields = [key, value, ...headers.map((header) => header.value)];
-  return fields.reduce((sum, field) => sum + (field?.length ?? 0), 0);
-}
-
-async function partitionCountOf(
-  broker: Pick<BrokerApi, 'describeTopics'>,
-  topic: string,
-): Promise<number> {
-  const [found] = await broker.describeTopics([topic]);
-  if (found?.error) throw new BrokerError(found.error.name as 'UNKNOWN_TOPIC_OR_PARTITION');
-  return found?.partitions.length ?? 0;
-}
-
-async function* recordsOf(
-  broker: Reader,
-  tp: TopicPartition,
-  { decompress }: ReadOptions,
-): AsyncGenerator<RecordView, void, undefined> {
-  const end = (await broker.listOffsets({ ...tp, at: { kind: 'latest' } })).offset ?? 0;
-  let offset = (await broker.listOffsets({ ...tp, at: { kind: 'earliest' } })).offset ?? end;
-  while (offset < end) {
-    const request = { ...tp, offset, bytesMin: 0, bytesMax: FETCH_BYTES, waitMsMax: 0 };
-    const { batches } = await broker.fetch(request);
-    if (batches.length === 0) return;
-    for (const batch of batches) {
-      const plain = decompress === undefined ? batch : await decompress(batch);
-      for (const record of iterateRecords(plain)) if (record.offset >= offset) yield record;
-      offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
-    }
-  }
 }
 
 /** Undefined for what somebody else wrote there. */

@@ -1,0 +1,113 @@
+/**
+ * Puts dead letters back, or deletes them. A record is on a majority again before its receipt is written, so an interruption
+ * loses nothing. One that comes between the two writes makes the next run repeat that step's records.
+ */
+import type { BrokerApi } from '../../broker/api.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import { Batches, sizeOf } from '../parked/batches.ts';
+import type { Reader } from '../parked/stored-records.ts';
+import { LetterRecords } from './letter-records.ts';
+import {
+  headersOfRecord,
+  PUT_BACK_HEADER,
+  SETTLED_HEADER,
+  type DeadLetter,
+  type Mailbox,
+} from './letters.ts';
+
+type Writer = Reader & Pick<BrokerApi, 'produce'>;
+
+/** What one step has done. Whoever stops between two steps leaves nothing half done. */
+export interface Step {
+  readonly settled: readonly DeadLetter[];
+  /** No log has their records any more. They stay in the list. */
+  readonly lacking: readonly DeadLetter[];
+}
+
+const STEP_LETTERS_MAX = 100;
+const STEP_BYTES_MAX = 512 * 1024;
+const encoder = new TextEncoder();
+
+/** Each becomes a new record at the end of the partition that it came from, with all its attempts before it. */
+export async function* putBack(
+  broker: Writer,
+  { groupId, decompress, now = Date.now }: Mailbox,
+  letters: readonly DeadLetter[],
+): AsyncGenerator<Step, void, undefined> {
+  const records = new LetterRecords(broker, decompress);
+  const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
+  for (const some of stepsOf(letters)) {
+    for (let at = 0; at < some.length;) {
+      const [settled, lacking]: [DeadLetter[], DeadLetter[]] = [[], []];
+      const batches = new Batches();
+      for (let bytes = 0; at < some.length && bytes < STEP_BYTES_MAX; at += 1) {
+        const letter = some[at]!;
+        const record = await records.of(letter);
+        (record === undefined ? lacking : settled).push(letter);
+        if (record === undefined) continue;
+        const { key, value } = record;
+        const headers = [...headersOfRecord(record), mark];
+        const again = { key, value, headers, timestampMs: now() };
+        batches.add({ topic: letter.source.topic, partition: letter.source.partition }, again);
+        bytes += sizeOf(again);
+      }
+      await batches.write(broker);
+      await writeReceipt(broker, settled, now());
+      yield { settled, lacking };
+    }
+  }
+}
+
+export async function* discard(
+  broker: Writer,
+  { now = Date.now }: Mailbox,
+  letters: readonly DeadLetter[],
+): AsyncGenerator<Step, void, undefined> {
+  for (const settled of stepsOf(letters)) {
+    await writeReceipt(broker, settled, now());
+    yield { settled, lacking: [] };
+  }
+}
+
+/** A step has one source and one partition of letters, so a partition that refuses makes no other repeat its records. */
+function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void, undefined> {
+  const ways = new Map<string, DeadLetter[]>();
+  for (const letter of letters) {
+    const name = `${showTopicPartition(letter.source)} ${letter.place.partition}`;
+    if (!ways.has(name)) ways.set(name, []);
+    ways.get(name)!.push(letter);
+  }
+  for (const all of ways.values()) {
+    all.sort((a, b) => readAt(a) - readAt(b));
+    for (let at = 0; at < all.length; at += STEP_LETTERS_MAX) {
+      yield all.slice(at, at + STEP_LETTERS_MAX);
+    }
+  }
+}
+
+function readAt({ hasRecord, place, source }: DeadLetter): number {
+  return (hasRecord ? place : source).offset;
+}
+
+async function writeReceipt(
+  broker: Writer,
+  letters: readonly DeadLetter[],
+  nowMs: number,
+): Promise<void> {
+  if (letters.length === 0) return;
+  const { topic, partition, offset } = letters[0]!.place;
+  const offsets = letters.flatMap(({ place, repeats }) => [place.offset, ...repeats]);
+  const receipt = new Batches();
+  receipt.add(
+    { topic, partition },
+    {
+      // With a key and a value of its own, it outlasts compaction.
+      key: encoder.encode(`${SETTLED_HEADER} ${offset}`),
+      value: new Uint8Array(),
+      headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
+      // Not older than its letters, whatever the clock here says: retention goes by this time.
+      timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), nowMs),
+    },
+  );
+  await receipt.write(broker);
+}

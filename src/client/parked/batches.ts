@@ -1,0 +1,48 @@
+/** Writes records for an operator, over any connection, in the order in which they were added to each partition. */
+import type { BrokerApi } from '../../broker/api.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
+import { compressBatch } from '../codecs/batch-compression.ts';
+import { CompressionCodecs } from '../codecs/compression-codecs.ts';
+import { CompressionTypes } from '../constants.ts';
+import type { Bytes } from '../types/bytes.ts';
+
+const WRITE_TIMEOUT_MS = 30_000;
+/** Half of what topics take by default. A longer record has a batch of its own. */
+const BATCH_BYTES_MAX = 512 * 1024;
+
+/** As few for each partition as brokers take. */
+export class Batches {
+  private readonly latest = new Map<string, BatchBuilder>();
+  private readonly all: { readonly tp: TopicPartition; readonly builder: BatchBuilder }[] = [];
+
+  add(tp: TopicPartition, record: NewRecord): void {
+    const name = `${tp.topic}/${tp.partition}`;
+    let builder = this.latest.get(name);
+    if (builder === undefined || builder.sizeBytes + sizeOf(record) > BATCH_BYTES_MAX) {
+      builder = new BatchBuilder();
+      this.latest.set(name, builder);
+      this.all.push({ tp, builder });
+    }
+    builder.append(record);
+  }
+
+  async write(broker: Pick<BrokerApi, 'produce'>): Promise<void> {
+    for (const { tp, builder } of this.all) {
+      const records = await packed(builder.finish());
+      await broker.produce({ ...tp, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS });
+    }
+  }
+}
+
+/** A record that came compressed may be longer than what a topic takes. */
+async function packed(batch: Uint8Array): Promise<Uint8Array> {
+  const { GZIP } = CompressionTypes;
+  if (batch.length <= BATCH_BYTES_MAX || CompressionCodecs[GZIP] === undefined) return batch;
+  return compressBatch(GZIP, batch, (bytes) => bytes as Bytes);
+}
+
+export function sizeOf({ key, value, headers = [] }: NewRecord): number {
+  const fields = [key, value, ...headers.map((header) => header.value)];
+  return fields.reduce((sum, field) => sum + (field?.length ?? 0), 0);
+}

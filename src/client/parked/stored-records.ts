@@ -1,0 +1,46 @@
+/** Reads what a partition has now, for an operator, over any connection. */
+import type { BrokerApi } from '../../broker/api.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
+import { iterateRecords, type RecordView } from '../../record/records.ts';
+
+export type Reader = Pick<BrokerApi, 'describeTopics' | 'listOffsets' | 'fetch'>;
+
+export interface Stretch {
+  /** Default: the start of the log. A negative one counts from its end. */
+  readonly from?: number | undefined;
+  /** For batches that somebody compressed. */
+  readonly decompress?: ((batch: Uint8Array) => Promise<Uint8Array>) | undefined;
+}
+
+const FETCH_BYTES = 1024 * 1024;
+
+export async function partitionCountOf(
+  broker: Pick<BrokerApi, 'describeTopics'>,
+  topic: string,
+): Promise<number> {
+  const [found] = await broker.describeTopics([topic]);
+  if (found?.error) throw new BrokerError(found.error.name as 'UNKNOWN_TOPIC_OR_PARTITION');
+  return found?.partitions.length ?? 0;
+}
+
+export async function* recordsOf(
+  broker: Reader,
+  tp: TopicPartition,
+  { from = 0, decompress }: Stretch,
+): AsyncGenerator<RecordView, void, undefined> {
+  const end = (await broker.listOffsets({ ...tp, at: { kind: 'latest' } })).offset ?? 0;
+  const start = (await broker.listOffsets({ ...tp, at: { kind: 'earliest' } })).offset ?? end;
+  let offset = Math.max(start, from < 0 ? end + from : from);
+  while (offset < end) {
+    const request = { ...tp, offset, bytesMin: 0, bytesMax: FETCH_BYTES, waitMsMax: 0 };
+    const { batches } = await broker.fetch(request);
+    if (batches.length === 0) return;
+    for (const batch of batches) {
+      const plain = decompress === undefined ? batch : await decompress(batch);
+      for (const record of iterateRecords(plain)) if (record.offset >= offset) yield record;
+      offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
+    }
+  }
+}
