@@ -44,8 +44,10 @@ it('two runs of consume -g divide the records among them: each goes on where the
   expect(described.partitions.reduce((sum, { committed }) => sum + committed, 0)).toBe(300);
 
   const [head, ...groups] = linesOf(await run('group list'));
-  expect(head).toMatch(/^GROUP +STATE +MEMBERS +LAG +TREND +PROTOCOL$/);
-  expect(groups).toEqual([expect.stringMatching(/^app +Empty +0 +0 +\w+ +consumer$/)]);
+  expect(head).toMatch(/^GROUP +STATE +MEMBERS +LAG +TREND +PROTOCOL +TYPE$/);
+  expect(groups).toEqual([
+    expect.stringMatching(/^app +Empty +0 +0 +\w+ +consumer +(classic|consumer)$/),
+  ]);
   const plan = await run('group seek app --to start');
   expect(plan.stderr).toContain('Nothing has changed yet.');
   const moved = await run('group seek app --to start --execute');

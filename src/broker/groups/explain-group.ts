@@ -4,23 +4,14 @@
  */
 import { shellWord } from '../../base/shell-word.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerEvent } from '../history/event.ts';
-import type { Leadership } from '../history/leaderships.ts';
 import { explainLosses, lossesOf, type Loss } from './explain-losses.ts';
 import { explainMembers } from './explain-members.ts';
-import { explainPartitions, explainQuota, type Surroundings } from './explain-partitions.ts';
-import { explainTransactions, type TransactionFacts } from './explain-transactions.ts';
+import { explainPartitions, explainQuota } from './explain-partitions.ts';
+import { explainQueue, queueIsWell } from './explain-queue.ts';
+import { explainTransactions } from './explain-transactions.ts';
 import { clockTime, counted, showDuration, showPartitions, type Finding } from './finding.ts';
+import type { GroupFacts } from './group-facts.ts';
 import type { GroupView } from './group-view.ts';
-
-export interface GroupFacts extends Surroundings, TransactionFacts {
-  readonly nowMs: number;
-  readonly view: GroupView;
-  /** The oldest first. */
-  readonly events: readonly BrokerEvent[];
-  /** The brokers that have coordinated the group, the oldest first. */
-  readonly offices: readonly Leadership[];
-}
 
 const RANK: Readonly<Record<Finding['level'], number>> = { problem: 0, notice: 1, fine: 2 };
 const STORM_MS = 600_000;
@@ -28,6 +19,15 @@ const STORM_REBALANCES = 15;
 const LOST_AGAIN = 3;
 
 export function explainGroup(facts: GroupFacts): Finding[] {
+  const { view } = facts;
+  const isQueue = view.group.type === 'share';
+  const findings = isQueue ? explainQueue(facts) : explainConsumers(facts);
+  const sorted = findings.toSorted((a, b) => RANK[a.level] - RANK[b.level]);
+  if (sorted.some(({ level }) => level === 'problem')) return sorted;
+  return [...sorted, isQueue ? queueIsWell(view) : allIsWell(view)];
+}
+
+function explainConsumers(facts: GroupFacts): Finding[] {
   const { nowMs, view, events } = facts;
   const hasMembers = view.group.members.length > 0;
   const losses = lossesOf(events);
@@ -48,8 +48,7 @@ export function explainGroup(facts: GroupFacts): Finding[] {
     ...pace(facts),
   ];
   if (!hasMembers && !lost.some(({ level }) => level === 'problem')) findings.push(nobody(view));
-  const sorted = findings.toSorted((a, b) => RANK[a.level] - RANK[b.level]);
-  return sorted.some(({ level }) => level === 'problem') ? sorted : [...sorted, allIsWell(view)];
+  return findings;
 }
 
 function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
@@ -92,10 +91,11 @@ function lostAgain(losses: readonly Loss[], { nowMs, view }: GroupFacts): Findin
   });
   const [latest] = recent;
   if (latest === undefined || recent.length < LOST_AGAIN) return [];
+  const moved = view.group.type === 'consumer' ? 'their partitions' : 'all partitions';
   return [
     {
       ...{ kind: 'lost-again', level: 'problem', atMs: latest.removed.atMs },
-      text: `The group lost members ${recent.length} times in the last ${showDuration(nowMs - recent.at(-1)!.removed.atMs)}, the last time at ${clockTime(latest.removed.atMs, nowMs)}. Each time it hands out all partitions anew, and records are handled again.`,
+      text: `The group lost members ${recent.length} times in the last ${showDuration(nowMs - recent.at(-1)!.removed.atMs)}, the last time at ${clockTime(latest.removed.atMs, nowMs)}. Each time it hands out ${moved} anew, and records are handled again.`,
       next: 'The reasons are below, and in the history of the group.',
       command: historyOf(view),
     },
@@ -107,10 +107,19 @@ function storm({ events, nowMs, view }: GroupFacts): Finding[] {
     ({ kind, atMs }) => kind === 'rebalance-began' && nowMs - atMs < STORM_MS,
   );
   if (recent.length < STORM_REBALANCES) return [];
+  // With the new protocol, a rolling restart of a large group does that, and stops nobody.
+  const isHarmless = view.group.type === 'consumer';
+  const effect = isHarmless
+    ? 'which stops only the partitions that move'
+    : 'and reads little meanwhile';
   return [
     {
-      ...{ kind: 'many-rebalances', level: 'problem', atMs: recent.at(-1)!.atMs },
-      text: `The group has rebalanced ${recent.length} times in ${showDuration(nowMs - recent[0]!.atMs)}, and reads little meanwhile. The last reason: ${recent.at(-1)!.reason}.`,
+      ...{
+        kind: 'many-rebalances',
+        level: isHarmless ? 'notice' : 'problem',
+        atMs: recent.at(-1)!.atMs,
+      },
+      text: `The group has rebalanced ${recent.length} times in ${showDuration(nowMs - recent[0]!.atMs)}, ${effect}. The last reason: ${recent.at(-1)!.reason}.`,
       next: 'See who comes and goes.',
       command: historyOf(view),
     },

@@ -92,6 +92,13 @@ function explainLoss(loss: Loss, context: LossContext): Finding {
     case 'session':
       return { ...about, ...explainSilence(loss, who, context) };
     case 'rejoin':
+      if (reason.includes('give partitions back')) {
+        return {
+          ...about,
+          ...{ kind: 'handler-slow', level: 'problem', next: SLOW_NEXT },
+          text: `${who} was dropped at ${at}: it did not give partitions back in time, though its heartbeats came. Its handler was probably busy.`,
+        };
+      }
       return {
         ...about,
         ...{ kind: 'handler-slow', level: 'problem', next: SLOW_NEXT },

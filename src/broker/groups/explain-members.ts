@@ -1,4 +1,5 @@
 /** What is wrong with members that are still in the group. */
+import { shellWord } from '../../base/shell-word.ts';
 import type { GroupMemberDescription, MemberSigns } from '../../group/requests.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerEvent } from '../history/event.ts';
@@ -14,6 +15,7 @@ import {
   type Finding,
 } from './finding.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
+import { missingOf } from './reconciling.ts';
 
 /** Clients commit every 5 s or after each batch; a healthy one is seldom later than that. */
 const STUCK_MS = 15_000;
@@ -47,7 +49,9 @@ export function explainMembers(
     const finding =
       explainConnection(member, nowMs) ??
       explainAbsence(member, nowMs, offices) ??
-      explainAwaited(member, nowMs, rebalanceBeganMs) ??
+      (group.type === 'consumer'
+        ? explainKeeping(member, view, nowMs)
+        : explainAwaited(member, nowMs, rebalanceBeganMs)) ??
       explainStanding(member, nowMs);
     return finding === undefined ? [] : [{ ...finding, memberId: member.memberId }];
   });
@@ -108,6 +112,23 @@ function explainAwaited(
     ...{ kind: 'handler-busy', level: 'problem', atMs: beganMs },
     text: `The group has been rebalancing since ${clockTime(beganMs, nowMs)} and waits for one member. ${who} sends heartbeats, but does not join again: its handler is still busy. The others read nothing until it joins, or is dropped at ${until}.`,
     next: 'Look at what its handler does. Handle fewer records at once, so that a member can join soon.',
+  };
+}
+
+/** With the new protocol nobody waits for the member, except for the partitions that it has to give back. */
+function explainKeeping(
+  { awaitedSinceMs: sinceMs, who, rebalanceTimeoutMs }: Present,
+  { group }: GroupView,
+  nowMs: number,
+): Finding | undefined {
+  if (sinceMs === undefined || nowMs - sinceMs < REBALANCE_MS) return undefined;
+  const partitions = group.members.flatMap(({ details }) => (details ? missingOf(details) : []));
+  const wanted = partitions.length === 0 ? '' : ` Others wait for ${showPartitions(partitions)}.`;
+  return {
+    ...{ kind: 'keeps-partitions', level: 'problem', atMs: sinceMs, partitions },
+    text: `${who} was asked at ${clockTime(sinceMs, nowMs)} to give partitions back. It sends heartbeats, but has not done so: its handler is probably still busy.${wanted} All other partitions are read as usual. The group drops the member at ${clockTime(sinceMs + rebalanceTimeoutMs, nowMs)}.`,
+    next: 'Look at what its handler does, or stop the member. Handle fewer records at once, so that it can let go soon.',
+    command: `npx flotilla group describe ${shellWord(group.groupId)}`,
   };
 }
 

@@ -56,6 +56,8 @@ function leaderless(partitions: readonly PartitionView[]): Finding | undefined {
 function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding | undefined {
   const { topic, partition, offset, start, end, committedAtMs } = one;
   if (offset === undefined || start === undefined || end === undefined) return undefined;
+  // A share group has no choice: it goes on with what the log has.
+  if (one.delivery !== undefined) return undefined;
   const name = showTopicPartition(one);
   const at = committedAtMs === undefined ? '' : ` at ${clockTime(committedAtMs, nowMs)}`;
   const seek = `npx flotilla group seek ${shellWord(groupId)} -t ${topic} -p ${partition} --to start`;

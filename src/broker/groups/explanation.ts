@@ -10,10 +10,11 @@ import type { JoinedHistory } from '../operations/histories.ts';
 import type { Leadership } from '../history/leaderships.ts';
 import { partitionHistory } from '../operations/partition-history.ts';
 import { viewTransactions, type TransactionView } from '../health/transaction-view.ts';
-import { explainGroup, type GroupFacts } from './explain-group.ts';
+import { explainGroup } from './explain-group.ts';
 import { waitsForTransaction } from './explain-transactions.ts';
 import type { Finding } from './finding.ts';
-import { viewGroup, type GroupView } from './group-view.ts';
+import type { GroupFacts } from './group-facts.ts';
+import { viewGroup, type Asking as Viewing, type GroupView } from './group-view.ts';
 
 export interface GroupExplanation {
   readonly groupId: string;
@@ -26,7 +27,7 @@ export interface GroupExplanation {
   readonly notAsked: readonly SilentBroker[];
 }
 
-type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask' | 'describeTopics' | 'transaction'>;
+type Asking = Viewing & Pick<BrokerApi, 'describeTopics' | 'transaction'>;
 
 /** Undefined if there is no such group. */
 export async function explanationOf(

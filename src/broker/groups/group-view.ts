@@ -1,7 +1,7 @@
 /**
  * Everything that is known of one consumer group, through any door: its members, and for each partition where the group
  * stands, how far the log goes, and whether the group comes closer. Where nothing is committed, a member that is assigned
- * the partition has all of its records before it.
+ * the partition has all of its records before it. A share group stands at its first record that is not finished.
  */
 import { trendOf, type LagSample, type LagTrend } from '../../group/lag-trend.ts';
 import type {
@@ -13,13 +13,17 @@ import type {
 import { assignedPartitions } from '../../group/subscription.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerApi, ListOffsetsRequest } from '../api.ts';
+import type { BrokerApi, ListOffsetsRequest, ShareApi } from '../api.ts';
+import { groupConfigs } from '../operations/group-configs.ts';
+import { deliveryIn, rulesIn, sharesOf, type DeliveryView, type QueueRules } from './queue-view.ts';
 
 export interface GroupView {
   readonly group: GroupDescription;
   /** Undefined if the coordinator cannot say. */
   readonly signs: GroupResponseOf<'inspect'> | undefined;
   readonly partitions: readonly PartitionView[];
+  /** Of a share group, if the client may read its configs. */
+  readonly rules?: QueueRules | undefined;
 }
 
 export interface PartitionView extends CommittedOffset {
@@ -37,10 +41,12 @@ export interface PartitionView extends CommittedOffset {
   readonly memberId: string | undefined;
   /** Why its leader did not answer. */
   readonly fault: ErrorName | undefined;
+  /** In share groups. */
+  readonly delivery?: DeliveryView;
 }
 
-type Asking = Pick<BrokerApi, 'group' | 'listOffsets'>;
-type Placed = CommittedOffset & { readonly memberId: string | undefined };
+export type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> & Partial<ShareApi>;
+type Placed = CommittedOffset & Pick<PartitionView, 'memberId' | 'delivery'>;
 
 /** Each asks the leader of its partition. */
 const ASKED_AT_ONCE = 32;
@@ -61,6 +67,7 @@ export async function viewGroup(broker: Asking, groupId: string): Promise<GroupV
   const [group] = groups;
   if (group?.error !== undefined) throw new BrokerError(group.error);
   if (group === undefined || group.state === 'Dead') return undefined;
+  if (group.type === 'share') return viewQueue(broker, group);
   const [{ offsets }, signs] = await Promise.all([
     broker.group({ kind: 'fetch-offsets', groupId }),
     inspect(broker, groupId),
@@ -70,18 +77,41 @@ export async function viewGroup(broker: Asking, groupId: string): Promise<GroupV
   const nowMs = signs?.atMs;
   const measured = await eachOf(placed, async (place, index) => {
     const ends = index < ENDS_MAX ? await endsOf(broker, place) : NOT_ASKED;
-    return measure(group, { place, ends, nowMs, trail: trails.get(showTopicPartition(place)) });
+    const trail = trails.get(showTopicPartition(place));
+    return measure(group, { place, ends, nowMs, trail, lag: lagOf(place, ends) });
   });
   return { group, signs, partitions: await withAges(broker, measured) };
 }
 
+async function viewQueue(broker: Asking, group: GroupDescription): Promise<GroupView> {
+  const { groupId } = group;
+  const [{ partitions }, signs, configs] = await Promise.all([
+    sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId, withRecords: true }),
+    inspect(broker, groupId),
+    unlessRefused(broker.ask(groupConfigs, { groupId })),
+  ]);
+  const rules = configs && rulesIn(configs);
+  const trails = new Map(signs?.partitions.map((trail) => [showTopicPartition(trail), trail]));
+  const measured = await eachOf(partitions, async (progress, index) => {
+    const { topic, partition, startOffset: offset, lag } = progress;
+    const delivery = deliveryIn(progress);
+    const place = { topic, partition, offset, metadata: '', memberId: undefined, delivery };
+    const ends = index < ENDS_MAX ? await endsOf(broker, place) : NOT_ASKED;
+    const trail = trails.get(showTopicPartition(place));
+    return measure(group, { place, ends, nowMs: signs?.atMs, trail, lag });
+  });
+  const readsAll = rules?.readCommitted !== true;
+  return { group, signs, rules, partitions: await withAges(broker, measured, readsAll) };
+}
+
 /** An older coordinator does not know the question. */
-async function inspect(
-  broker: Asking,
-  groupId: string,
-): Promise<GroupResponseOf<'inspect'> | undefined> {
+function inspect(broker: Asking, groupId: string): Promise<GroupResponseOf<'inspect'> | undefined> {
+  return unlessRefused(broker.group<'inspect'>({ kind: 'inspect', groupId }));
+}
+
+async function unlessRefused<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
-    return await broker.group({ kind: 'inspect', groupId });
+    return await asked;
   } catch (error) {
     if (error instanceof BrokerError) return undefined;
     throw error;
@@ -140,18 +170,25 @@ interface Measured {
   readonly ends: Ends;
   readonly nowMs: number | undefined;
   readonly trail: OffsetTrail | undefined;
+  readonly lag: number | undefined;
 }
 
-function measure(group: GroupDescription, { place, ends, nowMs, trail }: Measured): PartitionView {
-  const from = place.offset ?? ends.start;
-  const lag =
-    ends.end === undefined || from === undefined ? undefined : Math.max(0, ends.end - from);
+function lagOf({ offset }: Placed, { start, end }: Ends): number | undefined {
+  const from = offset ?? start;
+  return end === undefined || from === undefined ? undefined : Math.max(0, end - from);
+}
+
+function measure(
+  group: GroupDescription,
+  { place, ends, nowMs, trail, lag }: Measured,
+): PartitionView {
   const samples = [...(trail?.samples ?? [])];
   const isLater = nowMs !== undefined && nowMs - (samples.at(-1)?.atMs ?? 0) >= APART_MS_MIN;
   if (isLater && lag !== undefined) samples.push({ atMs: nowMs, lag });
   const committedAtMs = trail?.committedAtMs;
   const isRead =
     place.memberId !== undefined ||
+    (group.type === 'share' && group.members.length > 0) ||
     // While it rebalances, nobody knows who will read what.
     group.state !== (group.members.length === 0 ? 'Empty' : 'Stable') ||
     (nowMs !== undefined && nowMs - (committedAtMs ?? 0) < COMMITS_SHOW_READER_MS);
@@ -159,15 +196,17 @@ function measure(group: GroupDescription, { place, ends, nowMs, trail }: Measure
   return { ...place, ...ends, lag, samples, committedAtMs, trend, unreadSinceMs: undefined };
 }
 
+/** `readsAll`: the group is known to read the records of open and aborted transactions. */
 async function withAges(
   broker: Asking,
   partitions: readonly PartitionView[],
+  readsAll = false,
 ): Promise<readonly PartitionView[]> {
   const behind = partitions.filter(({ lag = 0 }) => lag > 0);
   const sorted = behind.toSorted((a, b) => b.lag! - a.lag!);
   const looked = await eachOf(sorted, async (one, index) => {
     const isWanted = index < AGES_MAX || one.lag! <= SMALL_LAG;
-    return [one, await withUnread(broker, one, isWanted).catch(() => one)] as const;
+    return [one, await withUnread(broker, one, { isWanted, readsAll }).catch(() => one)] as const;
   });
   const changed = new Map(looked);
   return partitions.map((one) => changed.get(one) ?? one);
@@ -177,11 +216,11 @@ async function withAges(
 async function withUnread(
   broker: Asking,
   one: PartitionView,
-  isWanted: boolean,
+  { isWanted, readsAll }: Record<'isWanted' | 'readsAll', boolean>,
 ): Promise<PartitionView> {
   const { topic, partition, offset, start = 0, end = 0 } = one;
   const from = Math.max(offset ?? 0, start);
-  const committed = { topic, partition, readCommitted: true };
+  const committed = { topic, partition, readCommitted: !readsAll };
   const { offset: stable = end } = await broker.listOffsets({
     ...committed,
     at: { kind: 'latest' },
@@ -189,7 +228,7 @@ async function withUnread(
   if (!isWanted && stable >= end) return one;
   const at = { kind: 'record', from } as const;
   // Only a reader of uncommitted records gets beyond an open transaction.
-  const readCommitted = from <= stable;
+  const readCommitted = !readsAll && from <= stable;
   const next = await broker.listOffsets({ topic, partition, at, readCommitted });
   if (next.offset !== undefined) return { ...one, unreadSinceMs: next.timestampMs };
   if (readCommitted && stable < end) {

@@ -12,6 +12,7 @@ import {
 } from '../consume/record-format.ts';
 import { runGroupConsume } from '../consume/group-run.ts';
 import { runConsume } from '../consume/run.ts';
+import { runShareConsume } from '../consume/share-run.ts';
 import { parseStartAt, type StartAt } from '../consume/start-argument.ts';
 import { interruption } from '../interrupt.ts';
 
@@ -24,6 +25,7 @@ interface Options extends BrokerOption {
   readonly raw?: boolean;
   readonly uncommitted?: boolean;
   readonly group?: string;
+  readonly shareGroup?: string;
   readonly template?: RecordWriter;
   readonly format: 'text' | 'json';
 }
@@ -45,6 +47,12 @@ export function registerConsume(program: Command): void {
       '-g, --group <id>',
       'join this consumer group: resume from its committed offsets (-o applies where there are none) and commit',
     )
+    .addOption(
+      new Option(
+        '--share-group <id>',
+        'work for this share group: each record goes to one member, and is done when it is printed',
+      ).conflicts(['group', 'partition', 'exitAtEnd', 'table', 'uncommitted']),
+    )
     .option('-n, --count <n>', 'stop after this many records', parseCount)
     .option('-p, --partition <n>', 'read only this partition', parsePartition)
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
@@ -62,7 +70,7 @@ export function registerConsume(program: Command): void {
         .default('text'),
     );
   addBrokerOption(command).action(async (topic: string, options: Options) => {
-    const { group } = options;
+    const group = options.group ?? options.shareGroup;
     if (group !== undefined) return await consumeInGroup(topic, group, options);
     await withCluster(options, (client) =>
       runConsume({
@@ -100,13 +108,16 @@ async function consumeInGroup(topic: string, groupId: string, options: Options):
   }
   if (offset.kind !== 'start' && offset.kind !== 'end') {
     throw new CliError(
-      'With -g, -o must be start or end; it applies only where the group has no committed offset.',
+      options.shareGroup === undefined
+        ? 'With -g, -o must be start or end; it applies only where the group has no committed offset.'
+        : 'With --share-group, -o must be start or end; it applies only to a topic that is new to the group.',
       `move the group with: npx flotilla group seek ${groupId} --to ...`,
     );
   }
   const format = chooseWriter(options);
+  const run = options.shareGroup === undefined ? runGroupConsume : runShareConsume;
   await withCluster(options, (client, connector) =>
-    runGroupConsume({
+    run({
       client,
       connector,
       topic,

@@ -1,8 +1,10 @@
 import { shellWord } from '../../base/shell-word.ts';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { BrokerDescription } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/groups/explanation.ts';
 import { showDuration } from '../../broker/groups/finding.ts';
+import { viewGroup } from '../../broker/groups/group-view.ts';
+import { progressOf, showAssignment } from '../../broker/groups/reconciling.ts';
 import { groupHistory } from '../../broker/operations/group-history.ts';
 import type {
   GroupDescription,
@@ -23,7 +25,8 @@ import {
   type GroupPartition,
 } from '../group/group-offsets.ts';
 import { renderExplanation } from '../group/show-explanation.ts';
-import { commitSeek, noSuchGroup, planSeek, type SeekStep } from '../group/seek.ts';
+import { queueJson, renderQueue, type FoundQueue } from '../group/show-queue.ts';
+import { commitSeek, noSuchGroup, planSeek, seekShares, type SeekStep } from '../group/seek.ts';
 import { momentOption } from '../history/moment.ts';
 import { renderGroupHistory } from '../history/show-group.ts';
 import {
@@ -36,6 +39,8 @@ import {
 import { countOf } from '../show.ts';
 import { tell, writeOutput } from '../stdout.ts';
 import { renderJson, renderTable, type Column } from '../table.ts';
+import { registerDeadLetters } from './dead-letters.ts';
+import { registerGroupConfig } from './group-config.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },
@@ -44,6 +49,7 @@ const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'LAG', cell: (group) => group.lag },
   { head: 'TREND', cell: (group) => group.trend },
   { head: 'PROTOCOL', cell: (group) => group.protocolType },
+  { head: 'TYPE', cell: (group) => group.type },
 ];
 
 const MEMBER_COLUMNS: readonly Column<GroupMemberDescription>[] = [
@@ -53,6 +59,20 @@ const MEMBER_COLUMNS: readonly Column<GroupMemberDescription>[] = [
   { head: 'INSTANCE', cell: (member) => member.groupInstanceId },
   { head: 'PARTITIONS', cell: (member) => partitionsOf(member).length },
 ];
+
+/** With the new consumer protocol, each member has an epoch and a target of its own. */
+function reconcilingColumns({
+  assignmentEpoch,
+}: GroupDescription): Column<GroupMemberDescription>[] {
+  return [
+    ...MEMBER_COLUMNS.slice(0, -1),
+    { head: 'PROTOCOL', cell: ({ details }) => (details?.isClassic ? 'classic' : 'consumer') },
+    { head: 'EPOCH', cell: ({ details }) => details?.memberEpoch },
+    { head: 'PROGRESS', cell: ({ details }) => details && progressOf(details, assignmentEpoch) },
+    { head: 'ASSIGNED', cell: ({ details }) => showAssignment(details?.assigned ?? []) },
+    { head: 'TARGET', cell: ({ details }) => showAssignment(details?.target ?? []) },
+  ];
+}
 
 const PARTITION_COLUMNS: readonly Column<GroupPartition>[] = [
   { head: 'TOPIC', cell: (row) => row.topic },
@@ -80,26 +100,40 @@ const SEEK_COLUMNS: readonly Column<SeekStep>[] = [
 export function registerGroup(program: Command): void {
   const group = program
     .command('group')
-    .description('inspect consumer groups and move their offsets');
+    .description(
+      'inspect consumer groups and share groups, configure them, and move their offsets',
+    );
   registerList(group);
   registerDescribe(group);
   registerExplain(group);
   registerHistory(group);
   registerDelete(group);
   registerSeek(group);
+  registerGroupConfig(group);
+  registerDeadLetters(group);
 }
 
 function registerList(group: Command): void {
   const command = group
     .command('list')
     .description('list all groups')
-    .option('--topic <name>', 'only groups that read this topic, with their lag there');
-  type Options = ReadingOptions & { topic?: string };
-  addReadingOptions(command).action(async ({ topic, ...options }: Options) => {
+    .option('--topic <name>', 'only groups that read this topic, with their lag there')
+    .addOption(
+      new Option('--type <type>', 'only groups of this type').choices([
+        'classic',
+        'consumer',
+        'share',
+      ]),
+    );
+  type Options = ReadingOptions & { topic?: string; type?: string };
+  addReadingOptions(command).action(async ({ topic, type, ...options }: Options) => {
     const { groups } = await readFromCluster(options, (broker) =>
       broker.group({ kind: 'list', withLag: true, ...(topic === undefined ? {} : { topic }) }),
     );
-    const sorted = groups.toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
+    const sorted = groups
+      .map((one) => ({ ...one, type: one.type ?? 'classic' }))
+      .filter((one) => type === undefined || one.type === type)
+      .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
     await printRows(options.format, LIST_COLUMNS, sorted);
   });
 }
@@ -113,19 +147,27 @@ interface FoundGroup {
 function registerDescribe(group: Command): void {
   const command = group
     .command('describe')
-    .description('show the members, committed offsets and lag of a group')
+    .description('show the members, offsets and lag of a group, and who holds what')
     .argument('<group>');
   addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
-    const found = await readFromCluster(options, async (broker): Promise<FoundGroup> => {
-      const described = await describeGroup(broker, groupId);
-      if (described === undefined) throw noSuchGroup(groupId);
-      return {
-        group: described,
-        coordinator: await broker.findCoordinator(groupId),
-        partitions: await groupPartitions(broker, described),
-      };
-    });
-    await writeOutput(options.format === 'json' ? jsonOf(found) : renderGroup(found));
+    const found = await readFromCluster(
+      options,
+      async (broker): Promise<FoundGroup | FoundQueue> => {
+        const described = await describeGroup(broker, groupId);
+        if (described === undefined) throw noSuchGroup(groupId);
+        const coordinator = await broker.findCoordinator(groupId);
+        const view = described.type === 'share' ? await viewGroup(broker, groupId) : undefined;
+        if (view !== undefined) return { view, coordinator };
+        return {
+          group: described,
+          coordinator,
+          partitions: await groupPartitions(broker, described),
+        };
+      },
+    );
+    const isJson = options.format === 'json';
+    if ('view' in found) await writeOutput(isJson ? queueJson(found) : renderQueue(found));
+    else await writeOutput(isJson ? jsonOf(found) : renderGroup(found));
   });
 }
 
@@ -133,21 +175,34 @@ export function renderGroup({ group, coordinator, partitions }: FoundGroup): str
   const lags = partitions.flatMap(({ lag: one }) => one ?? []);
   // A group that has read nothing yet keeps up with nothing.
   const lag = lags.length === 0 ? undefined : lags.reduce((sum, one) => sum + one, 0);
+  const hasEpochs = group.type === 'consumer';
+  const epochs: readonly Column<GroupDescription>[] = hasEpochs
+    ? [
+        { head: 'EPOCH', cell: (one) => one.generationId },
+        { head: 'TARGET-EPOCH', cell: (one) => one.assignmentEpoch },
+      ]
+    : [{ head: 'GENERATION', cell: (one) => one.generationId }];
   const columns: readonly Column<GroupDescription>[] = [
     { head: 'GROUP', cell: (one) => one.groupId },
     { head: 'STATE', cell: (one) => one.state },
-    { head: 'GENERATION', cell: (one) => one.generationId },
+    ...epochs,
     { head: 'ASSIGNOR', cell: (one) => one.protocolName },
     { head: 'MEMBERS', cell: (one) => one.members.length },
     { head: 'LAG', cell: () => lag },
     { head: 'COORDINATOR', cell: () => coordinator.nodeId },
   ];
   const parts = [renderTable(columns, [group])];
-  if (group.members.length > 0) parts.push(renderTable(MEMBER_COLUMNS, group.members));
+  const memberColumns = hasEpochs ? reconcilingColumns(group) : MEMBER_COLUMNS;
+  if (group.members.length > 0) parts.push(renderTable(memberColumns, group.members));
   if (partitions.length > 0) parts.push(renderTable(PARTITION_COLUMNS, partitions));
   if (partitions.some((row) => row.committed === undefined && row.lag !== undefined)) {
     parts.push(
       'COMMITTED is "-" where the group has no committed offset; LAG then counts all records.\n',
+    );
+  }
+  if (group.state === 'Reconciling') {
+    parts.push(
+      'A member that is "behind" has yet to hear of its target, or to give partitions back. One that is "waiting" gets them then.\n',
     );
   }
   if (lag !== undefined && lag > 0) {
@@ -161,8 +216,9 @@ function jsonOf({ group, coordinator, partitions }: FoundGroup): string {
   const members = group.members.map(({ metadata: _metadata, assignment, ...member }) => ({
     ...member,
     partitions: partitionsOf({ assignment }),
+    progress: member.details && progressOf(member.details, group.assignmentEpoch),
   }));
-  return renderJson({ ...group, members, coordinator, partitions });
+  return renderJson({ ...group, type: group.type ?? 'classic', members, coordinator, partitions });
 }
 
 /** 1 is for a command that failed. */
@@ -248,13 +304,17 @@ interface SeekOptions extends ReadingOptions {
   readonly topic?: readonly string[];
   readonly partition?: number;
   readonly execute?: boolean;
+  readonly share?: boolean;
 }
+
+const SHARE_SEEK_NOTE =
+  'After a move, a share group gets every record from TO on, also those that it has finished, and none before. It forgets all attempts.';
 
 function registerSeek(group: Command): void {
   const command = group
     .command('seek')
     .description(
-      'move the committed offsets of a group; without --execute, only show what would change',
+      'move the committed offsets of a group, or the start offsets of a share group; without --execute, only show what would change',
     )
     .argument('<group>')
     .requiredOption(
@@ -268,6 +328,7 @@ function registerSeek(group: Command): void {
       collectName,
     )
     .option('-p, --partition <n>', 'move only this partition of the topic', parsePartition)
+    .option('--share', 'if the group does not exist yet, make it a share group')
     .option('--execute', 'apply the change');
   addReadingOptions(command).action(async (groupId: string, options: SeekOptions) => {
     const { to, topic: topics, partition } = options;
@@ -288,11 +349,16 @@ function registerSeek(group: Command): void {
         'name a topic with: -t TOPIC',
       );
     }
+    const known = await readFromCluster(options, (broker) => describeGroup(broker, groupId));
+    const isShare = known?.type === 'share' || options.share === true;
     // A commit of the same offsets once more does no harm, so it may be repeated like a read.
     if (options.execute === true) {
-      await readFromCluster(options, (broker) => commitSeek(broker, groupId, steps));
+      await readFromCluster(options, (broker) =>
+        (isShare ? seekShares : commitSeek)(broker, groupId, steps),
+      );
     }
     await printRows(options.format, SEEK_COLUMNS, steps);
+    if (isShare && known !== undefined) tell(SHARE_SEEK_NOTE);
     tell(
       options.execute === true
         ? `Moved ${countOf(steps.length, 'partition')}. Group ${groupId} resumes from the new offsets.`

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import type { ConfigEntry, TopicDescription } from '../../broker/api.ts';
-import { collectName, collectSetting, parseCount } from '../arguments.ts';
+import type { TopicDescription } from '../../broker/api.ts';
+import { collectSetting, parseCount } from '../arguments.ts';
 import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
-import { CliError } from '../cli-error.ts';
+import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import {
   addReadingOptions,
@@ -26,13 +26,6 @@ const TOPIC_COLUMNS: readonly Column<TopicDescription>[] = [
   { head: 'PARTITIONS', cell: (topic) => topic.partitions.length },
   { head: 'REPLICAS', cell: (topic) => topic.partitions[0]?.replicas.length },
   { head: 'TOPIC-ID', cell: (topic) => topic.topicId },
-];
-
-const CONFIG_COLUMNS: readonly Column<ConfigEntry>[] = [
-  { head: 'NAME', cell: (entry) => entry.name },
-  { head: 'VALUE', cell: (entry) => entry.value },
-  { head: 'SOURCE', cell: (entry) => entry.source },
-  { head: 'EFFECT', cell: (entry) => (entry.hasEffect ? 'yes' : 'no, accepted for Kafka tools') },
 ];
 
 export function registerTopic(program: Command): void {
@@ -155,12 +148,10 @@ function registerConfig(topic: Command): void {
   const command = topic
     .command('config')
     .description('show the configs of a topic, or change them')
-    .argument('<name>')
-    .option('--set <name=value>', 'set a config; may be repeated', collectSetting)
-    .option('--unset <name>', 'reset a config to its default; may be repeated', collectName);
-  type Options = ReadingOptions & { set?: Settings; unset?: readonly string[] };
-  addReadingOptions(command).action(async (name: string, options: Options) => {
-    const changes = changesOf(options.set ?? {}, options.unset ?? []);
+    .argument('<name>');
+  addChangeOptions(command);
+  addReadingOptions(command).action(async (name: string, options: ConfigOptions) => {
+    const changes = changesOf(options);
     if (Object.keys(changes).length > 0) {
       await changeCluster(options, async (broker) => {
         await findTopic(broker, name);
@@ -173,12 +164,4 @@ function registerConfig(topic: Command): void {
     });
     await printRows(options.format, CONFIG_COLUMNS, entries);
   });
-}
-
-function changesOf(set: Settings, unset: readonly string[]): Record<string, string | null> {
-  const both = unset.find((name) => name in set);
-  if (both !== undefined) {
-    throw new CliError(`"${both}" is both set and unset.`, 'remove one of them.');
-  }
-  return { ...set, ...Object.fromEntries(unset.map((name) => [name, null])) };
 }

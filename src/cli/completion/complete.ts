@@ -23,6 +23,7 @@ const ARGUMENTS: Readonly<Record<string, NameKind>> = {
 const OPTIONS: Readonly<Record<string, NameKind>> = {
   '--topic': 'topics',
   '--group': 'groups',
+  '--share-group': 'groups',
   '--transactional-id': 'transactional-ids',
   '--hanging': 'partitions',
 };

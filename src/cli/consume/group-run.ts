@@ -124,7 +124,7 @@ async function addBatch(
 }
 
 /** Returns false if this takes long after Ctrl-C, because nobody reads the output. */
-async function isFlushed(output: RecordOutput, interrupted: AbortSignal): Promise<boolean> {
+export async function isFlushed(output: RecordOutput, interrupted: AbortSignal): Promise<boolean> {
   const flushed = output.flush().then(() => true);
   if (await orAborted(flushed, interrupted)) return true;
   return await Promise.race([flushed, sleep(LAST_WRITE_MS, false)]);

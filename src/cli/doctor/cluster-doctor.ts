@@ -16,7 +16,7 @@ import { brokerChecks, NEEDED_METRICS, type AskedBroker } from './broker-checks.
 import { ok, problem, type Check } from './check.ts';
 import { agreementChecks } from './agreement-checks.ts';
 import { markConsequences } from './consequences.ts';
-import { groupChecks, groupsOf } from './group-checks.ts';
+import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
 import { transactionChecks, transactionsOf } from './transaction-checks.ts';
 
 const ANSWER_MS_MAX = 5000;
@@ -45,6 +45,7 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     const checks = [
       ...healthChecks(health),
       ...groupChecks(groups),
+      ...(await client.use((broker) => stuckGroupChecks(broker, groups)).catch(() => [])),
       ...transactionChecks(transactions),
       ...asked.map(({ check }) => check),
       ...kafka,

@@ -1,7 +1,8 @@
 /** Whether consumer groups keep up. One that does not is no fault of the cluster, but operators want to know. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { viewGroup } from '../../broker/groups/group-view.ts';
+import { explanationOf } from '../../broker/groups/explanation.ts';
+import { viewGroup, type Asking } from '../../broker/groups/group-view.ts';
 import type { GroupListing } from '../../group/requests.ts';
 import { showCount } from '../show.ts';
 import { ok, problem, type Check } from './check.ts';
@@ -11,7 +12,11 @@ const GROUPS_MAX = 10;
 /** Each asks the leaders of all its partitions. */
 const LOOKED_AT_MAX = 100;
 
-type Asking = Pick<BrokerApi, 'group' | 'listOffsets'>;
+/** What does not show in the trend of a lag. A group without members may be left from a test. */
+const STUCK: ReadonlySet<string> = new Set([
+  ...['dead-letters-blocked', 'delivery-blocked', 'locks-taken', 'records-fail', 'records-held'],
+  ...['members-idle', 'keeps-partitions'],
+]);
 
 /**
  * Leaves out groups that only wait for a transaction: its own check names it. Undefined if nobody can tell, for instance because
@@ -37,14 +42,40 @@ async function isHeldBack(broker: Asking, groupId: string): Promise<boolean> {
   );
 }
 
+/** The first problem of each share group that is stuck, and of each group that waits for a member's partitions. */
+export async function stuckGroupChecks(
+  broker: BrokerApi,
+  groups: readonly GroupListing[] = [],
+): Promise<Check[]> {
+  const suspects = groups.filter(({ type, state, lag }) =>
+    type === 'share' ? state !== 'Empty' && lag !== 0 : state === 'Reconciling',
+  );
+  const checks: Check[] = [];
+  for (const { groupId } of suspects.slice(0, LOOKED_AT_MAX)) {
+    if (checks.length >= GROUPS_MAX) break;
+    const { findings = [] } = (await explanationOf(broker, groupId).catch(() => undefined)) ?? {};
+    const found = findings.find(({ kind, level }) => level === 'problem' && STUCK.has(kind));
+    if (found === undefined) continue;
+    const next = `npx flotilla group explain ${shellWord(groupId)}`;
+    checks.push(
+      problem({ name: 'stuck-groups' }, `Group ${groupId}: ${firstSentence(found.text)}`, next),
+    );
+  }
+  return checks;
+}
+
+function firstSentence(text: string): string {
+  return text.split(/(?<=\.) /)[0]!;
+}
+
 export function groupChecks(groups: readonly GroupListing[] | undefined): Check[] {
   if (groups === undefined) return [];
   const where = { name: 'groups' };
   // One without consumers may be left from a test, and is no problem.
   const behind = groups.filter(({ trend }) => trend === 'growing');
   if (behind.length === 0) return [ok(where, 'No consumer group falls behind.')];
-  return behind.slice(0, GROUPS_MAX).map(({ groupId, lag = 0 }) => {
-    const finding = `Consumer group ${groupId} falls behind: ${showCount(lag)} records to read.`;
+  return behind.slice(0, GROUPS_MAX).map(({ groupId, type, lag = 0 }) => {
+    const finding = `${type === 'share' ? 'Share' : 'Consumer'} group ${groupId} falls behind: ${showCount(lag)} records to read.`;
     return problem(where, finding, `npx flotilla group explain ${shellWord(groupId)}`);
   });
 }

@@ -1,5 +1,6 @@
 /** `group seek`: moves what a group has committed. First the plan, which changes nothing; then, if asked, the commit. */
 import type { BrokerApi } from '../../broker/api.ts';
+import { sharesOf } from '../../broker/groups/queue-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import type { StartAt } from '../consume/start-argument.ts';
@@ -37,16 +38,42 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
       'stop its consumers, then run the command again.',
     );
   }
-  const { offsets } = await broker.group({ kind: 'fetch-offsets', groupId });
+  const { offsets } =
+    group?.type === 'share'
+      ? await startOffsetsOf(broker, groupId)
+      : await broker.group({ kind: 'fetch-offsets', groupId });
   const committed = new Map(offsets.map((one) => [`${one.topic}/${one.partition}`, one.offset]));
   const partitions =
     request.topics === undefined
-      ? offsets.filter(({ offset }) => offset !== undefined)
+      ? offsets.filter(({ offset }) => offset !== undefined || group?.type === 'share')
       : await partitionsOf(broker, request.topics, request.partition);
   return await eachOf(partitions.toSorted(byTopicAndPartition), async ({ topic, partition }) => {
     const { start } = await resolveRange(broker, { topic, partition }, to, WHOLE_LOG);
     return { topic, partition, from: committed.get(`${topic}/${partition}`), to: start };
   });
+}
+
+async function startOffsetsOf(broker: BrokerApi, groupId: string) {
+  const { partitions } = await sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId });
+  return { offsets: partitions.map((one) => ({ ...one, offset: one.startOffset })) };
+}
+
+/** Sets the start offsets of a share group, which forgets its attempts there. A new id becomes a share group. */
+export async function seekShares(
+  broker: BrokerApi,
+  groupId: string,
+  steps: readonly SeekStep[],
+): Promise<void> {
+  const { partitions } = await sharesOf(broker).share<'set-offsets'>({
+    ...{ kind: 'set-offsets', groupId },
+    partitions: steps.map(({ topic, partition, to }) => ({ topic, partition, offset: to })),
+  });
+  const refused = partitions.find(({ error }) => error !== undefined);
+  if (refused?.error === undefined) return;
+  throw new CliError(
+    `The offset of ${refused.topic}/${refused.partition} was not moved: ${refused.error.message}`,
+    `check the group with: npx flotilla group describe ${groupId}`,
+  );
 }
 
 /** Commits as an administrator, not as a member: the coordinator refuses it if a member has joined meanwhile. */

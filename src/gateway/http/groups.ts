@@ -1,19 +1,23 @@
 /**
  * A consumer group as /v1/groups/<id> shows it: its members, and how far behind each of its partitions is. Where nothing is
  * committed, a member that is assigned the partition has all of its records before it: `offset` is null, and they all count.
+ * In a share group, `offset` is that of the first record that is not finished.
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/groups/explanation.ts';
 import { viewGroup, type GroupView, type PartitionView } from '../../broker/groups/group-view.ts';
+import { progressOf } from '../../broker/groups/reconciling.ts';
 import { BrokerError } from '../../model/errors.ts';
 
 export async function showGroup(broker: BrokerApi, groupId: string): Promise<object> {
   const view = found(await viewGroup(broker, groupId));
-  const { group, signs, partitions } = view;
+  const { group, signs, partitions, rules } = view;
   const lags = partitions.flatMap(({ lag }) => lag ?? []);
-  const { state, generationId, protocolType, protocolName } = group;
+  const { type = 'classic', state, generationId, protocolType, protocolName } = group;
   return {
-    ...{ groupId, state, generationId, protocolType, protocolName },
+    ...{ groupId, type, state, generationId, protocolType, protocolName },
+    ...(type === 'consumer' && { assignmentEpoch: group.assignmentEpoch }),
+    ...(type === 'share' && { rules }),
     members: membersOf(view),
     lag:
       lags.length > 0 && lags.length === partitions.length
@@ -36,13 +40,14 @@ function found<T>(value: T | undefined): T {
   );
 }
 
-/** Subscriptions and assignments are in the words of the members' protocol, so they are left out. */
+/** In a classic group, subscriptions and assignments are in the words of the members' protocol, so they are left out. */
 function membersOf({ group, signs }: GroupView): object[] {
   const signsOf = new Map(signs?.members.map((member) => [member.memberId, member]));
-  return group.members.map(({ memberId, groupInstanceId, clientId, clientHost }) => {
+  return group.members.map(({ memberId, groupInstanceId, clientId, clientHost, details }) => {
     const member = { memberId, groupInstanceId: groupInstanceId ?? null, clientId, clientHost };
     const { joinedAtMs, heardAtMs, sessionTimeoutMs } = signsOf.get(memberId) ?? {};
-    return { ...member, joinedAtMs, heardAtMs, sessionTimeoutMs };
+    const more = details && { ...details, progress: progressOf(details, group.assignmentEpoch) };
+    return { ...member, joinedAtMs, heardAtMs, sessionTimeoutMs, ...more };
   });
 }
 
@@ -55,6 +60,7 @@ function showPartition(one: PartitionView): object {
     ...{ highWatermark: end, lag, trend, unreadSinceMs, committedAtMs, memberId },
     ...(heldAt === undefined ? {} : { heldAt }),
     logStartOffset: start,
+    ...one.delivery,
     lags: samples.map((sample) => [sample.atMs, sample.lag]),
   };
 }

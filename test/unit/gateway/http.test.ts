@@ -186,8 +186,9 @@ describe('the JSON routes', () => {
     });
     const shown = await fetch(`${url}/v1/groups/${encodeURIComponent('a/b')}`);
     expect(await shown.json()).toEqual({
-      allowed: ['read', 'delete', 'describe'],
+      allowed: ['read', 'delete', 'describe', 'describe-configs', 'alter-configs'],
       groupId: 'a/b',
+      type: 'classic',
       state: 'Stable',
       generationId: 4,
       protocolType: 'consumer',

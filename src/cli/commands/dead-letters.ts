@@ -1,0 +1,205 @@
+import type { Command } from 'commander';
+import { shellWord } from '../../base/shell-word.ts';
+import { showPartitions } from '../../broker/groups/finding.ts';
+import { LetterRecords } from '../../client/dead-letters/letter-records.ts';
+import { headersOfRecord, type DeadLetter } from '../../client/dead-letters/letters.ts';
+import { discard, putBack } from '../../client/dead-letters/settle.ts';
+import { jsonLineOf } from '../../record/json-line.ts';
+import type { RecordView } from '../../record/records.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
+import { CliError } from '../cli-error.ts';
+import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { base64Of } from '../consume/record-format.ts';
+import {
+  checkSources,
+  findLetters,
+  listCommand,
+  otherReaders,
+  type FoundLetters,
+  type LetterOptions,
+} from '../group/find-letters.ts';
+import { interruption } from '../interrupt.ts';
+import { addReadingOptions, printRows, readFromCluster, type ReadingOptions } from '../reading.ts';
+import { countOf } from '../show.ts';
+import { tell, writeOutput } from '../stdout.ts';
+import { oneLine, renderJson, renderTable, type Column } from '../table.ts';
+
+const COLUMNS: readonly Column<DeadLetter>[] = [
+  { head: 'RECORD', cell: (letter) => letter.id },
+  { head: 'GIVEN-UP', cell: (letter) => timeOf(letter) },
+  { head: 'ATTEMPTS', cell: (letter) => letter.attempts },
+  { head: 'KEY', cell: (letter) => letter.key },
+  { head: 'REASON', cell: (letter) => letter.reason },
+];
+/** A question with more lines is not read. */
+const PREVIEW_ROWS = 20;
+const NAMED = 'as the list names them, such as orders/0/17';
+
+export function registerDeadLetters(group: Command): void {
+  const letters = group
+    .command('dead-letters')
+    .description('list, inspect and put back the records that a share group has given up');
+  const list = subcommand(letters, 'list', 'list the dead letters of a group, with their reasons');
+  addReadingOptions(list).action(async (groupId: string, options: ReadOptions) => {
+    const found = await readFromCluster(options, (broker) => findLetters(broker, groupId, options));
+    await printRows(options.format, COLUMNS, found.letters);
+  });
+  registerShow(letters);
+  registerChange(letters, {
+    name: 'retry',
+    description: 'put dead letters back into their topic; all groups of the topic get them again',
+    ...{ verb: 'Put back', done: 'Put back', refused: 'Nothing was put back.', change: putBack },
+  });
+  registerChange(letters, {
+    name: 'delete',
+    description: 'take dead letters off the list without putting them back',
+    ...{ verb: 'Delete', done: 'Deleted', refused: 'Nothing was deleted.', change: discard },
+  });
+}
+
+type ReadOptions = ReadingOptions & LetterOptions;
+
+function subcommand(letters: Command, name: string, description: string): Command {
+  return letters
+    .command(name)
+    .description(description)
+    .argument('<group>')
+    .option('--topic <name>', "the topic of the dead letters (default: the group's present one)");
+}
+
+function registerShow(letters: Command): void {
+  const command = subcommand(letters, 'show', 'show a dead letter with its record');
+  addReadingOptions(
+    command.argument('<record>', 'as the list names it, such as orders/0/17'),
+  ).action(async (groupId: string, id: string, options: ReadOptions) => {
+    const { letter, record } = await readFromCluster(options, async (broker) => {
+      const found = await findLetters(broker, groupId, { ...options, ids: [id] });
+      const last = found.letters.at(-1)!;
+      const records = new LetterRecords(broker, found.mailbox.decompress);
+      const stored = await records.of(last);
+      return { letter: last, record: stored && { ...stored, headers: headersOfRecord(stored) } };
+    });
+    await writeOutput((options.format === 'json' ? jsonOf : renderLetter)(letter, record));
+  });
+}
+
+/** The record is in the form that `consume --format json` prints and `produce --format json` reads. */
+function jsonOf(letter: DeadLetter, record: RecordView | undefined): string {
+  const { source } = letter;
+  const line = record && jsonLineOf(source, { ...record, offset: source.offset }, base64Of);
+  return renderJson({ ...letter, record: line === undefined ? null : JSON.parse(line) });
+}
+
+function renderLetter(letter: DeadLetter, record: RecordView | undefined): string {
+  const { id, attempts, reason, place, hasRecord } = letter;
+  const text = (bytes: Uint8Array | null) => (bytes === null ? '-' : Buffer.from(bytes).toString());
+  const copy = record === undefined ? 'is gone' : 'was read from its topic';
+  const lack = hasRecord ? '' : `, without a copy; the record ${copy}`;
+  const lines = [
+    ...[`Record:    ${id}`, `Given up:  ${timeOf(letter)}, after ${countOf(attempts, 'attempt')}`],
+    `Reason:    ${reason}`,
+    `Letter:    ${place.topic}/${place.partition}/${place.offset}${lack}`,
+    ...(record === undefined ? [] : [`Key:       ${text(record.key)}`]),
+    ...(record?.headers ?? []).map(({ key, value }) => `Header:    ${key}=${text(value)}`),
+    ...(record === undefined ? [] : `Value:     ${text(record.value)}`.split('\n')),
+  ];
+  return lines.map((line) => `${oneLine(line)}\n`).join('');
+}
+
+function timeOf({ atMs }: DeadLetter): string {
+  return new Date(atMs).toJSON() ?? '-';
+}
+
+interface Change extends Record<'name' | 'description' | 'verb' | 'done' | 'refused', string> {
+  readonly change: typeof putBack;
+}
+
+interface ChangeOptions extends BrokerOption, ConfirmOptions, LetterOptions {
+  readonly all?: boolean;
+  readonly dryRun?: boolean;
+}
+
+function registerChange(letters: Command, change: Change): void {
+  const command = subcommand(letters, change.name, change.description)
+    .argument('[record...]', NAMED)
+    .option('--all', 'all dead letters of the group')
+    .option('--dry-run', 'only show which ones');
+  addBrokerOption(addYesOption(command)).action(
+    async (groupId: string, ids: string[], options: ChangeOptions) => {
+      if (ids.length > 0 === (options.all === true)) {
+        throw new CliError(
+          ids.length > 0 ? 'Either name records, or use --all.' : 'No record is named.',
+          `list them with: ${listCommand(groupId, options)}`,
+        );
+      }
+      const { found, warning } = await readFromCluster(options, async (broker) => {
+        const wanted = await findLetters(
+          broker,
+          groupId,
+          options.all ? options : { ...options, ids },
+        );
+        if (change.change !== putBack || wanted.letters.length === 0) return { found: wanted };
+        await checkSources(broker, wanted);
+        return { found: wanted, warning: await otherReaders(broker, wanted) };
+      });
+      if (options.dryRun === true) await writeOutput(renderTable(COLUMNS, found.letters));
+      if (warning !== undefined) tell(oneLine(warning));
+      if (options.dryRun === true)
+        return tell(`${change.refused.slice(0, -1)}: this is a dry run.`);
+      await ask(found, change, options);
+      await carryOut(found, change, options);
+    },
+  );
+}
+
+async function ask(
+  { letters }: FoundLetters,
+  change: Change,
+  options: ChangeOptions,
+): Promise<void> {
+  if (letters.length === 0) return;
+  const more =
+    letters.length > PREVIEW_ROWS ? `... and ${letters.length - PREVIEW_ROWS} more\n` : '';
+  const preview = `${renderTable(COLUMNS, letters.slice(0, PREVIEW_ROWS))}${more}`;
+  const question = `${preview}${change.verb} ${countOf(letters.length, 'dead letter')}?`;
+  await confirm(question, { ...options, refused: change.refused });
+}
+
+/** Only those that were shown. Nothing is tried twice here: a step that failed may have put its records back. */
+async function carryOut(
+  { mailbox, letters }: FoundLetters,
+  { change, done }: Change,
+  options: ChangeOptions,
+): Promise<void> {
+  const interrupted = interruption();
+  const lacking: string[] = [];
+  let settled = 0;
+  try {
+    await withCluster(options, (client) =>
+      client.use(async (broker) => {
+        for await (const step of change(broker, mailbox, letters)) {
+          settled += step.settled.length;
+          lacking.push(...step.lacking.map(({ id }) => id));
+          if (interrupted.aborted) break;
+        }
+      }),
+    );
+  } finally {
+    await writeOutput(
+      `${done} ${countOf(settled, 'dead letter')} of ${oneLine(mailbox.groupId)}.\n`,
+    );
+  }
+  const left = letters.length - settled - lacking.length;
+  if (left > 0) {
+    throw new CliError(
+      `Interrupted with ${countOf(left, 'dead letter')} left.`,
+      'run the command again; it leaves out those that are done.',
+    );
+  }
+  if (lacking.length === 0) return;
+  const group = shellWord(mailbox.groupId);
+  throw new CliError(
+    `${showPartitions(lacking)} cannot be put back: the letter has no copy of the record, and its topic no longer has it.`,
+    `take such letters off the list with "dead-letters delete", and copy records from now on: npx flotilla group config ${group} --set errors.deadletterqueue.copy.record.enable=true`,
+  );
+}

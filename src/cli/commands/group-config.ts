@@ -1,0 +1,32 @@
+import type { Command } from 'commander';
+import { changeGroupConfigs, groupConfigs } from '../../broker/operations/group-configs.ts';
+import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
+import { describeGroup } from '../group/group-offsets.ts';
+import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../reading.ts';
+import { tell } from '../stdout.ts';
+import { oneLine } from '../table.ts';
+
+export function registerGroupConfig(group: Command): void {
+  const command = group
+    .command('config')
+    .description('show the configs of a group, or change them; the group need not exist yet')
+    .argument('<group>');
+  addReadingOptions(addChangeOptions(command)).action(
+    async (groupId: string, options: ConfigOptions) => {
+      const changes = changesOf(options);
+      if (Object.keys(changes).length > 0) {
+        await changeCluster(options, (broker) =>
+          broker.ask(changeGroupConfigs, { groupId, changes }),
+        );
+      }
+      const { entries, isMissing } = await readFromCluster(options, async (broker) => ({
+        entries: await broker.ask(groupConfigs, { groupId }),
+        // The right to see configs does not include the right to see the group.
+        isMissing: (await describeGroup(broker, groupId).catch(() => null)) === undefined,
+      }));
+      await printRows(options.format, CONFIG_COLUMNS, entries);
+      if (isMissing)
+        tell(oneLine(`There is no group "${groupId}" now. Its configs apply when a member joins.`));
+    },
+  );
+}

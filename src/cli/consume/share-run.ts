@@ -1,0 +1,62 @@
+/**
+ * `flotilla consume --share-group`: records as a worker of a queue. It takes one at a time, and accepts it when it is written
+ * to standard output. So it never holds a record that it does not print, which would cost that record an attempt.
+ */
+import type { SharedMessage } from '../../client/types/share.ts';
+import type { RecordView } from '../../record/records.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../cluster-client.ts';
+import { unlessInterrupted } from '../interrupt.ts';
+import { kafkaConfig } from '../kafka-config.ts';
+import { LAST_WRITE_MS } from '../patience.ts';
+import { countOf, showBytes } from '../show.ts';
+import { OutputClosed, tell, writeOutput } from '../stdout.ts';
+import { findTopic } from '../topics.ts';
+import { decodesRecords } from './decode-record.ts';
+import { isFlushed, type GroupConsumeRun } from './group-run.ts';
+import { RecordOutput } from './record-output.ts';
+
+export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
+  const { client, connector, topic, options, interrupted } = run;
+  const found = retrying(
+    () => client.use((broker) => findTopic(broker, topic)),
+    retryingAtStart(mayReadAgain),
+  );
+  await unlessInterrupted(found, interrupted);
+  const { groupId, count: recordsMax = Number.POSITIVE_INFINITY, format } = options;
+  const output = new RecordOutput({ recordsMax, format, write: writeOutput });
+  const decode = options.isRaw === true ? undefined : decodesRecords((call) => client.use(call));
+  const { Kafka } = await import('../../client/node/kafka.ts');
+  const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
+  // A look at a queue must not change its configs.
+  const worker = kafka.shareConsumer({ groupId, concurrency: 1, deadLetterTopic: false });
+  const stop = (): Promise<void> => worker.stop({ graceMs: LAST_WRITE_MS });
+  let isReaderGone = false;
+  try {
+    await worker.subscribe({ topics: [topic], fromBeginning: options.isFromStart });
+    for await (const message of worker.messages({ signal: interrupted })) {
+      const record = recordOf(message);
+      output.add(message, (await decode?.(record)) ?? record);
+      if (!(await isFlushed(output, interrupted))) break;
+      // Before the acknowledgement, which makes room for the next record.
+      const stopped = output.isComplete ? stop() : undefined;
+      await Promise.all([message.ack(), stopped]);
+    }
+  } catch (error) {
+    if (interrupted.aborted && !(error instanceof OutputClosed)) return;
+    isReaderGone = error instanceof OutputClosed;
+    throw error;
+  } finally {
+    await stop();
+    if (!isReaderGone) tell(`${countOf(output.records, 'record')}, ${showBytes(output.bytes)}`);
+  }
+}
+
+function recordOf({ offset, timestamp, key, value, headers }: SharedMessage): RecordView {
+  const all = Object.entries(headers).flatMap(([name, values]) =>
+    [values].flat().map((one) => ({
+      key: name,
+      value: typeof one === 'string' ? Buffer.from(one) : (one ?? null),
+    })),
+  );
+  return { offset: Number(offset), timestampMs: Number(timestamp), key, value, headers: all };
+}

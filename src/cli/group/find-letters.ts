@@ -1,0 +1,97 @@
+/** Which dead letters a command is about, and what putting them back would do. */
+import { shellWord } from '../../base/shell-word.ts';
+import type { BrokerApi } from '../../broker/api.ts';
+import { showPartitions } from '../../broker/groups/finding.ts';
+import { rulesIn, sharesOf } from '../../broker/groups/queue-view.ts';
+import { groupConfigs } from '../../broker/operations/group-configs.ts';
+import { openLetters, type DeadLetter, type Mailbox } from '../../client/dead-letters/letters.ts';
+import { CliError } from '../cli-error.ts';
+import { decompressed } from '../compression.ts';
+import { oneLine } from '../table.ts';
+import { findTopic } from '../topics.ts';
+import { describeGroup, eachOf } from './group-offsets.ts';
+import { noSuchGroup } from './seek.ts';
+
+export interface LetterOptions {
+  readonly topic?: string;
+}
+
+export interface FoundLetters {
+  readonly mailbox: Mailbox;
+  readonly letters: readonly DeadLetter[];
+}
+
+/** With `ids`, each of them must be there. */
+export async function findLetters(
+  broker: BrokerApi,
+  groupId: string,
+  options: LetterOptions & { readonly ids?: readonly string[] },
+): Promise<FoundLetters> {
+  const topic = options.topic ?? (await letterTopicOf(broker, groupId));
+  await findTopic(broker, topic);
+  const mailbox = { groupId, topic, decompress: decompressed };
+  const all = await openLetters(broker, mailbox);
+  if (options.ids === undefined) return { mailbox, letters: all };
+  const missing = new Set(options.ids);
+  const letters = all.filter(({ id }) => missing.has(id));
+  for (const { id } of letters) missing.delete(id);
+  if (missing.size === 0) return { mailbox, letters };
+  throw new CliError(
+    `Group "${groupId}" has no dead letter ${showPartitions([...missing])}; somebody may have put it back already.`,
+    `list them with: ${listCommand(groupId, options)}`,
+  );
+}
+
+export function listCommand(groupId: string, { topic }: LetterOptions): string {
+  const where = topic === undefined ? '' : ` --topic ${shellWord(topic)}`;
+  return `npx flotilla group dead-letters list ${shellWord(groupId)}${where}`;
+}
+
+async function letterTopicOf(broker: BrokerApi, groupId: string): Promise<string> {
+  const { deadLetterTopic } = rulesIn(await broker.ask(groupConfigs, { groupId }));
+  if (deadLetterTopic !== undefined) return deadLetterTopic;
+  const group = await describeGroup(broker, groupId);
+  if (group === undefined) throw noSuchGroup(groupId);
+  if (group.type !== 'share') {
+    throw new CliError(
+      `"${groupId}" is a consumer group; only share groups have dead letters.`,
+      'see what its consumers have parked with: npx flotilla parked list TOPIC',
+    );
+  }
+  throw new CliError(
+    `Group "${groupId}" has no topic for dead letters, so it drops the records that it gives up.`,
+    `name an earlier topic with --topic, or see how to give it one: npx flotilla group explain ${shellWord(groupId)}`,
+  );
+}
+
+/** Whoever may write to the topic of the letters could otherwise have an operator write to any topic. */
+export async function checkSources(
+  broker: BrokerApi,
+  { mailbox: { groupId }, letters }: FoundLetters,
+): Promise<void> {
+  const { partitions } = await sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId });
+  const read = new Set(partitions.map(({ topic }) => topic));
+  const stray = letters.find(({ source }) => !read.has(source.topic));
+  if (stray === undefined) return;
+  throw new CliError(
+    oneLine(
+      `Group "${groupId}" does not read ${stray.source.topic}, so it would not get ${stray.id} again.`,
+    ),
+    'start a worker that subscribes to that topic, name other records, or delete the letter.',
+  );
+}
+
+/** A client may be allowed to see only some groups, so the warning does not depend on the names. */
+export async function otherReaders(
+  broker: BrokerApi,
+  { mailbox, letters }: FoundLetters,
+): Promise<string> {
+  const topics = [...new Set(letters.map(({ source }) => source.topic))];
+  const listed = await eachOf(topics, (topic) =>
+    broker.group<'list'>({ kind: 'list', topic }).catch(() => ({ groups: [] })),
+  );
+  const others = new Set(listed.flatMap(({ groups }) => groups.map(({ groupId }) => groupId)));
+  others.delete(mailbox.groupId);
+  const named = others.size === 0 ? '' : `: now ${showPartitions([...others].toSorted())}`;
+  return `A letter that is put back is a new record of ${showPartitions(topics)}. Every other group and reader there gets it again, too${named}.`;
+}

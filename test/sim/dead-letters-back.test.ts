@@ -1,0 +1,128 @@
+// Goal: each dead letter is put back once, for its own group, and an interruption loses none. Method: simulated brokers write the
+// letters; a connection that fails at a chosen write puts them back.
+import { expect, it } from 'vitest';
+import type { BrokerApi } from '../../src/broker/api.ts';
+import { openLetters, type DeadLetter } from '../../src/client/dead-letters/letters.ts';
+import { discard, putBack, type Step } from '../../src/client/dead-letters/settle.ts';
+import { checkSources } from '../../src/cli/group/find-letters.ts';
+import { BatchBuilder } from '../../src/record/batch-builder.ts';
+import { DEAD_LETTER_HEADERS } from '../../src/share/requests.ts';
+import {
+  LETTERS,
+  numbered,
+  onShareStage,
+  QUEUE,
+  seen,
+  type Member,
+  type ShareStage,
+} from '../support/share-stage.ts';
+import { A, type Stage } from '../support/transaction-stage.ts';
+
+const MAILBOX = { groupId: QUEUE, topic: LETTERS.topic, now: () => 0 };
+
+async function rejectAll(queue: ShareStage, stage: Stage, count: number): Promise<Member> {
+  await queue.add(numbered(count));
+  const member = await queue.join('ann');
+  await member.tell('reject', await member.fetch(count), { reason: 'No.' });
+  await stage.until(async () => (await queue.letters()).length, count);
+  return member;
+}
+
+async function run(steps: AsyncIterable<Step>): Promise<Record<keyof Step, string[]>> {
+  const all: Step[] = [];
+  for await (const step of steps) all.push(step);
+  const ids = (what: keyof Step) => all.flatMap((step) => step[what].map(({ id }) => id));
+  return { settled: ids('settled'), lacking: ids('lacking') };
+}
+
+function open(stage: Stage, groupId = QUEUE): Promise<DeadLetter[]> {
+  return openLetters(stage.broker, { ...MAILBOX, groupId });
+}
+
+/** As a broker would write it, of offset 0. */
+async function write(stage: Stage, said: Record<string, string>, value: string): Promise<void> {
+  const all = { topic: A.topic, partition: '0', offset: '0', group: QUEUE, ...said };
+  const headers = Object.entries(all).map(([what, text]) => {
+    return { key: DEAD_LETTER_HEADERS[what as 'topic'], value: Buffer.from(text) };
+  });
+  const builder = new BatchBuilder();
+  builder.append({ key: null, value: Buffer.from(value), headers, timestampMs: 0 });
+  await stage.broker.produce({ ...LETTERS, acks: -1, timeoutMs: 5000, records: builder.finish() });
+}
+
+it('puts a letter back once, though it was written twice, and leaves those of others', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    const member = await rejectAll(queue, stage, 3);
+    await write(stage, {}, 'j0');
+    await write(stage, { group: 'other' }, 'j0');
+    await write(stage, { offset: 'none' }, 'nonsense');
+    const [first, second, third] = await open(stage);
+    expect(first).toMatchObject({ id: 'orders/0/0', reason: 'No.', attempts: 1, repeats: [3] });
+    await run(putBack(stage.broker, MAILBOX, [first!]));
+    await run(discard(stage.broker, MAILBOX, [second!]));
+    expect(await open(stage)).toEqual([third]);
+    expect(await open(stage, 'other')).toHaveLength(1);
+    const again = await member.fetch();
+    expect(seen(again)).toEqual(['j0#1']);
+    await member.tell('reject', again);
+    const ids = async () => (await open(stage)).map(({ id }) => id);
+    await stage.until(ids, ['orders/0/2', 'orders/0/3']);
+  }));
+
+it('keeps two letters with one id and different records apart', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await write(stage, {}, 'of the old topic');
+    await write(stage, {}, 'of the new topic');
+    await run(putBack(stage.broker, MAILBOX, await open(stage)));
+    expect(await stage.values(A)).toEqual(['of the old topic', 'of the new topic']);
+  }));
+
+it('reads a record from its topic if the letter has no copy, and keeps the letter if it is gone', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await queue.configure({ 'errors.deadletterqueue.copy.record.enable': 'false' });
+    const member = await rejectAll(queue, stage, 3);
+    await stage.broker.deleteRecords({ ...A, beforeOffset: 1 });
+    expect(await run(putBack(stage.broker, MAILBOX, await open(stage)))).toEqual({
+      settled: ['orders/0/1', 'orders/0/2'],
+      lacking: ['orders/0/0'],
+    });
+    expect(seen(await member.fetch())).toEqual(['j1#1', 'j2#1']);
+    expect(await open(stage)).toMatchObject([{ id: 'orders/0/0', hasRecord: false }]);
+  }));
+
+it.each([
+  ['the records of the second step', 3, 0],
+  ['the receipt of the second step', 4, 100],
+])('loses nothing if %s cannot be written', (_what, failingWrite, repeated) =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await rejectAll(queue, stage, 250);
+    const { broker } = stage;
+    let writes = 0;
+    const failing: Parameters<typeof putBack>[0] = {
+      describeTopics: (names) => broker.describeTopics(names),
+      listOffsets: (request) => broker.listOffsets(request),
+      fetch: (request) => broker.fetch(request),
+      produce: (request): ReturnType<BrokerApi['produce']> =>
+        (writes += 1) === failingWrite ? Promise.reject(new Error('cut')) : broker.produce(request),
+    };
+    await expect(run(putBack(failing, MAILBOX, await open(stage)))).rejects.toThrow('cut');
+    await run(putBack(broker, MAILBOX, await open(stage)));
+    const back = (await stage.values(A)).slice(250);
+    expect(new Set(back)).toEqual(new Set(numbered(250)));
+    expect(back).toHaveLength(250 + repeated);
+    expect(await open(stage)).toEqual([]);
+  }),
+);
+
+it('refuses a letter that names a topic which the group does not read', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await queue.join('ann');
+    await write(stage, { topic: 'payments' }, 'x');
+    const found = { mailbox: MAILBOX, letters: await open(stage) };
+    await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read payments');
+  }));
