@@ -5,6 +5,8 @@ const WORDS: Partial<Record<string, readonly [word: string, tone: Tone]>> = {
   Empty: ['no members', 'plain'],
   PreparingRebalance: ['rebalancing', 'wait'],
   CompletingRebalance: ['rebalancing', 'wait'],
+  Assigning: ['assigning', 'wait'],
+  Reconciling: ['reconciling', 'wait'],
 };
 
 export function GroupState({ state }: { readonly state: string }) {

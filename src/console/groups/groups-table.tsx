@@ -1,4 +1,4 @@
-/** A table of consumer groups: how far each is behind, and whether it catches up. */
+/** A table of groups: how far each is behind, and whether it catches up. */
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { GroupListing } from '../../group/requests.ts';
@@ -19,6 +19,7 @@ export function groupColumns(
 ): readonly Column<GroupListing>[] {
   return [
     { title: 'Group', value: ({ groupId }) => groupId, weight: 2.6 },
+    { title: 'Type', value: ({ type }) => type ?? 'classic', weight: 1.8 },
     {
       title: 'State',
       value: ({ state }) => stateWord(state),
@@ -38,7 +39,7 @@ export function groupColumns(
       title: 'Trend',
       value: ({ trend }) => trendWord(trend),
       cell: ({ trend, lag }) => <Trend trend={trend} lag={lag} />,
-      weight: 1.5,
+      weight: 1.9,
     },
   ];
 }

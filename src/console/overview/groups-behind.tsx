@@ -22,7 +22,7 @@ export function GroupsBehind() {
   if (behind.length === 0) return null;
   return (
     <section class="groups-behind">
-      <h2>{counted(behind.length, 'consumer group')} behind</h2>
+      <h2>{counted(behind.length, 'group')} behind</h2>
       <ul>
         {behind.slice(0, SHOWN_MAX).map(({ groupId, lag, trend }) => (
           <li key={groupId}>

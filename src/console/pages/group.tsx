@@ -1,15 +1,16 @@
 /** `#/groups/ID`: why a consumer is silent, who reads what, how far behind, and what happened. */
-import { Badge } from '../components/badge.tsx';
+import { showAssignment, type MemberProgress } from '../../broker/groups/reconciling.ts';
+import { Badge, type Tone } from '../components/badge.tsx';
 import { Facts } from '../components/facts.tsx';
-import { Sparkline } from '../components/sparkline.tsx';
 import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import { Age } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';
+import { LAST_HEARD, MEMBER_COLUMNS, partitionColumns } from '../groups/columns.tsx';
 import { Findings } from '../groups/findings.tsx';
 import '../groups/groups.css';
 import { GroupState } from '../groups/group-state.tsx';
 import { MoveOffsets } from '../groups/move-offsets.tsx';
+import { Queue } from '../groups/queue.tsx';
 import {
   nameOf,
   type ExplanationView,
@@ -18,44 +19,47 @@ import {
   type PartitionRow,
 } from '../groups/shapes.ts';
 import { Timeline } from '../groups/timeline.tsx';
-import { Trend, trendWord } from '../groups/trend.tsx';
 import { useView } from '../live/use-view.ts';
 import { count } from '../text.ts';
 
 const PARTITIONS: readonly Column<PartitionRow>[] = [
-  { title: 'Partition', value: nameOf, weight: 2 },
-  {
-    title: 'Committed',
-    value: ({ offset }) => offset,
-    cell: ({ offset }) => count(offset),
-    ...{ isNumber: true, isExtra: true },
-  },
-  {
-    title: 'End',
-    value: ({ highWatermark }) => highWatermark,
-    cell: ({ highWatermark }) => count(highWatermark),
-    ...{ isNumber: true, isExtra: true },
-  },
-  { title: 'Lag', value: ({ lag }) => lag, cell: ({ lag }) => count(lag), isNumber: true },
-  {
-    title: 'Trend',
-    value: ({ trend }) => trendWord(trend),
-    cell: ({ trend, lag }) => <Trend trend={trend} lag={lag} />,
-    weight: 1.2,
-  },
-  {
-    title: 'Last minutes',
-    value: () => undefined,
-    cell: (one) => <Sparkline values={lagsOf(one)} points={21} label={`Lag of ${nameOf(one)}`} />,
-    ...{ isExtra: true, weight: 1.5 },
-  },
-  {
-    title: 'Oldest unread',
-    value: ({ unreadSinceMs }) => unreadSinceMs,
-    cell: ({ unreadSinceMs }) => (unreadSinceMs === null ? '' : <Age ms={unreadSinceMs} />),
-    ...{ isExtra: true, weight: 1.2 },
-  },
+  ...partitionColumns('Committed'),
   { title: 'Member', value: ({ memberId }) => memberId, isExtra: true, weight: 2 },
+];
+
+const PROGRESS: Readonly<Record<MemberProgress, readonly [word: string, tone: Tone, why: string]>> =
+  {
+    stable: ['stable', 'good', 'It has its target'],
+    behind: ['behind', 'wait', 'It has yet to hear of its target, or to give partitions back'],
+    waiting: ['waiting', 'wait', 'Others still have partitions of its target'],
+  };
+
+/** With the new consumer protocol, each member has an epoch and a target of its own. */
+const RECONCILING: readonly Column<MemberRow>[] = [
+  ...MEMBER_COLUMNS.map((column, at) => ({ ...column, isExtra: at > 0 })),
+  {
+    title: 'Protocol',
+    value: (one) => (one.isClassic ? 'classic' : 'consumer'),
+    isExtra: true,
+    weight: 1.4,
+  },
+  { title: 'Epoch', value: ({ memberEpoch }) => memberEpoch, isNumber: true, isExtra: true },
+  {
+    title: 'Progress',
+    value: ({ progress }) => progress,
+    cell: ({ progress = 'stable' }) => {
+      const [word, tone, why] = PROGRESS[progress];
+      return (
+        <Badge tone={tone} title={why}>
+          {word}
+        </Badge>
+      );
+    },
+    weight: 2.2,
+  },
+  { title: 'Partitions', value: ({ assigned = [] }) => showAssignment(assigned), weight: 2 },
+  { title: 'Target', value: ({ target = [] }) => showAssignment(target), isExtra: true, weight: 2 },
+  { ...LAST_HEARD, weight: 1.5 },
 ];
 
 export function Group({ groupId }: { readonly groupId: string }) {
@@ -81,7 +85,11 @@ export function Group({ groupId }: { readonly groupId: string }) {
           <section aria-label="Why does it not read?">
             <Show view={explanation}>{(value) => <Findings {...value} />}</Show>
           </section>
-          <Show view={view}>{(group) => <Details group={group} />}</Show>
+          <Show view={view}>
+            {(group) =>
+              group.type === 'share' ? <Queue group={group} /> : <Details group={group} />
+            }
+          </Show>
         </>
       )}
       <section>
@@ -96,32 +104,27 @@ function Details({ group }: { readonly group: GroupView }) {
   const { state, members, partitions, lag, protocolName } = group;
   const reads = (memberId: string): readonly PartitionRow[] =>
     partitions.filter((one) => one.memberId === memberId);
-  const columns: readonly Column<MemberRow>[] = [
-    { title: 'Member', value: ({ memberId }) => memberId, weight: 3 },
-    { title: 'Client', value: ({ clientId }) => clientId, isExtra: true, weight: 1.5 },
-    { title: 'Host', value: ({ clientHost }) => clientHost.replace(/^\//, ''), weight: 1.5 },
-    {
-      title: 'Partitions',
-      value: ({ memberId }) => reads(memberId).length,
-      cell: ({ memberId }) => <Reads partitions={reads(memberId)} />,
-      weight: 2,
-    },
-    {
-      title: 'Last heard',
-      value: ({ heardAtMs }) => heardAtMs,
-      cell: ({ heardAtMs }) => (heardAtMs === null ? '' : <Age ms={heardAtMs} />),
-      ...{ isExtra: true, weight: 1.2 },
-    },
-  ];
+  const classic: Column<MemberRow> = {
+    title: 'Partitions',
+    value: ({ memberId }) => reads(memberId).length,
+    cell: ({ memberId }) => <Reads partitions={reads(memberId)} />,
+    weight: 2,
+  };
+  const hasEpochs = group.type === 'consumer';
+  const columns = hasEpochs ? RECONCILING : [...MEMBER_COLUMNS, classic, LAST_HEARD];
   return (
     <>
       <Facts
         of={{
+          Type: hasEpochs ? 'consumer group' : 'classic group',
           State: <GroupState state={state} />,
           Members: count(members.length),
           Partitions: count(partitions.length),
           Lag: count(lag),
           Assignor: protocolName || '–',
+          ...(hasEpochs && {
+            Epoch: `${group.generationId} (target: ${group.assignmentEpoch})`,
+          }),
         }}
       />
       <section>
@@ -160,9 +163,4 @@ function Reads({ partitions }: { readonly partitions: readonly PartitionRow[] })
   if (partitions.length === 0) return <Badge>none</Badge>;
   const names = partitions.map(nameOf).join(', ');
   return <span title={names}>{names}</span>;
-}
-
-function lagsOf({ lags, lag }: PartitionRow): readonly number[] {
-  const measured = lags.map(([, one]) => one);
-  return lag === null || measured.at(-1) === lag ? measured : [...measured, lag];
 }

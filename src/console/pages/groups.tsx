@@ -1,4 +1,4 @@
-/** `#/groups`: all consumer groups, and which of them fall behind. */
+/** `#/groups`: all groups, and which of them fall behind. */
 import type { GroupListing } from '../../group/requests.ts';
 import { Command } from '../components/command.tsx';
 import { groupColumns, GroupsTable } from '../groups/groups-table.tsx';
@@ -16,8 +16,8 @@ export function Groups() {
   const groups = useView<GroupsView>('/v1/groups', 3000);
   return (
     <>
-      <h1>Consumer groups</h1>
-      <GroupsTable label="Consumer groups" view={groups} columns={COLUMNS} sorted={byName}>
+      <h1>Groups</h1>
+      <GroupsTable label="Groups" view={groups} columns={COLUMNS} sorted={byName}>
         Nobody has read with a group yet. Try it:
         <Command line="npx flotilla consume TOPIC -g my-group" />
       </GroupsTable>

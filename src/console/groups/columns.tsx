@@ -1,0 +1,67 @@
+/** The columns that the pages of all types of groups have. */
+import { Sparkline } from '../components/sparkline.tsx';
+import type { Column } from '../components/table.tsx';
+import { Age } from '../components/time.tsx';
+import { count } from '../text.ts';
+import { nameOf, type MemberRow, type PartitionRow } from './shapes.ts';
+import { Trend, trendWord } from './trend.tsx';
+
+export const MEMBER_COLUMNS: readonly Column<MemberRow>[] = [
+  { title: 'Member', value: ({ memberId }) => memberId, weight: 3 },
+  { title: 'Client', value: ({ clientId }) => clientId, isExtra: true, weight: 1.5 },
+  { title: 'Host', value: ({ clientHost }) => clientHost.replace(/^\//, ''), weight: 1.5 },
+];
+
+export const LAST_HEARD: Column<MemberRow> = {
+  title: 'Last heard',
+  value: ({ heardAtMs }) => heardAtMs,
+  cell: ({ heardAtMs }) => (heardAtMs === null ? '' : <Age ms={heardAtMs} />),
+  ...{ isExtra: true, weight: 1.2 },
+};
+
+/** `more` stands behind the lag. */
+export function partitionColumns(
+  offsetTitle: string,
+  ...more: Column<PartitionRow>[]
+): readonly Column<PartitionRow>[] {
+  return [
+    { title: 'Partition', value: nameOf, weight: 2 },
+    {
+      title: offsetTitle,
+      value: ({ offset }) => offset,
+      cell: ({ offset }) => count(offset),
+      ...{ isNumber: true, isExtra: true },
+    },
+    {
+      title: 'End',
+      value: ({ highWatermark }) => highWatermark,
+      cell: ({ highWatermark }) => count(highWatermark),
+      ...{ isNumber: true, isExtra: true },
+    },
+    { title: 'Lag', value: ({ lag }) => lag, cell: ({ lag }) => count(lag), isNumber: true },
+    ...more,
+    {
+      title: 'Trend',
+      value: ({ trend }) => trendWord(trend),
+      cell: ({ trend, lag }) => <Trend trend={trend} lag={lag} />,
+      weight: 1.2,
+    },
+    {
+      title: 'Last minutes',
+      value: () => undefined,
+      cell: (one) => <Sparkline values={lagsOf(one)} points={21} label={`Lag of ${nameOf(one)}`} />,
+      ...{ isExtra: true, weight: 1.5 },
+    },
+    {
+      title: 'Oldest unread',
+      value: ({ unreadSinceMs }) => unreadSinceMs,
+      cell: ({ unreadSinceMs }) => (unreadSinceMs === null ? '' : <Age ms={unreadSinceMs} />),
+      ...{ isExtra: true, weight: 1.2 },
+    },
+  ];
+}
+
+function lagsOf({ lags, lag }: PartitionRow): readonly number[] {
+  const measured = lags.map(([, one]) => one);
+  return lag === null || measured.at(-1) === lag ? measured : [...measured, lag];
+}

@@ -1,0 +1,163 @@
+/** A share group: its workers, how far each partition has come, who holds what, and what it has given up. */
+import { useSignal } from '@preact/signals';
+import { shellWord } from '../../base/shell-word.ts';
+import { Badge, type Tone } from '../components/badge.tsx';
+import { Button } from '../components/button.tsx';
+import { Command } from '../components/command.tsx';
+import { Facts } from '../components/facts.tsx';
+import { Empty } from '../components/states.tsx';
+import { Table, type Column } from '../components/table.tsx';
+import { UserText } from '../components/user-text.tsx';
+import { count, counted, duration } from '../text.ts';
+import { LAST_HEARD, MEMBER_COLUMNS, partitionColumns } from './columns.tsx';
+import { DeadLetters } from './dead-letters.tsx';
+import { GroupState } from './group-state.tsx';
+import { nameOf, type GroupView, type MemberRow, type RecordsRow } from './shapes.ts';
+
+const SHOWN_FIRST = 20;
+const PARTITIONS = partitionColumns('Start', {
+  title: 'Locks',
+  value: ({ unfinished }) => unfinished,
+  isNumber: true,
+});
+const STATES: Readonly<Record<RecordsRow['state'], readonly [word: string, tone: Tone]>> = {
+  acquired: ['held', 'accent'],
+  available: ['waits for a member', 'wait'],
+  delayed: ['delayed', 'wait'],
+  archiving: ['waits for its dead letter', 'bad'],
+};
+
+type Range = RecordsRow & { readonly name: string };
+
+export function Queue({ group }: { readonly group: GroupView }) {
+  const { groupId, state, members, partitions, lag, rules } = group;
+  const ranges = partitions.flatMap(
+    (one) => one.records?.map((range) => ({ ...range, name: nameOf(one) })) ?? [],
+  );
+  const held = new Map<string | null, number>();
+  for (const one of ranges) held.set(one.memberId, (held.get(one.memberId) ?? 0) + sizeOf(one));
+  const columns: readonly Column<MemberRow>[] = [
+    ...MEMBER_COLUMNS,
+    { title: 'Holds', value: ({ memberId }) => held.get(memberId) ?? 0, isNumber: true },
+    LAST_HEARD,
+  ];
+  return (
+    <>
+      <Facts
+        of={{
+          Type: 'share group (a queue)',
+          State: <GroupState state={state} />,
+          Members: count(members.length),
+          Lag: count(lag),
+          'Attempts for a record': count(rules?.attemptsMax),
+          'Locks for a partition': count(rules?.locksMax),
+        }}
+      />
+      <section>
+        <h2>Members</h2>
+        {members.length === 0 ? (
+          <p class="quiet">Nobody works for this group at the moment.</p>
+        ) : (
+          <Table label="Members" rows={members} columns={columns} keyOf={(one) => one.memberId} />
+        )}
+      </section>
+      <section>
+        <h2>Lag</h2>
+        <Table
+          label="Lag"
+          noun="partition"
+          rows={partitions}
+          columns={PARTITIONS}
+          keyOf={nameOf}
+          empty={<Empty>The group has read no topic yet.</Empty>}
+        />
+      </section>
+      <section>
+        <h2>Unfinished records</h2>
+        <Unfinished
+          ranges={ranges}
+          total={partitions.reduce((sum, { unfinished = 0 }) => sum + unfinished, 0)}
+        />
+      </section>
+      <section>
+        <h2>Dead letters</h2>
+        {rules?.deadLetterTopic ? (
+          <DeadLetters key={groupId} group={group} topic={rules.deadLetterTopic} />
+        ) : (
+          <p class="quiet">
+            {rules
+              ? 'The group has no topic for them: it drops the records that it gives up.'
+              : 'Their topic is in the configs of the group, which you may not see.'}
+          </p>
+        )}
+      </section>
+      <section>
+        <h2>Move the offsets</h2>
+        <p>
+          Stop the workers first. This shows what would change:{' '}
+          <Command line={`npx flotilla group seek ${shellWord(groupId)} --to start`} />
+        </p>
+      </section>
+    </>
+  );
+}
+
+/** A list and no table: reasons are long, and a phone has to show them too. */
+function Unfinished({ ranges, total }: { readonly ranges: readonly Range[]; total: number }) {
+  const shownMax = useSignal(SHOWN_FIRST);
+  if (ranges.length === 0) return <p class="quiet">No record is at work, or waits for a retry.</p>;
+  const shown = ranges
+    .toSorted((a, b) => b.attempts - a.attempts || (b.heldMs ?? 0) - (a.heldMs ?? 0))
+    .slice(0, shownMax.value);
+  const rest = shown.reduce((left, range) => left - sizeOf(range), total);
+  return (
+    <>
+      <ul class="queue-records" aria-label="Unfinished records">
+        {shown.map((range) => (
+          <Records key={`${range.name} ${range.firstOffset}`} range={range} />
+        ))}
+      </ul>
+      {rest > 0 && (
+        <p class="queue-tools">
+          And {counted(rest, 'more record')}.
+          {ranges.length > shown.length && (
+            <Button onClick={() => (shownMax.value += 100)}>Show more</Button>
+          )}
+        </p>
+      )}
+    </>
+  );
+}
+
+function Records({ range }: { readonly range: Range }) {
+  const { name, firstOffset, lastOffset, state, attempts, memberId, heldMs, leftMs } = range;
+  const [word, tone] = STATES[state];
+  return (
+    <li>
+      <strong>
+        {name}/{firstOffset}
+        {lastOffset > firstOffset && `–${lastOffset}`}
+      </strong>
+      <Badge tone={tone}>{word}</Badge>
+      <span class="quiet">
+        {memberId === null ? (
+          `${counted(attempts, 'attempt')}${leftMs === null ? '' : `, the next in ${duration(leftMs)}`}`
+        ) : (
+          <>
+            attempt {attempts}, by <UserText text={memberId} /> for {duration(heldMs ?? 0)}; the
+            lock ends in {duration(leftMs ?? 0)}
+          </>
+        )}
+      </span>
+      {range.reason !== null && (
+        <div class="reason">
+          <UserText text={range.reason} />
+        </div>
+      )}
+    </li>
+  );
+}
+
+function sizeOf({ firstOffset, lastOffset }: RecordsRow): number {
+  return lastOffset - firstOffset + 1;
+}
