@@ -62,6 +62,11 @@ export class Fleet {
     return this.states.get(id) === 'up' && !this.suspended.has(id);
   }
 
+  /** Whether this life of the broker goes on, even if it is paused. */
+  runs(id: number, broker: Broker): boolean {
+    return this.states.get(id) === 'up' && this.broker(id) === broker;
+  }
+
   isDown(id: number): boolean {
     return this.states.get(id) === 'down';
   }

@@ -72,9 +72,7 @@ export class SwarmWorker {
     let goesOn = joined !== undefined;
     while (goesOn && !isOver()) goesOn = await this.work();
     // A broker that was killed sees no end of a connection.
-    if (world.fleet.isUp(this.door) && world.fleet.broker(this.door) === this.broker) {
-      this.connection.abort();
-    }
+    if (world.fleet.runs(this.door, this.broker)) this.connection.abort();
   }
 
   /** False: it may hold records that it will not acknowledge, so its connection has to end. */
@@ -170,8 +168,7 @@ export class SwarmWorker {
     request: ShareRequestOf<Kind> & { readonly kind: Kind },
   ): Promise<ShareResponseOf<Kind> | undefined> {
     const { world } = this.shift;
-    if (!world.fleet.isUp(this.door) || world.fleet.broker(this.door) !== this.broker)
-      return undefined;
+    if (!world.fleet.runs(this.door, this.broker)) return undefined;
     const door = this.isDirect && request.kind !== 'heartbeat' ? this.broker.own : this.broker;
     const answered = door.share<Kind>(request, this.connection).catch((error: unknown) => {
       checkRefusal(error, request.kind);
