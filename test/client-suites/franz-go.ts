@@ -20,8 +20,8 @@ const TESTS = [
   ],
 ];
 
-/** Runs before the others, and finds out for them what the brokers have. Alone, some would skip the new protocol. */
-const FIRST = 'TestClient_Produce';
+/** Alone, TestGroupSimple skips the new protocol. This one runs before it, and finds out what the brokers have. */
+const FIRST = 'TestPauseIssueOct2023';
 /** For each ETL test. franz-go's default, 500,000, needs a large machine. */
 const { KGO_TEST_RECORDS = '50000' } = process.env;
 const KNOWN: Readonly<Record<string, SuiteTest['known']>> = {
@@ -47,7 +47,12 @@ export const franzGo: Suite = {
     TESTS.map((name) => ({
       name,
       known: KNOWN[name],
-      command: [PROGRAM, '-test.v', '-test.run', `^(${FIRST}|${name})$`],
+      command: [
+        PROGRAM,
+        '-test.v',
+        '-test.run',
+        `^(${name}${name === 'TestGroupSimple' ? `|${FIRST}` : ''})$`,
+      ],
       env: { KGO_SEEDS: kafkaAddresses.join(','), KGO_TEST_RECORDS },
     })),
   judge(output) {
