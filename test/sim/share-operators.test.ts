@@ -47,6 +47,21 @@ it('counts as lag what is not finished, though the start offset stands still', (
   });
 });
 
+it('does not say that a queue keeps up when its last member has left', () =>
+  onShareStage({}, async (queue, stage) => {
+    const listed = async () =>
+      (await stage.broker.group({ kind: 'list', withLag: true })).groups[0]!;
+    await queue.add(numbered(10));
+    const member = await queue.join('ann');
+    const jobs = await member.fetch();
+    await stage.until(async () => (await listed()).lag, 10);
+    await stage.pause(11_000);
+    await member.tell('accept', jobs);
+    await stage.until(async () => (await listed()).trend, 'draining');
+    await member.leave();
+    expect((await listed()).trend).toBe('unread');
+  }));
+
 it('names a member that holds a record for long, also if it renews the lock', () =>
   onShareStage(PATIENT, async (queue, stage) => {
     await queue.useDeadLetters();

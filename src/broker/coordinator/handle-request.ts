@@ -149,9 +149,9 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Who reads without being a member is seen by a lag that falls.
+    // Who reads without being a member is seen by a lag that falls. In a share group nobody can.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
-    const isUnread = group.state === 'Empty' && !isRead;
+    const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;
   });
   return { kind: 'list', groups };

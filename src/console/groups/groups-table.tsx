@@ -34,7 +34,13 @@ export function groupColumns(
       isExtra: true,
     },
     ...more,
-    { title: lagTitle, value: ({ lag }) => lag, cell: ({ lag }) => count(lag), isNumber: true },
+    {
+      title: lagTitle,
+      value: ({ lag }) => lag,
+      cell: ({ lag }) => count(lag),
+      isNumber: true,
+      weight: 1.6,
+    },
     {
       title: 'Trend',
       value: ({ trend }) => trendWord(trend),
