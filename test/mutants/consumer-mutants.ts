@@ -49,6 +49,16 @@ export const CONSUMER_MUTANTS: Mutants = {
     edits: edit('reconcile', '[...revoking.keys()].some(mayHave)', 'false'),
     finders: [unit('heartbeat', 'its epoch rises only then'), SWARM],
   },
+  'epochs-begin-anew': {
+    what: 'a converted group counts its epochs from 0, so they meet earlier generations',
+    faults: ['two-owners'],
+    edits: edit(
+      'convert',
+      'setEpoch(turn, group, home.generationId);',
+      'setEpoch(turn, group, 0);',
+    ),
+    finders: [unit('conversion', 'and counts on'), SWARM],
+  },
   'commit-needs-latest-epoch': {
     what: 'a commit is refused while the answer with the new epoch is under way (KAFKA-20066)',
     faults: ['refused-member'],

@@ -5,6 +5,8 @@ import { TOPIC } from '../plan.ts';
 import { pause } from '../world.ts';
 import { HEARTBEAT_MS, REBALANCE_MS, SwarmMember, type MemberSetting } from './member.ts';
 
+/** Also after the last fault: the next rebalance would hide that a member has missed this one. */
+const LOST_NEWS = 0.3;
 const LOST_ANSWERS = 0.1;
 
 export class ModernMember extends SwarmMember {
@@ -37,8 +39,8 @@ export class ModernMember extends SwarmMember {
     if (typeof answer !== 'object') return;
     const { memberEpoch, assignment = this.assignment } = answer;
     this.noteAssigned(memberEpoch, partitionsOf(assignment));
-    if (!world.isRepairing && random.chance(LOST_ANSWERS)) return this.commit();
     const hasChanged = JSON.stringify(assignment) !== JSON.stringify(this.assignment);
+    if (random.chance(hasChanged ? LOST_NEWS : LOST_ANSWERS)) return this.commit();
     if (hasChanged) {
       await pause(
         world,
