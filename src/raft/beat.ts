@@ -21,6 +21,7 @@ export function isQuiet(raft: RaftState, leader: Leader, peer: Peer): boolean {
   return (
     raft.settings.hasBeats &&
     !peer.refusedBeat &&
+    !isAskedForRoom(raft, leader, peer) &&
     peer.progress.kind === 'replicate' &&
     isSamePosition(commitIndex, log.lastPosition) &&
     isSamePosition(peer.matchIndex, commitIndex) &&
@@ -28,6 +29,13 @@ export function isQuiet(raft: RaftState, leader: Leader, peer: Peer): boolean {
     leader.reads.waiting.length === 0 &&
     leader.reads.rounds.length === 0 &&
     raft.transfer === undefined
+  );
+}
+
+/** The answer in which a follower says that it has room again may be lost. So one heartbeat in each election time-out asks. */
+function isAskedForRoom({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
+  return (
+    peer.lacksRoom && leader.ticksInOffice % settings.electionTicksMax < settings.heartbeatTicks
   );
 }
 

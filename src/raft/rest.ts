@@ -27,7 +27,7 @@ function isIdleLeader(raft: RaftState, leader: Leader): boolean {
   if (!isSamePosition(raft.commitIndex, raft.log.lastPosition)) return false;
   for (const peer of peers.values()) {
     const isHeard = peer.ticksSinceHeard <= 2 * raft.settings.heartbeatTicks;
-    if (!isHeard || !isQuiet(raft, leader, peer)) return false;
+    if (!isHeard || peer.lacksRoom || !isQuiet(raft, leader, peer)) return false;
   }
   return true;
 }

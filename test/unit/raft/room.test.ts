@@ -102,6 +102,34 @@ describe('a follower whose disk is full', () => {
     world.free(2);
     expect([beat(), beat(), beat()]).toEqual([false, true, true]);
   });
+
+  test('is asked again, because its word that it has room may be lost or come out of order', () => {
+    const world = servingWorld({ hasBeats: true });
+    const lacksRoom = () => [...world.raft(1).followers()].some((one) => one.lacksRoom);
+    const askAgain = (): void => {
+      world.raft(1).beatAnswered(nodeId(2), world.raft(1).currentTerm, false);
+      world.heartbeat(1);
+    };
+    world.fill(2);
+    askAgain();
+    world.stabilize();
+    askAgain();
+    const late = world.takePackets(({ to }) => to === 2);
+    for (const packet of late) world.deliver(packet);
+    const outdated = world.takePackets(({ to }) => to === 1);
+    world.free(2);
+    askAgain();
+    world.stabilize();
+    for (const packet of outdated) world.deliver(packet);
+    expect([lacksRoom(), world.raft(1).isIdle]).toEqual([true, false]);
+    for (let round = 0; round < 40; round += 1) {
+      for (const id of [2, 3])
+        world.raft(1).beatAnswered(nodeId(id), world.raft(1).currentTerm, true);
+      world.tick(1, 5);
+      world.stabilize();
+    }
+    expect(lacksRoom()).toBe(false);
+  });
 });
 
 describe('a leader whose disk is full', () => {
