@@ -11,7 +11,6 @@ import type { Operation } from '../broker/operations/operation.ts';
 import * as requests from '../broker/wire/requests.ts';
 import { partitionDescription } from '../broker/wire/replicas.ts';
 import * as responses from '../broker/wire/responses.ts';
-import { decodeGroupResponse, encodeGroupRequest } from '../group/codec.ts';
 import type {
   GroupRequest,
   GroupRequestKind,
@@ -37,6 +36,7 @@ import {
   type RequestKind,
   type ServerFrame,
 } from '../protocol/client-frame.ts';
+import { installed } from './group-codec-slot.ts';
 import { helloFromWire, type ServerHello } from './hello.ts';
 import { Liveness, transferMs } from './liveness.ts';
 import { PendingRequests } from './pending-requests.ts';
@@ -271,9 +271,10 @@ export class BrokerClient implements api.BrokerApi {
   async group<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind>,
   ): Promise<GroupResponseOf<Kind>> {
-    const group = encodeGroupRequest(request);
+    const codec = installed.codec ?? (await import('./group-codec.ts')).installGroupCodec();
+    const group = codec.encode(request);
     const answer = await this.call('group', { group }, this.timeoutMs(membersWaitMsOf(request)));
-    const response = decodeGroupResponse(answer);
+    const response = codec.decode(answer);
     if (response.kind === request.kind) return response as GroupResponseOf<Kind>;
     throw this.breakOff(`the broker answered ${request.kind} with a response to ${response.kind}`);
   }

@@ -1,4 +1,5 @@
 /** The client for Node. In a browser take browser.ts, which has the same functions. */
+import { installGroupCodec } from './group-codec.ts';
 import { socketsWith } from './node/web-socket.ts';
 import {
   openAnyConnection,
@@ -15,6 +16,8 @@ export interface ConnectOptions extends CommonConnectOptions {
   /** The `ssl` option of kafkajs. With it, `host:port` means `wss://host:port`. */
   readonly ssl?: boolean | TLSOptions | undefined;
 }
+
+installGroupCodec();
 
 const USUAL = { clock: systemClock, transactionCodec, askShare };
 

@@ -140,6 +140,19 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(texts).toEqual(['one', 'two']);
   });
 
+  it('asks about groups with the core build, which loads their messages only then', async () => {
+    const groupId = await page.evaluate(async (url) => {
+      const connection = await (globalThis as unknown as { core: typeof Core }).core.connect(url);
+      const { groups } = await connection.group<'describe'>({
+        kind: 'describe',
+        groupIds: ['none'],
+      });
+      await connection.close();
+      return groups[0]!.groupId;
+    }, cluster.url);
+    expect(groupId).toBe('none');
+  });
+
   it('tells a page of another origin what to set', async () => {
     const server = createServer((_, response) => response.end('<!doctype html>'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -2,6 +2,7 @@
 // Method: simulated brokers, each with sessions of the WebSocket door on a simulated listener, and the low-level client.
 import { expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/broker-client.ts';
+import { installGroupCodec } from '../../src/client/group-codec.ts';
 import { Session } from '../../src/gateway/ws/session.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { traceLogger } from '../../src/sim/observers.ts';
@@ -35,6 +36,8 @@ async function connect({ simulation }: World, name: string, id: number): Promise
   const address = { host: hostOf(id), port: PORT };
   const connection = await simulation.network.node(name).connect(address);
   const options = { clientName: name, requestTimeoutMs: 30_000, silenceMsMax: 20_000 };
+  // Nothing can be loaded in virtual time.
+  installGroupCodec();
   const client = new BrokerClient(connection, simulation.clock(name), options);
   await client.greet('1.0.0');
   return client;

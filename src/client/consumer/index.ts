@@ -1,11 +1,14 @@
 /** Makes consumers; kafka.ts says with what. */
 import type { ClientContext } from '../context.ts';
+import { installGroupCodec } from '../group-codec.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { assembleConsumer } from './assemble.ts';
 import { checkProtocol, groupOwnership } from './group-protocol.ts';
 import { OwnPartitions } from './own-partitions.ts';
 
 export { createAssignerProtocol, PartitionAssigners } from './assigners.ts';
+
+installGroupCodec();
 
 /** Makes a consumer, in a group if the config names one. */
 export function createConsumer(client: ClientContext, config: ConsumerConfig = {}): Consumer {

@@ -20,7 +20,7 @@ export interface ConsumerConfig {
    */
   groupProtocol?: 'consumer' | 'classic';
   /**
-   * Makes a static member, which keeps its partitions if it returns within `sessionTimeout`. A second member with the same id ends the first one with `FENCED_INSTANCE_ID`.
+   * Makes a static member, which keeps its partitions if it returns within `sessionTimeout`. With the classic protocol, a second member with the same id ends the first one with `FENCED_INSTANCE_ID`.
    */
   groupInstanceId?: string;
   /**

@@ -6,6 +6,7 @@
  */
 import { computed, signal } from '@preact/signals';
 import { connect } from '../../client/browser-connect.ts';
+import { installGroupCodec } from '../../client/group-codec.ts';
 import { transactionCodec } from '../../client/transaction-codec.ts';
 import type { FlotillaConnection } from '../../client/open-connection.ts';
 import type { LoginOptions } from '../../client/types/login.ts';
@@ -44,6 +45,7 @@ let retry: ReturnType<typeof setTimeout> | undefined;
 
 export async function open(): Promise<void> {
   clearTimeout(retry);
+  installGroupCodec();
   try {
     const connection = await connect(brokerUrl, {
       ...login,

@@ -7,12 +7,13 @@ const KIB = 1024;
 
 /**
  * The first is the promise of the project; the others are what they are, and not to grow unnoticed. Each build knows the errors by
- * which a login or a right is refused; the login itself is loaded when a page has one.
+ * which a login or a right is refused; the login itself is loaded when a page has one. The small builds load the messages of
+ * groups in the same way.
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 62.5 * KIB,
-  browser: 78 * KIB,
+  light: 60.5 * KIB,
+  browser: 79.5 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
