@@ -24,6 +24,8 @@ import { showMemory } from './memory.ts';
 import { showMixedVersions } from './mixed-versions.ts';
 import { showPictures } from './pictures.ts';
 import { showPowerCuts } from './power-cut.ts';
+import { showQueue } from './queue/show.ts';
+import { showRollingRestart } from './rolling-restart.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
 import { showSlowSubscriber } from './slow-subscriber.ts';
 import { showStart } from './start.ts';
@@ -50,6 +52,8 @@ const ITEMS: Readonly<Record<string, Item>> = {
   disconnects: showDisconnects,
   group: showGroup,
   'large-group': showLargeGroup,
+  'rolling-restart': showRollingRestart,
+  queue: showQueue,
   'kafka-group': showKafkaGroup,
   'kafka-failover': showKafkaFailover,
   'kafka-idempotent': showKafkaIdempotent,
