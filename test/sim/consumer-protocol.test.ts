@@ -80,17 +80,17 @@ test('while the next coordinator loads, members are told to try again, and then 
     const before = await beat(others[0]!, 'a');
     cluster.kill(coordinator, 'power');
     const errors = new Set<BrokerError>();
-    let after: Heard | undefined;
-    while (after === undefined) {
+    const answers: Heard[] = [];
+    while (answers.length === 0) {
       for (const broker of others) {
         beat(broker, before).then(
-          (heard) => (after = heard),
+          (heard) => answers.push(heard),
           (error: BrokerError) => errors.add(error),
         );
       }
       await pause(simulation, 2);
     }
-    expect(after).toEqual(before);
+    expect(answers[0]).toEqual(before);
     expect([...errors].filter(({ retriable }) => !retriable)).toEqual([]);
     expect([...errors].map(({ errorName }) => errorName)).toContain('COORDINATOR_LOAD_IN_PROGRESS');
   });

@@ -18,7 +18,6 @@ import type { Profile, Progress, RecordValues } from './records.ts';
 import type { ConsumerSurroundings, ConsumerTimes, TopicFilter } from './surroundings.ts';
 
 export const JOIN_EPOCH = 0;
-export const LEAVE_EPOCH = -1;
 /** A static member has stopped, and keeps its partitions until it returns or its session ends. */
 export const AWAY_EPOCH = -2;
 
