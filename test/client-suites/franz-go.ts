@@ -14,6 +14,7 @@ const TESTS = [
   ],
   ...[
     'TestConsumeRegexShareSkipsInternal',
+    'TestShareGroup',
     'TestShareGroupAckOnClose',
     'TestShareGroupOffsetsAdmin',
     'TestShareGroupETL',

@@ -31,7 +31,12 @@ export const librdkafka: Suite = {
     {
       what: 'its configuration',
       command: 'bash',
-      args: ['./configure', ...WITHOUT.map((part) => `--disable-${part}`)],
+      args: [
+        './configure',
+        '--enable-zlib',
+        '--enable-zstd',
+        ...WITHOUT.map((part) => `--disable-${part}`),
+      ],
       cwd: SOURCE,
     },
     { what: 'the library', command: 'make', args: ['-s', 'libs'], cwd: SOURCE },
