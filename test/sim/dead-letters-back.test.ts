@@ -2,7 +2,11 @@
 // letters; a connection that fails at a chosen write puts them back.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
-import { openLetters, type DeadLetter } from '../../src/client/dead-letters/letters.ts';
+import {
+  openLetters,
+  SETTLED_HEADER,
+  type DeadLetter,
+} from '../../src/client/dead-letters/letters.ts';
 import { discard, putBack, type Step } from '../../src/client/dead-letters/settle.ts';
 import { checkSources } from '../../src/cli/group/find-letters.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -68,6 +72,28 @@ it('puts a letter back once, though it was written twice, and leaves those of ot
     await member.tell('reject', again);
     const ids = async () => (await open(stage)).map(({ id }) => id);
     await stage.until(ids, ['orders/0/2', 'orders/0/3']);
+  }));
+
+it("takes no letter of another group for a receipt, whatever headers its record's writer chose", () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await write(stage, { group: 'other' }, 'must stay');
+    const builder = new BatchBuilder();
+    const headers = [{ key: SETTLED_HEADER, value: Buffer.from('0') }];
+    builder.append({ key: null, value: Buffer.from('bad'), headers, timestampMs: 0 });
+    await stage.broker.produce({ ...A, acks: -1, timeoutMs: 5000, records: builder.finish() });
+    const member = await queue.join('ann');
+    await member.tell('reject', await member.fetch());
+    await stage.until(async () => (await open(stage)).length, 1);
+    expect(await open(stage, 'other')).toHaveLength(1);
+  }));
+
+it('ignores a letter that names what cannot be a topic or a partition', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await write(stage, { topic: '\u001B[2J' }, 'x');
+    await write(stage, { partition: String(2 ** 32) }, 'x');
+    expect(await open(stage)).toEqual([]);
   }));
 
 it('keeps two letters with one id and different records apart', () =>

@@ -3,7 +3,11 @@
  * taken out of a log. So whoever puts letters back, or deletes them, adds a receipt to their partition that names their offsets.
  * It comes after them, and so retention never removes it before them.
  */
-import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import {
+  showTopicPartition,
+  topicNameFault,
+  type TopicPartition,
+} from '../../model/topic-partition.ts';
 import { murmur2 } from '../../record/murmur2.ts';
 import type { RecordHeader, RecordView } from '../../record/records.ts';
 import { DEAD_LETTER_HEADERS } from '../../share/requests.ts';
@@ -49,6 +53,7 @@ export interface Mailbox extends Pick<Stretch, 'decompress'> {
 }
 
 const KEY_BYTES_SHOWN = 100;
+const PARTITION_MAX = 0x7fff_ffff;
 const NO_BYTES = new Uint8Array();
 const OWN_HEADERS: ReadonlySet<string> = new Set([
   ...Object.values(DEAD_LETTER_HEADERS),
@@ -69,10 +74,12 @@ export async function openLetters(
     const tp = { topic, partition };
     const open = new Map<number, Found>();
     for await (const record of recordsOf(broker, tp, stretch)) {
-      if (textOf(record, DEAD_LETTER_HEADERS.group) === groupId) {
+      const group = textOf(record, DEAD_LETTER_HEADERS.group);
+      if (group === groupId) {
         const letter = letterIn(record, tp);
         if (letter) open.set(record.offset, { letter, print: printOf(record) });
-      } else {
+      } else if (group === undefined) {
+        // No letter is a receipt: it has all the headers that the writer of its record chose.
         const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
         for (const offset of settled) open.delete(wholeNumber(offset) ?? -1);
       }
@@ -114,6 +121,7 @@ function letterIn(record: RecordView, tp: TopicPartition): Found['letter'] | und
   const topic = said('topic');
   const [partition, offset] = [wholeNumber(said('partition')), wholeNumber(said('offset'))];
   if (topic === undefined || partition === undefined || offset === undefined) return undefined;
+  if (topicNameFault(topic) !== undefined || partition > PARTITION_MAX) return undefined;
   const { key, value } = record;
   return {
     id: `${showTopicPartition({ topic, partition })}/${offset}`,
