@@ -148,6 +148,35 @@ it('keeps a seek until its partition has come from another member, and a pause w
     expect(consumer.paused()).toEqual([{ topic: TOPIC, partitions: ALL }]);
   }));
 
+it.each([{ partitionsConsumedConcurrently: 4 }, { concurrency: 4 }])(
+  'hands a seek on to the next owner if a handler makes it while the partition must go (%o)',
+  (options) =>
+    inCluster(async (cluster) => {
+      const gate = deferred<void>();
+      const done: number[] = [];
+      const finish = async ({ partition }: { partition: number }) => void done.push(partition);
+      const putOff = new Set<number>();
+      await send(cluster);
+      const first = new Member(cluster);
+      await first.run({
+        ...options,
+        eachMessage: async ({ topic, partition, message: { offset } }) => {
+          if (putOff.has(partition)) return finish({ partition });
+          putOff.add(partition);
+          await gate.promise;
+          first.consumer.seek({ topic, partition, offset });
+        },
+      });
+      await cluster.until(() => putOff.size === 4);
+      const joined = new Member(cluster).run({ eachMessage: finish });
+      await cluster.sleep('2s');
+      gate.resolve();
+      await joined;
+      await cluster.sleep('3s');
+      expect(done.toSorted((a, b) => a - b)).toEqual(ALL);
+    }),
+);
+
 it('finds new topics by a JavaScript pattern, and goes on when one is deleted and made again', () =>
   inCluster(async (cluster) => {
     const seen: string[] = [];
@@ -170,6 +199,8 @@ it('joins again when the group has forgotten it', () =>
   inCluster(async (cluster) => {
     let seen = 0;
     const member = await new Member(cluster).run({ eachMessage: async () => void (seen += 1) });
+    // A heartbeat that is on its way when the clock jumps would renew the session.
+    await cluster.sleep('1s');
     await cluster.advance('5m');
     await cluster.until(() => member.starts === 8);
     await send(cluster);

@@ -104,9 +104,11 @@ export class Consumption {
   seek(tp: TopicPartition, start: FeedStart): boolean {
     if (this.isStopped) return false;
     const worker = this.workers.get(tp);
-    if (worker === undefined || this.leaving.has(worker)) return true;
+    if (worker === undefined) return true;
     this.positions.mayGoBack(tp);
     worker.seek(start);
+    // Its handler may have put a record off. The last commit tells the next owner.
+    if (this.leaving.has(worker)) worker.stop();
     return true;
   }
 
