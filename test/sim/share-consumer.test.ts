@@ -205,6 +205,31 @@ describe('a worker', () => {
       await worker.stop();
     }));
 
+  it('stays stopped if it is told to stop while a run waits for the stop before', () =>
+    withQueue(async (world) => {
+      const seen: SharedMessage[] = [];
+      await using worker = await world.worker();
+      await worker.run(() => undefined);
+      await Promise.all([worker.stop(), worker.run((job) => seen.push(job)), worker.stop()]);
+      await world.send('late');
+      await world.cluster.sleep(2000);
+      expect(seen.map(nameOf)).toEqual([]);
+    }));
+
+  it('heeds the signal of its loop while it waits for a broker to start with', () =>
+    withQueue(async (world) => {
+      await using worker = await world.worker();
+      await world.cluster.kill(1);
+      const aborter = new AbortController();
+      let outcome: unknown;
+      const note = (what: unknown): void => void (outcome = what);
+      void worker.messages({ signal: aborter.signal }).next().then(note, note);
+      await world.cluster.sleep(500);
+      aborter.abort();
+      await world.cluster.sleep(500);
+      expect(outcome).toEqual({ done: true, value: undefined });
+    }));
+
   it('with fromBeginning: false skips what was queued before it', () =>
     withQueue(async (world) => {
       await world.send('old');

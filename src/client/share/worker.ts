@@ -12,6 +12,8 @@ import { DONE, handlerTaker, LoopTaker, type Taker } from './takers.ts';
 
 interface Running {
   readonly run: ShareRun;
+  /** Ends the wait for the signal of its loop. */
+  readonly unlisten: () => void;
   /** Once it is told to stop. Resolves at the end of the shortest grace. */
   drained?: Deferred<void>;
   stopped?: Promise<void>;
@@ -22,6 +24,8 @@ export class ShareWorker {
   private readonly topics = new Set<string>();
   private fromBeginning: boolean | undefined;
   private running: Running | undefined;
+  /** How often the application has called `stop`. */
+  private stops = 0;
 
   constructor(context: ShareContext) {
     this.context = context;
@@ -59,22 +63,18 @@ export class ShareWorker {
 
   async messages(signal: AbortSignal | undefined): Promise<AsyncIterator<SharedMessage>> {
     const loop = new LoopTaker();
-    const running = await this.start(loop);
-    const unlisten = onAbort(signal, () => void this.halt(running, undefined));
-    if (signal?.aborted) void this.halt(running, undefined);
+    const running = await this.start(loop, signal);
     return {
       next: async () => {
         const next = loop.next();
         running.run.wake();
         const step = await next;
         if (!step.done) return step;
-        unlisten();
         await running.stopped;
         return step;
       },
       // A record that the loop has not decided goes back at once: the loop may have thrown.
       return: async () => {
-        unlisten();
         await this.halt(running, 0);
         return DONE;
       },
@@ -83,20 +83,31 @@ export class ShareWorker {
 
   async stop(options: { graceMs?: number }): Promise<void> {
     const graceMs = optionalNumber(options, 'graceMs', undefined);
+    this.stops += 1;
     await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
   }
 
-  private async start(taker: Taker): Promise<Running> {
-    if (this.running?.stopped) await this.running.stopped;
+  private async start(taker: Taker, signal?: AbortSignal): Promise<Running> {
+    const { running: before, stops } = this;
+    if (before?.stopped) {
+      await before.stopped;
+      // A stop that came meanwhile was meant for this run, too.
+      if (this.stops !== stops) {
+        taker.end();
+        return before;
+      }
+    }
     if (this.running) throw refusal('The worker is already running.');
     if (this.topics.size === 0) throw refusal('This worker has no topics; call subscribe() first.');
     const { context, fromBeginning = true } = this;
     const memberId = uuidToText(context.platform.random.bytes(16));
     const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
-    const running: Running = { run: new ShareRun(member, taker) };
+    const abort = (): void => void this.halt(running, undefined);
+    const running: Running = { run: new ShareRun(member, taker), unlisten: onAbort(signal, abort) };
     this.running = running;
+    if (signal?.aborted) abort();
     try {
-      await context.cluster.connect();
+      if (!running.stopped) await context.cluster.connect();
       if (!running.stopped) await running.run.start();
     } catch (error) {
       if (running.stopped) return running;
@@ -108,6 +119,7 @@ export class ShareWorker {
 
   /** A later call with a shorter grace ends the wait sooner. */
   private halt(running: Running, graceMs: number | undefined): Promise<void> {
+    running.unlisten();
     const drained = (running.drained ??= deferred());
     running.stopped ??= drained.promise.then(async () => {
       await running.run.finish();
