@@ -152,3 +152,15 @@ it('refuses a letter that names a topic which the group does not read', () =>
     const found = { mailbox: MAILBOX, letters: await open(stage) };
     await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read payments');
   }));
+
+it('is not satisfied by a subscription, which needs no right to read the topic', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    const member = await queue.join('ann');
+    await write(stage, {}, 'x');
+    const found = { mailbox: MAILBOX, letters: await open(stage) };
+    await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read orders');
+    await member.fetch();
+    await stage.pause(1000);
+    await checkSources(stage.broker, found);
+  }));

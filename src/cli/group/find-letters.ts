@@ -70,7 +70,9 @@ export async function checkSources(
   { mailbox: { groupId }, letters }: FoundLetters,
 ): Promise<void> {
   const { partitions } = await sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId });
-  const read = new Set(partitions.map(({ topic }) => topic));
+  // A member may subscribe to any topic that it can see. Only a fetch or a seek sets a start offset.
+  const begun = partitions.filter(({ startOffset }) => startOffset !== undefined);
+  const read = new Set(begun.map(({ topic }) => topic));
   const stray = letters.find(({ source }) => !read.has(source.topic));
   if (stray === undefined) return;
   throw new CliError(

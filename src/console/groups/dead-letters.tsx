@@ -136,7 +136,9 @@ function PutBack({ group, mailbox, letter, onClose }: PutBackProps) {
   const submit = (): Promise<void> =>
     write(async (broker) => {
       // Whoever may write a letter could otherwise have this user write to any topic.
-      if (!group.partitions.some(({ topic }) => topic === source.topic)) {
+      if (
+        !group.partitions.some(({ topic, offset }) => topic === source.topic && offset !== null)
+      ) {
         throw new Error('The group does not read that topic, so it would not get the record.');
       }
       const still = (await openLetters(broker, mailbox, 2 * LAST_OFFSETS)).filter(
