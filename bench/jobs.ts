@@ -2,18 +2,11 @@
  * Jobs of 20 ms with 1,000 keys, by how many are handled at the same time, beside BullMQ with Redis; and how punctual retries are
  * under load. `npx tsx bench/jobs.ts [jobs|delays]`. BullMQ comes with `npm run bench -- --install`, Redis from Debian.
  */
-import { mkdtempSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeSync } from 'fs-extra/esm';
-import { deferred } from '../src/client/deferred.ts';
 import { Kafka, type Message } from '../src/client/index.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
-import { freePorts, HOST } from '../test/support/free-ports.ts';
 import { bullMqPath } from './peers/install.ts';
-import { ServerProcess } from './systems/server-process.ts';
+import { BullMqOnRedis } from './systems/bullmq.ts';
 
 const JOB_MS = 20;
 const KEYS = 1000;
@@ -24,7 +17,7 @@ const DELAYS = ['1s', '5s', '30s'] as const;
 const DELAYS_MS = [1000, 5000, 30_000];
 const LOAD_MS = 75_000;
 
-interface JobSystem extends AsyncDisposable {
+interface JobSystem {
   readonly name: string;
   /** Handles `count` jobs, and calls `handle` with the number and the key of each. */
   run(count: number, concurrency: number, handle: JobHandler): Promise<void>;
@@ -34,7 +27,7 @@ type JobHandler = (job: number, key: string) => Promise<void>;
 
 const keyOf = (job: number): string => `k${(job * 7919) % KEYS}`;
 
-class Flotilla implements JobSystem {
+class Flotilla implements JobSystem, AsyncDisposable {
   readonly name = 'Flotilla';
   readonly cluster: ClusterProcesses;
   readonly kafka: Kafka;
@@ -79,71 +72,16 @@ class Flotilla implements JobSystem {
   }
 }
 
-/** What this needs of BullMQ, which is no dependency of the project. */
-interface BullMq {
-  readonly Queue: new (name: string, options: object) => BullQueue;
-  readonly Worker: new (
-    name: string,
-    handle: (job: { data: number }) => Promise<void>,
-    options: object,
-  ) => { close(): Promise<void> };
-}
-
-interface BullQueue {
-  addBulk(jobs: readonly { name: string; data: number }[]): Promise<unknown>;
-  close(): Promise<void>;
-}
-
-class BullMqOnRedis implements JobSystem {
-  readonly name: string;
-  private readonly library: BullMq;
-  private readonly redis: ServerProcess;
-  private readonly directory: string;
-  private readonly connection: object;
-
-  private constructor(name: string, path: string, port: number, fsync: string) {
-    this.name = name;
-    this.library = createRequire(path)('bullmq') as BullMq;
-    this.directory = mkdtempSync(join(tmpdir(), 'flotilla-bench-redis-'));
-    this.connection = { host: HOST, port };
-    const options = ['--appendonly', 'yes', '--appendfsync', fsync, '--dir', this.directory];
-    const command = ['redis-server', '--bind', HOST, '--port', String(port), ...options];
-    this.redis = new ServerProcess('Redis', command, join(this.directory, 'redis.log'));
-  }
-
-  static async start(name: string, path: string, fsync: string): Promise<BullMqOnRedis> {
-    const [port] = await freePorts(1);
-    const system = new BullMqOnRedis(name, path, port!, fsync);
-    await sleep(1000);
-    system.redis.assertRuns();
-    return system;
-  }
-
-  async run(count: number, concurrency: number, handle: JobHandler): Promise<void> {
-    const { connection, library } = this;
-    const name = `jobs-${concurrency}`;
-    const queue = new library.Queue(name, { connection });
-    await queue.addBulk(Array.from({ length: count }, (_, data) => ({ name, data })));
-    let left = count;
-    const done = deferred<void>();
-    const worker = new library.Worker(
-      name,
-      async ({ data }) => {
-        await handle(data, keyOf(data));
-        left -= 1;
-        if (left === 0) done.resolve();
-      },
-      { connection, concurrency },
-    );
-    await done.promise;
-    await worker.close();
-    await queue.close();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.redis.stop();
-    removeSync(this.directory);
-  }
+function jobsOf(name: string, bull: BullMqOnRedis): JobSystem {
+  return {
+    name,
+    run: async (count, concurrency, handle) => {
+      const queue = bull.queue(`jobs-${concurrency}`);
+      await queue.addBulk(Array.from({ length: count }, (_, data) => ({ name, data })));
+      await bull.work(queue, { count, concurrency }, (data) => handle(data, keyOf(data)));
+      await queue.close();
+    },
+  };
 }
 
 async function measureJobs(system: JobSystem): Promise<void> {
@@ -222,8 +160,8 @@ else if (only !== 'delays') {
     ['BullMQ, Redis syncs once a second', 'everysec'],
     ['BullMQ, Redis syncs each write', 'always'],
   ] as const) {
-    await using bull = await BullMqOnRedis.start(name, path, fsync);
-    await measureJobs(bull);
+    await using bull = await BullMqOnRedis.start(path, fsync);
+    await measureJobs(jobsOf(name, bull));
   }
 }
 process.exit(0);

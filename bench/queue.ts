@@ -1,0 +1,145 @@
+/**
+ * A share group beside BullMQ with Redis: `npx tsx bench/queue.ts [ROUNDS] [JOBS]`. Jobs do nothing, so only the queue counts. They are
+ * added one by one, 100 at a time, and then handled until the last acknowledgement is stored. The systems take turns in each
+ * round, so a machine that changes its speed changes no ratio much. The first round only warms up.
+ */
+import { Kafka } from '../src/client/index.ts';
+import { median, showCount } from '../test/e2e/shown/figures.ts';
+import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { bullMqPath } from './peers/install.ts';
+import { BullMqOnRedis } from './systems/bullmq.ts';
+
+const ADDING_AT_ONCE = 100;
+const [ROUNDS = 5, JOBS = 20_000] = process.argv.slice(2).map(Number);
+const LOADS = [
+  { concurrency: 100, count: JOBS },
+  { concurrency: 10, count: Math.ceil(JOBS / 4) },
+  { concurrency: 1, count: Math.ceil(JOBS / 20) },
+] as const;
+
+type Load = (typeof LOADS)[number];
+
+interface Queue extends AsyncDisposable {
+  add(job: number): Promise<unknown>;
+  /** Resolves when the queue knows that all are done. */
+  work(load: Load, handle: () => Promise<void>): Promise<void>;
+}
+
+interface System {
+  readonly name: string;
+  /** What is left after a power cut. */
+  readonly promise: string;
+  open(name: string): Promise<Queue>;
+}
+
+function flotilla(name: string, promise: string, cluster: ClusterProcesses): System {
+  const kafka = new Kafka({ brokers: cluster.urls, logLevel: 0 });
+  const open = async (topic: string): Promise<Queue> => {
+    await cluster.createTopic(topic);
+    const producer = kafka.producer();
+    await producer.connect();
+    return {
+      add: (job) => producer.send({ topic, messages: [{ value: String(job) }] }),
+      work: async ({ concurrency, count }, handle) => {
+        // Its end waits for the acknowledgements.
+        await using worker = kafka.shareConsumer({ groupId: topic, concurrency });
+        await worker.subscribe({ topics: [topic] });
+        const left = new Set(Array.from({ length: count }, (_, job) => job));
+        await new Promise<void>((resolve, reject) => {
+          const running = worker.run(async ({ value }) => {
+            await handle();
+            left.delete(Number(value));
+            if (left.size === 0) resolve();
+          });
+          running.catch(reject);
+        });
+      },
+      [Symbol.asyncDispose]: () => producer.disconnect(),
+    };
+  };
+  return { name, promise, open };
+}
+
+function bullMq(name: string, promise: string, bull: BullMqOnRedis): System {
+  const open = async (queueName: string): Promise<Queue> => {
+    const queue = bull.queue(queueName);
+    return {
+      add: (job) => queue.add('job', job),
+      work: (load, handle) => bull.work(queue, load, handle),
+      [Symbol.asyncDispose]: () => queue.close(),
+    };
+  };
+  return { name, promise, open };
+}
+
+/** Jobs a second, by what was measured. */
+async function measure(system: System, round: number): Promise<Map<string, number>> {
+  const rates = new Map<string, number>();
+  for (const load of LOADS) {
+    const { count, concurrency } = load;
+    const rateSince = (ms: number): number => (count * 1000) / (performance.now() - ms);
+    await using queue = await system.open(`jobs-${round}-${concurrency}`);
+    let added = 0;
+    const add = async (): Promise<void> => {
+      while (added < count) await queue.add((added += 1) - 1);
+    };
+    const addingMs = performance.now();
+    await Promise.all(Array.from({ length: ADDING_AT_ONCE }, add));
+    if (load === LOADS[0]) rates.set(`adding, ${ADDING_AT_ONCE} at a time`, rateSince(addingMs));
+    let firstMs = 0;
+    await queue.work(load, async () => void (firstMs ||= performance.now()));
+    rates.set(`handling, ${concurrency} at a time`, rateSince(firstMs));
+  }
+  return rates;
+}
+
+function report(systems: readonly System[], rounds: readonly Map<string, number>[][]): void {
+  const spread = (values: number[], show: (value: number) => string): string =>
+    `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
+  for (const what of rounds[0]![0]!.keys()) {
+    console.log(`${what}: jobs/s, and the ratio to the last system; median (least to most)`);
+    for (const [at, { name }] of systems.entries()) {
+      const rates = rounds.map((round) => round[at]!.get(what)!);
+      const ratios = rounds.map((round, i) => rates[i]! / round.at(-1)!.get(what)!);
+      const shown = spread(rates, (rate) => showCount(Math.round(rate)));
+      console.log(`  ${name}: ${shown}, ${spread(ratios, (ratio) => ratio.toFixed(2))}`);
+    }
+  }
+  console.log('After a power cut:');
+  for (const { name, promise } of systems) console.log(`  ${name}: ${promise}`);
+}
+
+async function main(path: string): Promise<void> {
+  await using three = await ClusterProcesses.start();
+  const settings = { 'default.replication.factor': 1 };
+  await using one = await ClusterProcesses.start({ brokers: 1, settings });
+  await using usual = await BullMqOnRedis.start(path, 'snapshots');
+  await using always = await BullMqOnRedis.start(path, 'always');
+  const kept = 'every confirmed job and acknowledgement is there';
+  const systems = [
+    flotilla('Flotilla, 3 brokers', `${kept}, also if one disk is lost`, three),
+    flotilla('Flotilla, 1 broker', kept, one),
+    bullMq(
+      'BullMQ, Redis as it comes',
+      'all since the last snapshot is lost: 1 to 60 minutes',
+      usual,
+    ),
+    bullMq('BullMQ, appendfsync always', kept, always),
+  ];
+  const rounds: Map<string, number>[][] = [];
+  for (let round = 0; round <= ROUNDS; round += 1) {
+    const rates = [];
+    for (const system of systems) rates.push(await measure(system, round));
+    if (round > 0) rounds.push(rates);
+    console.error(`round ${round} of ${ROUNDS}`);
+  }
+  report(systems, rounds);
+}
+
+const path = bullMqPath();
+if (path === undefined) throw new Error('BullMQ is not installed: npm run bench -- --install');
+if (![ROUNDS, JOBS].every((count) => Number.isInteger(count) && count > 0)) {
+  throw new Error('ROUNDS and JOBS are whole numbers of 1 or more.');
+}
+await main(path);
+process.exit(0);
