@@ -12,6 +12,8 @@ import { flotilla as generatedFlotilla } from '../../../src/protocol/generated/f
 import { flotilla as compactFlotilla } from '../../../src/protocol/generated/flotilla-table.ts';
 import { flotilla as compactGroup } from '../../../src/protocol/generated/group-table.ts';
 import { flotilla as generatedGroup } from '../../../src/protocol/generated/group.js';
+import { flotilla as compactShare } from '../../../src/protocol/generated/share-table.ts';
+import { flotilla as generatedShare } from '../../../src/protocol/generated/share.js';
 import { flotilla as compactTransaction } from '../../../src/protocol/generated/transaction-table.ts';
 import { flotilla as generatedTransaction } from '../../../src/protocol/generated/transaction.js';
 
@@ -24,6 +26,7 @@ const FILES = [
   ['flotilla', 'flotilla.v1', compactFlotilla.v1, generatedFlotilla.v1],
   ['group', 'flotilla.group.v1', compactGroup.group.v1, generatedGroup.group.v1],
   ['cluster', 'flotilla.cluster.v1', compactCluster.cluster.v1, generatedCluster.cluster.v1],
+  ['share', 'flotilla.share.v1', compactShare.share.v1, generatedShare.share.v1],
   [
     'transaction',
     'flotilla.transaction.v1',
