@@ -409,8 +409,8 @@
 # The highest share.delivery.count.limit that a group may set. The default in Kafka is 10.
 # group.share.max.delivery.count.limit: 100
 
-# How many records of a partition may be unfinished in a share group, for groups
-# without share.partition.max.record.locks.
+# How many records of a partition may be unfinished in a share group, for groups without
+# share.partition.max.record.locks.
 # group.share.partition.max.record.locks: 2000
 
 # The lowest share.partition.max.record.locks that a group may set. The default in Kafka is 100.

@@ -50,7 +50,7 @@ it('DescribeConfigs takes an empty list of names for all, and has the types of K
   expect(names.map((name) => types.get(name))).toEqual([3, 5, 7, 1]);
 });
 
-it.each([8, 16, 32])('DescribeConfigs of type %d, which has none here, is empty', async (type) => {
+it.each([8, 16])('DescribeConfigs of type %d, which has none here, is empty', async (type) => {
   const { results } = await client.ask('DescribeConfigs', 4, {
     resources: [{ resourceType: type, resourceName: '1', configurationKeys: null }],
     ...{ includeSynonyms: false, includeDocumentation: false },

@@ -59,6 +59,20 @@ test('the requests are announced and served once the upgrade is finalized', () =
     { metadataLevel: 5 },
   ));
 
+test('a broker announces them right after its start, before it has its metadata', () =>
+  atDoor(
+    async ({ cluster, connect, simulation }) => {
+      await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
+      await pause(simulation, 500);
+      for (const id of cluster.ids) cluster.kill(id, 'power');
+      await cluster.startBroker(1);
+      const client = await connect();
+      expect((await announced(client)).keys).toEqual(NEW_KEYS);
+      expect(nameOf(await beat(client, {}))).toMatch(/COORDINATOR/);
+    },
+    { brokers: 3, metadataLevel: 5 },
+  ));
+
 test('tools see the type of a group, and old ones do not take it for dead', () =>
   atDoor(async (world) => {
     const { client } = world;

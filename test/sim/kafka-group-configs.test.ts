@@ -74,7 +74,7 @@ test.each([
     const answer = await alter(client, {
       'share.isolation.level': 'read_committed',
       ...changes,
-    } as never);
+    });
     expect(answer).toMatch(/^INVALID_CONFIG /);
     expect(answer).toContain(reason);
     expect(await own(client)).toEqual({});
