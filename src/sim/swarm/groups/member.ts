@@ -106,6 +106,10 @@ export abstract class SwarmMember {
     });
     const answer = sent && (await within(world, sent, ANSWER_MS_MAX));
     if (isDirect) this.coordinator = typeof answer === 'object' ? broker : undefined;
+    if (isDirect && answer === 'NOT_COORDINATOR') {
+      // Only this question creates __consumer_offsets for them. The next request goes to any broker all the same.
+      broker?.findCoordinator(GROUP).catch(() => undefined);
+    }
     const mayComeLate =
       typeof answer === 'string' ? MAY_COME_LATE.includes(answer) : answer === undefined;
     if (mayComeLate && request.kind !== 'commit-offsets') this.hasStragglers = true;
