@@ -29,7 +29,8 @@ export interface Suite {
   readonly failure: RegExp;
 }
 
-const TEST_MS_MAX = 1_200_000;
+/** librdkafka's 0174 waits for each of its many records in turn. */
+const TEST_MS_MAX = 4_500_000;
 
 export async function runTest(suite: Suite, test: SuiteTest, logPath: string): Promise<string> {
   const [command, ...args] = test.command;
