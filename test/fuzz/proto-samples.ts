@@ -7,6 +7,8 @@ const DEPTH_MAX = 5;
 /** As long as an id. */
 const SOME_BYTES = Uint8Array.from({ length: 16 }, (_, i) => i);
 
+const SOME_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
+
 const NUMBERS: readonly string[] = ['uint32', 'int32', 'sint32', 'uint64', 'int64', 'sint64'];
 
 type Message = Record<string, unknown>;
@@ -40,7 +42,7 @@ function valuesOf(field: protobuf.Field, text: string, depth: number): unknown[]
 }
 
 function elementsOf(
-  { type, resolvedType, id }: protobuf.Field,
+  { type, resolvedType, id, name }: protobuf.Field,
   text: string,
   depth: number,
 ): unknown[] {
@@ -51,5 +53,6 @@ function elementsOf(
   if (NUMBERS.includes(type)) return [id];
   if (type === 'bytes') return [SOME_BYTES];
   if (type === 'bool') return [true];
+  if (type === 'string' && name === 'topicId') return [SOME_ID];
   return [type === 'string' ? text : 0.5];
 }

@@ -78,14 +78,15 @@ export const saslMessages: Target = {
   },
 };
 
-/** Whatever a stranger asks, nobody is asked. */
+/** Whatever a stranger asks, nobody is asked. But clients read the versions before they log in, and these depend on the upgrade. */
 const UNTOUCHED = new Proxy({} as LocalBroker, {
-  get: (_, part) =>
-    part === 'own'
-      ? UNTOUCHED
-      : () => {
-          throw new Finding('differential', `a stranger reached ${String(part)}`);
-        },
+  get: (_, part) => {
+    if (part === 'own') return UNTOUCHED;
+    if (part === 'hasModernGroups') return () => true;
+    return () => {
+      throw new Finding('differential', `a stranger reached ${String(part)}`);
+    };
+  },
 });
 
 function requests(): Uint8Array[] {

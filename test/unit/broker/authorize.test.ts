@@ -42,7 +42,9 @@ async function reached(access: Access): Promise<Set<string>> {
   const broker = guarded(recording(localBroker(), ''), access);
   const request = { ...tp, kind: 'list', groupId: 'g', partitions: [tp], name: 't' };
   const call = async (operation: unknown): Promise<void> => {
-    const arguments_ = ['t', request, listMoves, []].map((first) => [first, 1] as const);
+    const arguments_ = ['t', request, { ...request, kind: 'release' }, listMoves, []].map(
+      (first) => [first, 1] as const,
+    );
     for (const given of arguments_) {
       try {
         await (operation as (...all: readonly unknown[]) => Promise<unknown>)(...given);

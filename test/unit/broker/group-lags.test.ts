@@ -3,11 +3,13 @@ import { expect, test } from 'vitest';
 import { GroupLagView } from '../../../src/broker/coordinator/group-lags.ts';
 import type { GroupRouter } from '../../../src/broker/coordinator/group-router.ts';
 import type { LogEnds } from '../../../src/broker/replicas/log-ends.ts';
+import { ShareImage } from '../../../src/group/share/image.ts';
 
 const clock = { now: () => 0, monotonic: () => 0, setTimer: () => ({ cancel: () => undefined }) };
 
 function viewOf(groups: number): GroupLagView {
   const image = {
+    shares: new ShareImage(),
     *allOffsets() {
       for (let n = 0; n < groups; n += 1) {
         yield { groupId: `group-${n}`, topic: 'orders', partition: 0, offset: groups - n };

@@ -101,8 +101,8 @@ describe('meta.properties', () => {
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(
       'format it with: npx flotilla broker format --data /data ...',
     );
-    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 5 }));
-    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 5');
+    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 6 }));
+    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 6');
   });
 
   it('finds every flipped bit and every cut', () => {
