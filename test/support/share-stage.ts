@@ -86,7 +86,10 @@ export class ShareStage {
       .map(({ value, headers }) => ({
         value: decoder.decode(value ?? undefined),
         ...Object.fromEntries(
-          headers.map((one) => [one.key.replace('__dlq.errors.', ''), decoder.decode(one.value!)]),
+          headers.map((one) => [
+            one.key.replace('__dlq.errors.', ''),
+            decoder.decode(one.value ?? undefined),
+          ]),
         ),
       }));
   }

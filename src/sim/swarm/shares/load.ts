@@ -102,7 +102,7 @@ export async function checkQueue(world: SwarmWorld): Promise<void> {
     for (const { offset, value } of await readAll(world, { topic: TOPIC, partition })) {
       if (offset >= startOffset) break;
       const name = nameOf(partition, offset);
-      const [text, story] = [decoder.decode(value!), checks.shares.storyOf(name)];
+      const [text, story] = [textOf(value), checks.shares.storyOf(name)];
       checks.shares.noJobLost.ended(name, text, story, letters.get(name) ?? [], ATTEMPTS_MAX);
     }
   }
@@ -112,9 +112,9 @@ function lettersIn(records: readonly RecordView[]): ReadonlyMap<string, readonly
   const letters = new Map<string, Letter[]>();
   for (const { value, headers } of records) {
     const said = (what: keyof typeof DEAD_LETTER_HEADERS): number =>
-      Number(decoder.decode(headers.find(({ key }) => key === DEAD_LETTER_HEADERS[what])!.value!));
+      Number(textOf(headers.find(({ key }) => key === DEAD_LETTER_HEADERS[what])!.value));
     const name = nameOf(said('partition'), said('offset'));
-    const letter = { value: decoder.decode(value ?? undefined), attempts: said('attempts') };
+    const letter = { value: textOf(value), attempts: said('attempts') };
     letters.set(name, [...(letters.get(name) ?? []), letter]);
   }
   return letters;
@@ -141,4 +141,8 @@ async function readAll(
       await pause(world, 50);
     }
   }
+}
+
+function textOf(bytes: Uint8Array | null): string {
+  return decoder.decode(bytes ?? undefined);
 }
