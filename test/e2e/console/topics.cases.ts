@@ -68,7 +68,7 @@ export const cases: ConsoleCases = (rig) => {
       await page.getByRole('tab', { name: 'Partitions' }).click();
       await page.getByText('3 of 3').first().waitFor();
       await page.getByRole('tab', { name: 'Settings' }).click();
-      await page.getByText('this topic').waitFor();
+      await page.getByText('this topic', { exact: true }).waitFor();
       await page.getByText('otherwise 7 d').waitFor();
       await rig().check(page);
     },
