@@ -21,7 +21,9 @@ export async function postLetters(
   { from, records }: { readonly from: TopicPartition; readonly records: Uint8Array },
 ): Promise<void> {
   if (image().topic(name) === undefined && config.errorsDeadletterqueueAutoCreateTopicsEnable) {
-    await broker().createTopic({ name, configs: { [ENABLE]: 'true' } });
+    // With the time of the sender, the topic would refuse the letters of a broker whose clock is ahead.
+    const configs = { [ENABLE]: 'true', 'message.timestamp.type': 'LogAppendTime' };
+    await broker().createTopic({ name, configs });
   }
   const topic = image().topic(name);
   if (topic === undefined) {

@@ -12,6 +12,8 @@ const TOPIC_CONFIGS = [
   { name: 'errors.deadletterqueue.group.enable', value: 'true' },
   // Somebody has to look at them, however long that takes.
   { name: 'retention.ms', value: '-1' },
+  // Otherwise the topic would refuse the letters of a broker whose clock is ahead.
+  { name: 'message.timestamp.type', value: 'LogAppendTime' },
 ];
 
 export async function setUpDeadLetters(context: MemberContext): Promise<void> {

@@ -13,7 +13,11 @@ const SPREAD_MS = 500;
 export async function createQueue(world: SwarmWorld): Promise<void> {
   const broker = world.fleet.broker(1);
   const random = world.simulation.random('swarm/queue');
-  const configs = { 'errors.deadletterqueue.group.enable': 'true', 'retention.ms': '-1' };
+  const configs = {
+    'errors.deadletterqueue.group.enable': 'true',
+    'retention.ms': '-1',
+    'message.timestamp.type': 'LogAppendTime',
+  };
   await broker.createTopic({ name: LETTERS, partitionCount: 1, replicationFactor: 3, configs });
   const changes = {
     'share.delivery.count.limit': String(ATTEMPTS_MAX),
