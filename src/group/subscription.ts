@@ -32,7 +32,7 @@ function read<T>(bytes: Uint8Array, item: (reader: ByteReader) => T): readonly T
 }
 
 /** Grows with what is there, whatever the count claims. */
-function listOf<T>(reader: ByteReader, item: () => T): readonly T[] {
+export function listOf<T>(reader: ByteReader, item: () => T): T[] {
   const items: T[] = [];
   for (let count = reader.int32(); count > 0; count -= 1) items.push(item());
   return items;

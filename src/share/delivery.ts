@@ -14,7 +14,7 @@
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Acknowledgement, AcknowledgeType, RecordState } from './requests.ts';
-import type { Attempts, Silence, StoredDelivery, StoredRange } from './stored-delivery.ts';
+import type { Attempts, StoredDelivery, StoredRange } from './stored-delivery.ts';
 
 /** What the records of one fetch have in common. */
 export interface Lease {
@@ -161,8 +161,8 @@ export class Delivery {
     const steps: [number, Entry, AcknowledgeType, Acknowledgement][] = [];
     for (const one of acknowledgements) {
       const { firstOffset, lastOffset, types } = one;
-      const end = Math.min(lastOffset + 1, this.nextOffset);
-      if (lastOffset >= this.nextOffset) throw notHeld(Math.max(firstOffset, end), undefined);
+      const { nextOffset } = this;
+      if (lastOffset >= nextOffset) throw notHeld(Math.max(firstOffset, nextOffset), undefined);
       for (const offset of this.offsetsIn(one)) {
         const type = types[types.length === 1 ? 0 : offset - firstOffset]!;
         const entry = this.entries.get(offset);
@@ -210,7 +210,7 @@ export class Delivery {
       if (entry.untilMs > nowMs) this.wakeAt(entry, entry.untilMs);
       else if (entry.state === 'delayed') this.move(offset, entry, 'available');
       else {
-        entry.silence = 'lock' satisfies Silence;
+        entry.silence = 'lock';
         this.fail(offset, entry);
       }
     }

@@ -32,6 +32,11 @@ export interface ShareMember {
   readonly memberId: string;
 }
 
+/** No two members have the same, whatever characters their ids have. */
+export function memberKey({ groupId, memberId }: ShareMember): string {
+  return `${groupId.length} ${groupId}${memberId}`;
+}
+
 export interface Problem {
   readonly name: ErrorName;
   readonly message: string;

@@ -97,6 +97,19 @@ describe('records', () => {
       expect(seen(await quick.fetch())).toEqual(['j82#2']);
     }));
 
+  test('that have failed often come in smaller portions, and at their last attempt alone', () =>
+    onShareStage({}, async (queue) => {
+      await queue.add(numbered(8));
+      const member = await queue.join('one');
+      const sizes: number[] = [];
+      for (let attempt = 1; attempt <= 5; attempt += 1) {
+        const jobs = await member.fetch(8);
+        sizes.push(jobs.length);
+        await member.tell('release', jobs);
+      }
+      expect(sizes).toEqual([8, 8, 8, 4, 1]);
+    }));
+
   test('are cut out of a large batch, unless the member takes whole batches', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(1000));

@@ -1,8 +1,9 @@
 // Goal: the coordinator knows the members of a share group, and keeps it apart from consumer groups.
 // Method: whole simulated brokers; every test is one script in virtual time.
 import { expect, test } from 'vitest';
+import type { BrokerError } from '../../src/model/errors.ts';
 import { errorOf } from '../support/group-member.ts';
-import { onShareStage, QUEUE, type Member } from '../support/share-stage.ts';
+import { numbered, onShareStage, QUEUE, type Member } from '../support/share-stage.ts';
 import { A, GROUP, GROUPS } from '../support/transaction-stage.ts';
 
 const partitionsOf = ({ heard }: Member) =>
@@ -96,3 +97,38 @@ test('a cluster whose upgrade is not finalised names the command', () =>
       'cluster upgrade --finalize',
     );
   }));
+
+test('a full coordinator refuses new members, and the others go on with fewer records at a time', () =>
+  onShareStage(
+    {
+      settings: {
+        'peer.frame.max.bytes': 256 * 1024,
+        'message.max.bytes': 64 * 1024,
+        'fetch.max.bytes': 64 * 1024,
+        'frame.max.bytes': 128 * 1024,
+      },
+    },
+    async (queue, { broker }) => {
+      await queue.add(numbered(200));
+      const member = await queue.join('one');
+      const first = await member.fetch(1);
+      const topics = numbered(20).map((name) => name.padEnd(200, 'x'));
+      let refusal: string | undefined;
+      for (let n = 0; n < 100 && refusal === undefined; n += 1) {
+        const join = {
+          kind: 'heartbeat',
+          memberEpoch: 0,
+          clientId: '',
+          clientHost: '',
+          topics,
+        } as const;
+        refusal = await broker.share({ ...join, groupId: QUEUE, memberId: `m${n}` }).then(
+          () => undefined,
+          (error: BrokerError) => error.errorName,
+        );
+      }
+      expect(refusal).toBe('POLICY_VIOLATION');
+      expect(await member.tell('accept', first)).toBeUndefined();
+      expect(await member.fetch(200)).toHaveLength(50);
+    },
+  ));

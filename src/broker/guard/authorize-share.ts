@@ -11,6 +11,7 @@ import type {
   ShareResponse,
   ShareResponseOf,
 } from '../../share/requests.ts';
+import { problemOf } from '../share/share-leader.ts';
 import { refusalIn, refusalOf, topicOf, type Access } from './access.ts';
 import { checkWholeRead } from './authorize-keys.ts';
 
@@ -126,8 +127,4 @@ async function eachAlone<Asked, Outcome>(
     const refusal = refusals[at];
     return refusal === undefined ? outcomes.next().value! : { ...one, error: problemOf(refusal) };
   });
-}
-
-function problemOf({ errorName, message }: BrokerError): Problem {
-  return { name: errorName, message };
 }

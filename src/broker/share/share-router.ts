@@ -10,19 +10,20 @@ import { GROUPS_LEVEL, requireLevel } from '../../metadata/level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
-import type {
-  AcknowledgeRequest,
-  FetchRequest,
-  OffsetsResponse,
-  PartitionOutcome,
-  PartitionProgress,
-  SharedPartition,
-  ShareMember,
-  ShareRequest,
-  ShareRequestKind,
-  ShareRequestOf,
-  ShareResponse,
-  ShareResponseOf,
+import {
+  memberKey,
+  type AcknowledgeRequest,
+  type FetchRequest,
+  type OffsetsResponse,
+  type PartitionOutcome,
+  type PartitionProgress,
+  type SharedPartition,
+  type ShareMember,
+  type ShareRequest,
+  type ShareRequestKind,
+  type ShareRequestOf,
+  type ShareResponse,
+  type ShareResponseOf,
 } from '../../share/requests.ts';
 import { checkFetch, checkHeartbeat, checkMember } from '../../share/validate.ts';
 import type { ShareCallOptions } from '../api.ts';
@@ -94,8 +95,8 @@ export class ShareRouter {
     if (request.kind === 'acknowledge') return this.acknowledge(request, signal, mayForward);
     if (request.kind === 'release') {
       const workers = signal && this.connections.get(signal);
-      const worker = workers?.get(keyOf(request));
-      workers?.delete(keyOf(request));
+      const worker = workers?.get(memberKey(request));
+      workers?.delete(memberKey(request));
       await worker?.end();
       return { kind: 'release' };
     }
@@ -138,7 +139,7 @@ export class ShareRouter {
     mayForward: boolean,
   ): Promise<ShareResponse> {
     checkMember(request);
-    if (signal) this.connections.get(signal)?.get(keyOf(request))?.acknowledges(request);
+    if (signal) this.connections.get(signal)?.get(memberKey(request))?.acknowledges(request);
     if (!mayForward) return this.modules.led.acknowledge(request);
     const partitions = await this.atLeaders(request.partitions, {
       ask: async (leader, some) =>
@@ -200,7 +201,7 @@ export class ShareRouter {
       throw new BrokerError('NETWORK_EXCEPTION', 'The connection of this member has ended.');
     }
     const workers = this.connections.get(signal) ?? this.watch(signal);
-    const known = workers.get(keyOf(member));
+    const known = workers.get(memberKey(member));
     if (known !== undefined) return known;
     if (workers.size >= WORKERS_OF_CONNECTION_MAX) {
       throw new BrokerError(
@@ -213,7 +214,7 @@ export class ShareRouter {
       { broker: this.modules.self, worker: this.workerCount },
       this.modules,
     );
-    workers.set(keyOf(member), worker);
+    workers.set(memberKey(member), worker);
     return worker;
   }
 
@@ -227,10 +228,6 @@ export class ShareRouter {
     signal.addEventListener('abort', end, { once: true });
     return workers;
   }
-}
-
-function keyOf({ groupId, memberId }: ShareMember): string {
-  return `${groupId.length} ${groupId}${memberId}`;
 }
 
 function withoutRepeats(partitions: readonly SharedPartition[]): SharedPartition[] {

@@ -5,7 +5,7 @@
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
-import type { ShareMember } from '../../share/requests.ts';
+import { memberKey, type ShareMember } from '../../share/requests.ts';
 
 export const OPENING_EPOCH = 0;
 export const CLOSING_EPOCH = -1;
@@ -59,7 +59,7 @@ export class ShareSessions {
 
   /** A member that begins again on the same connection keeps its records, as in Kafka: it may still acknowledge them. */
   open(member: ShareMember, gone: AbortSignal): ShareSession {
-    const before = this.entries.get(keyOf(member));
+    const before = this.entries.get(memberKey(member));
     if (before?.gone === gone) {
       this.change(before, [], [...before.partitions.values()]);
       before.nextEpoch = OPENING_EPOCH + 1;
@@ -78,14 +78,14 @@ export class ShareSessions {
       ...{ member, life, gone, signal: life.signal },
       ...{ partitions: new Map(), nextEpoch: OPENING_EPOCH + 1 },
     };
-    this.entries.set(keyOf(member), entry);
+    this.entries.set(memberKey(member), entry);
     this.openedBy(gone).add(entry);
     return entry;
   }
 
   /** Counts a request. The caller ends the session after one with `CLOSING_EPOCH`. */
   next(member: ShareMember, epoch: number): ShareSession {
-    const entry = this.entries.get(keyOf(member));
+    const entry = this.entries.get(memberKey(member));
     if (epoch === OPENING_EPOCH) throw new BrokerError('INVALID_SHARE_SESSION_EPOCH');
     if (entry === undefined) throw new BrokerError('SHARE_SESSION_NOT_FOUND');
     if (epoch === CLOSING_EPOCH) return entry;
@@ -117,9 +117,9 @@ export class ShareSessions {
   }
 
   end(session: ShareSession): void {
-    const entry = this.entries.get(keyOf(session.member));
+    const entry = this.entries.get(memberKey(session.member));
     if (entry !== session) return;
-    this.entries.delete(keyOf(entry.member));
+    this.entries.delete(memberKey(entry.member));
     this.ofConnections.get(entry.gone)?.delete(entry);
     this.partitionCount -= entry.partitions.size;
     entry.life.abort(entry.gone.reason);
@@ -133,8 +133,4 @@ export class ShareSessions {
     gone.addEventListener('abort', () => entries.forEach((entry) => this.end(entry)));
     return entries;
   }
-}
-
-function keyOf({ groupId, memberId }: ShareMember): string {
-  return `${groupId.length} ${groupId}${memberId}`;
 }

@@ -6,7 +6,7 @@ import type { BrokerApi, ShareApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import { decodeShareRequest, encodeShareResponse } from '../../share/codec.ts';
-import type { ShareMember, ShareRequest } from '../../share/requests.ts';
+import { memberKey, type ShareRequest } from '../../share/requests.ts';
 import type { Answer } from './operations.ts';
 
 interface ShareSession {
@@ -50,15 +50,11 @@ export class ShareCalls {
   ): Promise<Answer> {
     if (broker.share === undefined) throw new BrokerError('UNSUPPORTED_VERSION');
     const response = await broker.share(request, { signal: this.session.signal });
-    if (request.kind === 'release') this.holders.delete(keyOf(request));
+    if (request.kind === 'release') this.holders.delete(memberKey(request));
     if (request.kind === 'fetch' && response.kind === 'fetch') {
       const hasRecords = response.partitions.some(({ acquired }) => acquired.length > 0);
-      if (hasRecords) this.holders.add(keyOf(request));
+      if (hasRecords) this.holders.add(memberKey(request));
     }
     return encodeResponse(correlationId, { share: encodeShareResponse(response) });
   }
-}
-
-function keyOf({ groupId, memberId }: ShareMember): string {
-  return `${groupId.length} ${groupId}${memberId}`;
 }

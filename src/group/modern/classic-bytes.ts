@@ -3,6 +3,7 @@ import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { TOPIC_NAME_LENGTH_MAX, type PartitionKey } from '../../model/topic-partition.ts';
 import type { AssignedTopic } from '../requests.ts';
+import { listOf } from '../subscription.ts';
 import { byTopic, keyOf } from './partitions.ts';
 import type { ConsumerSurroundings } from './surroundings.ts';
 
@@ -114,13 +115,6 @@ function partitionsIn(reader: ByteReader): TopicPartitions[] {
 /** Returns its length. */
 function skipUserData(reader: ByteReader): number {
   return reader.remaining === 0 ? 0 : reader.bytes(Math.max(reader.int32(), 0)).length;
-}
-
-/** Grows with what is there, whatever the count claims. */
-function listOf<T>(reader: ByteReader, item: () => T): T[] {
-  const items: T[] = [];
-  for (let count = reader.int32(); count > 0; count -= 1) items.push(item());
-  return items;
 }
 
 function read<T>(bytes: Uint8Array, decode: (reader: ByteReader) => T): T | undefined {
