@@ -66,10 +66,11 @@ function requestToWire(request: ShareRequest): WireRequest {
     case 'delete-offsets':
       return { deleteOffsets: topicsToWire(request.topics) };
     case 'fetch': {
-      const { takesWholeBatches = false, lockMs = null } = request;
+      const { takesWholeBatches = false, lockMs = null, aheadMax = null } = request;
       const subscription = topicsToWire(request.topics);
       const partitions = (request.partitions ?? []).map(partitionToWire);
-      return { fetch: { ...request, takesWholeBatches, lockMs, subscription, partitions } };
+      const wishes = { takesWholeBatches, lockMs, aheadMax };
+      return { fetch: { ...request, ...wishes, subscription, partitions } };
     }
     case 'acknowledge': {
       const partitions = request.partitions.map((one) => ({
@@ -79,7 +80,7 @@ function requestToWire(request: ShareRequest): WireRequest {
       return { acknowledge: { partitions } };
     }
     case 'release':
-      return { release: {} };
+      return { release: { ignoresLastFetch: request.ignoresLastFetch ?? null } };
     default:
       return unreachable(request);
   }
@@ -88,7 +89,7 @@ function requestToWire(request: ShareRequest): WireRequest {
 function requestFromWire(wire: WireRequest): ShareRequest {
   const groupId = wire.groupId ?? '';
   const member = { groupId, memberId: wire.memberId ?? '' };
-  const { heartbeat, offsets, setOffsets, deleteOffsets, fetch, acknowledge } = wire;
+  const { heartbeat, offsets, setOffsets, deleteOffsets, fetch, acknowledge, release } = wire;
   if (heartbeat) {
     return {
       ...{ kind: 'heartbeat', ...member, memberEpoch: heartbeat.memberEpoch ?? 0 },
@@ -116,6 +117,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
         : { partitions: listOf(fetch.partitions, partitionOf) }),
       ...{ recordsMax: fetch.recordsMax ?? 0, takesWholeBatches: fetch.takesWholeBatches ?? false },
       ...{ bytesMax: fetch.bytesMax ?? 0, waitMsMax: fetch.waitMsMax ?? 0 },
+      aheadMax: fetch.aheadMax || undefined,
     };
   }
   if (acknowledge) {
@@ -125,7 +127,8 @@ function requestFromWire(wire: WireRequest): ShareRequest {
     }));
     return { kind: 'acknowledge', ...member, partitions };
   }
-  if (wire.release) return { kind: 'release', ...member };
+  if (release)
+    return { kind: 'release', ...member, ignoresLastFetch: release.ignoresLastFetch || undefined };
   throw new MalformedBytes('a share request has nothing that is known');
 }
 
@@ -233,13 +236,14 @@ function acknowledgementToWire(
   one: Acknowledgement,
 ): flotilla.share.v1.Acknowledgement.$Properties {
   const types = one.types.map((type) => ACKNOWLEDGE_TYPES.indexOf(type));
-  return { ...one, types, afterMs: one.afterMs ?? null, reason: one.reason ?? null };
+  const { afterMs = null, reason = null, isUnstarted = null } = one;
+  return { ...one, types, afterMs, reason, isUnstarted };
 }
 
 function acknowledgementOf(wire: flotilla.share.v1.Acknowledgement.$Properties): Acknowledgement {
   const types = listOf(wire.types, (type) => nameOf(ACKNOWLEDGE_TYPES, type));
   const [afterMs, reason] = [wire.afterMs ?? undefined, wire.reason ?? undefined];
-  return { ...rangeOf(wire), types, afterMs, reason };
+  return { ...rangeOf(wire), types, afterMs, reason, isUnstarted: wire.isUnstarted || undefined };
 }
 
 function sharesToWire(shares: readonly TopicShare[]): WireShare[] {

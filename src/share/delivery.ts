@@ -170,9 +170,10 @@ export class Delivery {
         else if (entry !== undefined || type !== 'gap') throw notHeld(offset, entry);
       }
     }
-    for (const [offset, entry, type, { afterMs = 0, reason }] of steps) {
+    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted }] of steps) {
       if (type === 'renew') this.wakeAt(entry, nowMs + entry.lease!.lockMs);
       else if (type === 'gap') this.finish(offset);
+      else if (type === 'release' && isUnstarted) this.unacquire(offset, entry);
       else if (type === 'accept') {
         this.finish(offset);
         this.ended('accepted');
@@ -193,12 +194,11 @@ export class Delivery {
     }
   }
 
-  /** The member never heard of the records of this fetch, so that was no attempt. The stored state has not counted it. */
+  /** The member never heard of the records of this fetch, so that was no attempt. */
   takeBack(holder: Lease['holder'], serial: number): void {
     for (const [offset, entry] of this.entries) {
-      if (entry.lease?.holder !== holder || entry.lease.serial !== serial) continue;
-      entry.attempts -= 1;
-      this.move(offset, entry, 'available');
+      if (entry.lease?.holder === holder && entry.lease.serial === serial)
+        this.unacquire(offset, entry);
     }
   }
 
@@ -247,6 +247,12 @@ export class Delivery {
         if (offset >= first && offset <= one.lastOffset) yield offset;
       }
     } else for (let offset = first; offset <= one.lastOffset; offset += 1) yield offset;
+  }
+
+  /** The stored state has not counted the attempt, so this needs no write. */
+  private unacquire(offset: number, entry: Entry): void {
+    entry.attempts -= 1;
+    this.move(offset, entry, 'available');
   }
 
   private fail(offset: number, entry: Entry, delayedUntilMs?: number): void {

@@ -6,6 +6,8 @@ import type { Attempts } from './stored-delivery.ts';
 
 export interface PortionLimits {
   readonly recordsMax: number;
+  /** So many more, while all are at their first attempt. */
+  readonly aheadMax?: number | undefined;
   readonly takesWholeBatches: boolean;
   readonly bytesMax: number;
   readonly attemptsMax: number;
@@ -28,7 +30,7 @@ export class Portion {
 
   constructor(limits: PortionLimits) {
     this.limits = limits;
-    this.recordsMax = limits.recordsMax;
+    this.recordsMax = this.sizeFor(0);
   }
 
   get isFull(): boolean {
@@ -37,14 +39,14 @@ export class Portion {
 
   /** Whether a batch that has given a record may give all its others. */
   get finishesBatch(): boolean {
-    return this.limits.takesWholeBatches && this.recordsMax === this.limits.recordsMax;
+    return this.limits.takesWholeBatches && this.recordsMax === this.sizeFor(0);
   }
 
   /** For a record that was delivered before. */
   admits(record: Attempts): boolean {
     const { takesLast, attemptsMax } = this.limits;
     if (!takesLast && isLastOfSuspect(record, attemptsMax)) return false;
-    return this.records < Math.min(this.recordsMax, this.sizeFor(record));
+    return this.records < Math.min(this.recordsMax, this.sizeFor(record.attempts));
   }
 
   /** Bytes count by batches: 0 for a further record of the same one. */
@@ -57,13 +59,15 @@ export class Portion {
     this.records += 1;
     this.bytes += bytes;
     if (record === undefined) return;
-    this.recordsMax = Math.min(this.recordsMax, this.sizeFor(record));
+    this.recordsMax = Math.min(this.recordsMax, this.sizeFor(record.attempts));
     this.isLast = isLastOfSuspect(record, this.limits.attemptsMax);
   }
 
-  private sizeFor({ attempts }: Attempts): number {
-    const { recordsMax, attemptsMax } = this.limits;
-    if (attempts > 0 && attempts + 1 >= attemptsMax) return 1;
+  private sizeFor(attempts: number): number {
+    const { recordsMax, aheadMax = 0, attemptsMax } = this.limits;
+    // A record that is fetched ahead must be able to spare an attempt.
+    if (attempts === 0) return attemptsMax > 1 ? recordsMax + aheadMax : recordsMax;
+    if (attempts + 1 >= attemptsMax) return 1;
     const halvings = attempts - Math.max(2, Math.ceil(attemptsMax / 2)) + 1;
     return halvings > 0 ? Math.max(1, Math.floor(recordsMax / 2 ** halvings)) : recordsMax;
   }

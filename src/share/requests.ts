@@ -192,6 +192,11 @@ export interface FetchRequest extends ShareMember {
   /** Instead, at the door for clients that find the leaders themselves. An error in one of them ends the wait. */
   readonly partitions?: readonly SharedPartition[] | undefined;
   readonly recordsMax: number;
+  /**
+   * So many more, which the member will not start at once. If it dies, they lose an attempt in vain. So an answer has more than
+   * `recordsMax` only if all are at their first attempt. Older brokers give none.
+   */
+  readonly aheadMax?: number | undefined;
   /** May exceed `recordsMax` up to the end of a batch. */
   readonly takesWholeBatches?: boolean | undefined;
   /** The first batch is returned whatever its size. */
@@ -236,6 +241,8 @@ export interface Acknowledgement extends OffsetRange {
   readonly types: readonly AcknowledgeType[];
   /** With `release`: nobody gets the records before this time has passed. */
   readonly afterMs?: number | undefined;
+  /** With `release`: no handler has seen the records, so that was no attempt. Older brokers count it. */
+  readonly isUnstarted?: boolean | undefined;
   /** With `release` or `reject`: for operators, and for the dead letter. */
   readonly reason?: string | undefined;
 }
@@ -263,6 +270,8 @@ export interface AcknowledgeResponse {
 /** Ends the member's fetch, and gives back all that it has acquired over this connection. The end of the connection does so too. */
 export interface ReleaseRequest extends ShareMember {
   readonly kind: 'release';
+  /** The member has not used the answer to its last fetch, and never will. So those records lose no attempt. */
+  readonly ignoresLastFetch?: boolean | undefined;
 }
 
 export type ShareRequest =

@@ -261,7 +261,12 @@ describe('a worker', () => {
     withQueue(async (world) => {
       const { kafka } = world;
       expect(() => kafka.shareConsumer(undefined as never)).toThrow(/not a valid groupId/);
-      for (const wrong of [{ concurrency: 0 }, { retryDelay: 5 }, { deadLetterTopic: true }]) {
+      for (const wrong of [
+        { concurrency: 0 },
+        { fetchAhead: -1 },
+        { retryDelay: 5 },
+        { deadLetterTopic: true },
+      ]) {
         const config = { groupId: 'g', ...wrong } as never;
         expect(() => kafka.shareConsumer(config)).toThrow(Object.keys(wrong)[0]);
       }

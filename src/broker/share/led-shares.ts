@@ -78,7 +78,7 @@ export class LedShares implements ShareLeader {
     const lease = { holder, serial, lockMs: request.lockMs ?? config.recordLockDurationMs };
     const portion = new Portion({
       ...{ recordsMax: request.recordsMax, takesWholeBatches: request.takesWholeBatches ?? false },
-      ...{ attemptsMax: config.deliveryCountLimit, takesLast },
+      ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
     const taker = { stamp: holder.stamp, takesLast };

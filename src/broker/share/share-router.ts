@@ -97,7 +97,7 @@ export class ShareRouter {
       const workers = signal && this.connections.get(signal);
       const worker = workers?.get(memberKey(request));
       workers?.delete(memberKey(request));
-      await worker?.end();
+      await worker?.end(request.ignoresLastFetch);
       return { kind: 'release' };
     }
     if (request.kind === 'heartbeat') checkHeartbeat(request);

@@ -40,6 +40,8 @@ export class Worker {
   /** The record that it holds at its last attempt, and that may kill it. */
   private last:
     (TopicPartition & { readonly offset: number; readonly untilMs: number }) | undefined;
+  /** Where the answer to its latest fetch comes from. */
+  private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
   private hasEnded = false;
 
   constructor(id: WorkerId, modules: WorkerModules) {
@@ -72,6 +74,7 @@ export class Worker {
     const { clock, leadersOf } = this.modules;
     const request = { ...asked, topics: undefined };
     const deadlineMs = clock.monotonic() + request.waitMsMax;
+    this.latest = undefined;
     const errors = new Map<NodeId, readonly FetchedPartition[]>();
     while (!this.hasEnded) {
       const leaders = [...leadersOf(topics)];
@@ -113,9 +116,11 @@ export class Worker {
   }
 
   /** Resolves when the leaders that can be reached have released its records. */
-  async end(): Promise<void> {
+  async end(ignoresLastFetch = false): Promise<void> {
     this.hasEnded = true;
     this.news.call();
+    // Calls keep their order, so these records are back before the others lose an attempt.
+    if (ignoresLastFetch && this.latest) void this.release(this.latest.leader, this.latest.serial);
     await Promise.all(Array.from(this.asked, (leader) => this.release(leader)));
   }
 
@@ -127,6 +132,7 @@ export class Worker {
     this.serial += 1;
     const fetch = this.fetchOf(request);
     this.asked.add(leader);
+    this.latest = { leader, serial: fetch.serial };
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
       const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);

@@ -20,6 +20,7 @@ export interface Verdict {
   readonly type: AcknowledgeType;
   readonly afterMs?: number | undefined;
   readonly reason?: string | undefined;
+  readonly isUnstarted?: boolean;
 }
 
 export interface Entry {
@@ -174,7 +175,7 @@ function rangesOf(entries: readonly Entry[]): Acknowledgement[] {
     if (last?.verdict === verdict && last.lastOffset === offset - 1) last.lastOffset = offset;
     else ranges.push({ firstOffset: offset, lastOffset: offset, verdict });
   }
-  return ranges.map(({ verdict: { type, afterMs, reason }, ...range }) => {
-    return { ...range, types: [type], afterMs, reason };
+  return ranges.map(({ verdict: { type, ...details }, ...range }) => {
+    return { ...range, types: [type], ...details };
   });
 }

@@ -6,6 +6,7 @@ import type { Logger } from '../types/config.ts';
 export interface ShareSettings {
   readonly groupId: string;
   readonly concurrency: number;
+  readonly fetchAhead: number;
   readonly handlerTimeout: number;
   readonly retryDelay: ((attempt: number, error: Error) => number) | undefined;
   readonly deadLetterTopic: string | false | undefined;

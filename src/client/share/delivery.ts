@@ -10,6 +10,7 @@ import type { Verdict } from './acknowledgements.ts';
 import type { ShareContext } from './context.ts';
 
 export const ACCEPT: Verdict = { type: 'accept' };
+const UNSTARTED: Verdict = { type: 'release', isUnstarted: true };
 const FIRST_DELAY_MS = 1000;
 const USUAL_DELAY_MS_MAX = 60_000;
 const LOST = Promise.resolve(false);
@@ -89,6 +90,11 @@ export class Delivery {
     if (verdict) void this.arrival.acknowledge(verdict);
     (this.aborter ??= new AbortController()).abort(why);
     this.onOver?.();
+  }
+
+  /** The application has not seen it, so this is no attempt. */
+  putBack(): void {
+    void this.decide(UNSTARTED);
   }
 
   private retry(options: { afterMs?: number; reason?: string }): Promise<boolean> {

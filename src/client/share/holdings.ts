@@ -30,6 +30,8 @@ export interface Fetched {
 
 export class Holdings {
   readonly connection: FlotillaConnection;
+  /** The answer to the last fetch is still on its way, or came after the stop. The caller of `fetch` keeps this. */
+  ignoresLastFetch = false;
   private readonly context: MemberContext;
   private readonly changed: () => void;
   private readonly acknowledgements: Acknowledgements;
@@ -60,9 +62,12 @@ export class Holdings {
     return this.held.size === 0 && this.unconfirmed === 0;
   }
 
-  async fetch(recordsMax: number): Promise<Fetched> {
+  async fetch(recordsMax: number, aheadMax: number): Promise<Fetched> {
     const { handlerTimeout, platform } = this.context;
-    const { lockMs, partitions } = await this.acquire(Math.min(recordsMax, RECORDS_MAX));
+    const { lockMs, partitions } = await this.acquire(
+      Math.min(recordsMax, RECORDS_MAX),
+      Math.min(aheadMax, RECORDS_MAX),
+    );
     const untilMs = platform.clock.monotonic() + lockMs;
     const deliveries: Delivery[] = [];
     for (const fetched of partitions) await this.receive(fetched, untilMs, deliveries);
@@ -82,16 +87,21 @@ export class Holdings {
     if (this.isClosed) return;
     this.close(why);
     const { cluster, groupId, memberId } = this.context;
-    const request = { kind: 'release', groupId, memberId } as const;
+    const request = {
+      kind: 'release',
+      groupId,
+      memberId,
+      ignoresLastFetch: this.ignoresLastFetch,
+    } as const;
     await cluster
       .send('ShareAcknowledge', this.connection, (broker) => askShare(broker, request))
       .catch(() => this.connection.close());
   }
 
-  private async acquire(recordsMax: number): Promise<FetchResponse> {
+  private async acquire(recordsMax: number, aheadMax: number): Promise<FetchResponse> {
     const { cluster, groupId, memberId, topics, handlerTimeout } = this.context;
     const request = {
-      ...{ kind: 'fetch' as const, groupId, memberId, topics, recordsMax },
+      ...{ kind: 'fetch' as const, groupId, memberId, topics, recordsMax, aheadMax },
       ...{ bytesMax: FETCH_BYTES_MAX, waitMsMax: WAIT_MS_MAX },
       lockMs: Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX),
     };

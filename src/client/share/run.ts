@@ -1,4 +1,4 @@
-/** A worker between its start and its stop: it fetches as many records as the application has room for, and hands them over. */
+/** A worker between its start and its stop: it fetches records when the application has room, and hands them over. */
 import type { Timer } from '../../platform/clock.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSError } from '../errors.ts';
@@ -10,16 +10,20 @@ import { setUpDeadLetters } from './dead-letters.ts';
 import { type Delivery, retryOf } from './delivery.ts';
 import { type Fetched, Holdings } from './holdings.ts';
 import { ShareMembership } from './membership.ts';
+import { Stock } from './stock.ts';
 import type { Taker } from './takers.ts';
 
-/** The records of one fetch share a timer. */
+/** Records that get their places together share a timer. */
 interface Batch {
+  readonly sinceMs: number;
   readonly open: Set<Delivery>;
   readonly timer: Timer;
 }
 
 /** A crash repeats finished records whose acknowledgements are not stored yet. So many, for each place at work, may wait. */
 const UNCONFIRMED_A_PLACE = 8;
+/** And so many for each record that is fetched ahead: one stock is handled while the one before is stored. */
+const UNCONFIRMED_AHEAD = 2;
 /** For the last acknowledgements, and again for the farewell. Orchestrators kill after 30 s. */
 const LAST_WORDS_MS_MAX = 5000;
 
@@ -31,6 +35,10 @@ export class ShareRun {
   private readonly places = new Map<Delivery, Batch>();
   /** Those of them that the application has not seen yet. */
   private readonly waiting: Delivery[] = [];
+  /** Those that have no place yet. */
+  private readonly stock: Stock;
+  /** The time for a handler, as the last fetch said. */
+  private timeoutMs = 0;
   /** Those of the present connection, and of earlier ones that are still open. */
   private readonly all = new Set<Holdings>();
   private current: Holdings | undefined;
@@ -46,6 +54,7 @@ export class ShareRun {
     this.context = context;
     this.taker = taker;
     this.membership = new ShareMembership(context);
+    this.stock = new Stock(context.platform.clock, taker.isEager ? context.fetchAhead : 0);
   }
 
   async start(): Promise<void> {
@@ -90,6 +99,7 @@ export class ShareRun {
     this.unlisten?.();
     this.pause?.cancel();
     this.taker.end();
+    this.stock.putBack();
     this.wake();
     await this.until(() => this.places.size === 0, graceMs);
   }
@@ -98,7 +108,11 @@ export class ShareRun {
   async finish(): Promise<void> {
     const why = new KafkaJSError('The worker stopped before the record was handled.');
     this.current = undefined;
-    for (const delivery of [...this.places.keys()]) this.giveBack(delivery, why);
+    for (const delivery of this.waiting) delivery.putBack();
+    for (const delivery of [...this.places.keys()]) {
+      delivery.abort(why, { type: 'release', reason: why.message });
+      this.vacate(delivery);
+    }
     await this.until(() => [...this.all].every((one) => one.unconfirmed === 0), LAST_WORDS_MS_MAX);
     let hasLeft = false;
     const farewells = [...[...this.all].map((one) => one.release(why)), this.membership.leave()];
@@ -137,21 +151,27 @@ export class ShareRun {
 
   private handOut(): void {
     const { concurrency } = this.context;
+    this.place(this.stock.take(Math.max(concurrency - this.places.size, 0)));
     while (this.waiting.length > 0) {
       const delivery = this.waiting[0]!;
       const isFree = this.places.size - this.waiting.length < concurrency;
       const mayTake = isFree && this.taker.demand > 0;
       if (!delivery.isOver && !mayTake && !this.isStopping) return;
       this.waiting.shift();
-      if (mayTake && !delivery.isOver) this.taker.take(delivery, () => this.vacate(delivery));
-      else this.giveBack(delivery, new KafkaJSError('The worker stopped before it began.'));
+      if (mayTake && !delivery.isOver) this.taker.take(delivery, () => this.ended(delivery));
+      else {
+        delivery.putBack();
+        this.vacate(delivery);
+      }
     }
   }
 
   private fetchIfDue(): void {
     const { current, context } = this;
     if (!current?.isOpen || this.fetchingFor === current || this.pause || this.isStopping) return;
-    if (current.unconfirmed >= UNCONFIRMED_A_PLACE * context.concurrency) return;
+    const unconfirmedMax =
+      UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.stock.wanted;
+    if (current.unconfirmed >= unconfirmedMax) return;
     const demand = this.taker.demand - this.waiting.length;
     const room = Math.min(context.concurrency - this.places.size, demand);
     if (room > 0) void this.fetch(current, room);
@@ -161,13 +181,17 @@ export class ShareRun {
     this.fetchingFor = holdings;
     let failure: Error | undefined;
     try {
-      const fetched = await holdings.fetch(room);
-      this.accept(fetched);
+      holdings.ignoresLastFetch = true;
+      const fetched = await holdings.fetch(room, this.stock.wanted);
+      // After the stop, the release that follows gives them back.
+      if (this.current === undefined) return;
+      this.accept(fetched, room);
       if (fetched.deliveries.length === 0)
         failure = fetched.refusal && toKafkaJSError(fetched.refusal);
     } catch (error) {
       failure = error as Error;
     }
+    holdings.ignoresLastFetch = false;
     if (this.fetchingFor === holdings) this.fetchingFor = undefined;
     if (failure === undefined) this.failures = 0;
     else if (holdings === this.current && !this.isStopping) this.pauseAfter(failure);
@@ -186,14 +210,22 @@ export class ShareRun {
     });
   }
 
-  private accept({ deliveries, timeoutMs }: Fetched): void {
-    // After the stop, the release that follows gives them back.
-    if (deliveries.length === 0 || this.current === undefined) return;
+  private accept({ deliveries, timeoutMs }: Fetched, room: number): void {
+    this.timeoutMs = timeoutMs;
+    this.place(deliveries.slice(0, room));
+    this.stock.add(deliveries.slice(room));
+    if (this.isStopping) this.stock.putBack();
+  }
+
+  private place(deliveries: readonly Delivery[]): void {
+    if (deliveries.length === 0) return;
+    const { timeoutMs } = this;
+    const { clock } = this.context.platform;
     const open = new Set(deliveries);
-    const timer = this.context.platform.clock.setTimer(timeoutMs, () => {
+    const timer = clock.setTimer(timeoutMs, () => {
       for (const delivery of [...open]) this.timeOut(delivery, timeoutMs);
     });
-    const batch = { open, timer };
+    const batch = { open, timer, sinceMs: clock.monotonic() };
     for (const delivery of deliveries) {
       this.places.set(delivery, batch);
       this.waiting.push(delivery);
@@ -211,8 +243,9 @@ export class ShareRun {
     this.vacate(delivery);
   }
 
-  private giveBack(delivery: Delivery, why: Error): void {
-    delivery.abort(why, { type: 'release', reason: why.message });
+  private ended(delivery: Delivery): void {
+    const sinceMs = this.places.get(delivery)?.sinceMs ?? -Infinity;
+    this.stock.jobTook(this.context.platform.clock.monotonic() - sinceMs);
     this.vacate(delivery);
   }
 

@@ -6,6 +6,8 @@ import { ACCEPT, type Delivery } from './delivery.ts';
 export interface Taker {
   /** How many records it would take now. */
   readonly demand: number;
+  /** It takes a record whenever a place is free, so records may be fetched before that. */
+  readonly isEager: boolean;
   /** `ended` says that the application is done with the record. */
   take(delivery: Delivery, ended: () => void): void;
   /** The worker stops. */
@@ -22,8 +24,9 @@ export function handlerTaker(handler: (message: SharedMessage) => unknown): Take
     }
   };
   return {
-    // Also while the worker stops: a record that the last fetch brings would lose an attempt if it went back unhandled.
+    // Also while the worker stops: an older broker counts an attempt for a record that goes back unhandled.
     demand: Infinity,
+    isEager: true,
     take: (delivery, ended) => void handle(delivery).then(ended),
     end: () => undefined,
   };
@@ -32,8 +35,9 @@ export function handlerTaker(handler: (message: SharedMessage) => unknown): Take
 type Step = IteratorResult<SharedMessage, undefined>;
 export const DONE: Step = { done: true, value: undefined };
 
-/** Nothing is fetched before the loop asks: a record that waited here would use up its time, or an attempt at a `break`. */
+/** Nothing is fetched before the loop asks: nobody knows when it will. */
 export class LoopTaker implements Taker {
+  readonly isEager = false;
   private readonly waiting: Deferred<Step>[] = [];
   private hasEnded = false;
 

@@ -6,10 +6,15 @@ export interface ShareConsumerConfig {
   /** The name of the queue's workers. It cannot be that of a consumer group. */
   groupId: string;
   /**
-   * How many records the worker handles at the same time. It fetches no more than that.
+   * How many records the worker handles at the same time.
    * @default 10
    */
   concurrency?: number;
+  /**
+   * How many more records it may hold while its handler is quick. `0`: it fetches only what it can start at once.
+   * @default 100
+   */
+  fetchAhead?: number;
   /**
    * Ms for one attempt. Then the record's `signal` is aborted, and the attempt has failed.
    * @default 300000

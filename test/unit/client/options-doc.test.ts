@@ -23,7 +23,7 @@ it('the defaults in the tables are those of a client without options', () => {
   const { settings } = createConsumerContext(context, {});
   expect(checked('ConsumerConfig', settings)).toContain('sessionTimeout');
   expect(checked('ProducerConfig', producerSettings({}, {}))).toContain('deliveryTimeoutMs');
-  expect(checked('ShareConsumerConfig', shareSettings({ groupId: 'g' }))).toHaveLength(3);
+  expect(checked('ShareConsumerConfig', shareSettings({ groupId: 'g' }))).toHaveLength(4);
   const { connectionTimeoutMs: connectionTimeout, requestTimeoutMs: requestTimeout } = context;
   expect(checked('KafkaConfig', { connectionTimeout, requestTimeout })).toHaveLength(2);
 });
