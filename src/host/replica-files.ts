@@ -1,113 +1,74 @@
-/** The files of all replicas of a broker: opens logs, and removes those of replicas that are gone for good. */
+/** The files of all replicas of a broker: prepares their directories, and removes those of replicas that are gone for good. */
 import { generationOf, replicaOfGeneration } from '../model/replica-generation.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
-import { Producers } from '../partition/producers.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import type { Random } from '../platform/random.ts';
-import { CacheBudget } from '../storage/cache-budget.ts';
 import { DirectoryFormat } from '../storage/directory-format.ts';
-import { FlushScheduler } from '../storage/flush-scheduler.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
-import { JOURNAL, Journal } from '../storage/journal/journal.ts';
-import type { Reserve } from '../storage/reserve.ts';
-import { ReadHandles } from '../storage/read-handles.ts';
-import { encodePartitionIdentity } from '../storage/seal.ts';
-import { SegmentedLog } from '../storage/segmented-log.ts';
 import { BuriedPartitions } from './buried-partitions.ts';
 import type { HostOptions, PartitionSpec } from './host-options.ts';
 import { Leftovers } from './leftovers.ts';
 import { PartitionDirectories, requireLog } from './partition-directory.ts';
+import {
+  ReplicaLogs,
+  type LogPlace,
+  type OpenedLog,
+  type ReplicaLogsModules,
+} from './replica-logs.ts';
 import type { ReplicaMarks } from './replica-marks.ts';
 
-export interface ReplicaFilesModules {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly reserve: Reserve;
+export interface ReplicaFilesModules extends ReplicaLogsModules {
   readonly hardState: HardStateStore;
   readonly marks: ReplicaMarks;
-  /** Called after each sync of a log, with the time that it took. */
-  readonly synced: (seconds: number) => void;
 }
 
 interface SharedFiles {
-  readonly flush: FlushScheduler;
-  readonly journal: Journal;
+  readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
   /** Undefined if an older version can have been at work here, of which it could not know. */
   readonly leftovers: Leftovers | undefined;
 }
 
-export interface OpenedLog {
-  readonly log: SegmentedLog;
-  /** Present if clients write to the log. */
-  readonly producers: Producers | undefined;
-}
-
-/** Bounds the files that all logs together have open for reading; each has one more for writing. */
-const READ_FILES_MAX = 256;
-
 export class ReplicaFiles {
   private readonly options: HostOptions;
   private readonly modules: ReplicaFilesModules;
-  private readonly flush: FlushScheduler;
-  private readonly journal: Journal;
+  private readonly logs: ReplicaLogs;
   private readonly format: DirectoryFormat;
   private readonly directories: PartitionDirectories;
-  private readonly readHandles: ReadHandles;
-  private readonly cacheBudget: CacheBudget;
   private readonly buried: BuriedPartitions;
   private readonly leftovers: Leftovers | undefined;
 
   private constructor(
     options: HostOptions,
     modules: ReplicaFilesModules,
-    { flush, journal, format, leftovers }: SharedFiles,
+    { logs, format, leftovers }: SharedFiles,
   ) {
-    const { disk, hardState, reserve } = modules;
+    const { hardState, reserve } = modules;
     this.options = options;
     this.modules = modules;
-    this.flush = flush;
-    this.journal = journal;
+    this.logs = logs;
     this.format = format;
     this.leftovers = leftovers;
     this.buried = new BuriedPartitions(hardState);
-    this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
     this.directories = new PartitionDirectories(reserve.remedies, options.data);
-    this.readHandles = new ReadHandles(disk, READ_FILES_MAX);
     format.whenExact(() => this.useJournal());
   }
 
   static async open(options: HostOptions, modules: ReplicaFilesModules): Promise<ReplicaFiles> {
-    const { clock, synced, reserve } = modules;
-    const disk = reserve.remedies;
+    const disk = modules.reserve.remedies;
     const format = await DirectoryFormat.open(options.data, { ...modules, disk });
-    const flush = new FlushScheduler(options.flushConcurrency, {
-      clock,
-      observe: (durationMs) => synced(durationMs / 1000),
-    });
-    const journal = await Journal.open({
-      ...modules,
-      disk,
-      flush,
-      directory: `${options.data}/${JOURNAL}`,
-      hasBounds: format.isExact,
-      fileBytes: Math.ceil(options.journalBytes / 2),
-    });
-    format.prepare(() => journal.keepBounds());
+    const home = { directory: options.data, hasBounds: format.isExact };
+    const logs = await ReplicaLogs.open(options, modules, home);
+    format.prepare(() => logs.journal.keepBounds());
     const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
     const leftovers = format.isExact
       ? await Leftovers.open(options.data, { ...modules, hasTakenPart })
       : undefined;
-    return new ReplicaFiles(options, modules, { flush, journal, format, leftovers });
+    return new ReplicaFiles(options, modules, { logs, format, leftovers });
   }
 
   /** No broker of this cluster goes back to a version that does not read the journal. */
   useJournal(): void {
-    if (this.options.journalBytes > 0) this.journal.allow();
+    if (this.options.journalBytes > 0) this.logs.journal.allow();
   }
 
   /** Nor to one that does not read this format of the directory. */
@@ -122,12 +83,11 @@ export class ReplicaFiles {
   /** When all logs are closed. */
   async close(): Promise<void> {
     await this.format.close();
-    await this.journal.close();
+    await this.logs.journal.close();
   }
 
-  /** Called at intervals: what was not written to since the last call is read from the disk again. */
   releaseIdleCaches(): void {
-    this.cacheBudget.releaseIdle();
+    this.logs.releaseIdleCaches();
   }
 
   /** The partition was deleted, or this replica of it left or was replaced: it is not opened again. */
@@ -141,10 +101,15 @@ export class ReplicaFiles {
 
   /** Rejects with LogDamage when the log is damaged or lost. Undefined if a later replica lies here. */
   async open(spec: PartitionSpec, logger: Logger): Promise<OpenedLog | undefined> {
-    const { clock, hardState, marks, reserve } = this.modules;
-    const { producerExpirationMs, limits, guide } = this.options;
+    const place = await this.prepare(spec, logger);
+    return place && this.logs.open(spec, place, { logger, mark: () => this.mark(spec) });
+  }
+
+  /** The first part of `open`. */
+  async prepare(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
+    const { hardState, marks, reserve } = this.modules;
+    const { guide } = this.options;
     const key = partitionKey(spec.id);
-    // Its records say what to delete, so they do not wait while the disk is full.
     const isGuide = guide !== undefined && partitionKey(guide) === key;
     const disk = isGuide ? reserve.remedies : this.modules.disk;
     const generation = this.generationOf(spec);
@@ -165,47 +130,12 @@ export class ReplicaFiles {
     if (mayLackMark && generation === 0) await this.markAgain(spec.id, prepared.generation, logger);
     if (this.isGone(spec)) return undefined;
     if (!isSuccessor && hardState.read(key) !== undefined) await requireLog(disk, directory);
-    // A late read of a log that was deleted may have opened a file of this name anew.
-    await this.readHandles.forgetDirectory(directory);
-    const log = await SegmentedLog.open({
-      disk,
-      clock,
-      directory,
-      id: spec.id,
-      generation,
-      bootstrap: spec.configuration,
-      settings: spec.settings,
-      flush: this.flush,
-      journal: this.journal,
-      readHandles: this.readHandles,
-      ...(isGuide ? {} : { reserve }),
-      cacheBudget: this.cacheBudget,
-      isClosedToOlder: this.format.isExact,
-      logger,
-      tailCacheBytes: limits.tailCacheBytes,
-      hasStateMachine: spec.stateMachine !== undefined,
-    });
-    try {
-      // If an earlier log of this process failed, what it wrote last may be in the journal all the same.
-      await this.journal.member(encodePartitionIdentity(spec.id), generation).cut(log.lastPosition);
-      if (isSuccessor) await marks.set(spec.id, { generation, isHere: true });
-      if (spec.stateMachine !== undefined) return { log, producers: undefined };
-      const producers = await Producers.load(
-        {
-          expirationMs: producerExpirationMs,
-          checkpointEveryBytes: limits.producerCheckpointBytes,
-          abortedMax: limits.abortedTransactionsMax,
-        },
-        { log, clock, logger },
-      );
-      return { log, producers };
-    } catch (error) {
-      // Its files and its place in the journal belong to the log that follows.
-      await log.close().catch((fault: unknown) => {
-        logger.warn('log-not-closed', { directory, reason: String(fault) });
-      });
-      throw error;
-    }
+    return { directory, generation, isGuide, isSuccessor, isClosedToOlder: this.format.isExact };
+  }
+
+  /** A successor has its log. */
+  mark(spec: ReplicaName): Promise<void> {
+    return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
   }
 
   private async markAgain(id: PartitionId, generation = 0, logger: Logger): Promise<void> {
@@ -238,7 +168,7 @@ export class ReplicaFiles {
 
   /** The journal first, or a later log of this partition would go on with what it has. */
   private async deleteLog(topic: string, id: PartitionId): Promise<void> {
-    await this.journal.forget(encodePartitionIdentity(id));
+    await this.logs.forget(id);
     await this.directories.delete(topic, id);
   }
 
@@ -257,7 +187,7 @@ export class ReplicaFiles {
     const { leftovers } = this;
     const { left, spared } = await leftovers.find(isKnown, new Set(names));
     const kept = new Set(spared.map(({ id }) => partitionKey(id)));
-    await this.journal.forgetAllBut(
+    await this.logs.journal.forgetAllBut(
       (id) => isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id),
     );
     return left.map(({ id, topic }) => {

@@ -3,7 +3,7 @@
  * must be safe to repeat, and must write its bytes again each time, because the kernel drops pages whose sync failed.
  */
 import type { Clock } from '../platform/clock.ts';
-import { DiskFault } from '../platform/disk.ts';
+import { DiskFault, type Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 
 const RETRY_MS = 1000;
@@ -25,6 +25,11 @@ export interface RoomForRemedies {
   lends(bytes: number): Promise<boolean>;
   spend<T>(step: () => Promise<T>): Promise<T>;
   giveUp(): Promise<void>;
+}
+
+export interface ReservedRoom extends RoomForRemedies {
+  /** For remedies: what finds no room there is done again in the room of the reserve. */
+  readonly remedies: Disk;
 }
 
 interface RoomModules {

@@ -9,7 +9,7 @@ import type { FlushScheduler } from './flush-scheduler.ts';
 import type { Journal } from './journal/journal.ts';
 import type { LogSettings } from './log.ts';
 import type { ReadHandles } from './read-handles.ts';
-import type { Reserve } from './reserve.ts';
+import type { ReservedRoom } from './room.ts';
 
 export interface SegmentedLogOptions {
   readonly disk: Disk;
@@ -35,7 +35,7 @@ export interface SegmentedLogOptions {
   /** Shared by all logs of a broker. Without it, each write goes to the log's own files. */
   readonly journal?: Journal;
   /** Shared by all logs whose records wait while the disk is full. What frees room uses it. */
-  readonly reserve?: Reserve;
+  readonly reserve?: ReservedRoom;
   /** Shared by all logs of a broker. Without it, the log opens a few of its own. */
   readonly readHandles?: ReadHandles;
 }

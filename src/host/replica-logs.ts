@@ -1,0 +1,167 @@
+/** The logs of one shard, and what they share: the journal, the places for syncs, open files and the cache. */
+import type { PartitionId } from '../model/topic-partition.ts';
+import { Producers } from '../partition/producers.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Disk } from '../platform/disk.ts';
+import type { Logger } from '../platform/logger.ts';
+import type { Random } from '../platform/random.ts';
+import { CacheBudget } from '../storage/cache-budget.ts';
+import { FlushScheduler } from '../storage/flush-scheduler.ts';
+import { JOURNAL, Journal } from '../storage/journal/journal.ts';
+import { ReadHandles } from '../storage/read-handles.ts';
+import type { ReservedRoom } from '../storage/room.ts';
+import { encodePartitionIdentity } from '../storage/seal.ts';
+import { SegmentedLog } from '../storage/segmented-log.ts';
+import type { HostOptions, PartitionSpec } from './host-options.ts';
+
+export interface ReplicaLogsModules {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly reserve: ReservedRoom;
+  /** Called after each sync of a log, with the time that it took. */
+  readonly synced: (seconds: number) => void;
+}
+
+/** Where a journal is. */
+interface JournalHome {
+  readonly directory: string;
+  /** See JournalOptions. */
+  readonly hasBounds: boolean;
+}
+
+/** A directory that is ready for its log. */
+export interface LogPlace {
+  readonly directory: string;
+  readonly generation: number;
+  /** Its records say what to delete, so they do not wait while the disk is full. */
+  readonly isGuide: boolean;
+  /** It takes the place of an earlier replica on this broker. */
+  readonly isSuccessor: boolean;
+  /** See SegmentedLogOptions. */
+  readonly isClosedToOlder: boolean;
+}
+
+export interface OpenedLog {
+  readonly log: SegmentedLog;
+  /** Present if clients write to the log. */
+  readonly producers: Producers | undefined;
+}
+
+/** Bounds the files that all logs together have open for reading; each has one more for writing. */
+const READ_FILES_MAX = 256;
+
+export class ReplicaLogs {
+  readonly journal: Journal;
+  private readonly options: HostOptions;
+  private readonly modules: ReplicaLogsModules;
+  private readonly flush: FlushScheduler;
+  private readonly readHandles: ReadHandles;
+  private readonly cacheBudget: CacheBudget;
+
+  private constructor(
+    options: HostOptions,
+    modules: ReplicaLogsModules,
+    flush: FlushScheduler,
+    journal: Journal,
+  ) {
+    this.options = options;
+    this.modules = modules;
+    this.flush = flush;
+    this.journal = journal;
+    this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
+    this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
+  }
+
+  static async open(
+    options: HostOptions,
+    modules: ReplicaLogsModules,
+    { directory, hasBounds }: JournalHome,
+  ): Promise<ReplicaLogs> {
+    const { clock, synced, reserve } = modules;
+    const flush = new FlushScheduler(options.flushConcurrency, {
+      clock,
+      observe: (durationMs) => synced(durationMs / 1000),
+    });
+    const journal = await Journal.open({
+      ...modules,
+      disk: reserve.remedies,
+      flush,
+      directory: `${directory}/${JOURNAL}`,
+      hasBounds,
+      fileBytes: Math.ceil(options.journalBytes / 2),
+    });
+    return new ReplicaLogs(options, modules, flush, journal);
+  }
+
+  /** Called at intervals: what was not written to since the last call is read from the disk again. */
+  releaseIdleCaches(): void {
+    this.cacheBudget.releaseIdle();
+  }
+
+  /** For a partition whose log is closed and deleted. */
+  forget(id: PartitionId): Promise<void> {
+    return this.journal.forget(encodePartitionIdentity(id));
+  }
+
+  /** Rejects with LogDamage when the log is damaged. `mark` notes that a successor has its log. */
+  async open(
+    spec: PartitionSpec,
+    place: LogPlace,
+    { logger, mark }: { readonly logger: Logger; readonly mark: () => Promise<void> },
+  ): Promise<OpenedLog> {
+    const { producerExpirationMs, limits } = this.options;
+    const { directory, generation } = place;
+    const log = await this.openLog(spec, place, logger);
+    try {
+      // If an earlier log of this process failed, what it wrote last may be in the journal all the same.
+      await this.journal.member(encodePartitionIdentity(spec.id), generation).cut(log.lastPosition);
+      if (place.isSuccessor) await mark();
+      if (spec.stateMachine !== undefined) return { log, producers: undefined };
+      const producers = await Producers.load(
+        {
+          expirationMs: producerExpirationMs,
+          checkpointEveryBytes: limits.producerCheckpointBytes,
+          abortedMax: limits.abortedTransactionsMax,
+        },
+        { log, clock: this.modules.clock, logger },
+      );
+      return { log, producers };
+    } catch (error) {
+      // Its files and its place in the journal belong to the log that follows.
+      await log.close().catch((fault: unknown) => {
+        logger.warn('log-not-closed', { directory, reason: String(fault) });
+      });
+      throw error;
+    }
+  }
+
+  private async openLog(
+    spec: PartitionSpec,
+    { directory, generation, isGuide, isClosedToOlder }: LogPlace,
+    logger: Logger,
+  ): Promise<SegmentedLog> {
+    const { clock, disk, reserve } = this.modules;
+    // A late read of a log that was deleted may have opened a file of this name anew.
+    await this.readHandles.forgetDirectory(directory);
+    return SegmentedLog.open({
+      disk: isGuide ? reserve.remedies : disk,
+      clock,
+      directory,
+      id: spec.id,
+      generation,
+      bootstrap: spec.configuration,
+      settings: spec.settings,
+      flush: this.flush,
+      journal: this.journal,
+      readHandles: this.readHandles,
+      ...(isGuide ? {} : { reserve }),
+      cacheBudget: this.cacheBudget,
+      isClosedToOlder,
+      logger,
+      tailCacheBytes: this.options.limits.tailCacheBytes,
+      hasStateMachine: spec.stateMachine !== undefined,
+    });
+  }
+}

@@ -1,0 +1,362 @@
+/**
+ * The Raft groups of one thread: opens and closes replicas, ticks them, and hands them their messages. The links, the votes
+ * and the data directory belong to the host (host.ts), which is also the first shard.
+ */
+import type { QueueLength } from '../base/queue-length.ts';
+import type { NodeId } from '../model/ids.ts';
+import type { Position } from '../model/position.ts';
+import { generationOf } from '../model/replica-generation.ts';
+import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Logger } from '../platform/logger.ts';
+import type { Random } from '../platform/random.ts';
+import { Backlog } from '../partition/backlog.ts';
+import { Replica, type ReplicaObserver } from '../partition/replica.ts';
+import type { GatheredEntries } from '../partition/gathered-entries.ts';
+import type { ReplicaWatcher } from '../partition/replica-options.ts';
+import { successorOf } from '../partition/successor.ts';
+import type { Votes } from '../storage/hard-state.ts';
+import { LogDamage, type LogSettings } from '../storage/log.ts';
+import { CleanEnds, type Placement } from './clean-ends.ts';
+import { Failures } from './failures.ts';
+import { Heartbeats, type BeatItem } from './heartbeats.ts';
+import { MessageTap } from './message-tap.ts';
+import { EarlyMessages } from './early-messages.ts';
+import type { HostOptions, PartitionSpec } from './host-options.ts';
+import { leadershipOf, type LeadershipTable } from './leadership-table.ts';
+import { deliver } from './deliver.ts';
+import type { PartitionItem, RaftItem } from './peer-item.ts';
+import type { Peers } from './peers.ts';
+import type { ReplicaFiles } from './replica-files.ts';
+import type { OpenedLog } from './replica-logs.ts';
+import { replicaOptions } from './replica-options.ts';
+import { Reopening } from './reopening.ts';
+import type { Ticker } from './ticker.ts';
+
+export interface ShardModules {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly observer: ReplicaObserver & { synced(seconds: number): void };
+  readonly watcher?: ReplicaWatcher<Replica> | undefined;
+}
+
+/** What a shard uses of the links to other brokers. */
+export type ShardLinks = Pick<Peers, 'send' | 'broadcast' | 'isConnected' | 'forward'>;
+
+export type ShardFiles = Pick<ReplicaFiles, 'isGone' | 'open' | 'hasGaps' | 'releaseIdleCaches'>;
+
+/** What other brokers say to replicas. */
+export type ShardItem = Exclude<PartitionItem, { kind: 'leadership' | 'start-mark' }>;
+
+interface ShardParts {
+  readonly hardState: Votes;
+  readonly leadership: LeadershipTable;
+}
+
+/** A broker without metadata waits this many times longer before it campaigns, so that others lead unless only it has all records. */
+const RELUCTANCE = 4;
+/** A log that takes no entries for twice as long keeps none in memory. */
+const CACHE_IDLE_MS = 10_000;
+const CLEAN_ENDS_MS = 5000;
+
+/** Leaderships in one message. The header of a frame has a limit. */
+const ROWS_MAX = 10_000;
+
+export abstract class Shard {
+  readonly leadership: LeadershipTable;
+  abstract readonly peers: ShardLinks;
+  /** The Raft messages that this broker sends, for whoever looks at a partition. */
+  readonly messages: MessageTap;
+  /** Asks other brokers for what a replica here cannot read any more. */
+  gatherElsewhere: (replica: Replica, gathered: GatheredEntries) => Promise<void> = () =>
+    Promise.reject(new Error('nobody is asked yet'));
+  /** Where the replicas of each partition should be, for hosts that have somebody above them who knows. */
+  placement: Placement = { replicasOf: () => [], caughtUp: () => Promise.resolve() };
+  protected readonly options: HostOptions;
+  protected readonly modules: ShardModules;
+  protected abstract readonly files: ShardFiles;
+  protected abstract readonly ticker: Pick<Ticker, 'ticks' | 'wake'>;
+  private readonly hardState: Votes;
+  protected readonly replicas = new Map<PartitionKey, Replica>();
+  readonly failures = new Failures(this.replicas);
+  readonly reopening: Reopening;
+  private readonly early = new EarlyMessages();
+  protected readonly heartbeats: Heartbeats;
+  private readonly cleanEnds: CleanEnds;
+  private readonly backlog: Backlog;
+  private readonly peerListeners = new Set<() => void>();
+  private heartbeatsSoFar = 0;
+
+  protected constructor(options: HostOptions, modules: ShardModules, parts: ShardParts) {
+    this.options = options;
+    this.modules = modules;
+    this.hardState = parts.hardState;
+    this.leadership = parts.leadership;
+    this.reopening = new Reopening({
+      ...modules,
+      hardState: parts.hardState,
+      failures: this.failures,
+      open: (spec, applied) => this.addReplica(spec, applied),
+      close: (failed) => this.closeFailed(failed),
+    });
+    this.messages = new MessageTap(modules.clock, options.self.nodeId, (key) =>
+      this.replicas.get(key)?.rouse(),
+    );
+    this.backlog = new Backlog(options.limits.unsyncedBytesMax);
+    this.heartbeats = new Heartbeats(options, {
+      ticks: () => this.ticker.ticks,
+      wake: () => this.ticker.wake(),
+      replica: (key) => this.replicas.get(key),
+      isWatched: (key) => this.messages.isWatched(key),
+      send: (to, item) => this.sendBeats(to, item),
+      answered: (key, to, term, hasAgreed) => {
+        const message = { kind: 'beat-answer', term, hasAgreed } as const;
+        this.messages.sent(key, to, message, this.peers.isConnected(to));
+      },
+    });
+    this.cleanEnds = new CleanEnds(this.cleanEndsMs, {
+      ...modules,
+      replicas: () => this.replicas.values(),
+      replica: (key) => this.replicas.get(key),
+      placement: () => this.placement,
+      isConnected: (peer) => this.peers.isConnected(peer),
+      send: (to, item) => this.peers.send(to, item),
+    });
+  }
+
+  /** The replica that names the brokers and partitions has failed, so this broker goes on with what it knew then. */
+  abstract get hasLostGuide(): boolean;
+
+  protected abstract sendBeats(to: NodeId, item: BeatItem): void;
+
+  private get cleanEndsMs(): number {
+    return this.options.limits.cleanEndsMs ?? CLEAN_ENDS_MS;
+  }
+
+  /** Calls the listener when a peer connects or disconnects. */
+  onPeerChange(listener: () => void): void {
+    this.peerListeners.add(listener);
+  }
+
+  /** No version that does not know gaps can come to read the logs here. */
+  get hasGaps(): boolean {
+    return this.files.hasGaps;
+  }
+
+  replica(key: PartitionKey): Replica | undefined {
+    return this.replicas.get(key);
+  }
+
+  allReplicas(): Iterable<Replica> {
+    return this.replicas.values();
+  }
+
+  /** The lengths and limits of all queues. */
+  queueLengths(): readonly QueueLength[] {
+    const ofReplicas = [...this.replicas.values()].flatMap((replica) => replica.queueLengths());
+    return [this.early.queueLength, ...ofReplicas];
+  }
+
+  /**
+   * Opens the log, recovers, and takes part. Undefined when the log is damaged (see `failures`), or when the partition was
+   * deleted or this replica left it before.
+   */
+  async addReplica(spec: PartitionSpec, applied?: Position): Promise<Replica | undefined> {
+    const key = partitionKey(spec.id);
+    this.reopening.opening(spec);
+    if (this.files.isGone(spec)) return undefined;
+    const name = `${spec.topic}/${spec.id.partition}`;
+    const generation = generationOf((spec.self ?? this.options.self).directoryId);
+    const sender = { id: spec.id, ...(generation === 0 ? {} : { generation }) };
+    const logger = this.modules.logger.child({ partition: name });
+    const opened = await this.openLog(spec, logger);
+    if (opened === undefined) return undefined;
+    const { log, producers } = opened;
+    const draw = (min: number, max: number): number =>
+      this.modules.random.integer(min, max) * (this.hasLostGuide ? RELUCTANCE : 1);
+    const replica = new Replica(replicaOptions(this.options, { spec, name, draw }), {
+      log,
+      // The guide says what to delete, and on a full disk all else may wait for that.
+      ...(this.isGuide(key) ? {} : { backlog: this.backlog }),
+      logger,
+      hardState: this.hardState,
+      clock: this.modules.clock,
+      observer: this.modules.observer,
+      send: (to, message) => {
+        this.messages.sent(key, to, message, this.peers.isConnected(to));
+        this.peers.send(to, { kind: 'raft', ...sender, message });
+      },
+      sendBeat: (to, term, commitIndex) => {
+        const message = { kind: 'beat', term, commitIndex } as const;
+        this.messages.sent(key, to, message, this.peers.isConnected(to));
+        this.heartbeats.add(to, key, { id: spec.id, term, commitIndex });
+      },
+      gatherElsewhere: (gathered) => this.gatherElsewhere(replica, gathered),
+      logFailed: () => this.reopening.logFailed(replica),
+      applied,
+      leadershipChanged: (changed) => this.leadershipChanged(changed),
+      ...(spec.stateMachine === undefined ? {} : { stateMachine: spec.stateMachine }),
+      ...(producers === undefined ? {} : { producers }),
+      ...(this.modules.watcher === undefined ? {} : { watcher: this.modules.watcher }),
+    });
+    this.replicas.set(key, replica);
+    this.heartbeats.opened(replica);
+    this.failures.forget(key);
+    for (const { from, item } of this.early.take(key)) this.deliver(replica, from, item);
+    spec.opened?.(replica);
+    this.campaignIfPreferred(replica);
+    return replica;
+  }
+
+  configure(key: PartitionKey, settings: LogSettings): void {
+    this.reopening.configured(key, settings);
+    this.replicas.get(key)?.log.configure(settings);
+  }
+
+  private async closeFailed(replica: Replica): Promise<void> {
+    if (this.replicas.get(replica.key) !== replica) return;
+    this.heartbeats.closed(replica);
+    this.replicas.delete(replica.key);
+    await replica.stop();
+  }
+
+  /** Closes a replica whose files will be deleted. */
+  protected async close(id: PartitionId): Promise<void> {
+    const key = partitionKey(id);
+    await this.reopening.giveUp(key);
+    const replica = this.replicas.get(key);
+    if (replica !== undefined) this.heartbeats.closed(replica);
+    this.replicas.delete(key);
+    this.failures.forget(key);
+    await replica?.stop({ isDoomed: true });
+    if (replica !== undefined) this.modules.watcher?.removed?.(replica);
+  }
+
+  /** Hands every leadership to a follower that is caught up. Takes at most `msMax`. */
+  async resign(msMax: number): Promise<void> {
+    let left = 0;
+    for (const replica of this.replicas.values()) {
+      if (!replica.isLeader) continue;
+      const to = successorOf(replica, (peer) => this.peers.isConnected(peer));
+      if (to === undefined) continue;
+      replica.step({ kind: 'transfer-requested', to });
+      left += 1;
+    }
+    if (left === 0) return;
+    const deadline = this.modules.clock.monotonic() + msMax;
+    while (this.modules.clock.monotonic() < deadline && this.leadsAny())
+      await this.pause(this.options.tickMs);
+  }
+
+  protected async stopReplicas(): Promise<void> {
+    await this.reopening.stop();
+    await Promise.all([...this.replicas.values()].map((replica) => replica.stop()));
+  }
+
+  private leadsAny(): boolean {
+    for (const replica of this.replicas.values()) if (replica.isLeader) return true;
+    return false;
+  }
+
+  private pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.modules.clock.setTimer(ms, resolve);
+    });
+  }
+
+  private async openLog(spec: PartitionSpec, logger: Logger): Promise<OpenedLog | undefined> {
+    try {
+      return await this.files.open(spec, logger);
+    } catch (error) {
+      if (!(error instanceof LogDamage)) throw error;
+      this.failures.notOpened(partitionKey(spec.id), { reason: error.message, isLost: true });
+      logger.error('log-damaged', { reason: error.message });
+      return undefined;
+    }
+  }
+
+  private isGuide(key: PartitionKey): boolean {
+    const { guide } = this.options;
+    return guide !== undefined && partitionKey(guide) === key;
+  }
+
+  protected tick(isHeartbeatDue: boolean): void {
+    if (isHeartbeatDue) this.beat();
+    this.backlog.measure(this.heartbeats.awake);
+    this.heartbeats.tick(isHeartbeatDue);
+  }
+
+  protected beat(): void {
+    const { tickMs, heartbeatTicks } = this.options;
+    this.heartbeatsSoFar += 1;
+    const isTime = (everyMs: number): boolean =>
+      this.heartbeatsSoFar % Math.ceil(everyMs / (tickMs * heartbeatTicks)) === 0;
+    if (isTime(CACHE_IDLE_MS)) this.files.releaseIdleCaches();
+    if (isTime(this.cleanEndsMs)) this.cleanEnds.tick();
+  }
+
+  protected received(from: NodeId, item: ShardItem): void {
+    if (item.kind === 'clean-end-question') return this.cleanEnds.asked(from, item);
+    if (item.kind === 'clean-end-answer') return this.cleanEnds.answered(from, item);
+    if (item.kind !== 'raft') return this.heartbeats.received(from, item);
+    const key = partitionKey(item.id);
+    const replica = this.replicas.get(key);
+    if (replica === undefined) this.early.hold(key, { from, item });
+    else this.deliver(replica, from, item);
+  }
+
+  private deliver(replica: Replica, from: NodeId, item: RaftItem): void {
+    this.modules.watcher?.received?.(replica, from, item.message);
+    deliver(replica, from, item);
+  }
+
+  protected peerOpened(peer: NodeId): void {
+    this.cleanEnds.connected(peer);
+    const rows = [...this.replicas.values()]
+      .filter((replica) => replica.isLeader)
+      .map(leadershipOf);
+    for (let at = 0; at < rows.length; at += ROWS_MAX)
+      this.peers.send(peer, { kind: 'leadership', rows: rows.slice(at, at + ROWS_MAX) });
+    for (const replica of this.replicas.values()) this.campaignIfPreferred(replica);
+    for (const listener of this.peerListeners) listener();
+  }
+
+  /**
+   * The first replica of a partition without a known leader campaigns as soon as it can reach a majority, so that a new
+   * topic and a cluster that starts need not wait for an election time-out. PreVote keeps this from disturbing a
+   * leader that only this broker has not heard yet.
+   */
+  private campaignIfPreferred(replica: Replica): void {
+    const { raft } = replica;
+    const { voters } = raft.configuration;
+    if (this.hasLostGuide) return;
+    if (voters[0]?.nodeId !== this.options.self.nodeId) return;
+    if (raft.leader !== undefined || raft.role !== 'follower') return;
+    const reachable = voters.filter((voter) => this.peers.isConnected(voter.nodeId)).length;
+    if (reachable * 2 > voters.length) replica.step({ kind: 'campaign-requested' });
+  }
+
+  protected peerClosed(peer: NodeId): void {
+    for (const row of this.leadership.all()) {
+      if (row.leader === peer) this.leadership.disown(partitionKey(row.id), peer);
+    }
+    for (const replica of this.replicas.values()) replica.step({ kind: 'peer-disconnected', peer });
+    this.heartbeats.disconnected(peer);
+    this.cleanEnds.disconnected(peer);
+    for (const listener of this.peerListeners) listener();
+  }
+
+  private leadershipChanged(replica: Replica): void {
+    if (this.replicas.get(replica.key) !== replica) return;
+    if (replica.role === 'failed') this.modules.watcher?.failed?.(replica);
+    const row = leadershipOf(replica);
+    this.leadership.learn(row);
+    if (!replica.isLeader) {
+      // The leader stepped down and there is no successor yet.
+      if (row.leader === undefined) this.leadership.disown(replica.key, this.options.self.nodeId);
+      return;
+    }
+    this.peers.broadcast({ kind: 'leadership', rows: [row] });
+  }
+}
