@@ -1,6 +1,6 @@
 // Goal: with groupProtocol 'consumer', only partitions that move stop, and nothing is skipped or taken back. Method: simulated
 // brokers, and the client as applications have it.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { PartitionAssigners } from '../../src/client/consumer/assigners.ts';
 import { deferred } from '../../src/client/deferred.ts';
 import type { Consumer, ConsumerConfig, ConsumerRunConfig } from '../../src/client/types.ts';
@@ -327,3 +327,37 @@ it('refuses a protocol that there is not', () =>
     const config = { groupId: GROUP, groupProtocol: 'modern' as never };
     expect(() => cluster.kafka().consumer(config)).toThrow(/'consumer' or 'classic'/);
   }));
+
+// docs/client.md gives these as the reasons why the classic protocol is the default.
+describe.each([
+  ['classic', true],
+  ['consumer', false],
+] as const)('a group that began with the protocol %s', (groupProtocol, isClassic) => {
+  it(`${isClassic ? 'follows' : 'misses'} the first seek of a classic member that joins it`, () =>
+    inCluster(async (cluster) => {
+      await send(cluster);
+      await new Member(cluster, { groupProtocol }).run();
+      await cluster.sleep('2s');
+      let again = 0;
+      const late = new Member(cluster, { groupProtocol: 'classic' });
+      await late.run({ eachMessage: async () => void (again += 1) });
+      const atStart = late.partitions.length;
+      for (const partition of ALL) late.consumer.seek({ topic: TOPIC, partition, offset: '0' });
+      await cluster.sleep('10s');
+      expect([atStart, again, late.partitions.length]).toEqual(isClassic ? [2, 2, 2] : [0, 0, 2]);
+    }));
+
+  it(`${isClassic ? 'has a' : 'has no'} leader, also among its classic members`, () =>
+    inCluster(async (cluster) => {
+      const leaders = new Map<Member, boolean>();
+      for (const protocol of [groupProtocol, 'classic'] as const) {
+        const member = new Member(cluster, { groupProtocol: protocol });
+        member.consumer.on('consumer.group_join', ({ payload }) =>
+          leaders.set(member, payload.isLeader),
+        );
+        await member.run();
+      }
+      await cluster.sleep('10s');
+      expect([...leaders.values()]).toEqual([isClassic, false]);
+    }));
+});

@@ -1,9 +1,9 @@
 // `concurrency`: records at work side by side, those of one key in order, and no commit passes an unfinished one.
 // Method: whole consumers in virtual time.
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { deferred } from '../../../../src/client/deferred.ts';
 import type { ConsumerRunConfig, EachMessagePayload } from '../../../../src/client/types.ts';
-import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -32,7 +32,7 @@ function slowly(held: Record<string, Promise<void>> = {}) {
   return { seen, begun, eachMessage };
 }
 
-describe('records side by side', () => {
+describeInBoth('records side by side', (classicOnly) => {
   it('take as long as the longest key, and each key is in order', async () => {
     await worldWith(['a', 'b', 'a', 'c', null, null, 'b', 'a']);
     const { seen, eachMessage } = slowly();
@@ -65,25 +65,28 @@ describe('records side by side', () => {
     expect(mostAtWork).toBe(1);
   });
 
-  it('wait for no slow key, and a consumer that takes over handles only what was not finished', async () => {
-    const held = deferred<void>();
-    await worldWith(['a', 'b', 'slow', 'c', 'slow', 'b']);
-    const first = slowly({ slow: held.promise });
-    const one = await world.running(
-      { eachMessage: first.eachMessage, concurrency: 50 },
-      { groupId: GROUP, rebalanceTimeout: 4000 },
-    );
-    world.broker.produceKeys('t', ['d', 'slow', 'e']);
-    await world.until(() => first.seen.length === 6);
-    await world.until(() => committed() === 2);
-    // Its handler never ends, as if its process hung.
-    const second = slowly();
-    await world.running({ eachMessage: second.eachMessage, concurrency: 50 });
-    void one.disconnect();
-    await world.until(() => committed() === 9);
-    expect(second.seen).toEqual(['slow2', 'slow4', 'slow7']);
-    held.resolve();
-  });
+  classicOnly(
+    'wait for no slow key, and a consumer that takes over handles only what was not finished',
+    async () => {
+      const held = deferred<void>();
+      await worldWith(['a', 'b', 'slow', 'c', 'slow', 'b']);
+      const first = slowly({ slow: held.promise });
+      const one = await world.running(
+        { eachMessage: first.eachMessage, concurrency: 50 },
+        { groupId: GROUP, rebalanceTimeout: 4000 },
+      );
+      world.broker.produceKeys('t', ['d', 'slow', 'e']);
+      await world.until(() => first.seen.length === 6);
+      await world.until(() => committed() === 2);
+      // Its handler never ends, as if its process hung.
+      const second = slowly();
+      await world.running({ eachMessage: second.eachMessage, concurrency: 50 });
+      void one.disconnect();
+      await world.until(() => committed() === 9);
+      expect(second.seen).toEqual(['slow2', 'slow4', 'slow7']);
+      held.resolve();
+    },
+  );
 
   it('whose handler outlasts a rebalance keep their key waiting, and are not repeated', async () => {
     const held = deferred<void>();
@@ -108,21 +111,24 @@ describe('records side by side', () => {
     expect(begun).toEqual(['slow0', 'a1', 'a3', 'slow2']);
   });
 
-  it('come again after a seek, also when a handler from before the rebalance finished them', async () => {
-    const held = deferred<void>();
-    await worldWith(['slow', 'a']);
-    const { seen, eachMessage } = slowly({ slow: held.promise });
-    const config = { groupId: GROUP, rebalanceTimeout: 4000 };
-    const consumer = await world.running({ eachMessage, concurrency: 10 }, config);
-    await world.until(() => seen.length === 1);
-    // The partition is back, and its records are still on their way.
-    consumer.on('consumer.group_join', () => held.resolve());
-    await world.running({ eachMessage, concurrency: 10 }, config);
-    await world.until(() => committed() === 2);
-    consumer.seek({ topic: 't', partition: 0, offset: '0' });
-    await world.until(() => seen.length === 4);
-    expect(seen.slice(2).sort()).toEqual(['a1', 'slow0']);
-  });
+  classicOnly(
+    'come again after a seek, also when a handler from before the rebalance finished them',
+    async () => {
+      const held = deferred<void>();
+      await worldWith(['slow', 'a']);
+      const { seen, eachMessage } = slowly({ slow: held.promise });
+      const config = { groupId: GROUP, rebalanceTimeout: 4000 };
+      const consumer = await world.running({ eachMessage, concurrency: 10 }, config);
+      await world.until(() => seen.length === 1);
+      // The partition is back, and its records are still on their way.
+      consumer.on('consumer.group_join', () => held.resolve());
+      await world.running({ eachMessage, concurrency: 10 }, config);
+      await world.until(() => committed() === 2);
+      consumer.seek({ topic: 't', partition: 0, offset: '0' });
+      await world.until(() => seen.length === 4);
+      expect(seen.slice(2).sort()).toEqual(['a1', 'slow0']);
+    },
+  );
 
   it('are committed again after retention was faster and reading went on at the end', async () => {
     await worldWith(['a']);

@@ -2,7 +2,7 @@
 // in virtual time, as in consumer.test.ts.
 import { afterEach, describe, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
-import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -23,7 +23,7 @@ function collecting(seen: string[]) {
   };
 }
 
-describe('what an application may do to a running consumer', () => {
+describeInBoth('what an application may do to a running consumer', (classicOnly) => {
   it('seeks, back and forth, at once and during a batch', async () => {
     await worldWith(4);
     const seen: string[] = [];
@@ -54,7 +54,7 @@ describe('what an application may do to a running consumer', () => {
     // The group begins anew between two heartbeats.
     const joined = eventsOf(consumer, 'consumer.group_join');
     world.broker.addTopic('t', 2);
-    await world.until(() => joined.length > 0);
+    if (world.isClassic) await world.until(() => joined.length > 0);
     await world.sim.run(consumer.disconnect());
     expect([...world.timers]).toEqual([]);
   });
@@ -219,13 +219,13 @@ describe('what an application may do to a running consumer', () => {
     expect(described).toMatchObject({
       groupId: GROUP,
       state: 'Stable',
-      protocol: 'RoundRobinAssigner',
+      protocol: world.isClassic ? 'RoundRobinAssigner' : 'uniform',
       protocolType: 'consumer',
       members: [{ clientId: 'client-0' }],
     });
   });
 
-  it('emits what kafkajs emits', async () => {
+  classicOnly('emits what kafkajs emits', async () => {
     await worldWith(1);
     const consumer = world.consumer();
     const types: string[] = [];
@@ -254,7 +254,7 @@ describe('what an application may do to a running consumer', () => {
   });
 });
 
-describe('topics that change', () => {
+describeInBoth('topics that change', () => {
   it('reads new partitions, and new topics that match', async () => {
     await worldWith(1);
     const seen: string[] = [];

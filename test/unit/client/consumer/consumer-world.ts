@@ -1,4 +1,5 @@
 /** Whole consumers in virtual time: the real client, a simulated network, the real door, and a broker in memory behind it. */
+import { afterAll, beforeAll, describe, it } from 'vitest';
 import type { ClientContext } from '../../../../src/client/context.ts';
 import { createConsumer } from '../../../../src/client/consumer/index.ts';
 import { createLogger } from '../../../../src/client/logger.ts';
@@ -24,9 +25,27 @@ import { MemoryBroker } from './memory-broker.ts';
 const PORT = 9092;
 export const GROUP = 'g';
 
+/** Of the consumers that name none. */
+let usualProtocol: ConsumerConfig['groupProtocol'];
+
+/** Runs the tests once with each protocol of groups. `classicOnly` is `it` for a test of what only the classic one does. */
+export function describeInBoth(
+  title: string,
+  tests: (classicOnly: (title: string, test: () => Promise<void>) => void) => void,
+): void {
+  describe.each(['classic', 'consumer'] as const)(`${title} (%s protocol)`, (protocol) => {
+    beforeAll(() => void (usualProtocol = protocol));
+    afterAll(() => void (usualProtocol = undefined));
+    tests((name, test) => void (protocol === 'classic' && it(name, test)));
+  });
+}
+
 export class ConsumerWorld {
   readonly sim = new Simulation({ seed: 1, settle });
   readonly broker = new MemoryBroker(this.sim.clock('broker'));
+  readonly isClassic = usualProtocol !== 'consumer';
+  /** The request with which a consumer joins. */
+  readonly joinKind = this.isClassic ? 'join' : 'consumer-heartbeat';
   readonly logs: string[] = [];
   /** Of the consumers, still to fire. */
   readonly timers = new Set<object>();
@@ -52,7 +71,11 @@ export class ConsumerWorld {
   consumer(config: ConsumerConfig = { groupId: GROUP }): Consumer {
     const name = `client-${this.consumersMade}`;
     this.consumersMade += 1;
-    const consumer = createConsumer(this.context(name), { heartbeatInterval: 1000, ...config });
+    const usual = {
+      heartbeatInterval: 1000,
+      ...(usualProtocol && { groupProtocol: usualProtocol }),
+    };
+    const consumer = createConsumer(this.context(name), { ...usual, ...config });
     this.consumers.set(consumer, name);
     return consumer;
   }

@@ -1,10 +1,10 @@
 // Whole consumers, in virtual time. Method: the real client over the real door to a broker in memory with the real group
 // coordinator, whose answers to groups a test may change on their way.
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -25,7 +25,7 @@ function collecting(seen: string[]) {
   };
 }
 
-describe('a consumer of a group', () => {
+describeInBoth('a consumer of a group', (classicOnly) => {
   it('reads from the beginning, commits, and another goes on there', async () => {
     await worldWith(3);
     const seen: string[] = [];
@@ -111,12 +111,13 @@ describe('a consumer of a group', () => {
     const joins = eventsOf(one, 'consumer.group_join');
     const two = await world.running({ eachMessage: collecting(second) });
     await world.until(() => joins.length === 1);
-    expect(joins[0]!.memberAssignment).toEqual({ t: [0, 2] });
+    const [kept, moved] = world.isClassic ? [2, 1] : [1, 2];
+    expect(joins[0]!.memberAssignment).toEqual({ t: [0, kept] });
     for (let partition = 0; partition < 4; partition += 1) world.broker.produce('t', 1, partition);
     await world.until(() => first.length + second.length === 12);
     expect([first.slice(8).sort(), second.sort()]).toEqual([
-      ['0:2', '2:2'],
-      ['1:2', '3:2'],
+      ['0:2', `${kept}:2`],
+      [`${moved}:2`, '3:2'],
     ]);
     await world.sim.run(two.disconnect());
     await world.until(() => joins.length === 2);
@@ -125,7 +126,7 @@ describe('a consumer of a group', () => {
     expect(first.at(-1)).toBe('3:3');
   });
 
-  it('finishes what is in its hands before the partition goes to another', async () => {
+  classicOnly('finishes what is in its hands before the partition goes to another', async () => {
     await worldWith(2, 2);
     const gate = deferred<void>();
     const log: string[] = [];
@@ -155,59 +156,64 @@ describe('a consumer of a group', () => {
     expect(log.filter((line) => line.endsWith('0:0'))).toHaveLength(2);
   });
 
-  it('gives up on a handler that outlasts the rebalance, and never runs two of one partition at once', async () => {
-    await worldWith(2);
-    let atWork = 0;
-    let mostAtWork = 0;
-    const begun: string[] = [];
-    const gate = deferred<void>();
-    const consumer = await world.running(
-      {
-        eachMessage: async ({ message }) => {
-          atWork += 1;
-          mostAtWork = Math.max(mostAtWork, atWork);
-          begun.push(textOf(message));
-          if (begun.length === 1) await gate.promise;
-          atWork -= 1;
-        },
-      },
-      { groupId: GROUP, rebalanceTimeout: 6000 },
-    );
-    await world.until(() => begun.length === 1);
-    const joins = eventsOf(consumer, 'consumer.group_join');
-    // Somebody who joins and goes again makes two rebalances.
-    const other = world.consumer();
-    await world.sim.run(other.connect());
-    await world.sim.run(other.subscribe({ topics: ['t'] }));
-    void other.run({ eachMessage: async () => undefined });
-    await world.until(() => joins.length === 1);
-    await world.sim.run(other.disconnect());
-    await world.until(() => joins.at(-1)?.memberAssignment['t']?.length === 1);
-    await world.sim.runFor(5000);
-    expect(begun).toEqual(['0']);
-    gate.resolve();
-    await world.until(() => begun.length === 3);
-    expect([begun, mostAtWork]).toEqual([['0', '0', '1'], 1]);
-  });
-
-  it.each(['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID'] as const)(
-    'commits nothing after %s, joins again, and reads from what was committed',
-    async (name) => {
+  classicOnly(
+    'gives up on a handler that outlasts the rebalance, and never runs two of one partition at once',
+    async () => {
       await worldWith(2);
+      let atWork = 0;
+      let mostAtWork = 0;
+      const begun: string[] = [];
+      const gate = deferred<void>();
+      const consumer = await world.running(
+        {
+          eachMessage: async ({ message }) => {
+            atWork += 1;
+            mostAtWork = Math.max(mostAtWork, atWork);
+            begun.push(textOf(message));
+            if (begun.length === 1) await gate.promise;
+            atWork -= 1;
+          },
+        },
+        { groupId: GROUP, rebalanceTimeout: 6000 },
+      );
+      await world.until(() => begun.length === 1);
+      const joins = eventsOf(consumer, 'consumer.group_join');
+      // Somebody who joins and goes again makes two rebalances.
+      const other = world.consumer();
+      await world.sim.run(other.connect());
+      await world.sim.run(other.subscribe({ topics: ['t'] }));
+      void other.run({ eachMessage: async () => undefined });
+      await world.until(() => joins.length === 1);
+      await world.sim.run(other.disconnect());
+      await world.until(() => joins.at(-1)?.memberAssignment['t']?.length === 1);
+      await world.sim.runFor(5000);
+      expect(begun).toEqual(['0']);
+      gate.resolve();
+      await world.until(() => begun.length === 3);
+      expect([begun, mostAtWork]).toEqual([['0', '0', '1'], 1]);
+    },
+  );
+
+  it.each(['an old generation', 'an unknown member'])(
+    'commits nothing as %s, joins again, and reads from what was committed',
+    async (fault) => {
+      await worldWith(2);
+      const old = world.isClassic ? 'ILLEGAL_GENERATION' : 'FENCED_MEMBER_EPOCH';
+      const name = fault === 'an old generation' ? old : 'UNKNOWN_MEMBER_ID';
       const seen: string[] = [];
       const consumer = await world.running({ eachMessage: collecting(seen) });
       await world.until(() => world.broker.committed(GROUP, 't') === 2);
       const joins = eventsOf(consumer, 'consumer.group_join');
       let refused = 0;
       world.broker.intercept = ({ kind }) => {
-        if (kind !== 'heartbeat' || refused > 0) return;
+        if (!kind.endsWith('heartbeat') || refused > 0) return;
         refused += 1;
         world.broker.requests.length = 0;
         world.broker.produce('t', 1);
         throw new BrokerError(name);
       };
       await world.until(() => joins.length === 1);
-      const upToJoin = world.broker.requests.findIndex(({ kind }) => kind === 'join');
+      const upToJoin = world.broker.requests.findIndex(({ kind }) => kind === world.joinKind);
       const before = world.broker.requests.slice(0, upToJoin).map(({ kind }) => kind);
       expect(before).not.toContain('commit-offsets');
       await world.until(() => world.broker.committed(GROUP, 't') === 3);
@@ -215,7 +221,7 @@ describe('a consumer of a group', () => {
     },
   );
 
-  it('joins again when a commit finds that its generation is over', async () => {
+  classicOnly('joins again when a commit finds that its generation is over', async () => {
     await worldWith(1);
     const seen: string[] = [];
     let refused = 0;
@@ -250,28 +256,31 @@ describe('a consumer of a group', () => {
     expect([seen, rebalances]).toEqual([['0:0', '0:1'], []]);
   });
 
-  it('starts again when it ran out of retries, also if its last one found that the generation is over', async () => {
-    await worldWith(1);
-    const seen: string[] = [];
-    const consumer = await world.running({ eachMessage: collecting(seen) });
-    const crashes = eventsOf(consumer, 'consumer.crash');
-    await world.until(() => world.broker.committed(GROUP, 't') === 1);
-    let joins = 0;
-    world.broker.intercept = ({ kind }) => {
-      if (kind === 'heartbeat' && joins === 0) throw new BrokerError('UNKNOWN_MEMBER_ID');
-      if (kind !== 'join' || joins === 4) return;
-      joins += 1;
-      throw new BrokerError(joins < 4 ? 'COORDINATOR_NOT_AVAILABLE' : 'UNKNOWN_MEMBER_ID');
-    };
-    await world.until(() => crashes.length === 1);
-    expect(crashes).toMatchObject([
-      { restart: true, error: { name: 'KafkaJSNumberOfRetriesExceeded', retryCount: 3 } },
-    ]);
-    world.broker.produce('t', 1);
-    await world.until(() => world.broker.committed(GROUP, 't') === 2);
-  });
+  classicOnly(
+    'starts again when it ran out of retries, also if its last one found that the generation is over',
+    async () => {
+      await worldWith(1);
+      const seen: string[] = [];
+      const consumer = await world.running({ eachMessage: collecting(seen) });
+      const crashes = eventsOf(consumer, 'consumer.crash');
+      await world.until(() => world.broker.committed(GROUP, 't') === 1);
+      let joins = 0;
+      world.broker.intercept = ({ kind }) => {
+        if (kind === 'heartbeat' && joins === 0) throw new BrokerError('UNKNOWN_MEMBER_ID');
+        if (kind !== 'join' || joins === 4) return;
+        joins += 1;
+        throw new BrokerError(joins < 4 ? 'COORDINATOR_NOT_AVAILABLE' : 'UNKNOWN_MEMBER_ID');
+      };
+      await world.until(() => crashes.length === 1);
+      expect(crashes).toMatchObject([
+        { restart: true, error: { name: 'KafkaJSNumberOfRetriesExceeded', retryCount: 3 } },
+      ]);
+      world.broker.produce('t', 1);
+      await world.until(() => world.broker.committed(GROUP, 't') === 2);
+    },
+  );
 
-  it('crashes for good when another takes its instance id', async () => {
+  classicOnly('crashes for good when another takes its instance id', async () => {
     await worldWith(0);
     const config = { groupId: GROUP, groupInstanceId: 'i' };
     const one = await world.running({ eachMessage: async () => undefined }, config);
@@ -300,7 +309,7 @@ describe('a consumer of a group', () => {
   });
 });
 
-describe('the handler of a consumer', () => {
+describeInBoth('the handler of a consumer', () => {
   it('is called again after a failure, from the record that failed', async () => {
     await worldWith(3);
     const seen: string[] = [];
@@ -365,7 +374,10 @@ describe('the handler of a consumer', () => {
     await world.sim.run(consumer.stop());
     world.broker.produce('t', 1);
     await world.sim.runFor(10_000);
-    expect([seen, world.broker.count('leave')]).toEqual([['0:0'], 2]);
+    const leaves = world.broker.requests.filter(
+      (one) => one.kind === 'leave' || (one.kind === 'consumer-heartbeat' && one.memberEpoch < 0),
+    );
+    expect([seen, leaves.length]).toEqual([['0:0'], 2]);
   });
 
   it('gets batches, and resolves as much of them as it wants', async () => {

@@ -1,10 +1,10 @@
 // Through rebalances, stops and restarts a consumer loses, skips and takes back nothing, and does not wait without end.
 // Method: whole consumers in virtual time.
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import type { EachBatchPayload, EachMessagePayload } from '../../../../src/client/types.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { ConsumerWorld, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, GROUP, textOf } from './consumer-world.ts';
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -24,7 +24,7 @@ function collecting(seen: string[]) {
   };
 }
 
-describe('a consumer', () => {
+describeInBoth('a consumer', (classicOnly) => {
   it('that wants the new protocol uses the classic one until the cluster has it', async () => {
     await worldWith(2);
     world.broker.intercept = ({ kind }) => {
@@ -52,23 +52,20 @@ describe('a consumer', () => {
     await world.until(() => seen.length === 2);
   });
 
-  it.each(['classic', 'consumer'] as const)(
-    'reads a topic that a pattern matches and that came just before it joined (%s)',
-    async (groupProtocol) => {
-      await worldWith(1);
-      const seen: string[] = [];
-      const consumer = world.consumer({ groupId: GROUP, groupProtocol });
-      await world.sim.run(consumer.connect());
-      await world.sim.run(consumer.subscribe({ topics: [/^t/], fromBeginning: true }));
-      world.broker.addTopic('t2', 1);
-      world.broker.produce('t2', 1);
-      await world.sim.run(consumer.run({ eachMessage: collecting(seen) }));
-      await world.until(() => seen.length === 2);
-      expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
-    },
-  );
+  it('reads a topic that a pattern matches and that came just before it joined', async () => {
+    await worldWith(1);
+    const seen: string[] = [];
+    const consumer = world.consumer();
+    await world.sim.run(consumer.connect());
+    await world.sim.run(consumer.subscribe({ topics: [/^t/], fromBeginning: true }));
+    world.broker.addTopic('t2', 1);
+    world.broker.produce('t2', 1);
+    await world.sim.run(consumer.run({ eachMessage: collecting(seen) }));
+    await world.until(() => seen.length === 2);
+    expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
+  });
 
-  it('reads a topic that it found while the group rebalanced', async () => {
+  classicOnly('reads a topic that it found while the group rebalanced', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const syncs = deferred<void>();
@@ -87,78 +84,87 @@ describe('a consumer', () => {
     expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
   });
 
-  it('that begins at the end skips nothing of what comes while its group rebalances', async () => {
-    await worldWith(3);
-    const seen: string[] = [];
-    const first = world.consumer();
-    await world.sim.run(first.connect());
-    await world.sim.run(first.subscribe({ topics: ['t'] }));
-    await world.sim.run(first.run({ eachMessage: collecting(seen) }));
-    await world.sim.runFor(1000);
-    let joins = 0;
-    // While the members are outside, a record comes.
-    world.broker.intercept = ({ kind }) => {
-      if (kind !== 'join') return;
-      joins += 1;
-      if (joins === 3) world.broker.produce('t', 1);
-    };
-    const second = world.consumer();
-    await world.sim.run(second.connect());
-    await world.sim.run(second.subscribe({ topics: ['t'] }));
-    await world.sim.run(second.run({ eachMessage: collecting(seen) }));
-    await world.until(() => joins >= 3);
-    await world.until(() => seen.length === 1);
-    expect(seen).toEqual(['t/0:3']);
-  });
+  classicOnly(
+    'that begins at the end skips nothing of what comes while its group rebalances',
+    async () => {
+      await worldWith(3);
+      const seen: string[] = [];
+      const first = world.consumer();
+      await world.sim.run(first.connect());
+      await world.sim.run(first.subscribe({ topics: ['t'] }));
+      await world.sim.run(first.run({ eachMessage: collecting(seen) }));
+      await world.sim.runFor(1000);
+      let joins = 0;
+      // While the members are outside, a record comes.
+      world.broker.intercept = ({ kind }) => {
+        if (kind !== 'join') return;
+        joins += 1;
+        if (joins === 3) world.broker.produce('t', 1);
+      };
+      const second = world.consumer();
+      await world.sim.run(second.connect());
+      await world.sim.run(second.subscribe({ topics: ['t'] }));
+      await world.sim.run(second.run({ eachMessage: collecting(seen) }));
+      await world.until(() => joins >= 3);
+      await world.until(() => seen.length === 1);
+      expect(seen).toEqual(['t/0:3']);
+    },
+  );
 
-  it('whose handler was given up does not commit with the next generation what it has no part in', async () => {
-    await worldWith(4);
-    const held = deferred<void>();
-    let payload: EachBatchPayload | undefined;
-    const consumer = await world.running(
-      {
-        autoCommit: false,
-        eachBatchAutoResolve: false,
-        eachBatch: async (given) => {
-          payload ??= given;
-          await held.promise;
+  classicOnly(
+    'whose handler was given up does not commit with the next generation what it has no part in',
+    async () => {
+      await worldWith(4);
+      const held = deferred<void>();
+      let payload: EachBatchPayload | undefined;
+      const consumer = await world.running(
+        {
+          autoCommit: false,
+          eachBatchAutoResolve: false,
+          eachBatch: async (given) => {
+            payload ??= given;
+            await held.promise;
+          },
         },
-      },
-      { groupId: GROUP, rebalanceTimeout: 4000 },
-    );
-    await world.until(() => payload !== undefined);
-    const joins = world.broker.count('join');
-    const second = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
-    await world.sim.run(second.connect());
-    await world.sim.run(second.subscribe({ topics: ['t'] }));
-    await world.sim.run(second.run({ eachMessage: async () => undefined }));
-    await world.until(() => world.broker.count('join') >= joins + 3);
-    await world.sim.runFor(1000);
-    await world.sim.run(consumer.commitOffsets([]).catch(() => undefined));
-    const offsets = { topics: [{ topic: 't', partitions: [{ partition: 0, offset: '1' }] }] };
-    await expect(world.sim.run(payload!.commitOffsetsIfNecessary(offsets))).rejects.toThrow();
-    held.resolve();
-    expect(world.broker.committed(GROUP, 't')).toBeUndefined();
-  });
+        { groupId: GROUP, rebalanceTimeout: 4000 },
+      );
+      await world.until(() => payload !== undefined);
+      const joins = world.broker.count('join');
+      const second = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
+      await world.sim.run(second.connect());
+      await world.sim.run(second.subscribe({ topics: ['t'] }));
+      await world.sim.run(second.run({ eachMessage: async () => undefined }));
+      await world.until(() => world.broker.count('join') >= joins + 3);
+      await world.sim.runFor(1000);
+      await world.sim.run(consumer.commitOffsets([]).catch(() => undefined));
+      const offsets = { topics: [{ topic: 't', partitions: [{ partition: 0, offset: '1' }] }] };
+      await expect(world.sim.run(payload!.commitOffsetsIfNecessary(offsets))).rejects.toThrow();
+      held.resolve();
+      expect(world.broker.committed(GROUP, 't')).toBeUndefined();
+    },
+  );
 
-  it('does not say that a batch is committed which it cannot commit any more', async () => {
-    await worldWith(4);
-    const consumer = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
-    await world.sim.run(consumer.connect());
-    await world.sim.run(consumer.subscribe({ topics: ['t'], fromBeginning: true }));
-    const stream = consumer.stream();
-    const { value: batch } = await world.sim.run(stream.next());
-    const joins = world.broker.count('join');
-    const second = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
-    await world.sim.run(second.connect());
-    await world.sim.run(second.subscribe({ topics: ['t'], fromBeginning: true }));
-    await world.sim.run(second.run({ eachMessage: async () => undefined, autoCommit: false }));
-    await world.until(() => world.broker.count('join') >= joins + 3);
-    await world.sim.runFor(1000);
-    await expect(world.sim.run(batch!.commit())).rejects.toThrow();
-    expect(world.broker.committed(GROUP, 't')).toBeUndefined();
-    await world.sim.run(consumer.disconnect());
-  });
+  classicOnly(
+    'does not say that a batch is committed which it cannot commit any more',
+    async () => {
+      await worldWith(4);
+      const consumer = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
+      await world.sim.run(consumer.connect());
+      await world.sim.run(consumer.subscribe({ topics: ['t'], fromBeginning: true }));
+      const stream = consumer.stream();
+      const { value: batch } = await world.sim.run(stream.next());
+      const joins = world.broker.count('join');
+      const second = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });
+      await world.sim.run(second.connect());
+      await world.sim.run(second.subscribe({ topics: ['t'], fromBeginning: true }));
+      await world.sim.run(second.run({ eachMessage: async () => undefined, autoCommit: false }));
+      await world.until(() => world.broker.count('join') >= joins + 3);
+      await world.sim.runFor(1000);
+      await expect(world.sim.run(batch!.commit())).rejects.toThrow();
+      expect(world.broker.committed(GROUP, 't')).toBeUndefined();
+      await world.sim.run(consumer.disconnect());
+    },
+  );
 
   it('that sought the end stands there after a restart, though nothing came meanwhile', async () => {
     await worldWith(4);
@@ -202,30 +208,33 @@ describe('a consumer', () => {
     },
   );
 
-  it('stops at once while the group waits for others, and they go on without it', async () => {
-    await worldWith(2);
-    const held = deferred<void>();
-    let handled = 0;
-    await world.running({
-      eachMessage: async () => {
-        handled += 1;
-        if (handled === 1) await held.promise;
-      },
-    });
-    await world.until(() => handled === 1);
-    const second = world.consumer();
-    await world.sim.run(second.connect());
-    await world.sim.run(second.subscribe({ topics: ['t'], fromBeginning: true }));
-    const run = second.run({ eachMessage: async () => undefined });
-    await world.until(() => world.broker.count('join') === 4);
-    await world.sim.runFor(500);
-    const startedAt = world.sim.now;
-    await world.sim.run(second.disconnect());
-    await world.sim.run(run);
-    expect(world.sim.now - startedAt).toBeLessThan(100);
-    held.resolve();
-    await world.until(() => world.broker.committed(GROUP, 't') === 2, 10_000);
-  });
+  classicOnly(
+    'stops at once while the group waits for others, and they go on without it',
+    async () => {
+      await worldWith(2);
+      const held = deferred<void>();
+      let handled = 0;
+      await world.running({
+        eachMessage: async () => {
+          handled += 1;
+          if (handled === 1) await held.promise;
+        },
+      });
+      await world.until(() => handled === 1);
+      const second = world.consumer();
+      await world.sim.run(second.connect());
+      await world.sim.run(second.subscribe({ topics: ['t'], fromBeginning: true }));
+      const run = second.run({ eachMessage: async () => undefined });
+      await world.until(() => world.broker.count('join') === 4);
+      await world.sim.runFor(500);
+      const startedAt = world.sim.now;
+      await world.sim.run(second.disconnect());
+      await world.sim.run(run);
+      expect(world.sim.now - startedAt).toBeLessThan(100);
+      held.resolve();
+      await world.until(() => world.broker.committed(GROUP, 't') === 2, 10_000);
+    },
+  );
 
   it('may be told to stop twice, and to run again in between', async () => {
     await worldWith(2);

@@ -1,7 +1,8 @@
 // `retryLater`: failed records come again after their delay, as they were, then are parked; none is lost or skipped.
 // Method: whole consumers and producers in virtual time.
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
+import { decodeMemberMetadata } from '../../../../src/client/consumer/assigner-protocol.ts';
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../../src/client/constants.ts';
 import type {
@@ -13,7 +14,7 @@ import { BrokerError } from '../../../../src/model/errors.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import { replaceRecords } from '../../../../src/record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../../../src/record/records.ts';
-import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, GROUP, textOf } from './consumer-world.ts';
 
 const DELAYS = ['1s', '5s', '30s'] as const;
 const encoder = new TextEncoder();
@@ -44,7 +45,7 @@ function headersOf(record: RecordView): Record<string, string> {
   );
 }
 
-describe('a record that fails', () => {
+describeInBoth('a record that fails', () => {
   it('comes again after each delay, and is parked with its story', async () => {
     await worldWith(['a', 'b']);
     const tries: { attempt: number; atMs: number }[] = [];
@@ -262,10 +263,13 @@ describe('a record that fails', () => {
     await world.sim.run(consumer.run({ eachMessage }));
     await world.until(() => world.broker.topics.has('g.parked'));
     await world.sim.runFor(1000);
-    const joins = eventsOf(consumer, 'consumer.group_join');
-    await world.running({ eachMessage });
-    await world.until(() => joins.length > 0);
-    expect(Object.keys(joins[0]!.memberAssignment)).not.toContain('g.retry.1s');
+    const other = await world.running({ eachMessage });
+    await world.sim.runFor(5000);
+    const { members } = await world.sim.run(other.describeGroup());
+    const topics = members.flatMap(
+      ({ memberMetadata }) => decodeMemberMetadata(memberMetadata).topics,
+    );
+    expect(topics).toEqual(['t', 't']);
   });
 
   it('waits for no record of another partition that is paused', async () => {

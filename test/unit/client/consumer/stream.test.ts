@@ -1,8 +1,8 @@
 // `for await (const batch of consumer.stream())`. Method: whole consumers in virtual time, as in consumer.test.ts.
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import type { Consumer, StreamBatch } from '../../../../src/client/types.ts';
-import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
+import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
 
 let world: ConsumerWorld;
 afterEach(() => world.close());
@@ -29,7 +29,7 @@ async function take(stream: AsyncIterableIterator<StreamBatch>): Promise<StreamB
 
 const texts = (batch: StreamBatch): string[] => batch.messages.map(textOf);
 
-describe('the stream of a consumer', () => {
+describeInBoth('the stream of a consumer', (classicOnly) => {
   it('gives batches, and resolves one when the next is asked for', async () => {
     const stream = (await subscribed(2)).stream();
     expect(texts(await take(stream))).toEqual(['0', '1']);
@@ -113,7 +113,7 @@ describe('the stream of a consumer', () => {
     expect(texts(await take(stream))).toEqual(['1', '2', '3', '4']);
   });
 
-  it('lets a batch go that nobody has taken when the group rebalances', async () => {
+  classicOnly('lets a batch go that nobody has taken when the group rebalances', async () => {
     const consumer = await subscribed(1);
     const joins = eventsOf(consumer, 'consumer.group_join');
     const stream = consumer.stream({ partitionsConsumedConcurrently: 2 });
@@ -134,7 +134,7 @@ describe('the stream of a consumer', () => {
   it('fails when the consumer crashes for good', async () => {
     const consumer = await subscribed(0);
     world.broker.intercept = ({ kind }) => {
-      if (kind === 'join') throw new BrokerError('INCONSISTENT_GROUP_PROTOCOL');
+      if (kind === world.joinKind) throw new BrokerError('INCONSISTENT_GROUP_PROTOCOL');
     };
     const stream = consumer.stream();
     const next = stream.next();
@@ -154,7 +154,7 @@ describe('the stream of a consumer', () => {
     const consumer = await subscribed(1);
     const crashes = eventsOf(consumer, 'consumer.crash');
     world.broker.intercept = ({ kind }) => {
-      if (kind === 'join' && crashes.length === 0)
+      if (kind === world.joinKind && crashes.length === 0)
         throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
     };
     const first = consumer.stream().next();
