@@ -32,6 +32,12 @@ export interface RaftItem {
   readonly generation?: number;
 }
 
+export function raftItem(id: PartitionId, message: Message, generation: number): RaftItem {
+  return generation === 0
+    ? { kind: 'raft', id, message }
+    : { kind: 'raft', id, message, generation };
+}
+
 /** What the links do not deal with themselves. */
 export type PartitionItem = Exclude<
   PeerItem,

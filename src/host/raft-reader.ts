@@ -5,11 +5,11 @@
  */
 import type { ByteReader } from '../base/byte-reader.ts';
 import type { LogEntry } from '../model/log-entry.ts';
-import { offset } from '../model/ids.ts';
+import { offset, type Uuid } from '../model/ids.ts';
 import { position, type Position } from '../model/position.ts';
 import type { Message } from '../raft/messages.ts';
-import type { RaftItem } from './peer-item.ts';
-import { decodeTerm, decodeUuid, takeBatch } from './raft-wire.ts';
+import { raftItem, type RaftItem } from './peer-item.ts';
+import { decodeTerm, takeBatch, uuidAt } from './raft-wire.ts';
 import { TAGS } from './raft-tags.ts';
 
 const UUID_BYTES = 16;
@@ -36,16 +36,14 @@ export function readRaftFrame(header: Uint8Array, payloads: ByteReader): RaftIte
 
 function readItem(fields: Fields, payloads: ByteReader): RaftItem {
   const end = fields.enter(TAGS.frame.messages);
-  const id = { topicId: decodeUuid(fields.uuid(TAGS.group.topicId)), partition: 0 };
+  const id = { topicId: fields.uuid(TAGS.group.topicId), partition: 0 };
   id.partition = fields.uint32(TAGS.group.partition);
   const message = fields.isAt(TAGS.group.appendEntries)
     ? readRequest(fields, payloads)
     : readResponse(fields);
   const generation = fields.uint(TAGS.group.generation);
   fields.leave(end);
-  return generation === 0
-    ? { kind: 'raft', id, message }
-    : { kind: 'raft', id, message, generation };
+  return raftItem(id, message, generation);
 }
 
 function readRequest(fields: Fields, payloads: ByteReader): Message {
@@ -153,10 +151,10 @@ class Fields {
     return value;
   }
 
-  uuid(tag: number): Uint8Array {
+  uuid(tag: number): Uuid {
     const outer = this.enter(tag);
     if (this.end - this.at !== UUID_BYTES) throw new Unusual();
-    const id = this.bytes.subarray(this.at, this.end);
+    const id = uuidAt(this.bytes, this.at);
     this.at = this.end;
     this.leave(outer);
     return id;

@@ -368,23 +368,30 @@ export function decodeTerm(value: number | null | undefined): Term {
   return term(found);
 }
 
-/** Keeps the texts of ids, since the same few arrive thousands of times a second. The key is the first four bytes; all bytes are compared. */
+/** Keeps the texts of ids, since the same few arrive thousands of times a second. The key is made of the first four bytes; all bytes are compared. */
 const uuidTexts = new Map<number, { readonly bytes: Uint8Array; readonly text: Uuid }>();
 
 export function decodeUuid(bytes: Uint8Array): Uuid {
   if (bytes.length !== 16) throw new MalformedBytes('an id does not have 16 bytes');
-  const start = (bytes[0]! << 24) | (bytes[1]! << 16) | (bytes[2]! << 8) | bytes[3]!;
+  return uuidAt(bytes, 0);
+}
+
+/** The 16 bytes are there. */
+export function uuidAt(bytes: Uint8Array, at: number): Uuid {
+  const start =
+    (bytes[at]! << 22) ^ (bytes[at + 1]! << 16) ^ (bytes[at + 2]! << 8) ^ bytes[at + 3]!;
   const known = uuidTexts.get(start);
-  if (known !== undefined && isSame(known.bytes, bytes)) return known.text;
-  const text = uuid(uuidToText(bytes));
-  if (uuidTexts.size >= UUIDS_CACHED_MAX) uuidTexts.clear();
+  if (known !== undefined && isSame(known.bytes, bytes, at)) return known.text;
   // A copy, because a view would keep the whole frame in memory.
-  uuidTexts.set(start, { bytes: new Uint8Array(bytes), text });
+  const own = new Uint8Array(bytes.subarray(at, at + 16));
+  const text = uuid(uuidToText(own));
+  if (uuidTexts.size >= UUIDS_CACHED_MAX) uuidTexts.clear();
+  uuidTexts.set(start, { bytes: own, text });
   return text;
 }
 
-function isSame(a: Uint8Array, b: Uint8Array): boolean {
-  for (let at = 0; at < 16; at += 1) if (a[at] !== b[at]) return false;
+function isSame(id: Uint8Array, bytes: Uint8Array, from: number): boolean {
+  for (let at = 0; at < 16; at += 1) if (id[at] !== bytes[from + at]) return false;
   return true;
 }
 

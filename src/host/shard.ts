@@ -15,6 +15,7 @@ import { Replica, type ReplicaObserver } from '../partition/replica.ts';
 import type { GatheredEntries } from '../partition/gathered-entries.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
 import { successorOf } from '../partition/successor.ts';
+import { Turn } from '../partition/turn.ts';
 import type { Votes } from '../storage/hard-state.ts';
 import { LogDamage, type LogSettings } from '../storage/log.ts';
 import { CleanEnds, type Placement } from './clean-ends.ts';
@@ -25,7 +26,7 @@ import { EarlyMessages } from './early-messages.ts';
 import type { HostOptions, PartitionSpec } from './host-options.ts';
 import { leadershipOf, type LeadershipTable } from './leadership-table.ts';
 import { deliver } from './deliver.ts';
-import type { PartitionItem, RaftItem } from './peer-item.ts';
+import { raftItem, type PartitionItem, type RaftItem } from './peer-item.ts';
 import type { Peers } from './peers.ts';
 import type { ReplicaFiles } from './replica-files.ts';
 import type { OpenedLog } from './replica-logs.ts';
@@ -85,6 +86,7 @@ export abstract class Shard {
   protected readonly heartbeats: Heartbeats;
   private readonly cleanEnds: CleanEnds;
   private readonly backlog: Backlog;
+  private readonly turn = new Turn();
   private readonly peerListeners = new Set<() => void>();
   private heartbeatsSoFar = 0;
 
@@ -168,7 +170,6 @@ export abstract class Shard {
     if (this.files.isGone(spec)) return undefined;
     const name = `${spec.topic}/${spec.id.partition}`;
     const generation = generationOf((spec.self ?? this.options.self).directoryId);
-    const sender = { id: spec.id, ...(generation === 0 ? {} : { generation }) };
     const logger = this.modules.logger.child({ partition: name });
     const opened = await this.openLog(spec, logger);
     if (opened === undefined) return undefined;
@@ -180,12 +181,13 @@ export abstract class Shard {
       // The guide says what to delete, and on a full disk all else may wait for that.
       ...(this.isGuide(key) ? {} : { backlog: this.backlog }),
       logger,
+      turn: this.turn,
       hardState: this.hardState,
       clock: this.modules.clock,
       observer: this.modules.observer,
       send: (to, message) => {
         this.messages.sent(key, to, message, this.peers.isConnected(to));
-        this.peers.send(to, { kind: 'raft', ...sender, message });
+        this.peers.send(to, raftItem(spec.id, message, generation));
       },
       sendBeat: (to, term, commitIndex) => {
         const message = { kind: 'beat', term, commitIndex } as const;

@@ -16,12 +16,20 @@ export interface PositionAndTerm {
   readonly term: Term;
 }
 
+/** The last run grows in place, so only copies leave this file. */
+type OwnRun = { -readonly [Key in keyof TermRun]: TermRun[Key] };
+
 export class TermRuns {
+  /** Fields, because every step of every replica asks for them. */
+  private end: Position;
+  private endTerm: Term;
   private start: PositionAndTerm;
-  private runs: TermRun[];
+  private runs: OwnRun[];
 
   constructor(base: PositionAndTerm, runs: readonly TermRun[]) {
     this.start = base;
+    this.end = base.position;
+    this.endTerm = base.term;
     this.runs = [];
     for (const run of runs) {
       invariant(isSamePosition(run.from, this.lastPosition), 'runs are contiguous');
@@ -34,26 +42,25 @@ export class TermRuns {
   }
 
   get lastPosition(): Position {
-    return this.runs.at(-1)?.to ?? this.start.position;
+    return this.end;
   }
 
   get lastTerm(): Term {
-    return this.runs.at(-1)?.term ?? this.start.term;
+    return this.endTerm;
   }
 
   toArray(): readonly TermRun[] {
-    return [...this.runs];
+    return this.runs.map(copyOf);
   }
 
   append(end: Position, term: Term): void {
     invariant(isBefore(this.lastPosition, end), 'positions strictly increase');
     invariant(term >= this.lastTerm, 'the terms of a log never decrease');
-    const last = this.runs.at(-1);
-    if (last !== undefined && last.term === term) {
-      this.runs[this.runs.length - 1] = { term, from: last.from, to: end };
-    } else {
-      this.runs.push({ term, from: this.lastPosition, to: end });
-    }
+    const { runs } = this;
+    if (runs.length > 0 && term === this.endTerm) runs[runs.length - 1]!.to = end;
+    else runs.push({ term, from: this.end, to: end });
+    this.end = end;
+    this.endTerm = term;
   }
 
   truncate(to: Position): void {
@@ -61,21 +68,21 @@ export class TermRuns {
     invariant(isAtOrBefore(to, this.lastPosition), 'a log cannot be truncated upwards');
     this.runs.length = this.countOfRunsBefore(to);
     const last = this.runs.at(-1);
-    if (last !== undefined) {
-      this.runs[this.runs.length - 1] = { ...last, to: earlier(last.to, to) };
-    }
+    if (last !== undefined) last.to = earlier(last.to, to);
+    this.end = last?.to ?? this.start.position;
+    this.endTerm = last?.term ?? this.start.term;
   }
 
   moveBase(base: PositionAndTerm): void {
     invariant(this.termAt(base.position) === base.term, 'a base is a position of this log');
-    this.runs = this.runs
-      .filter((run) => isBefore(base.position, run.to))
-      .map((run) => (isBefore(run.from, base.position) ? { ...run, from: base.position } : run));
+    this.runs = this.runs.filter((run) => isBefore(base.position, run.to));
+    if (this.runs.length > 0) this.runs[0]!.from = base.position;
     this.start = base;
   }
 
   /** The term of the entry that ends at `position`; undefined below the base and beyond the end. */
   termAt(position: Position): Term | undefined {
+    if (isSamePosition(position, this.end)) return this.endTerm;
     if (isSamePosition(position, this.start.position)) return this.start.term;
     if (isBefore(position, this.start.position)) return undefined;
     return this.runs[this.indexOfRunAt(position)]?.term;
@@ -83,10 +90,10 @@ export class TermRuns {
 
   /** The run that the entry after `position` belongs to; undefined at the end of the log. */
   runAfter(position: Position): TermRun | undefined {
-    if (isBefore(position, this.start.position)) return undefined;
+    if (!isBefore(position, this.end) || isBefore(position, this.start.position)) return undefined;
     const index = this.indexOfRunAt(position);
-    const run = this.runs[index];
-    return run !== undefined && isSamePosition(run.to, position) ? this.runs[index + 1] : run;
+    const run = this.runs[index]!;
+    return copyOf(isSamePosition(run.to, position) ? this.runs[index + 1]! : run);
   }
 
   /**
@@ -102,7 +109,7 @@ export class TermRuns {
       if (run.term <= term && isBefore(run.from, position)) low = middle + 1;
       else high = middle;
     }
-    return this.runs[low - 1];
+    return low === 0 ? undefined : copyOf(this.runs[low - 1]!);
   }
 
   /** Index of the first run that reaches `position`: `from < position <= to`. */
@@ -123,4 +130,8 @@ export class TermRuns {
     while (count > 0 && !isBefore(this.runs[count - 1]!.from, position)) count -= 1;
     return count;
   }
+}
+
+function copyOf({ term, from, to }: TermRun): TermRun {
+  return { term, from, to };
 }

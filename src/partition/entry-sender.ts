@@ -6,7 +6,7 @@
 import type { NodeId, Offset, Term } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/position.ts';
-import type { AppendEntriesRequest, Message } from '../raft/messages.ts';
+import { withEntries, type AppendEntriesRequest, type Message } from '../raft/messages.ts';
 import { DiskFault } from '../platform/disk.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 
@@ -34,9 +34,8 @@ export class EntrySender {
 
   /** A message without entries, in its place behind those that still are being read. */
   send(to: NodeId, message: Message): void {
-    const queue = this.queues.get(to);
-    if (queue === undefined) this.pass(to, message);
-    else this.enqueue(to, () => this.pass(to, message));
+    if (this.isReadingFor(to)) this.enqueue(to, () => this.pass(to, message));
+    else this.pass(to, message);
   }
 
   sendSnapshot(to: NodeId, term: Term): void {
@@ -45,12 +44,16 @@ export class EntrySender {
   }
 
   sendEntries(to: NodeId, request: Omit<AppendEntriesRequest, 'entries'>, upTo: Position): void {
-    if (this.queues.has(to)) {
+    if (this.isReadingFor(to)) {
       this.enqueue(to, () => this.readAndSend(to, request, upTo));
       return;
     }
     const reading = this.readAndSend(to, request, upTo);
     if (reading !== undefined) this.enqueue(to, () => reading);
+  }
+
+  private isReadingFor(to: NodeId): boolean {
+    return this.queues.size > 0 && this.queues.has(to);
   }
 
   private readAndSend(
@@ -76,7 +79,7 @@ export class EntrySender {
     entries: readonly LogEntry[],
   ): void {
     if (request.term !== this.modules.currentTerm()) return;
-    this.pass(to, { ...request, entries });
+    this.pass(to, withEntries(request, entries));
   }
 
   /** A copy that is made anew has to hear what was deleted within its first segment (told-deletion.ts). */

@@ -1,6 +1,5 @@
 /** Kafka's in-sync replicas, as the leader of a partition sees them. */
 import type { NodeId } from '../model/ids.ts';
-import { isAtOrBefore, type Position } from '../model/position.ts';
 import type { FollowerView, Raft } from '../raft/raft.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 
@@ -27,14 +26,7 @@ export function inSyncReplicas(
   return inSync.toSorted((a, b) => a - b);
 }
 
-/** How many voters have synced everything up to `end`, the leader among them. */
-export function replicasSyncedAt(
-  raft: Pick<Raft, 'isVoter' | 'durable' | 'followers'>,
-  end: Position,
-): number {
-  let synced = raft.isVoter && isAtOrBefore(end, raft.durable) ? 1 : 0;
-  for (const follower of raft.followers()) {
-    if (follower.isVoter && isAtOrBefore(end, follower.match)) synced += 1;
-  }
-  return synced;
+/** The length of `inSyncReplicas`, which a leader checks for every batch. */
+export function countInSync(raft: Raft, options: ReplicaOptions): number {
+  return (raft.isVoter ? 1 : 0) + raft.countFollowers((follower) => isInSync(follower, options));
 }

@@ -16,6 +16,7 @@ import type { Backlog } from './backlog.ts';
 import type { GatherElsewhere } from './mending.ts';
 import type { Producers } from './producers.ts';
 import type { StateMachine } from './state-machine.ts';
+import type { Turn } from './turn.ts';
 import type { CommitPhases } from './uncommitted.ts';
 
 export const NEVER_VOTED: HardState = { currentTerm: 0 as Term, votedFor: undefined };
@@ -37,6 +38,7 @@ export interface ReplicaOptions {
 export interface ReplicaModules<Self> {
   readonly log: Log;
   readonly backlog?: Backlog;
+  readonly turn: Turn;
   readonly hardState: Votes;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -21,7 +21,7 @@ import { AppliedWaiters } from './applied-waiters.ts';
 import { BatchTraces } from './batch-trace.ts';
 import { CompactionProgress } from './compaction-progress.ts';
 import { EntrySender } from './entry-sender.ts';
-import { inSyncReplicas, replicasSyncedAt } from './in-sync.ts';
+import { countInSync, inSyncReplicas } from './in-sync.ts';
 import { Mending } from './mending.ts';
 import { PendingAcks } from './pending-acks.ts';
 import { PendingTransfers } from './pending-transfers.ts';
@@ -58,6 +58,7 @@ export class Replica {
   readonly producers: Producers | undefined;
   readonly compaction = new CompactionProgress();
   private pumpScheduled = false;
+  private readonly runPump = (): void => this.pump();
   private wasServing = false;
   private fault: string | undefined;
   hasDamagedLog = false;
@@ -323,6 +324,10 @@ export class Replica {
     return this.isLeader ? inSyncReplicas(this.raft, this.options) : [];
   }
 
+  get inSyncCount(): number {
+    return this.isLeader ? countInSync(this.raft, this.options) : 0;
+  }
+
   /** Stops the replica and flushes its disk. Call it once. `isDoomed`: its files are deleted next. */
   async stop({ isDoomed = false } = {}): Promise<void> {
     this.stopped = true;
@@ -360,7 +365,7 @@ export class Replica {
   private schedulePump(): void {
     if (this.pumpScheduled) return;
     this.pumpScheduled = true;
-    void Promise.resolve().then(() => this.pump());
+    this.modules.turn.atEnd(this.runPump);
   }
 
   private pump(): void {
@@ -487,7 +492,7 @@ export class Replica {
   }
 
   replicasSyncedAt(end: Position): number | undefined {
-    return this.isLeader ? replicasSyncedAt(this.raft, end) : undefined;
+    return this.isLeader ? this.raft.votersSyncedAt(end) : undefined;
   }
 
   private caught(error: unknown): void {

@@ -72,12 +72,9 @@ function answer(
   readContext: number,
   result: AppendEntriesResponse['result'],
 ): void {
-  const response = {
-    kind: 'append-entries-response',
-    term: raft.currentTerm,
-    readContext,
-  } as const;
-  send(raft, to, raft.hasRoom ? { ...response, result } : { ...response, result, lacksRoom: true });
+  const { currentTerm: term } = raft;
+  const response = { kind: 'append-entries-response', term, readContext, result } as const;
+  send(raft, to, raft.hasRoom ? response : { ...response, lacksRoom: true });
 }
 
 /** The durable end moved. Tell the leader if this raises the match position. */

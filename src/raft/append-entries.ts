@@ -4,7 +4,7 @@
  */
 import { isBefore, isSamePosition, later, earlier, type Position } from '../model/position.ts';
 import type { NodeId } from '../model/ids.ts';
-import type { AppendEntriesRequest } from './messages.ts';
+import { withEntries, type AppendEntriesRequest } from './messages.ts';
 import { copyRoom, noteCopied } from './copy-allowance.ts';
 import { nextIndexOf, noteSent, type Peer } from './progress.ts';
 import type { Stretch } from './raft-log.ts';
@@ -120,7 +120,7 @@ function sendStretch(
 }
 
 function sendEmpty(raft: RaftState, peer: Peer, prev: Position, readContext: number): void {
-  send(raft, peer.nodeId, { ...requestFrom(raft, prev, readContext), entries: [] });
+  send(raft, peer.nodeId, withEntries(requestFrom(raft, prev, readContext), []));
   noteCommitSent(raft, peer, prev);
 }
 

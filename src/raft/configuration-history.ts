@@ -23,7 +23,7 @@ export class ConfigurationHistory {
   }
 
   get latest(): Configuration {
-    return this.items.at(-1)!.configuration;
+    return this.items[this.items.length - 1]!.configuration;
   }
 
   get isLatestCommitted(): boolean {

@@ -88,3 +88,12 @@ export interface Envelope {
   readonly to: NodeId;
   readonly message: Message;
 }
+
+/** Field by field: spreading costs microseconds, and this runs for every batch. */
+export function withEntries(
+  request: Omit<AppendEntriesRequest, 'entries' | 'deletedBefore'>,
+  entries: readonly LogEntry[],
+): AppendEntriesRequest {
+  const { kind, term, prevLogIndex, prevLogTerm, leaderCommit, readContext } = request;
+  return { kind, term, prevLogIndex, prevLogTerm, entries, leaderCommit, readContext };
+}

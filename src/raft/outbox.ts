@@ -30,7 +30,9 @@ export class Outbox {
   }
 
   emit(effect: Effect): void {
-    this.effects.push(effect);
+    // Most drains have one effect, and a push to an empty array makes room for 17.
+    if (this.effects.length === 0) this.effects = [effect];
+    else this.effects.push(effect);
   }
 
   /** Only the latest hard state of a drain is written. It replaces the others, and every message waits for it. */
@@ -42,10 +44,9 @@ export class Outbox {
   /** Entries of one drain travel in one effect, so that the log writes them together. */
   append(entry: LogEntry): void {
     if (this.appending === undefined) {
-      this.appending = [];
+      this.appending = [entry];
       this.emit({ kind: 'append', entries: this.appending });
-    }
-    this.appending.push(entry);
+    } else this.appending.push(entry);
   }
 
   truncate(to: Position): void {

@@ -48,7 +48,7 @@ export interface Peer {
   /** Ticks since matchIndex last reached what then was the log's end; Infinity before the first time. */
   ticksSinceCaughtUp: number;
   /** Where the log ended some ticks ago; the peer has yet to reach it. */
-  target: { position: Position; ticks: number };
+  readonly target: { position: Position; ticks: number };
   /** The latest ReadIndex round that it confirmed. */
   readContextAcked: number;
   /** Learners only: bytes of entries that it may still be sent, negative after a large one. Undefined: no limit. */
@@ -124,5 +124,6 @@ export function noteCaughtUp(peer: Peer, logEnd: Position): void {
   if (!isAtOrBefore(peer.target.position, peer.matchIndex)) return;
   const isAtEnd = isAtOrBefore(logEnd, peer.matchIndex);
   peer.ticksSinceCaughtUp = isAtEnd ? 0 : Math.min(peer.ticksSinceCaughtUp, peer.target.ticks);
-  peer.target = { position: logEnd, ticks: 0 };
+  peer.target.position = logEnd;
+  peer.target.ticks = 0;
 }

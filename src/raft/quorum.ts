@@ -1,7 +1,7 @@
 /** Majorities, of one set of voters or of both halves of a joint configuration (Raft 6). */
 import { invariant } from '../base/invariant.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
-import { comparePositions, earlier, type Position } from '../model/position.ts';
+import { earlier, isBefore, type Position } from '../model/position.ts';
 
 export type Ballot = 'won' | 'lost' | 'open';
 
@@ -19,7 +19,8 @@ export function isQuorum(
   configuration: Configuration,
   has: (replica: ReplicaId) => boolean,
 ): boolean {
-  return countVotes(configuration, has) === 'won';
+  const { voters, oldVoters } = configuration;
+  return isMajority(voters, has) && (oldVoters === undefined || isMajority(oldVoters, has));
 }
 
 /** The greatest position that a quorum has reached. */
@@ -27,9 +28,11 @@ export function quorumPosition(
   configuration: Configuration,
   matchOf: (replica: ReplicaId) => Position,
 ): Position {
-  return halves(configuration)
-    .map((voters) => majorityPosition(voters.map(matchOf)))
-    .reduce(earlier);
+  const { voters, oldVoters } = configuration;
+  const position = majorityPosition(voters.map(matchOf));
+  return oldVoters === undefined
+    ? position
+    : earlier(position, majorityPosition(oldVoters.map(matchOf)));
 }
 
 /** Every replica that the configuration names, once. */
@@ -39,7 +42,8 @@ export function membersOf(configuration: Configuration): readonly ReplicaId[] {
 }
 
 export function isVoter(configuration: Configuration, replica: ReplicaId): boolean {
-  return votersOf(configuration).some((voter) => isSameReplica(voter, replica));
+  const { voters, oldVoters } = configuration;
+  return isAmong(voters, replica) || (oldVoters !== undefined && isAmong(oldVoters, replica));
 }
 
 /** A wiped disk counts as a different replica: node id and directory id must both match. */
@@ -74,10 +78,27 @@ function countHalf(
   return voters.length - refused < majority ? 'lost' : 'open';
 }
 
-function majorityPosition(matches: readonly Position[]): Position {
+function isAmong(voters: readonly ReplicaId[], replica: ReplicaId): boolean {
+  for (const voter of voters) if (isSameReplica(voter, replica)) return true;
+  return false;
+}
+
+function isMajority(voters: readonly ReplicaId[], has: (replica: ReplicaId) => boolean): boolean {
+  let count = 0;
+  for (const voter of voters) if (has(voter)) count += 1;
+  return count >= majorityOf(voters.length);
+}
+
+/** Sorts `matches` by insertion. This runs for every acknowledgement, and `sort` needs longer to begin than this to end. */
+function majorityPosition(matches: Position[]): Position {
   invariant(matches.length > 0, 'a quorum is of somebody');
-  const descending = [...matches].sort((a, b) => comparePositions(b, a));
-  return descending[majorityOf(matches.length) - 1]!;
+  for (let next = 1; next < matches.length; next += 1) {
+    const match = matches[next]!;
+    let at = next;
+    for (; at > 0 && isBefore(matches[at - 1]!, match); at -= 1) matches[at] = matches[at - 1]!;
+    matches[at] = match;
+  }
+  return matches[majorityOf(matches.length) - 1]!;
 }
 
 /** An empty set of voters has no majority, so a server that has not joined yet never wins. */

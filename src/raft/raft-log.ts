@@ -99,7 +99,7 @@ export class RaftLog {
 
   /** The host has taken the effects: its index knows everything from here on. */
   handOver(): void {
-    this.recent = [];
+    if (this.recent.length > 0) this.recent = [];
     this.handedOver = this.lastPosition;
   }
 

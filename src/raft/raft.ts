@@ -18,7 +18,7 @@ import type {
   RecoveredLog,
   ReplicaId,
 } from '../model/log-entry.ts';
-import { afterBatch, ORIGIN, type Position } from '../model/position.ts';
+import { afterBatch, isAtOrBefore, ORIGIN, type Position } from '../model/position.ts';
 import { persisted } from './advance-commit-index.ts';
 import { handleAppendEntriesRequest, rejectAppendEntries } from './append-entries-request.ts';
 import { handleAppendEntriesResponse } from './append-entries-response.ts';
@@ -47,6 +47,7 @@ import {
 import type { Message } from './messages.ts';
 import { raftSettings, type RaftOptions } from './options.ts';
 import { covers, Outbox } from './outbox.ts';
+import type { Peer } from './progress.ts';
 import { RaftLog } from './raft-log.ts';
 import { isVoter, membersOf } from './quorum.ts';
 import { readRequested, startReadRound } from './read-index.ts';
@@ -188,6 +189,26 @@ export class Raft {
   /** Empty unless this server leads. */
   followers(): readonly FollowerView[] {
     return followersOf(this.state);
+  }
+
+  /** How many voters have synced everything up to `end`, as far as this leader knows; it counts itself too. */
+  votersSyncedAt(end: Position): number {
+    const { role, durable } = this.state;
+    let synced = this.isVoter && isAtOrBefore(end, durable) ? 1 : 0;
+    if (role.kind !== 'leader') return synced;
+    for (const peer of role.peers.values()) {
+      if (peer.isVoter && isAtOrBefore(end, peer.matchIndex)) synced += 1;
+    }
+    return synced;
+  }
+
+  /** Like filtering `followers`, without making their views. */
+  countFollowers(counts: (follower: Readonly<Peer>) => boolean): number {
+    const { role } = this.state;
+    let count = 0;
+    if (role.kind === 'leader')
+      for (const peer of role.peers.values()) if (counts(peer)) count += 1;
+    return count;
   }
 
   election(): ElectionView {

@@ -2,6 +2,7 @@
 import { nodeId, uuid } from '../../src/model/ids.ts';
 import { Producers } from '../../src/partition/producers.ts';
 import { Replica } from '../../src/partition/replica.ts';
+import { Turn } from '../../src/partition/turn.ts';
 import type { StateMachine } from '../../src/partition/state-machine.ts';
 import { SimDisk } from '../../src/sim/disk.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';
@@ -76,6 +77,7 @@ export async function loneReplica(
         create: true,
       }),
       send: () => undefined,
+      turn: new Turn(),
       sendBeat: () => undefined,
       leadershipChanged: () => undefined,
       observer: {

@@ -381,7 +381,7 @@ function refuseWhenTooFewInSync(replica: Replica, replicasMin: number): void {
   if (replicasMin <= 1) return;
   const majority = Math.floor(replica.raft.configuration.voters.length / 2) + 1;
   if (!replica.isServing && replicasMin <= majority) return;
-  const inSync = replica.inSyncReplicas().length;
+  const inSync = replica.inSyncCount;
   if (!replica.isLeader || inSync >= replicasMin) return;
   throw new BrokerError(
     'NOT_ENOUGH_REPLICAS',
@@ -396,7 +396,8 @@ async function confirmed(replica: Replica, written: Written): Promise<ProduceRec
   return trace === undefined ? receipt : { ...receipt, trace: trace.show() };
 }
 
-function receiptOf(replica: Replica, { appended, ...sent }: Written): ProduceReceipt {
+function receiptOf(replica: Replica, sent: Written): ProduceReceipt {
+  const { appended } = sent;
   if (sent.acks === 0) return receiptOfNothing(appended.leaderEpoch);
   return {
     baseOffset: appended.baseOffset,
