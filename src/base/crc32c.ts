@@ -5,57 +5,50 @@
  */
 export type Crc32c = (bytes: Uint8Array, seed?: number) => number;
 
-const TABLES: readonly Uint32Array[] = makeTables();
+/** Eight tables of 256, one behind the other. */
+const TABLES = makeTables();
 
-function makeTables(): Uint32Array[] {
-  const tables = Array.from({ length: 8 }, () => new Uint32Array(256));
-  const first = tables[0]!;
+function makeTables(): Int32Array {
+  const tables = new Int32Array(8 * 256);
   for (let n = 0; n < 256; n += 1) {
     let c = n;
     for (let k = 0; k < 8; k += 1) c = c & 1 ? (c >>> 1) ^ 0x82f63b78 : c >>> 1;
-    first[n] = c >>> 0;
+    tables[n] = c;
   }
-  for (let n = 0; n < 256; n += 1) {
-    let c = first[n]!;
-    for (let t = 1; t < 8; t += 1) {
-      c = (c >>> 8) ^ first[c & 0xff]!;
-      tables[t]![n] = c >>> 0;
-    }
+  for (let at = 256; at < tables.length; at += 1) {
+    const c = tables[at - 256]!;
+    tables[at] = (c >>> 8) ^ tables[c & 0xff]!;
   }
   return tables;
 }
 
 export function crc32cPure(bytes: Uint8Array, seed = 0): number {
-  const [t0, t1, t2, t3, t4, t5, t6, t7] = TABLES as [
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-    Uint32Array,
-  ];
+  return crc32cOfFew(bytes, 0, bytes.length, seed);
+}
+
+/** The checksum of the bytes in `[from, to)`. For a header, a view and a native call would cost more than its checksum. */
+export function crc32cOfFew(bytes: Uint8Array, from: number, to: number, seed = 0): number {
+  const t = TABLES;
   let c = ~seed;
-  let i = 0;
-  for (const end = bytes.length - 7; i < end; i += 8) {
+  let i = from;
+  for (const end = to - 7; i < end; i += 8) {
     c ^= bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24);
     c =
-      t7[c & 0xff]! ^
-      t6[(c >>> 8) & 0xff]! ^
-      t5[(c >>> 16) & 0xff]! ^
-      t4[c >>> 24]! ^
-      t3[bytes[i + 4]!]! ^
-      t2[bytes[i + 5]!]! ^
-      t1[bytes[i + 6]!]! ^
-      t0[bytes[i + 7]!]!;
+      t[0x700 + (c & 0xff)]! ^
+      t[0x600 + ((c >>> 8) & 0xff)]! ^
+      t[0x500 + ((c >>> 16) & 0xff)]! ^
+      t[0x400 + (c >>> 24)]! ^
+      t[0x300 + bytes[i + 4]!]! ^
+      t[0x200 + bytes[i + 5]!]! ^
+      t[0x100 + bytes[i + 6]!]! ^
+      t[bytes[i + 7]!]!;
   }
-  for (; i < bytes.length; i += 1) c = (c >>> 8) ^ t0[(c ^ bytes[i]!) & 0xff]!;
+  for (; i < to; i += 1) c = (c >>> 8) ^ t[(c ^ bytes[i]!) & 0xff]!;
   return ~c >>> 0;
 }
 
 /** Below this size a call across the native boundary costs more than it saves. */
-const NATIVE_FROM_BYTES = 64;
+const NATIVE_FROM_BYTES = 128;
 
 let native: Crc32c | undefined;
 

@@ -10,12 +10,38 @@ export interface CacheMember {
   release(): number;
 }
 
+/** A link in a ring, in the order of use. To delete from a Map and set again for every write would rebuild it all the time. */
+class Place {
+  before: Place = this;
+  after: Place = this;
+  bytes = 0;
+  /** Used since the last call of `releaseIdle`. */
+  isUsed = false;
+  readonly member: CacheMember;
+
+  constructor(member: CacheMember) {
+    this.member = member;
+  }
+
+  leave(): void {
+    this.before.after = this.after;
+    this.after.before = this.before;
+  }
+
+  moveBefore(other: Place): void {
+    this.leave();
+    this.before = other.before;
+    this.after = other;
+    other.before.after = this;
+    other.before = this;
+  }
+}
+
 export class CacheBudget {
   private totalBytes = 0;
-  /** The member that was used longest ago is first. */
-  private readonly members = new Map<CacheMember, number>();
-  /** Used since the last call of `releaseIdle`. */
-  private used = new Set<CacheMember>();
+  private readonly places = new Map<CacheMember, Place>();
+  /** The member that was used longest ago is after it. */
+  private readonly ring = new Place({ release: () => 0 });
 
   private readonly bytesMax: number;
 
@@ -30,38 +56,40 @@ export class CacheBudget {
 
   /** The member was used and now holds `bytes`. */
   update(member: CacheMember, bytes: number): void {
-    this.used.add(member);
-    this.forget(member);
-    this.put(member, bytes);
-    if (this.totalBytes <= this.bytesMax) return;
+    let place = this.places.get(member);
+    if (place === undefined) this.places.set(member, (place = new Place(member)));
+    place.isUsed = true;
+    this.put(place, bytes);
     // A member that still holds something moves to the end, so each member is asked once.
-    for (let left = this.members.size; left > 0 && this.totalBytes > this.bytesMax; left -= 1) {
-      const [oldest] = this.members.keys();
-      if (oldest === undefined) return;
-      this.release(oldest);
+    for (let left = this.places.size; left > 0 && this.totalBytes > this.bytesMax; left -= 1) {
+      this.release(this.ring.after);
     }
   }
 
   /** Called at intervals: members that were not used since the last call give up what they can. */
   releaseIdle(): void {
-    const { used } = this;
-    this.used = new Set();
-    for (const member of [...this.members.keys()]) if (!used.has(member)) this.release(member);
+    for (const place of this.places.values()) {
+      if (!place.isUsed) this.release(place);
+      place.isUsed = false;
+    }
   }
 
   forget(member: CacheMember): void {
-    this.totalBytes -= this.members.get(member) ?? 0;
-    this.members.delete(member);
+    const place = this.places.get(member);
+    if (place === undefined) return;
+    this.totalBytes -= place.bytes;
+    place.leave();
+    this.places.delete(member);
   }
 
-  private release(member: CacheMember): void {
-    this.forget(member);
-    this.put(member, member.release());
+  private release(place: Place): void {
+    this.put(place, place.member.release());
   }
 
-  private put(member: CacheMember, bytes: number): void {
-    if (bytes === 0) return;
-    this.members.set(member, bytes);
-    this.totalBytes += bytes;
+  private put(place: Place, bytes: number): void {
+    if (bytes === 0) return this.forget(place.member);
+    this.totalBytes += bytes - place.bytes;
+    place.bytes = bytes;
+    place.moveBefore(this.ring);
   }
 }

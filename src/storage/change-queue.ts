@@ -38,7 +38,7 @@ export class ChangeQueue {
   }
 
   get first(): LogChange | undefined {
-    return this.changes[0];
+    return this.isEmpty ? undefined : this.changes[0];
   }
 
   shift(): LogChange | undefined {
@@ -46,9 +46,9 @@ export class ChangeQueue {
   }
 
   append(entries: readonly LogEntry[]): void {
-    const last = this.changes.at(-1);
+    const last = this.isEmpty ? undefined : this.changes[this.changes.length - 1];
     if (last?.kind === 'append') for (const entry of entries) last.entries.push(entry);
-    else this.changes.push({ kind: 'append', entries: [...entries] });
+    else this.changes.push({ kind: 'append', entries: entries.slice() });
   }
 
   /** Takes entries from the append at the front: as many as fit into `bytesMax`, but at least one. */

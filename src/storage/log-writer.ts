@@ -9,7 +9,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/position.ts';
 import { entryBytesOf, type ChangeQueue, type DirectoryWork } from './change-queue.ts';
 import type { FlushScheduler } from './flush-scheduler.ts';
-import type { JournalMember } from './journal/journal-member.ts';
+import type { EntrySource, JournalMember } from './journal/journal-member.ts';
 import type { LogStart } from './log-files.ts';
 import type { LogSettings } from './log.ts';
 import type { Room } from './room.ts';
@@ -34,6 +34,8 @@ export interface LogWriterModules {
   readonly writing: (end: Position) => void;
   /** Everything up to `end` is durable, except what a change in the queue cuts off. */
   readonly persisted: (end: Position) => void;
+  /** A write that `enlist` began is over. `rest` has to run before the next change. */
+  readonly journaled: (rest?: () => Promise<void>) => void;
   /** Called while a write waits for room, with retention that may free some. */
   readonly carryOut: (work: DirectoryWork) => Promise<void>;
 }
@@ -46,21 +48,52 @@ export class LogWriter {
   /** What the journal has is on its way to the files, while small writes go on. Rejects when that failed. */
   private settling: Promise<void> | undefined;
 
+  /** The append for which the reserve of a full disk has lent room, and how much. */
+  private lent: { readonly entries: readonly LogEntry[]; readonly bytes: number } | undefined;
+  /** The resets when the journal last took entries. */
+  private resetsAtTake = 0;
+  /** Asks the journal to make the append at the front of the queue durable, if `isForJournal`. `journaled` follows. */
+  readonly enlist: () => void;
+
   private readonly modules: LogWriterModules;
 
   constructor(end: Position, modules: LogWriterModules) {
     this.end = end;
     this.modules = modules;
+    const source: EntrySource = {
+      take: () => this.takeForJournal(),
+      termAt: modules.termAt,
+      started: () => {
+        if (this.resetsAtTake === this.resets) modules.writing(this.end);
+      },
+      ended: (isDurable) => modules.journaled(this.afterJournal(isDurable)),
+    };
+    this.enlist = modules.journal?.writerFor(source) ?? (() => modules.journaled());
   }
 
-  /** `queued` is the append at the front of the queue. */
+  get isForJournal(): boolean {
+    const queued = this.queuedForJournal;
+    return queued !== undefined && isSmall(queued);
+  }
+
+  private get queuedForJournal(): readonly LogEntry[] | undefined {
+    const { journal, queue, room } = this.modules;
+    const { first } = queue;
+    if (first?.kind !== 'append' || journal?.takesMore !== true) return undefined;
+    const { entries } = first;
+    const hasRoom = !room.isForRemedies || areMarkers(entries) || this.lent?.entries === entries;
+    return hasRoom ? entries : undefined;
+  }
+
+  /** `queued` is the append at the front of the queue. It may stay there, for the journal. */
   async write(queued: readonly LogEntry[]): Promise<void> {
     const { journal, files, queue, settings, room } = this.modules;
-    const isHeldBack =
-      room.isForRemedies && !areMarkers(queued) && !(await room.lends(bytesOf(queued)));
-    if (!isFirst(queue, queued)) return;
-    if (journal?.takesMore === true && !isHeldBack && isSmall(queued))
-      return this.writeToJournal(journal);
+    if (room.isForRemedies && !areMarkers(queued)) {
+      const bytes = bytesOf(queued);
+      this.lent = (await room.lends(bytes)) ? { entries: queued, bytes } : undefined;
+    }
+    if (!isFirst(queue, queued) || this.isForJournal) return;
+    this.lent = undefined;
     // Then the queue may have something else in front.
     if (this.settling !== undefined) return this.settling;
     if (journal !== undefined && journal.entries.length > 0) return this.writeWithJournal(journal);
@@ -129,27 +162,37 @@ export class LogWriter {
 
   private take(bytesMax: number): LogEntry[] {
     const entries = this.modules.queue.takeEntries(bytesMax);
-    this.end = entries.at(-1)!.end;
+    this.end = entries[entries.length - 1]!.end;
     return entries;
   }
 
-  /** Everything queued becomes durable with what other partitions write at this moment. */
-  private async writeToJournal(journal: JournalMember): Promise<void> {
-    const { termAt, writing, persisted } = this.modules;
-    const { resets } = this;
-    const entries = this.take(Number.POSITIVE_INFINITY);
-    const { end } = entries.at(-1)!;
-    const isDurable = await journal.write(entries, termAt(entries[0]!.prev), () => {
-      if (resets === this.resets) writing(end);
-    });
-    if (resets !== this.resets) return;
-    if (isDurable) persisted(end);
-    if (isDurable && journal.bytes < journal.settleBytes) return;
-    if (isDurable && journal.bytes < journal.settleBytes * SETTLE_LAG_MAX) {
-      return this.settleMeanwhile();
+  /** The queue may have changed since `enlist`. */
+  private takeForJournal(): readonly LogEntry[] | undefined {
+    const { queuedForJournal, lent } = this;
+    this.lent = undefined;
+    if (queuedForJournal === undefined) {
+      this.modules.journaled();
+      return undefined;
     }
-    await this.settle();
-    this.report(resets);
+    this.resetsAtTake = this.resets;
+    return this.take(Math.min(JOURNAL_WRITE_BYTES_MAX, lent?.bytes ?? Infinity));
+  }
+
+  /** Returns what is left to do. */
+  private afterJournal(isDurable: boolean): (() => Promise<void>) | undefined {
+    const { resets } = this;
+    if (resets !== this.resetsAtTake) return undefined;
+    const journal = this.modules.journal!;
+    try {
+      if (isDurable) this.modules.persisted(this.end);
+    } catch (error) {
+      return () => Promise.reject(error);
+    }
+    if (!isDurable || journal.bytes >= journal.settleBytes * SETTLE_LAG_MAX) {
+      return () => this.settle().then(() => this.report(resets));
+    }
+    if (journal.bytes >= journal.settleBytes) this.settleMeanwhile();
+    return undefined;
   }
 
   /** One write to the files takes along what only the journal has. */

@@ -20,6 +20,8 @@ export class RecentEntries {
   private head = 0;
   private startsAt: Position;
   private droppedBytes = 0;
+  /** The last of `totals`, or `droppedBytes` if there is none. */
+  private totalBytes = 0;
 
   constructor(start: Position) {
     this.startsAt = start;
@@ -35,17 +37,18 @@ export class RecentEntries {
   }
 
   get bytes(): number {
-    return (this.totals.at(-1) ?? this.droppedBytes) - this.droppedBytes;
+    return this.totalBytes - this.droppedBytes;
   }
 
   /** The size of the entries that end after `position`. */
   bytesAfter(position: Position): number {
     const first = this.indexAfter(position);
-    return first === this.entries.length ? 0 : this.totals.at(-1)! - this.totalBefore(first);
+    return first === this.entries.length ? 0 : this.totalBytes - this.totalBefore(first);
   }
 
   add(entry: LogEntry): void {
-    this.totals.push((this.totals.at(-1) ?? this.droppedBytes) + entryBytesOf(entry));
+    this.totalBytes += entryBytesOf(entry);
+    this.totals.push(this.totalBytes);
     this.entries.push(entry);
   }
 
@@ -55,6 +58,7 @@ export class RecentEntries {
     this.totals = [];
     this.head = 0;
     this.droppedBytes = 0;
+    this.totalBytes = 0;
     this.startsAt = at;
   }
 
@@ -67,6 +71,7 @@ export class RecentEntries {
     const split = this.entries[length];
     this.entries.length = length;
     this.totals.length = length;
+    this.totalBytes = this.totals.at(-1) ?? this.droppedBytes;
     const part = split && partOf(split, split.prev, to);
     if (part !== undefined) this.add(part);
     invariant(isSamePosition(this.end, to), 'a log is cut at a boundary');
@@ -166,10 +171,17 @@ export class RecentEntries {
     return index === this.head ? this.droppedBytes : this.totals[index - 1]!;
   }
 
-  /** The index of the first entry that ends after `position`. */
+  /**
+   * The index of the first entry that ends after `position`. The search begins at the end, in growing steps: most positions
+   * are near it, and older entries have left the processor's cache.
+   */
   private indexAfter(position: Position): number {
     let low = this.head;
     let high = this.entries.length;
+    for (let step = 1; high - step >= low; step *= 2) {
+      if (isAtOrBefore(this.entries[high - step]!.end, position)) low = high - step + 1;
+      else high -= step;
+    }
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isAtOrBefore(this.entries[middle]!.end, position)) low = middle + 1;

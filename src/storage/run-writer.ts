@@ -2,13 +2,12 @@
  * Encodes entries as the chunks of one write: seal, entries, seal, entries, ... (docs/formats/segment.md). Runs are
  * small, because a reader has to begin at a seal and would otherwise read much that it does not want.
  */
-import { crc32c } from '../base/crc32c.ts';
 import type { Term } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { earlier, isBefore, type Position } from '../model/position.ts';
 import { maxTimestampAt } from '../record/batch-header.ts';
 import { encodeMarker } from '../record/marker.ts';
-import { encodeSeal, SEAL_BYTES, SEALED_HEADER_BYTES, type Seal } from './seal.ts';
+import { encodeSeal, SEAL_BYTES, sealHeader } from './seal.ts';
 
 /** An entry that would make a run larger than this starts a new one. A single larger entry is a run of its own. */
 export const RUN_BYTES_MAX = 256 * 1024;
@@ -50,9 +49,6 @@ export function entryBytes(entry: LogEntry): Uint8Array {
 export function encodeRuns(entries: readonly LogEntry[], context: RunContext): EncodedRuns {
   const chunks: Uint8Array[] = [];
   const runs: RunPlace[] = [];
-  // The headers are collected so that one call computes the checksum of a run. One call per entry would cost ten times
-  // as much.
-  const headers = new Uint8Array(entries.length * SEALED_HEADER_BYTES);
   let filePosition = context.filePosition;
   let prevTerm = context.prevTerm;
   for (let first = 0; first < entries.length;) {
@@ -60,14 +56,14 @@ export function encodeRuns(entries: readonly LogEntry[], context: RunContext): E
     const prev = entries[first]!.prev;
     let next = first;
     let entriesBytes = 0;
+    let headersCrc = 0;
     let maxTimestampMs = -1;
     while (next < entries.length) {
       const entry = entries[next]!;
       const bytes = entryBytes(entry);
       const isApart = next === entries.length - 1 && context.journaledTo !== undefined;
       if (next > first && (isApart || entriesBytes + bytes.length > RUN_BYTES_MAX)) break;
-      const headerAt = (next - first) * SEALED_HEADER_BYTES;
-      for (let i = 0; i < SEALED_HEADER_BYTES; i += 1) headers[headerAt + i] = bytes[i]!;
+      headersCrc = sealHeader(headersCrc, bytes);
       if (entry.kind === 'batch') {
         maxTimestampMs = Math.max(maxTimestampMs, maxTimestampAt(bytes));
       }
@@ -75,11 +71,12 @@ export function encodeRuns(entries: readonly LogEntry[], context: RunContext): E
       entriesBytes += bytes.length;
       next += 1;
     }
-    const headersCrc = crc32c(headers.subarray(0, (next - first) * SEALED_HEADER_BYTES));
+    const mark = markAt(prev, context);
     encodeSeal(chunks[sealAt]!, context.identity, {
       prev,
       prevTerm,
-      ...markAt(prev, context),
+      synced: mark,
+      isMarkOfJournal: mark !== context.synced,
       writtenMs: Math.floor(context.writtenMs),
       entryCount: next - first,
       entriesBytes,
@@ -94,10 +91,7 @@ export function encodeRuns(entries: readonly LogEntry[], context: RunContext): E
   return { chunks, bytes: filePosition - context.filePosition, runs };
 }
 
-function markAt(
-  prev: Position,
-  { synced, journaledTo = synced }: RunContext,
-): Pick<Seal, 'synced' | 'isMarkOfJournal'> {
+function markAt(prev: Position, { synced, journaledTo = synced }: RunContext): Position {
   const journaled = earlier(prev, journaledTo);
-  return isBefore(synced, journaled) ? { synced: journaled, isMarkOfJournal: true } : { synced };
+  return isBefore(synced, journaled) ? journaled : synced;
 }

@@ -6,7 +6,7 @@
  * the one before it is synced, so the mark is the place where the write starts. It is the place where the run starts if
  * the journal had everything before that.
  */
-import { crc32c } from '../base/crc32c.ts';
+import { crc32c, crc32cOfFew } from '../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../base/uuid.ts';
 import { term, TERM_MAX, uuid, type Term } from '../model/ids.ts';
 import { position, type Position } from '../model/position.ts';
@@ -69,23 +69,27 @@ export function isSameIdentity(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal): void {
-  const view = new DataView(target.buffer, target.byteOffset, SEAL_BYTES);
-  view.setUint32(0, SEAL_MAGIC);
-  view.setUint16(4, SEAL_VERSION);
-  const isMarkOfJournal = seal.isMarkOfJournal === true;
-  view.setUint16(6, (seal.replica ?? 0) * REPLICA_UNIT + (isMarkOfJournal ? MARK_OF_JOURNAL : 0));
-  target.set(identity, IDENTITY_AT);
-  setInt64(view, 28, seal.prev.nextOffset);
-  view.setUint32(36, seal.prev.ordinal);
-  view.setUint32(40, seal.prevTerm);
-  setInt64(view, 44, seal.synced.nextOffset);
-  view.setUint32(52, seal.synced.ordinal);
-  setInt64(view, 56, seal.writtenMs);
-  view.setUint32(64, seal.entryCount);
-  view.setUint32(68, seal.entriesBytes);
-  view.setUint32(72, seal.headersCrc);
-  view.setUint32(CRC_AT, crc32c(target.subarray(0, CRC_AT)));
+/** Writes `SEAL_BYTES` from `at` on. It makes no view, because the journal needs a seal for each partition in each write. */
+export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal, at = 0): void {
+  const mark = seal.isMarkOfJournal === true ? MARK_OF_JOURNAL : 0;
+  setUint32(target, at, SEAL_MAGIC);
+  setUint32(target, at + 4, (SEAL_VERSION << 16) | ((seal.replica ?? 0) * REPLICA_UNIT + mark));
+  for (let i = 0; i < PARTITION_IDENTITY_BYTES; i += 1) target[at + IDENTITY_AT + i] = identity[i]!;
+  setInt64(target, at + 28, seal.prev.nextOffset);
+  setUint32(target, at + 36, seal.prev.ordinal);
+  setUint32(target, at + 40, seal.prevTerm);
+  setInt64(target, at + 44, seal.synced.nextOffset);
+  setUint32(target, at + 52, seal.synced.ordinal);
+  setInt64(target, at + 56, seal.writtenMs);
+  setUint32(target, at + 64, seal.entryCount);
+  setUint32(target, at + 68, seal.entriesBytes);
+  setUint32(target, at + 72, seal.headersCrc);
+  setUint32(target, at + CRC_AT, crc32cOfFew(target, at, at + CRC_AT));
+}
+
+/** Takes the bytes of one more entry into the `headersCrc` of a run, which begins as 0. */
+export function sealHeader(headersCrc: number, entry: Uint8Array): number {
+  return crc32cOfFew(entry, 0, SEALED_HEADER_BYTES, headersCrc);
 }
 
 /**
@@ -142,9 +146,16 @@ function termAt(view: DataView, at: number): Term {
   return term(value);
 }
 
-function setInt64(view: DataView, at: number, value: number): void {
-  view.setInt32(at, Math.floor(value / 0x1_0000_0000));
-  view.setUint32(at + 4, value >>> 0);
+function setUint32(target: Uint8Array, at: number, value: number): void {
+  target[at] = value >>> 24;
+  target[at + 1] = value >>> 16;
+  target[at + 2] = value >>> 8;
+  target[at + 3] = value;
+}
+
+function setInt64(target: Uint8Array, at: number, value: number): void {
+  setUint32(target, at, Math.floor(value / 0x1_0000_0000));
+  setUint32(target, at + 4, value >>> 0);
 }
 
 function getInt64(view: DataView, at: number): number {

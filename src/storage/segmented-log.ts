@@ -20,7 +20,7 @@ import {
   type Position,
 } from '../model/position.ts';
 import type { CacheMember } from './cache-budget.ts';
-import { ChangeQueue, type DirectoryWork, type LogChange } from './change-queue.ts';
+import { ChangeQueue, entryBytesOf, type DirectoryWork, type LogChange } from './change-queue.ts';
 import { replaceFile } from './framed-file.ts';
 import type { JournalMember } from './journal/journal-member.ts';
 import { findTimestampIn, type FoundTimestamp } from './find-timestamp.ts';
@@ -61,11 +61,15 @@ export class SegmentedLog implements Log {
   private start: LogStart;
   private last: Position;
   private synced: Position;
+  /** The bytes behind `synced`. A field, because every step of the replica asks for it. */
+  private unsynced = 0;
   private outline: LogOutline;
   private settings: LogSettings;
   private listener: LogListener | undefined;
   private failure: string | undefined;
-  private draining: Promise<void> | undefined;
+  /** A change is on its way to the disk, and the next one follows when it has ended. */
+  private isBusy = false;
+  private onIdle: (() => void) | undefined;
   private closing: Promise<void> | undefined;
   private readonly recent: RecentEntries;
   private readonly queue = new ChangeQueue();
@@ -142,6 +146,7 @@ export class SegmentedLog implements Log {
         if (isBefore(this.synced, end)) this.listener?.writing?.(end);
       },
       persisted: (end) => this.reportPersisted(end),
+      journaled: (rest) => (rest === undefined ? this.goOn() : void this.drain(rest)),
       carryOut: (work) => this.carryOutWork(work),
     });
   }
@@ -222,7 +227,7 @@ export class SegmentedLog implements Log {
   }
 
   get unsyncedBytes(): number {
-    return this.recent.bytesAfter(this.synced);
+    return this.unsynced;
   }
 
   listen(listener: LogListener): void {
@@ -235,6 +240,7 @@ export class SegmentedLog implements Log {
     for (const entry of entries) {
       invariant(isSamePosition(entry.prev, this.last), 'entries go on where the log ends');
       this.takeIn(entry);
+      this.unsynced += entryBytesOf(entry);
     }
     this.queue.append(entries);
     this.carryOut();
@@ -247,7 +253,7 @@ export class SegmentedLog implements Log {
     this.outline.truncate(to);
     this.recent.truncate(to);
     this.last = to;
-    this.synced = earlier(this.synced, to);
+    this.syncedTo(earlier(this.synced, to));
     this.queue.cut(to, this.writer.end);
     this.carryOut();
   }
@@ -261,7 +267,7 @@ export class SegmentedLog implements Log {
     this.outline = new LogOutline(base);
     this.recent.restart(base.position);
     this.last = base.position;
-    this.synced = base.position;
+    this.syncedTo(base.position);
     this.queue.reset(this.start);
     this.carryOut();
   }
@@ -408,18 +414,27 @@ export class SegmentedLog implements Log {
   }
 
   private carryOut(): void {
-    this.draining ??= this.drain();
+    if (!this.isBusy) this.goOn();
   }
 
-  private async drain(): Promise<void> {
-    // Appends made later in this turn join the first write.
-    await Promise.resolve();
+  private goOn(): void {
+    this.isBusy = !this.queue.isEmpty;
+    if (!this.isBusy) this.onIdle?.();
+    else if (this.writer.isForJournal) this.writer.enlist();
+    else void this.drain();
+  }
+
+  /** Carries out changes until there is none, or the journal can take the next one. */
+  private async drain(first?: () => Promise<void>): Promise<void> {
+    const { queue, writer } = this;
     try {
-      while (!this.queue.isEmpty) await this.carryOutFirst(this.queue.first!);
+      // Appends made later in this turn join the first write.
+      await first?.();
+      while (!queue.isEmpty && !writer.isForJournal) await this.carryOutFirst(queue.first!);
     } catch (error) {
       this.fail(error);
     } finally {
-      this.draining = undefined;
+      this.goOn();
     }
   }
 
@@ -461,10 +476,16 @@ export class SegmentedLog implements Log {
     if (isAtOrBefore(position, this.synced)) return;
     const term = this.outline.termAt(position);
     invariant(term !== undefined, 'what is persisted is in the log');
-    this.synced = position;
-    this.recent.evict(this.options.tailCacheBytes ?? TAIL_CACHE_BYTES, this.readableEnd);
+    this.syncedTo(position);
+    const { tailCacheBytes = TAIL_CACHE_BYTES } = this.options;
+    if (this.recent.bytes > tailCacheBytes) this.recent.evict(tailCacheBytes, this.readableEnd);
     this.options.cacheBudget?.update(this.cached, this.recent.bytes);
     this.listener?.persisted(position, term);
+  }
+
+  private syncedTo(position: Position): void {
+    this.synced = position;
+    this.unsynced = isSamePosition(position, this.last) ? 0 : this.recent.bytesAfter(position);
   }
 
   /** Up to here the files of this log have what the log has in memory. */
@@ -490,7 +511,8 @@ export class SegmentedLog implements Log {
   private async stop(isDoomed: boolean): Promise<void> {
     this.room.giveUp();
     await this.rewriter.stop();
-    await (this.draining ?? Promise.resolve()).then(() => this.writer.rest());
+    if (this.isBusy) await new Promise<void>((idle) => (this.onIdle = idle));
+    await this.writer.rest();
     try {
       if (this.failure === undefined && !isDoomed) {
         const step = (): Promise<void> => this.writer.settle().then(() => this.files.stopCleanly());

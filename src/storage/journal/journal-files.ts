@@ -8,7 +8,8 @@ import type { Logger } from '../../platform/logger.ts';
 import type { FlushScheduler } from '../flush-scheduler.ts';
 import { removeIfThere } from '../framed-file.ts';
 import { lacksRoom } from '../room.ts';
-import { crcOfItems, encodeFrameHeader, type JournalSalt } from './journal-format.ts';
+import type { FrameBuilder } from './frame-builder.ts';
+import type { JournalSalt } from './journal-format.ts';
 import { BoundsFile } from './journal-bounds.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
 import { NeededWrites } from './needed-writes.ts';
@@ -121,21 +122,16 @@ export class JournalFiles {
    * Calls `started` just before the write. Calls `taken` when it is durable, and before anything could remove the file. If it
    * rejects, another write may follow.
    */
-  async write(
-    chunks: readonly Uint8Array[],
-    bytes: number,
-    { started, taken }: WriteObserver,
-  ): Promise<void> {
+  async write(frame: FrameBuilder, { started, taken }: WriteObserver): Promise<void> {
     const { disk, directory, flush, fileBytes } = this.options;
     const open = this.open ?? (await this.begin());
     const { first, salt } = this.files.at(-1)!;
     const sequence = this.nextSequence;
     const needed = this.needed.oldest ?? sequence;
-    const itemsCrc = crcOfItems(chunks);
-    const header = encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc });
-    const end = open.bytes + header.length + bytes;
+    const bytes = frame.finish({ sequence, salt, needed });
+    const end = open.bytes + bytes.length;
     let zeros = end > open.size ? ZEROS.subarray(0, fileBytes * ZEROS_SHARE) : NO_ZEROS;
-    const write = (): Promise<void> => open.file.write(open.bytes, [header, ...chunks, zeros]);
+    const write = (): Promise<void> => open.file.write(open.bytes, [bytes, zeros]);
     const writeAlone = async (error: unknown): Promise<void> => {
       if (!lacksRoom(error) || zeros.length === 0) throw error;
       zeros = NO_ZEROS;

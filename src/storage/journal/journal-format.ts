@@ -20,7 +20,7 @@ export const FRAME_MAGIC_BYTES = [0x46, 0x4c, 0x4a, 0x46] as const;
 const CUT_MAGIC = 0x464c4a43;
 const VERSION = 1;
 const CUT_BYTES = 44;
-const CRC_BYTES = 4;
+export const CRC_BYTES = 4;
 /** How many frames up to itself a header can call needed. */
 const NEEDED_MAX = 0xffff;
 const SEAL_IDENTITY_AT = 8;
@@ -93,7 +93,7 @@ export function crcOfItems(chunks: readonly Uint8Array[]): number {
 }
 
 /** No batch and no marker begins with these bytes, because its offset would not be a safe integer. */
-function isSealOrCut(chunk: Uint8Array): boolean {
+export function isSealOrCut(chunk: Uint8Array): boolean {
   const magic = (chunk[0]! << 24) | (chunk[1]! << 16) | (chunk[2]! << 8) | chunk[3]!;
   return magic === SEAL_MAGIC || magic === CUT_MAGIC;
 }

@@ -15,9 +15,28 @@ import { entryBytesOf } from '../change-queue.ts';
 import { LogDamage } from '../log.ts';
 import { lacksRoom } from '../room.ts';
 import { encodeRuns } from '../run-writer.ts';
+import type { FrameBuilder } from './frame-builder.ts';
 import { encodeCut } from './journal-format.ts';
 import type { WriteObserver } from './journal-files.ts';
 import type { JournaledPart } from './journal-reader.ts';
+
+/** A part of a write of the journal. No promise stands between the steps: a write has one part for each of many partitions. */
+export interface JournalWrite extends WriteObserver {
+  /** The write is put together. False: there is nothing to write after all, and no other call follows. */
+  addTo(frame: FrameBuilder): boolean;
+  /** It is durable, unless there is a failure. Must not throw. */
+  ended(failure: { readonly error: unknown } | undefined): void;
+}
+
+/** A log that has entries for the journal. They are taken as late as possible, so that those that come meanwhile go along. */
+export interface EntrySource {
+  /** One entry, or as many as make one run. Undefined: none after all, and no other call follows. */
+  take(): readonly LogEntry[] | undefined;
+  termAt(position: Position): Term;
+  started(): void;
+  /** If the entries are not durable, the log has to write all of the member's `entries` to its own files. Must not throw. */
+  ended(isDurable: boolean): void;
+}
 
 /** The journal, as its members see it. */
 export interface JournalPlace {
@@ -25,6 +44,7 @@ export interface JournalPlace {
   readonly settleBytes: number;
   /** Resolves when it is durable. */
   put(chunks: readonly Uint8Array[], observer?: Partial<WriteObserver>): Promise<void>;
+  enlist(write: JournalWrite): void;
   /** One more member has its oldest entry in this write, so the file with it stays. */
   hold(write: number): void;
   release(write: number): void;
@@ -46,6 +66,8 @@ export interface FilesEnd {
   readonly end: Position;
   readonly term: Term;
 }
+
+const NO_ENTRIES: readonly LogEntry[] = [];
 
 export class JournalMember {
   /** In the journal and not in the files of the log. Oldest first. */
@@ -162,29 +184,33 @@ export class JournalMember {
     if (this.entries.length > 0) this.settling?.();
   }
 
-  /**
-   * Makes the entries durable. Returns false if the journal cannot: then the log has to write all of `entries` to its own
-   * files.
-   */
-  async write(
-    entries: readonly LogEntry[],
-    prevTerm: Term,
-    started: WriteObserver['started'],
-  ): Promise<boolean> {
-    // Also after a fault: some of it may be there.
-    this.end = entries.at(-1)!.end;
-    if (this.entries.length === 0) this.prevTerm = prevTerm;
-    try {
-      const taken = (write: number): void => this.add(entries, write);
-      await this.place.put(this.encode(entries, prevTerm), {
-        started: this.startedWith(started),
-        taken,
-      });
-      return true;
-    } catch {
-      this.addUnwritten(entries);
-      return false;
-    }
+  /** Each call of the result asks for a place in the next write, which takes what `source` has by then. One at a time. */
+  writerFor(source: EntrySource): () => void {
+    let entries = NO_ENTRIES;
+    const part: JournalWrite = {
+      addTo: (frame) => {
+        const taken = source.take();
+        if (taken === undefined) return false;
+        entries = taken;
+        // Also after a fault: some of it may be there.
+        this.end = entries[entries.length - 1]!.end;
+        const prevTerm = source.termAt(entries[0]!.prev);
+        if (this.entries.length === 0) this.prevTerm = prevTerm;
+        frame.addRun(entries, prevTerm, { identity: this.identity, replica: this.replica });
+        return true;
+      },
+      started: (write) => {
+        this.newest = write;
+        source.started();
+      },
+      taken: (write) => this.add(entries, write),
+      ended: (failure) => {
+        if (failure !== undefined) this.addUnwritten(entries);
+        entries = NO_ENTRIES;
+        source.ended(failure === undefined);
+      },
+    };
+    return () => this.place.enlist(part);
   }
 
   /** For entries that the log writes to its own files with the others, and that are not here. */
@@ -197,7 +223,7 @@ export class JournalMember {
     if (this.end === undefined || isAtOrBefore(this.end, to)) return;
     const cut = encodeCut(this.identity, to);
     this.underWay += 1;
-    const put = (): Promise<void> => this.place.put([cut], { started: this.startedWith() });
+    const put = (): Promise<void> => this.place.put([cut], { started: this.started });
     try {
       // After a fault the next write goes to another file, and the log would fail without the cut.
       await put().catch((error: unknown) => (lacksRoom(error) ? Promise.reject(error) : put()));
@@ -247,7 +273,7 @@ export class JournalMember {
     this.underWay += 1;
     try {
       const chunks = this.encode(entries, this.prevTerm);
-      await this.place.put(chunks, { started: this.startedWith(), taken });
+      await this.place.put(chunks, { started: this.started, taken });
     } finally {
       this.underWay -= 1;
     }
@@ -264,16 +290,13 @@ export class JournalMember {
       this.writes.push(write);
       this.bytes += entryBytesOf(entry);
     }
-    this.holdOldest();
+    if (this.from === undefined) this.holdOldest();
   }
 
   /** Marks the start of a write: even if it fails, a part of it may be on the disk. */
-  private startedWith(started?: WriteObserver['started']): WriteObserver['started'] {
-    return (write) => {
-      this.newest = write;
-      started?.(write);
-    };
-  }
+  private readonly started = (write: number): void => {
+    this.newest = write;
+  };
 
   private encode(entries: readonly LogEntry[], prevTerm: Term): Uint8Array[] {
     const { chunks } = encodeRuns(entries, {

@@ -13,9 +13,10 @@ import type { FlushScheduler } from '../flush-scheduler.ts';
 import { lacksRoom } from '../room.ts';
 import { decodePartitionIdentity, SEAL_BYTES, sealedReplica } from '../seal.ts';
 import { StorageRefused } from '../storage-refused.ts';
+import { FrameBuilder } from './frame-builder.ts';
 import { JOURNAL_FILES, readBounds, type JournalBounds } from './journal-bounds.ts';
 import { JournalFiles, SPARE, type WriteObserver } from './journal-files.ts';
-import { JournalMember, type JournalPlace } from './journal-member.ts';
+import { JournalMember, type JournalPlace, type JournalWrite } from './journal-member.ts';
 import {
   keyOf,
   readJournal,
@@ -40,7 +41,7 @@ export interface JournalOptions {
   readonly fileBytes: number;
 }
 
-/** The most that one write contains. The rest waits for the next one. */
+/** With so much in one write, the rest waits for the next one. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;
 /** With more files than that, the logs write only their own until they have caught up. */
 const FILES_MAX = 4;
@@ -56,19 +57,12 @@ const SETTLE_FILE_SHARE = 0.25;
 /** More than that share of a file is not copied for partitions whose logs are not open. */
 const COPY_FILE_SHARE = 0.5;
 
-interface Write {
-  readonly chunks: readonly Uint8Array[];
-  readonly bytes: number;
-  readonly observer: Partial<WriteObserver>;
-  readonly done: () => void;
-  readonly failed: (error: unknown) => void;
-}
-
 export class Journal implements JournalPlace {
   private readonly options: JournalOptions;
   private readonly files: JournalFiles;
   private readonly members = new Map<string, JournalMember>();
-  private waiting: Write[] = [];
+  private readonly frame = new FrameBuilder();
+  private waiting: JournalWrite[] = [];
   private writing: Promise<void> | undefined;
   private isAllowed = false;
   private timer: Timer | undefined;
@@ -160,12 +154,22 @@ export class Journal implements JournalPlace {
   }
 
   put(chunks: readonly Uint8Array[], observer: Partial<WriteObserver> = {}): Promise<void> {
-    let bytes = 0;
-    for (const chunk of chunks) bytes += chunk.length;
     return new Promise((done, failed) => {
-      this.waiting.push({ chunks, bytes, observer, done, failed });
-      this.writing ??= this.writeAll();
+      this.enlist({
+        addTo: (frame) => {
+          frame.addItems(chunks);
+          return true;
+        },
+        started: (write) => observer.started?.(write),
+        taken: (write) => observer.taken?.(write),
+        ended: (failure) => (failure === undefined ? done() : failed(failure.error)),
+      });
     });
+  }
+
+  enlist(write: JournalWrite): void {
+    this.waiting.push(write);
+    this.writing ??= this.writeAll();
   }
 
   hold(write: number): void {
@@ -193,42 +197,51 @@ export class Journal implements JournalPlace {
     // What other logs bring in this turn joins the first write.
     for (let hops = 0; hops < 4; hops += 1) await Promise.resolve();
     while (this.waiting.length > 0) {
-      const writes = this.takeWaiting();
       const { newest, hasSpoiledFile } = this.files;
+      const writes: JournalWrite[] = [];
+      let failure: { readonly error: unknown } | undefined;
       try {
-        await this.write(writes);
+        this.gather(writes);
+        if (writes.length > 0) await this.write(writes);
       } catch (error) {
-        for (const { failed } of writes) failed(error);
-        if (!hasSpoiledFile && this.files.hasSpoiledFile) this.settleAll(error);
-        else if (!lacksRoom(error)) this.warn(error);
+        failure = { error };
+      }
+      // A log that has more to write enlists again at once, and so it is in the next write.
+      for (const write of writes) write.ended(failure);
+      if (failure !== undefined) {
+        if (!hasSpoiledFile && this.files.hasSpoiledFile) this.settleAll(failure.error);
+        else if (!lacksRoom(failure.error)) this.warn(failure.error);
       }
       if (newest !== this.files.newest) this.settleBefore(this.files.newest);
     }
     this.writing = undefined;
   }
 
-  private takeWaiting(): Write[] {
+  /** Moves those that wait to `writes`, and their bytes to the frame. */
+  private gather(writes: JournalWrite[]): void {
+    const { waiting, frame } = this;
     let count = 0;
-    let bytes = 0;
-    for (; count < this.waiting.length; count += 1) {
-      bytes += this.waiting[count]!.bytes;
-      if (count > 0 && bytes > WRITE_BYTES_MAX) break;
+    try {
+      frame.begin(this.options.clock.now());
+      while (count < waiting.length && frame.bytes < WRITE_BYTES_MAX) {
+        const write = waiting[count++]!;
+        writes.push(write);
+        if (!write.addTo(frame)) writes.pop();
+      }
+    } finally {
+      this.waiting = waiting.slice(count);
     }
-    return this.waiting.splice(0, count);
   }
 
-  private async write(writes: readonly Write[]): Promise<void> {
-    const chunks = writes.flatMap((write) => write.chunks);
-    const bytes = writes.reduce((sum, write) => sum + write.bytes, 0);
-    await this.files.write(chunks, bytes, {
-      started: (write) => {
-        for (const { observer } of writes) observer.started?.(write);
+  private write(writes: readonly JournalWrite[]): Promise<void> {
+    return this.files.write(this.frame, {
+      started: (number) => {
+        for (const write of writes) write.started(number);
       },
-      taken: (write) => {
-        for (const { observer } of writes) observer.taken?.(write);
+      taken: (number) => {
+        for (const write of writes) write.taken(number);
       },
     });
-    for (const { done } of writes) done();
   }
 
   private warn(error: unknown): void {

@@ -54,7 +54,7 @@ describe('crc32c', () => {
       lengths.push(bytes.length);
       return crc32cPure(bytes, seed);
     });
-    for (const length of [0, 63, 64, 1000]) crc32c(new Uint8Array(length));
-    expect(lengths).toEqual([64, 1000]);
+    for (const length of [0, 127, 128, 1000]) crc32c(new Uint8Array(length));
+    expect(lengths).toEqual([128, 1000]);
   });
 });

@@ -1,0 +1,108 @@
+/**
+ * Puts one write of the journal together (journal-format.ts), in a buffer that serves the next write too. To copy a small
+ * batch costs less than to hand it to the system by itself, and its seal needs no memory of its own.
+ */
+import { crc32cOfFew } from '../../base/crc32c.ts';
+import type { Term } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { entryBytes } from '../run-writer.ts';
+import { encodeSeal, SEAL_BYTES, sealHeader } from '../seal.ts';
+import {
+  CRC_BYTES,
+  encodeFrameHeader,
+  FRAME_HEADER_BYTES,
+  isSealOrCut,
+  type FrameHeader,
+} from './journal-format.ts';
+
+const FIRST_BYTES = 4096;
+/** A larger buffer serves one write. */
+const KEPT_BYTES_MAX = 2 * 1024 * 1024;
+
+export interface RunAuthor {
+  readonly identity: Uint8Array;
+  /** See `Seal`. */
+  readonly replica: number;
+}
+
+export class FrameBuilder {
+  private buffer = new Uint8Array(FIRST_BYTES);
+  private end = FRAME_HEADER_BYTES;
+  private itemsCrc = 0;
+  private writtenMs = 0;
+
+  /** Without the header. */
+  get bytes(): number {
+    return this.end - FRAME_HEADER_BYTES;
+  }
+
+  /** The write before this one has ended. */
+  begin(wallMs: number): void {
+    if (this.buffer.length > KEPT_BYTES_MAX) this.buffer = new Uint8Array(FIRST_BYTES);
+    this.end = FRAME_HEADER_BYTES;
+    this.itemsCrc = 0;
+    this.writtenMs = Math.floor(wallMs);
+  }
+
+  /** The entries become one run, so there is one, or they are within `RUN_BYTES_MAX`. */
+  addRun(entries: readonly LogEntry[], prevTerm: Term, { identity, replica }: RunAuthor): void {
+    const sealAt = this.reserve(SEAL_BYTES);
+    let headersCrc = 0;
+    for (const entry of entries) {
+      const bytes = entryBytes(entry);
+      headersCrc = sealHeader(headersCrc, bytes);
+      this.add(bytes);
+    }
+    const { prev } = entries[0]!;
+    const seal = {
+      prev,
+      prevTerm,
+      synced: prev,
+      isMarkOfJournal: false,
+      writtenMs: this.writtenMs,
+      entryCount: entries.length,
+      entriesBytes: this.end - sealAt - SEAL_BYTES,
+      headersCrc,
+      replica,
+    };
+    encodeSeal(this.buffer, identity, seal, sealAt);
+    this.vouchFor(sealAt + SEAL_BYTES);
+  }
+
+  /** Cuts, or runs as `encodeRuns` returns them. */
+  addItems(chunks: readonly Uint8Array[]): void {
+    for (const chunk of chunks) {
+      this.add(chunk);
+      if (isSealOrCut(chunk)) this.vouchFor(this.end);
+    }
+  }
+
+  /** The bytes stay as they are until the next `begin`. */
+  finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array {
+    const { bytes, itemsCrc } = this;
+    this.buffer.set(encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc }));
+    return this.buffer.subarray(0, this.end);
+  }
+
+  /** A seal or a cut ends there, with its checksum (`crcOfItems`). */
+  private vouchFor(end: number): void {
+    this.itemsCrc = crc32cOfFew(this.buffer, end - CRC_BYTES, end, this.itemsCrc);
+  }
+
+  private add(bytes: Uint8Array): void {
+    const at = this.reserve(bytes.length);
+    this.buffer.set(bytes, at);
+  }
+
+  /** Returns where the bytes begin. */
+  private reserve(count: number): number {
+    const at = this.end;
+    if (at + count > this.buffer.length) {
+      const larger = new Uint8Array(Math.max(at + count, 2 * this.buffer.length));
+      larger.set(this.buffer.subarray(0, at));
+      this.buffer = larger;
+    }
+    this.end = at + count;
+    return at;
+  }
+}
