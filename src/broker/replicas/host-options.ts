@@ -43,7 +43,7 @@ export function hostOptions(
       producerCheckpointBytes: 64 * 1024 * 1024,
       tailCacheBytes: 4 * 1024 * 1024,
       // V8 lets the heap grow with what lives, so each byte here can cost the process three.
-      cacheBytesMax: 32 * 1024 * 1024,
+      cacheBytesMax: 16 * 1024 * 1024,
       ...limits,
     },
   };

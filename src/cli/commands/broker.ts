@@ -210,6 +210,8 @@ async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
   setFlagsFromString(ONE_COLLECTOR);
   const { startBroker } = await import('../../server.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/memory-return.ts');
+  const { limitYoungSpace } = await import('../../nodejs/young-space.ts');
+  limitYoungSpace();
   const running = await startBroker(config, endAtOnce);
   returnMemoryWhenIdle();
   // `flotilla dev` waits for it; if that is gone by now, standard input has closed too.
