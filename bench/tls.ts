@@ -18,10 +18,11 @@ import { freePorts, HOST } from '../test/support/free-ports.ts';
 const KIB = 1024;
 const BROKERS = 3;
 const LOADS = [
+  { name: '1 KiB, one a batch', batchBytes: 1 },
   { name: '1 KiB in 16 KiB', batchBytes: 16 * KIB },
   { name: '1 KiB in 1 MiB', batchBytes: KIB * KIB },
 ] as const;
-const WAYS = ['nobody', 'clients', 'clients and brokers'] as const;
+const WAYS = ['nobody', 'clients', 'brokers', 'clients and brokers'] as const;
 
 type Way = (typeof WAYS)[number];
 type Urls = Readonly<Record<Way, readonly string[]>>;
@@ -59,9 +60,12 @@ async function main(): Promise<void> {
   const urls: Urls = {
     nobody: plain.cluster.urls,
     clients: plain.secureUrls,
+    brokers: secured.cluster.urls,
     'clients and brokers': secured.secureUrls,
   };
   const measured: Figures[] = [];
+  // V8 compiles during the first round, and for longer in the cluster that gets less of the load at first.
+  for (const load of LOADS.slice(0, 2)) await measureLoad(load, urls);
   for (let round = 1; round <= rounds; round += 1) {
     for (const load of LOADS) {
       process.stderr.write(`round ${round} of ${rounds}: ${load.name}\n`);
@@ -114,6 +118,7 @@ async function measureLoad(
       acks: -1,
       recordBytes: KIB,
       batchBytes,
+      ...(batchBytes === 1 && { inFlight: 256 }),
       partitionCount: 1,
       connections: 1,
       warmupMs: seconds * 250,

@@ -34,4 +34,5 @@ export interface ClientOrder {
 
 export interface ClientResult {
   readonly recordsPerSecond: number;
+  readonly clientCpuMicrosPerRecord: number;
 }

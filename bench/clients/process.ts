@@ -9,6 +9,21 @@ const LIBRARIES = {
   platformatic: platformaticLibrary,
 } as const;
 
+/** The time of the clock, and the CPU time of all threads of this process. */
+interface Spent {
+  readonly ms: number;
+  readonly cpuMicros: number;
+}
+
+function spentSince(start: Spent = { ms: 0, cpuMicros: 0 }): Spent {
+  const { user, system } = process.cpuUsage();
+  return { ms: performance.now() - start.ms, cpuMicros: user + system - start.cpuMicros };
+}
+
+function resultOf(records: number, { ms, cpuMicros }: Spent): ClientResult {
+  return { recordsPerSecond: (records * 1000) / ms, clientCpuMicrosPerRecord: cpuMicros / records };
+}
+
 async function produce(library: ClientLibrary, order: ClientOrder): Promise<ClientResult> {
   const { recordBytes, recordsEach, inFlight } = order.shape;
   const send = await library.openProducer(order.topic);
@@ -16,16 +31,16 @@ async function produce(library: ClientLibrary, order: ClientOrder): Promise<Clie
   const values = Array.from({ length: recordsEach }, () => value);
   /** Until the time is up, or so many records are written. */
   const run = async (ms: number, records = Infinity): Promise<ClientResult> => {
-    const startedAtMs = performance.now();
+    const start = spentSince();
     let sent = 0;
     const lane = async (): Promise<void> => {
-      while (sent < records && performance.now() - startedAtMs < ms) {
+      while (sent < records && performance.now() - start.ms < ms) {
         sent += recordsEach;
         await send(values);
       }
     };
     await Promise.all(Array.from({ length: inFlight }, lane));
-    return { recordsPerSecond: (sent * 1000) / (performance.now() - startedAtMs) };
+    return resultOf(sent, spentSince(start));
   };
   if (order.records > 0) return await run(Infinity, order.records);
   await run(order.warmupMs);
@@ -34,24 +49,27 @@ async function produce(library: ClientLibrary, order: ClientOrder): Promise<Clie
 
 /** Again and again; the time to join a group does not count, and the first reading is the warm-up. */
 async function read(library: ClientLibrary, order: ClientOrder): Promise<ClientResult> {
-  const readOnce = async (): Promise<number> => {
-    let [startedAtMs, endedAtMs, count] = [0, 0, 0];
+  const readOnce = async (): Promise<Spent> => {
+    let spent = spentSince();
+    let count = 0;
     await library.read(order.topic, () => {
-      if (count === 0) startedAtMs = performance.now();
+      if (count === 0) spent = spentSince();
       count += 1;
-      if (count < order.records) return false;
-      endedAtMs = performance.now();
-      return true;
+      if (count === order.records) spent = spentSince(spent);
+      return count >= order.records;
     });
-    return endedAtMs - startedAtMs;
+    return spent;
   };
   await readOnce();
-  let [elapsedMs, records] = [0, 0];
-  while (elapsedMs < order.measureMs) {
-    elapsedMs += await readOnce();
+  const sum = { ms: 0, cpuMicros: 0 };
+  let records = 0;
+  while (sum.ms < order.measureMs) {
+    const { ms, cpuMicros } = await readOnce();
+    sum.ms += ms;
+    sum.cpuMicros += cpuMicros;
     records += order.records;
   }
-  return { recordsPerSecond: (records * 1000) / elapsedMs };
+  return resultOf(records, sum);
 }
 
 // The parent's end closes the channel, also when it is killed.

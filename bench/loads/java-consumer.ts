@@ -13,24 +13,27 @@ const RECORD_BYTES = 1024;
 const RECORDS_PER_SECOND = 50_000;
 /** The length of a measurement, so often, is all that a slow system gets to write them. */
 const FILL_TIMES_MAX = 2;
+/** Each one starts a JVM, which takes longer than a short reading. */
+const READINGS_MAX = 3;
 /** The tool is silent until its end, and has its own patience for a missing record. */
 const READ_MS_MAX = 600_000;
 
-export function javaConsumer(name: string, partitions: number): Load<KafkaPlace> {
+/** Without `size`, the topic has as many records as fit the length of a measurement. */
+export function javaConsumer(name: string, partitions: number, size?: number): Load<KafkaPlace> {
   return {
     name,
-    extraSeconds: 25,
+    extraSeconds: size === undefined ? 25 : 2,
     async run(place, { measureMs }) {
       const topic = `read-${Date.now().toString(36)}`;
       await place.createTopic(topic, partitions);
       const records = await fillTopic(place, topic, {
         recordBytes: RECORD_BYTES,
-        records: Math.ceil((RECORDS_PER_SECOND * measureMs) / 1000),
+        records: size ?? Math.ceil((RECORDS_PER_SECOND * measureMs) / 1000),
         msMax: FILL_TIMES_MAX * measureMs,
       });
       await read(place, topic, records);
       const sum = { records: 0, elapsedMs: 0 };
-      while (sum.elapsedMs < measureMs) {
+      for (let count = 0; count < READINGS_MAX && sum.elapsedMs < measureMs; count += 1) {
         const reading = await read(place, topic, records);
         sum.records += reading.records;
         sum.elapsedMs += reading.elapsedMs;

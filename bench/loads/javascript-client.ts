@@ -55,7 +55,7 @@ async function makeTopic(place: FlotillaPlace): Promise<string> {
   return topic;
 }
 
-function runClient(order: ClientOrder): Promise<{ recordsPerSecond: number }> {
+function runClient(order: ClientOrder): Promise<ClientResult> {
   const child = fork(PROGRAM, [JSON.stringify(order)], {
     execArgv: ['--import', 'tsx'],
     env: { ...process.env, KAFKAJS_NO_PARTITIONER_WARNING: '1' },

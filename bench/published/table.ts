@@ -15,6 +15,7 @@ const UNITS: Readonly<Record<Figure, string>> = {
   recoveryMs: 'ms',
   brokersCpuPercent: '% of a core',
   brokersCpuMicrosPerBatch: 'µs',
+  clientCpuMicrosPerRecord: 'µs',
   brokersMebibytes: 'MiB',
 };
 

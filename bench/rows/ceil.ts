@@ -26,6 +26,6 @@ function batch(size: string, batchBytes: number, goal: number, partitions = 1): 
 export const CEIL: Chapter = [
   batch('16 KiB', 16 * KIB, 1.4),
   batch('1 KiB', KIB, 2),
-  batch('1 KiB', KIB, 2, 100),
+  batch('1 KiB', KIB, 5, 100),
   batch('1 MiB', KIB * KIB, 1.3),
 ];

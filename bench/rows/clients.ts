@@ -1,6 +1,6 @@
 /** `flotilla/client` beside the other clients for Node, all on a cluster of Flotilla. */
 import { javascriptConsumer, javascriptProducer } from '../loads/javascript-client.ts';
-import { atLeast, on, type Chapter, type Contender, type Row } from '../run/row.ts';
+import { atLeast, atMost, on, type Chapter, type Contender, type Row } from '../run/row.ts';
 import { flotilla } from '../systems/flotilla.ts';
 
 const PEERS = { kafkajs: 'kafkajs', platformatic: '@platformatic/kafka' } as const;
@@ -31,4 +31,15 @@ function beside(peer: Peer): Row[] {
   ];
 }
 
-export const CLIENTS: Chapter = [...beside('kafkajs'), ...beside('platformatic')];
+/** The clients mostly wait for the brokers, so what a record costs them says more than their speed. */
+function cpuOf(row: Row): Row {
+  const verb = row.name.includes('produce') ? 'produces' : 'reads';
+  return {
+    ...{ ...row, name: `${row.name}-cpu`, figure: 'clientCpuMicrosPerRecord', goal: atMost(0.5) },
+    title: `CPU of \`flotilla/client\` for a record that it ${verb}`,
+  };
+}
+
+const SPEEDS = [...beside('kafkajs'), ...beside('platformatic')];
+
+export const CLIENTS: Chapter = [...SPEEDS, ...SPEEDS.map(cpuOf)];

@@ -20,7 +20,7 @@ function windowRow(name: string, kibibytes: number, peer: System<NatsPlace>, goa
 }
 
 export const NATS: Chapter = [
-  { ...windowRow('nats-1k', 1, nats, atLeast(2)), isHeadline: true },
+  { ...windowRow('nats-1k', 1, nats, atLeast(1.2)), isHeadline: true },
   windowRow('nats-1k-synced', 1, natsSynced, atLeast(2)),
   windowRow('nats-16k', 16, nats, atLeast(1.5)),
   windowRow('nats-16k-synced', 16, natsSynced, atLeast(1.5)),

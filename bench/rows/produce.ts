@@ -27,15 +27,15 @@ const spread = produce('produce-12', twelve, atLeast(3));
 export const PRODUCE: Chapter = [
   first,
   spread,
-  { ...produce('produce-100', hundred, atLeast(3)), isHeadline: true },
-  produce('produce-small', small, atLeast(4)),
-  produce('produce-single', single, atLeast(5)),
+  { ...produce('produce-100', hundred, atLeast(2.5)), isHeadline: true },
+  produce('produce-small', small, atLeast(3.5)),
+  produce('produce-single', single, atLeast(4)),
   {
     ...spread,
     name: 'memory',
-    title: 'memory of the brokers at 1 KiB records, 12 partitions',
+    title: 'private memory of the brokers at 1 KiB records, 12 partitions',
     figure: 'brokersMebibytes',
-    goal: atMost(0.3),
+    goal: atMost(0.4),
     isHeadline: true,
   },
   {

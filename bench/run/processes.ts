@@ -80,11 +80,11 @@ export function useBetween(start: CpuSnapshot, end: CpuSnapshot): CpuUse {
   };
 }
 
-/** In memory now, all together. */
-export function residentMebibytes(pids: readonly number[]): number {
+/** In memory now, all together. Without the files that they map, such as the program: the page cache has those once. */
+export function privateMebibytes(pids: readonly number[]): number {
   const kibibytes = pids.map((pid) => {
     const status = read(`/proc/${pid}/status`) ?? '';
-    return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1] ?? 0);
+    return Number(/^RssAnon:\s+(\d+) kB/m.exec(status)?.[1] ?? 0);
   });
   return Math.round(kibibytes.reduce((sum, one) => sum + one, 0) / 1024);
 }

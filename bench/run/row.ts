@@ -12,7 +12,9 @@ export type Figure =
   /** Of all brokers together, of one core. */
   | 'brokersCpuPercent'
   | 'brokersCpuMicrosPerBatch'
-  /** The most that all brokers together had in memory. */
+  /** Of the client's process. */
+  | 'clientCpuMicrosPerRecord'
+  /** The most private memory that all brokers together had. */
   | 'brokersMebibytes';
 
 export type Figures = Readonly<Partial<Record<Figure, number>>>;

@@ -5,7 +5,7 @@ import { unlessInterrupted } from '../../src/cli/interrupt.ts';
 import { said } from '../../test/interop/results.ts';
 import { save, type BenchDocument, type Run } from './document.ts';
 import { estimateSeconds, firstPace, type Session } from './plan.ts';
-import { residentMebibytes, takeSnapshot, useBetween } from './processes.ts';
+import { privateMebibytes, takeSnapshot, useBetween } from './processes.ts';
 import { nameOf, type Contender, type Figures, type Pace, type Place } from './row.ts';
 
 const MEMORY_SAMPLE_MS = 200;
@@ -101,7 +101,7 @@ class Suite {
     const startedAt = new Date().toISOString();
     let brokersMebibytes = 0;
     const sample = (): void => {
-      brokersMebibytes = Math.max(brokersMebibytes, residentMebibytes(place.pids()));
+      brokersMebibytes = Math.max(brokersMebibytes, privateMebibytes(place.pids()));
     };
     const sampling = setInterval(sample, MEMORY_SAMPLE_MS);
     const before = takeSnapshot(place.pids());
