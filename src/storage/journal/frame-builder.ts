@@ -16,6 +16,8 @@ import {
 } from './journal-format.ts';
 
 const FIRST_BYTES = 4096;
+/** Larger batches stay where they are. */
+const COPIED_BYTES_MAX = 4096;
 /** A larger buffer serves one write. */
 const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -28,18 +30,23 @@ export interface RunAuthor {
 export class FrameBuilder {
   private buffer = new Uint8Array(FIRST_BYTES);
   private end = FRAME_HEADER_BYTES;
+  /** What was not copied, and where in the buffer it belongs. */
+  private apart: { readonly at: number; readonly bytes: Uint8Array }[] = [];
+  private apartBytes = 0;
   private itemsCrc = 0;
   private writtenMs = 0;
 
   /** Without the header. */
   get bytes(): number {
-    return this.end - FRAME_HEADER_BYTES;
+    return this.end - FRAME_HEADER_BYTES + this.apartBytes;
   }
 
   /** The write before this one has ended. */
   begin(wallMs: number): void {
     if (this.buffer.length > KEPT_BYTES_MAX) this.buffer = new Uint8Array(FIRST_BYTES);
     this.end = FRAME_HEADER_BYTES;
+    this.apart = [];
+    this.apartBytes = 0;
     this.itemsCrc = 0;
     this.writtenMs = Math.floor(wallMs);
   }
@@ -47,6 +54,7 @@ export class FrameBuilder {
   /** The entries become one run, so there is one, or they are within `RUN_BYTES_MAX`. */
   addRun(entries: readonly LogEntry[], prevTerm: Term, { identity, replica }: RunAuthor): void {
     const sealAt = this.reserve(SEAL_BYTES);
+    const before = this.bytes;
     let headersCrc = 0;
     for (const entry of entries) {
       const bytes = entryBytes(entry);
@@ -61,7 +69,7 @@ export class FrameBuilder {
       isMarkOfJournal: false,
       writtenMs: this.writtenMs,
       entryCount: entries.length,
-      entriesBytes: this.end - sealAt - SEAL_BYTES,
+      entriesBytes: this.bytes - before,
       headersCrc,
       replica,
     };
@@ -77,11 +85,19 @@ export class FrameBuilder {
     }
   }
 
-  /** The bytes stay as they are until the next `begin`. */
-  finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array {
+  /** Call it once. The chunks stay as they are until the next `begin`. */
+  finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array[] {
     const { bytes, itemsCrc } = this;
     this.buffer.set(encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc }));
-    return this.buffer.subarray(0, this.end);
+    const chunks: Uint8Array[] = [];
+    let from = 0;
+    for (const { at, bytes: batch } of this.apart.splice(0)) {
+      if (at > from) chunks.push(this.buffer.subarray(from, at));
+      chunks.push(batch);
+      from = at;
+    }
+    if (this.end > from) chunks.push(this.buffer.subarray(from, this.end));
+    return chunks;
   }
 
   /** A seal or a cut ends there, with its checksum (`crcOfItems`). */
@@ -90,6 +106,11 @@ export class FrameBuilder {
   }
 
   private add(bytes: Uint8Array): void {
+    if (bytes.length > COPIED_BYTES_MAX) {
+      this.apart.push({ at: this.end, bytes });
+      this.apartBytes += bytes.length;
+      return;
+    }
     const at = this.reserve(bytes.length);
     this.buffer.set(bytes, at);
   }

@@ -9,7 +9,7 @@ import type { FlushScheduler } from '../flush-scheduler.ts';
 import { removeIfThere } from '../framed-file.ts';
 import { lacksRoom } from '../room.ts';
 import type { FrameBuilder } from './frame-builder.ts';
-import type { JournalSalt } from './journal-format.ts';
+import { FRAME_HEADER_BYTES, type JournalSalt } from './journal-format.ts';
 import { BoundsFile } from './journal-bounds.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
 import { NeededWrites } from './needed-writes.ts';
@@ -128,10 +128,10 @@ export class JournalFiles {
     const { first, salt } = this.files.at(-1)!;
     const sequence = this.nextSequence;
     const needed = this.needed.oldest ?? sequence;
-    const bytes = frame.finish({ sequence, salt, needed });
-    const end = open.bytes + bytes.length;
+    const chunks = frame.finish({ sequence, salt, needed });
+    const end = open.bytes + FRAME_HEADER_BYTES + frame.bytes;
     let zeros = end > open.size ? ZEROS.subarray(0, fileBytes * ZEROS_SHARE) : NO_ZEROS;
-    const write = (): Promise<void> => open.file.write(open.bytes, [bytes, zeros]);
+    const write = (): Promise<void> => open.file.write(open.bytes, [...chunks, zeros]);
     const writeAlone = async (error: unknown): Promise<void> => {
       if (!lacksRoom(error) || zeros.length === 0) throw error;
       zeros = NO_ZEROS;
