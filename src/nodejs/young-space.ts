@@ -3,7 +3,8 @@
  * batches survive for a while in any case. That saves no CPU time, and batches that nobody needs stay longer.
  *
  * The size can only be given when the process starts, and nobody should need a flag for that. But V8 reads the factor by
- * which the space grows after each collection, so this sets it to 1 while the space is large enough.
+ * which the space grows after each collection, so this sets it to 1 while the space is large enough. It hears of
+ * collections between turns, so within a long turn the space can still double.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';

@@ -208,10 +208,10 @@ const ONE_COLLECTOR = '--no-parallel-scavenge';
 async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
   setFlagsFromString(HEAP_LIMIT);
   setFlagsFromString(ONE_COLLECTOR);
+  // Before the broker's modules are loaded, which would let the space grow.
+  (await import('../../nodejs/young-space.ts')).limitYoungSpace();
   const { startBroker } = await import('../../server.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/memory-return.ts');
-  const { limitYoungSpace } = await import('../../nodejs/young-space.ts');
-  limitYoungSpace();
   const running = await startBroker(config, endAtOnce);
   returnMemoryWhenIdle();
   // `flotilla dev` waits for it; if that is gone by now, standard input has closed too.
