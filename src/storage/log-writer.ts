@@ -72,17 +72,20 @@ export class LogWriter {
   }
 
   get isForJournal(): boolean {
-    const queued = this.queuedForJournal;
-    return queued !== undefined && isSmall(queued);
+    const { first } = this.modules.queue;
+    return first?.kind === 'append' && this.journalBytesMax > 0 && isSmall(first.entries);
   }
 
-  private get queuedForJournal(): readonly LogEntry[] | undefined {
+  /** How much of the append at the front of the queue the journal may take now. 0 if nothing. */
+  private get journalBytesMax(): number {
     const { journal, queue, room } = this.modules;
     const { first } = queue;
-    if (first?.kind !== 'append' || journal?.takesMore !== true) return undefined;
+    if (first?.kind !== 'append' || journal?.takesMore !== true) return 0;
+    if (!room.isForRemedies) return JOURNAL_WRITE_BYTES_MAX;
     const { entries } = first;
-    const hasRoom = !room.isForRemedies || areMarkers(entries) || this.lent?.entries === entries;
-    return hasRoom ? entries : undefined;
+    // Batches may have joined since `enlist`. Markers in front of them must not wait for room with them.
+    const bytes = this.lent?.entries === entries ? this.lent.bytes : bytesOfFirstMarkers(entries);
+    return Math.min(bytes, JOURNAL_WRITE_BYTES_MAX);
   }
 
   /** `queued` is the append at the front of the queue. It may stay there, for the journal. */
@@ -168,14 +171,14 @@ export class LogWriter {
 
   /** The queue may have changed since `enlist`. */
   private takeForJournal(): readonly LogEntry[] | undefined {
-    const { queuedForJournal, lent } = this;
+    const { journalBytesMax } = this;
     this.lent = undefined;
-    if (queuedForJournal === undefined) {
+    if (journalBytesMax === 0) {
       this.modules.journaled();
       return undefined;
     }
     this.resetsAtTake = this.resets;
-    return this.take(Math.min(JOURNAL_WRITE_BYTES_MAX, lent?.bytes ?? Infinity));
+    return this.take(journalBytesMax);
   }
 
   /** Returns what is left to do. */
@@ -242,6 +245,11 @@ export class LogWriter {
 /** A new leader has to commit the one that opens its term, or nobody would know what retention may delete. */
 function areMarkers(entries: readonly LogEntry[]): boolean {
   return entries.every(isMarker);
+}
+
+function bytesOfFirstMarkers(entries: readonly LogEntry[]): number {
+  const firstOther = entries.findIndex((entry) => !isMarker(entry));
+  return bytesOf(firstOther === -1 ? entries : entries.slice(0, firstOther));
 }
 
 /** A truncation or a reset may have emptied the queue in the meantime. */

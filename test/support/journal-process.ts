@@ -4,6 +4,7 @@ import type { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
+import type { ReservedRoom } from '../../src/storage/room.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SETTINGS, SILENT, type EntryMaker } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';
@@ -27,10 +28,12 @@ export class Process {
     },
   };
   readonly disk: SimDisk;
+  private readonly reserve: ReservedRoom | undefined;
   journal!: Journal;
 
-  constructor(disk: SimDisk) {
+  constructor(disk: SimDisk, reserve?: ReservedRoom) {
     this.disk = disk;
+    this.reserve = reserve;
   }
 
   async start({
@@ -51,11 +54,12 @@ export class Process {
 
   /** `generation`: of the replica. */
   async openNext(generation = 0): Promise<void> {
-    const { disk, clock, flush, journal } = this;
+    const { disk, clock, flush, journal, reserve } = this;
     const n = this.logs.length;
     const log = await SegmentedLog.open({
       ...{ disk, clock, flush, logger: SILENT, journal, bootstrap: BOOTSTRAP },
       ...{ directory: `/data/log-${n}`, id: idOf(n), settings: SETTINGS, isClosedToOlder: true },
+      ...(reserve && { reserve }),
       generation,
     });
     this.logs.push(log);
