@@ -13,8 +13,13 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 const HALF_BYTES = 4 * 1024 * 1024;
 const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;
 
-/** For as long as the process lives. V8 shrinks the space of an idle process, and then it may grow again. */
+/**
+ * For as long as the process lives, unless its flags give a size. V8 shrinks the space of an idle process, and then it may grow
+ * again.
+ */
 export function limitYoungSpace(): void {
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
+  if (/semi[-_]space/.test(flags)) return;
   let mayGrow = true;
   const look = (): void => {
     const space = getHeapSpaceStatistics().find((one) => one.space_name === 'new_space');
