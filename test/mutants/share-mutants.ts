@@ -14,7 +14,7 @@ export const SHARE_MUTANTS: Mutants = {
     edits: [
       {
         file: 'share/portion.ts',
-        search: 'if (attempts > 0 && attempts + 1 >= attemptsMax) return 1;',
+        search: 'if (attempts + 1 >= attemptsMax) return 1;',
         replace: '',
       },
     ],

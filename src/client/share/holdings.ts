@@ -35,6 +35,11 @@ export class Holdings {
   private readonly context: MemberContext;
   private readonly changed: () => void;
   private readonly acknowledgements: Acknowledgements;
+  /**
+   * For unstarted records, which need no write. Among the others they would wait for a coordinator that is away, and be repeated
+   * when the worker holds them again.
+   */
+  private readonly returns: Acknowledgements;
   /** Those without a verdict, by partition and offset. */
   private readonly held = new Map<string, Delivery>();
   private isClosed = false;
@@ -45,6 +50,7 @@ export class Holdings {
     this.connection = connection;
     this.changed = changed;
     this.acknowledgements = new Acknowledgements(context, connection);
+    this.returns = new Acknowledgements(context, connection);
     void connection.closed.then((reason) =>
       this.close(new KafkaJSError(`The record's lock ended with the connection: ${reason}.`)),
     );
@@ -55,7 +61,7 @@ export class Holdings {
   }
 
   get unconfirmed(): number {
-    return this.acknowledgements.size;
+    return this.acknowledgements.size + this.returns.size;
   }
 
   get isEmpty(): boolean {
@@ -158,7 +164,8 @@ export class Holdings {
         resolve(isStored);
         this.changed();
       };
-      this.acknowledgements.add({ partition, offset, verdict, untilMs, done });
+      const way = verdict.isUnstarted ? this.returns : this.acknowledgements;
+      way.add({ partition, offset, verdict, untilMs, done });
     });
   }
 
@@ -168,6 +175,7 @@ export class Holdings {
     for (const delivery of this.held.values()) delivery.abort(why);
     this.held.clear();
     this.acknowledgements.close();
+    this.returns.close();
     this.changed();
   }
 }

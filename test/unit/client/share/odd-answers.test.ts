@@ -16,7 +16,7 @@ const PLACE = { topic: 't', partition: 0 };
 let world: ConsumerWorld;
 let fetches: (FetchedPartition | BrokerError)[];
 let stored: string[];
-let refuse: (ranges: readonly Acknowledgement[]) => ErrorName | undefined;
+let refuse: (ranges: readonly Acknowledgement[]) => Promise<ErrorName> | ErrorName | undefined;
 
 function batchOf(count: number): Uint8Array {
   const builder = new BatchBuilder();
@@ -40,7 +40,7 @@ async function share(request: ShareRequest): Promise<object> {
   }
   if (kind !== 'acknowledge') return { kind };
   const ranges = request.partitions[0]!.acknowledgements;
-  const name = refuse(ranges);
+  const name = await refuse(ranges);
   for (const { firstOffset, lastOffset, types } of name ? [] : ranges) {
     for (let at = firstOffset; at <= lastOffset; at += 1) stored.push(`${at} ${types[0]}`);
   }
@@ -120,4 +120,21 @@ it('reports a refused fetch, and goes on when it is allowed again', async () => 
   await running(() => undefined);
   await world.until(() => stored.length === 1);
   expect(world.logs.filter((line) => line.includes('Cannot fetch records'))).toHaveLength(1);
+});
+
+it('gives back what it has not started while its acknowledgements wait for the coordinator', async () => {
+  for (const at of [0, 1, 2, 3]) acquire(at, at);
+  acquire(4, 15, batchOf(16));
+  const unstarted: Acknowledgement[] = [];
+  refuse = (ranges) => {
+    unstarted.push(...ranges.filter(({ isUnstarted }) => isUnstarted));
+    if (ranges.every(({ isUnstarted }) => isUnstarted)) return undefined;
+    return new Promise((resolve) => world.sim.after(5000, () => resolve('REQUEST_TIMED_OUT')));
+  };
+  await running(({ offset }) => Number(offset) >= 4 && new Promise(() => undefined));
+  await world.sim.runFor(200);
+  expect(stored).toEqual(['14 release', '15 release']);
+  // A second time, the worker might hold them again and be at work on them.
+  await world.sim.runFor(20_000);
+  expect(unstarted).toHaveLength(1);
 });
