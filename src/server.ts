@@ -35,6 +35,7 @@ import { LoopLag } from './nodejs/loop-lag.ts';
 import { PromMeter } from './nodejs/meter.ts';
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
 import { NodeRandom } from './nodejs/random.ts';
+import { NodeThreads } from './nodejs/threads.ts';
 import { packageVersion } from './nodejs/version.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
@@ -66,17 +67,20 @@ export class StartRefused extends Error {
   override readonly name = 'StartRefused';
 }
 
-/** `taken`: called when another process may use the data directory. This one must end before it writes anything. */
+/**
+ * `end` must end the process before it writes anything more: another process may use the data directory, or a thread has
+ * failed. The reason is a sentence without its full stop.
+ */
 export async function startBroker(
   config: BrokerConfig,
-  taken: (reason: string) => void,
+  end: (reason: string) => void,
 ): Promise<RunningBroker> {
   const root = createLogger({ level: config.logLevel, pretty: process.stdout.isTTY });
   await installNatives(root);
   const disk = new NodeDisk();
   const lock = await lockData(disk, config.dataDir, (reason) => {
     root.error('data-directory-taken', { reason });
-    taken(reason);
+    end(`${reason}; this broker was stopped for too long, or its lock was removed`);
   });
   try {
     const meta = await readMetaProperties(disk, config.dataDir);
@@ -88,7 +92,11 @@ export async function startBroker(
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
     await warnOfOpenData(config.dataDir, logger);
-    return await open(await withinOpenFiles(config, logger), meta, { disk, lock, logger });
+    const threads = new NodeThreads((reason) => {
+      logger.error('thread-failed', { reason });
+      end(`${reason.split('\n')[0]}; start the broker again`);
+    });
+    return await open(await withinOpenFiles(config, logger), meta, { disk, lock, logger, threads });
   } catch (error) {
     await lock.release();
     throw error;
@@ -104,9 +112,9 @@ async function warnOfOpenData(directory: string, logger: Logger): Promise<void> 
 async function open(
   config: BrokerConfig,
   meta: MetaProperties,
-  opened: { disk: NodeDisk; lock: DiskLock; logger: Logger },
+  opened: { disk: NodeDisk; lock: DiskLock; logger: Logger; threads: NodeThreads },
 ): Promise<RunningBroker> {
-  const { disk, lock, logger } = opened;
+  const { disk, lock, logger, threads } = opened;
   // A request of the greatest size is still to be passed on, with a header before it.
   const frameBytesMax = config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX;
   const kafkaFrameRoom = frameRoomOf(config);
@@ -126,6 +134,7 @@ async function open(
     logger,
     clock,
     meter,
+    threads,
     network: tls?.forPeers(peerNetwork) ?? peerNetwork,
     tls,
     kafkaNetwork: new TcpNetwork({ ...kafkaConnectionOptions(config, kafkaFrameRoom), logger }),

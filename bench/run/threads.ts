@@ -5,23 +5,29 @@ import { TICK_MS } from './processes.ts';
 export interface ThreadTimes {
   readonly mainUserMs: number;
   readonly mainKernelMs: number;
+  /** The further threads of a broker. */
+  readonly shardsMs: number;
   /** Compilers and helpers of the garbage collector. */
   readonly v8Ms: number;
   /** libuv's threads, which read and write files. */
   readonly diskMs: number;
 }
 
-const NOTHING: ThreadTimes = { mainUserMs: 0, mainKernelMs: 0, v8Ms: 0, diskMs: 0 };
+const NOTHING: ThreadTimes = { mainUserMs: 0, mainKernelMs: 0, shardsMs: 0, v8Ms: 0, diskMs: 0 };
 
 /** Of all these processes together. */
 export function threadTimes(pids: readonly number[]): ThreadTimes {
   return pids
-    .flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/stat`))
-    .map((path) => parseThread(readFileSync(path, 'utf8')))
+    .flatMap((pid) =>
+      readdirSync(`/proc/${pid}/task`).map((id) =>
+        parseThread(readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8'), id === String(pid)),
+      ),
+    )
     .reduce(
       (sum, one) => ({
         mainUserMs: sum.mainUserMs + one.mainUserMs,
         mainKernelMs: sum.mainKernelMs + one.mainKernelMs,
+        shardsMs: sum.shardsMs + one.shardsMs,
         v8Ms: sum.v8Ms + one.v8Ms,
         diskMs: sum.diskMs + one.diskMs,
       }),
@@ -29,7 +35,7 @@ export function threadTimes(pids: readonly number[]): ThreadTimes {
     );
 }
 
-function parseThread(stat: string): ThreadTimes {
+function parseThread(stat: string, isMain: boolean): ThreadTimes {
   const end = stat.lastIndexOf(')');
   const name = stat.slice(stat.indexOf('(') + 1, end);
   const [userMs, kernelMs] = stat
@@ -37,7 +43,8 @@ function parseThread(stat: string): ThreadTimes {
     .split(' ')
     .slice(11, 13)
     .map((ticks) => Number(ticks) * TICK_MS) as [number, number];
-  if (name === 'MainThread') return { ...NOTHING, mainUserMs: userMs, mainKernelMs: kernelMs };
+  if (name.startsWith('shard-')) return { ...NOTHING, shardsMs: userMs + kernelMs };
+  if (isMain) return { ...NOTHING, mainUserMs: userMs, mainKernelMs: kernelMs };
   if (name === 'libuv-worker') return { ...NOTHING, diskMs: userMs + kernelMs };
   return { ...NOTHING, v8Ms: userMs + kernelMs };
 }

@@ -14,8 +14,11 @@ const NEEDED = [
   ...['jsonfile', 'tdigest', 'universalify'],
 ];
 
-/** The command, and what it forks beside itself (src/cli/bench/fork-script.ts). */
-const ENTRIES = ['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/ceil/replica.js'];
+/** The command, and what it forks beside itself (src/cli/bench/fork-script.ts) or runs in threads (src/nodejs/threads.ts). */
+const ENTRIES = [
+  ...['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/ceil/replica.js'],
+  'nodejs/shard-thread.js',
+];
 
 /** `modules`: the directory that has the packages. */
 export async function bundleCommand(dist, modules = 'node_modules') {

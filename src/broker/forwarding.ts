@@ -70,11 +70,11 @@ const NO_BYTES = new Uint8Array();
 
 /** Sends the operations to another broker. */
 export class RemoteBroker implements ForwardedOperations {
-  private readonly peers: Peers;
+  private readonly peers: Pick<Peers, 'forward'>;
   private readonly peer: NodeId;
   private readonly timeoutMs: number;
 
-  constructor(peers: Peers, peer: NodeId, timeoutMs: number) {
+  constructor(peers: Pick<Peers, 'forward'>, peer: NodeId, timeoutMs: number) {
     this.peers = peers;
     this.peer = peer;
     this.timeoutMs = timeoutMs;

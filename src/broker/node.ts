@@ -2,6 +2,7 @@
  * A whole broker without its doors: what `server.ts` puts behind HTTP and WebSocket, what the simulator runs many of,
  * and what `flotilla/testing` starts in a process. Everything that touches the world comes in as a module.
  */
+import { invariant } from '../base/invariant.ts';
 import { METADATA_TOPIC } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/values.ts';
 import { Host, type HostLimits } from '../host/host.ts';
@@ -14,16 +15,17 @@ import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/meter.ts';
 import type { Address, Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
+import type { Threads } from '../platform/threads.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 import type { StorageRefused } from '../storage/storage-refused.ts';
 import { answerForwarded } from './forwarding.ts';
 import { Assignment } from './replicas/assignment.ts';
 import { Audit } from './guard/audit.ts';
 import { authorizerFor, type AclAuthorizer } from './guard/acl/acl-authorizer.ts';
-import { BackgroundTasks } from './background-tasks.ts';
+import { BackgroundTasks, type BackgroundTasksModules } from './background-tasks.ts';
 import { Broker } from './broker.ts';
 import { brokersInLog } from './metadata/brokers-in-log.ts';
-import { Compaction } from './replicas/compaction.ts';
+import { LogCleaning } from './replicas/log-cleaning.ts';
 import { DeletedLeaderships } from './leaders/deleted-leaderships.ts';
 import { gatherElsewhere } from './replicas/entries-elsewhere.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -40,18 +42,22 @@ import {
   MetadataPartition,
 } from './metadata/metadata-partition.ts';
 import { observeFetches, observeHost, observeReplicas, observeTroubles } from './metrics.ts';
-import { PartitionService, type FetchObserver } from './replicas/partition-service.ts';
+import {
+  PartitionService,
+  serviceLimitsOf,
+  type FetchObserver,
+} from './replicas/partition-service.ts';
 import { readinessOf } from './health/readiness.ts';
 import { SkippedTime } from './replicas/skipped-time.ts';
 import type { ProgramView } from './operations/answering-broker.ts';
 import { TopicSettings } from './metadata/topic-settings.ts';
 import { MetadataUsers } from './guard/users/metadata-users.ts';
 import { Registration } from './metadata/registration.ts';
-import { Retention } from './replicas/retention.ts';
 import { WantedPartitions } from './replicas/wanted-partitions.ts';
 import { ClientQuotas } from './guard/quotas/client-quotas.ts';
 import { RecentTraffic } from './traffic/recent-traffic.ts';
 import { ProducerIds } from './metadata/producer-ids.ts';
+import { BrokerShards } from './shards/broker-shards.ts';
 import { hostShares } from './share/host-shares.ts';
 import type { ShareRouter } from './share/share-router.ts';
 import { hostTransactions } from './transactions/host-transactions.ts';
@@ -69,6 +75,8 @@ export interface BrokerNodeModules {
   /** Used by a simulation to see what every replica does. */
   readonly watcher?: ReplicaWatcher<Replica> | undefined;
   readonly program?: ProgramView;
+  /** Needed if `threads` is above 1. */
+  readonly threads?: Threads;
 }
 
 /** Not settings: nobody but a simulation has a reason to change them. */
@@ -85,6 +93,7 @@ const SWAP_INTERVAL_MS = 1000;
 
 interface BrokerNodeParts {
   readonly host: Host;
+  readonly shards: BrokerShards | undefined;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
   readonly skippedTime: SkippedTime;
@@ -106,6 +115,7 @@ export class BrokerNode {
   private readonly meta: MetaProperties;
   private readonly modules: BrokerNodeModules;
   private readonly host: Host;
+  private readonly shards: BrokerShards | undefined;
   private readonly metadata: MetadataPartition;
   private readonly admin: MetadataAdmin;
   private readonly settings: TopicSettings;
@@ -119,8 +129,7 @@ export class BrokerNode {
     (await this.transactions.route({ ...question, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
   private readonly skippedTime: SkippedTime;
-  private readonly retention: Retention;
-  private readonly compaction: Compaction;
+  private readonly cleaning: LogCleaning;
   private readonly registration: Registration;
   private stopped = false;
   private exclusion: string | undefined;
@@ -130,7 +139,7 @@ export class BrokerNode {
   private constructor(
     config: BrokerConfig,
     meta: MetaProperties,
-    { host, history, traffic, skippedTime, swapIntervalMs }: BrokerNodeParts,
+    { host, shards, history, traffic, skippedTime, swapIntervalMs }: BrokerNodeParts,
     modules: BrokerNodeModules,
   ) {
     const { clock, logger } = modules;
@@ -140,8 +149,10 @@ export class BrokerNode {
     this.meta = meta;
     this.modules = modules;
     this.host = host;
+    this.shards = shards;
     this.lookup = new LeaderLookup(host.leadership, clock, (key) => host.failures.of(key));
     this.metadata = new MetadataPartition(clock, () => this.metadataContext());
+    shards?.follow(host, this.metadata);
     this.audit = new Audit(modules);
     this.quotas = new ClientQuotas(() => this.metadata.image, clock);
     this.authorizer = authorizerFor(config, () => this.metadata.image, this.audit);
@@ -170,21 +181,7 @@ export class BrokerNode {
     this.transactions = this.hostTransactions(producerIds);
     const fetches = observeFetches(modules.meter, traffic);
     this.shares = this.hostShares(fetches);
-    this.tasks = new BackgroundTasks(meta.nodeId, config, {
-      clock,
-      logger,
-      host,
-      admin: this.admin,
-      image: () => this.metadata.image,
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-      canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
-      deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
-      describe: async (tp) => {
-        // A leader that has lost its majority does not know it at once, so it has to confirm that it leads.
-        await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
-        return this.broker.describePartition(tp);
-      },
-    });
+    this.tasks = this.backgroundTasks();
     this.users = new MetadataUsers({
       image: () => this.metadata.image,
       caughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -204,6 +201,7 @@ export class BrokerNode {
         config,
         clock,
         host,
+        shards,
         metadata: this.metadata,
         lookup: this.lookup,
         settings: this.settings,
@@ -220,16 +218,7 @@ export class BrokerNode {
         program: modules.program,
         readiness: () => this.readiness(),
         hasModernGroups: () => this.registration.hasModernGroups,
-        partitions: new PartitionService(
-          clock,
-          {
-            fetchBytesMax: config.fetchMaxBytes,
-            waitMsMax: 300_000,
-            timeoutMsMax: 300_000,
-          },
-          fetches,
-          this.admit,
-        ),
+        partitions: new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit),
       },
     );
     this.registration = new Registration(config, meta, {
@@ -243,28 +232,10 @@ export class BrokerNode {
         this.assignment.caughtUp();
       },
     });
-    this.retention = new Retention(config.logRetentionCheckIntervalMs, {
-      clock,
-      logger,
-      replicas: () => host.allReplicas(),
-      skippedTime,
-    });
-    this.compaction = new Compaction(
-      {
-        backoffMs: config.logCleanerBackoffMs,
-        memoryBytes: config.logCleanerDedupeBufferSize,
-        bytesPerSecond: config.logCleanerIoMaxBytesPerSecond,
-        swapIntervalMs,
-      },
-      {
-        ...modules,
-        replicas: () => host.allReplicas(),
-        skippedTime,
-        settingsOf: ({ key, options, producers }) => {
-          const isOpen = producers !== undefined && host.replica(key)?.producers === producers;
-          return isOpen && host.hasGaps ? this.settings.compaction(options.id.topicId) : undefined;
-        },
-      },
+    this.cleaning = new LogCleaning(
+      config,
+      { swapIntervalMs, threads: 1 },
+      { ...modules, host, skippedTime, settings: this.settings },
     );
     this.excluded = host.excluded.then(async (refusal) => {
       const error = exclusion(refusal, config.dataDir);
@@ -273,6 +244,33 @@ export class BrokerNode {
       await this.stop();
       return error;
     });
+  }
+
+  private backgroundTasks(): BackgroundTasks {
+    const { config, meta, host, admin, shards } = this;
+    const calls: Pick<BackgroundTasksModules, 'metadataCaughtUp' | 'canLead' | 'deleteThere'> = {
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
+      deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
+    };
+    const tasks = new BackgroundTasks(meta.nodeId, config, {
+      ...{ ...this.modules, ...calls, host, admin },
+      image: () => this.metadata.image,
+      copiers: shards && (() => shards.copiers),
+      describe: async (tp) => {
+        // A leader that has lost its majority does not know it at once, so it has to confirm that it leads.
+        await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
+        return this.broker.describePartition(tp);
+      },
+    });
+    if (shards === undefined) return tasks;
+    shards.isCopying = () => tasks.isCopying;
+    shards.serve({
+      ...calls,
+      admit: this.admit,
+      completeMoves: (done) => admin.completeMoves(done),
+    });
+    return tasks;
   }
 
   private hostGroups(): GroupRouter {
@@ -298,11 +296,11 @@ export class BrokerNode {
   }
 
   private hostTransactions(producerIds: ProducerIds): TransactionRouter {
-    const { config, meta, host, metadata, lookup, admin, groups } = this;
+    const { config, meta, host, shards, metadata, lookup, admin, groups } = this;
     return hostTransactions(
       { self: meta.nodeId, config, brokersExpected: meta.voters.length },
       {
-        ...{ ...this.modules, host, metadata, lookup, admin, groups },
+        ...{ ...this.modules, host, shards, metadata, lookup, admin, groups },
         skippedSince: this.skippedTime.since,
         takeProducerId: () => producerIds.take(),
         metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -311,9 +309,9 @@ export class BrokerNode {
   }
 
   private hostShares(fetches: FetchObserver): ShareRouter {
-    const { config, meta, host, metadata, lookup, groups } = this;
+    const { config, meta, host, shards, metadata, lookup, groups } = this;
     return hostShares(meta.nodeId, config, {
-      ...{ ...this.modules, host, metadata, lookup, groups, fetches },
+      ...{ ...this.modules, host, shards, metadata, lookup, groups, fetches },
       broker: () => this.broker,
       replicaOf: (tp) => this.broker.own.replicaOf(tp),
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -327,23 +325,31 @@ export class BrokerNode {
     modules: BrokerNodeModules,
     limits: BrokerNodeLimits = {},
   ): Promise<BrokerNode> {
+    invariant(config.threads === 1 || modules.threads !== undefined, 'a broker can start threads');
     const traffic = new RecentTraffic(modules.clock);
     const observer = observeReplicas(modules.meter, traffic);
     const options = hostOptions(config, meta, limits.host);
     const skippedTime = await SkippedTime.open(config.dataDir, modules);
     const history = new BrokerHistory(config.dataDir, modules);
     const watcher = history.replicas;
-    const host = await Host.start(options, { ...modules, observer, watcher });
+    const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
+    const parts = { history, traffic, skippedTime, swapIntervalMs };
+    const shards =
+      config.threads === 1
+        ? undefined
+        : new BrokerShards(config, { ...modules, ...parts, threads: modules.threads! });
+    const meter = shards?.meter ?? modules.meter;
+    const hosting = { ...modules, observer, watcher, shards: shards?.forHost };
+    const host = await Host.start(options, hosting);
     try {
-      observeHost(modules.meter, host);
+      observeHost(meter, host);
       history.tell('broker-started');
-      const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
-      const parts = { host, history, traffic, skippedTime, swapIntervalMs };
-      const node = new BrokerNode(config, meta, parts, modules);
-      observeTroubles(modules.meter, host, () => node.metadata.image);
+      const node = new BrokerNode(config, meta, { ...parts, host, shards }, { ...modules, meter });
+      observeTroubles(meter, host, () => node.metadata.image);
       await node.join(limits.metadataSegmentBytes ?? METADATA_LOG.segmentBytes);
       return node;
     } catch (error) {
+      shards?.stopTasks();
       await host.stop();
       await history.close();
       throw error;
@@ -378,8 +384,7 @@ export class BrokerNode {
       host.peers.suggest(nodeId, { host: name, port });
     host.run();
     this.metadataChanged();
-    this.retention.start();
-    this.compaction.start();
+    this.cleaning.start();
     this.tasks.start();
   }
 
@@ -418,9 +423,9 @@ export class BrokerNode {
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;
-    this.retention.stop();
-    this.compaction.stop();
+    this.cleaning.stop();
     this.tasks.stop();
+    this.shards?.stopTasks();
     this.registration.stop();
     this.audit.stop();
     this.history.tell('broker-stopping');

@@ -104,6 +104,11 @@ export const LOG_SETTINGS = {
     unit: 'bytes',
     doc: 'The size of a file that the broker gives up when its disk is full, so that there is room for what frees some: retention, deletions and what it has to hear of them. Records wait until twice as much is free. With 0 there is no such file, and somebody has to make room by hand.',
   },
+  threads: {
+    schema: z.int().min(1).max(64),
+    default: 1,
+    doc: "How many threads run the partitions of topics. With 1, the broker's only thread does. With more, these come beside the main thread, which keeps connections, metadata, groups and transactions. The number may change at each start.",
+  },
   'flush.concurrency': {
     schema: z.int().min(1).max(128),
     default: 4,

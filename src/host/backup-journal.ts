@@ -10,20 +10,33 @@ import { readBounds } from '../storage/journal/journal-bounds.ts';
 import { LogDamage } from '../storage/log.ts';
 import { StorageRefused } from '../storage/storage-refused.ts';
 import { LOG_START, RESET } from '../storage/log-files.ts';
+import { readMetaProperties } from '../storage/meta-properties.ts';
 import { recoverDirectory } from '../storage/recovery.ts';
 import { decodePartitionIdentity } from '../storage/seal.ts';
 import { INDEX_INTERVAL_BYTES } from '../storage/segmented-log.ts';
-import { readOwner } from './partition-directory.ts';
+import { namesIn, readOwner } from './partition-directory.ts';
+import { journalHome } from './shards/further-journals.ts';
 
 const NOTHING: FilesEnd = { end: ORIGIN, term: term(0) };
 
 export async function fitJournal(disk: Disk, data: string): Promise<void> {
-  await requireJournal(disk, data);
+  const { journals = [] } = await readMetaProperties(disk, data);
+  const further = journals.map((name) => journalHome(data, name).directory);
+  for (const home of further) {
+    if ((await namesIn(disk, home)) === undefined) throw notWhole(home);
+  }
+  for (const home of [data, ...further]) await requireJournal(disk, home);
   const directories = await partitionDirectories(disk, data);
-  await dropBehindGaps(disk, { data, directory: `${data}/${JOURNAL}` }, async (identity) => {
-    const directory = directories.get(partitionKey(decodePartitionIdentity(identity)));
-    return directory === undefined ? NOTHING : endOf(disk, directory, identity);
-  });
+  for (const home of [data, ...further]) {
+    await dropBehindGaps(
+      disk,
+      { data: home, directory: `${home}/${JOURNAL}` },
+      async (identity) => {
+        const directory = directories.get(partitionKey(decodePartitionIdentity(identity)));
+        return directory === undefined ? NOTHING : endOf(disk, directory, identity);
+      },
+    );
+  }
 }
 
 /** A file or two may be of another moment. If there is no journal at all, nobody copied it. */
@@ -31,9 +44,11 @@ async function requireJournal(disk: Disk, data: string): Promise<void> {
   const bounds = await readBounds(disk, data);
   const names = (await disk.list(data)).map(({ name }) => name);
   if (typeof bounds === 'string' || bounds.to < bounds.from || names.includes(JOURNAL)) return;
-  throw new StorageRefused(
-    `${data}/${JOURNAL} is missing: the backup is not whole, so take another one.`,
-  );
+  throw notWhole(`${data}/${JOURNAL}`);
+}
+
+function notWhole(path: string): StorageRefused {
+  return new StorageRefused(`${path} is missing: the backup is not whole, so take another one.`);
 }
 
 export async function partitionDirectories(

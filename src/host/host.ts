@@ -5,9 +5,13 @@
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
+import type { Position } from '../model/position.ts';
+import type { Replica } from '../partition/replica.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Network } from '../platform/network.ts';
+import type { Threads } from '../platform/threads.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
+import type { LogSettings } from '../storage/log.ts';
 import type { PatientDisk } from '../storage/patient-disk.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { openBrokerFiles, type BrokerFiles } from './broker-files.ts';
@@ -19,7 +23,10 @@ import { LeadershipTable } from './leadership-table.ts';
 import type { PartitionItem } from './peer-item.ts';
 import { Peers } from './peers.ts';
 import type { ReplicaFiles, ReplicaName } from './replica-files.ts';
-import { Shard, type ShardModules } from './shard.ts';
+import { Shard, STOP_PATIENCE_MS, type ShardModules } from './shard.ts';
+import type { Line } from './shards/line.ts';
+import { OtherShards } from './shards/other-shards.ts';
+import type { ShardStart } from './shards/thread-shard.ts';
 import { Ticker } from './ticker.ts';
 import type { TimeMarks } from './time-marks.ts';
 
@@ -28,6 +35,14 @@ export type { HostLimits, HostOptions, PartitionSpec } from './host-options.ts';
 export interface HostModules extends ShardModules {
   readonly disk: Disk;
   readonly network: Network;
+  /** Needed if the options name shards. */
+  readonly shards?:
+    | {
+        readonly threads: Threads;
+        /** Has a new thread start its shard. */
+        readonly begin: (line: Line, start: ShardStart) => Promise<void>;
+      }
+    | undefined;
 }
 
 /**
@@ -35,11 +50,11 @@ export interface HostModules extends ShardModules {
  * frame on a slow link.
  */
 const SILENT_ELECTIONS_MAX = 5;
-/** The time that a stopping broker waits for a free file descriptor. */
-const STOP_PATIENCE_MS = 5000;
 
 export class Host extends Shard {
   readonly peers: Peers;
+  /** Undefined if this thread runs all partitions. */
+  readonly others: OtherShards | undefined;
   private readonly disk: PatientDisk;
   private readonly votes: HardStateStore;
   protected readonly files: ReplicaFiles;
@@ -65,8 +80,15 @@ export class Host extends Shard {
     this.ticker = new Ticker(options, {
       clock: modules.clock,
       tick: (isHeartbeatDue) => this.tick(isHeartbeatDue),
-      isBusy: () => this.heartbeats.hasAwake,
+      isBusy: () => this.heartbeats.hasAwake || this.others?.isBusy === true,
     });
+    this.others =
+      modules.shards &&
+      new OtherShards(options, {
+        ...{ threads: modules.shards.threads, logger: modules.logger, host: this, opened },
+        received: (from, item) => this.received(from, item),
+        wake: () => this.ticker.wake(),
+      });
     const { clusterId, formatId } = options;
     const sinceMs = Math.floor(modules.clock.now());
     let exclude!: (refusal: Refusal) => void;
@@ -103,12 +125,22 @@ export class Host extends Shard {
   static async start(options: HostOptions, modules: HostModules): Promise<Host> {
     const opened = await openBrokerFiles(options, modules);
     const host = new Host(options, modules, opened);
-    // Those that rest would not notice that they take no more records, and that others should lead.
-    opened.reserve.onFull(() => {
-      for (const replica of host.allReplicas()) replica.rouse();
-    });
-    await host.peers.listen(options.listen);
+    opened.reserve.onFull(() => host.rouseAll());
+    if (modules.shards === undefined) await host.peers.listen(options.listen);
+    else await host.listenWithShards(modules.shards.begin);
     return host;
+  }
+
+  /** Threads that were left running would keep the process alive. */
+  private async listenWithShards(begin: Parameters<OtherShards['start']>[0]): Promise<void> {
+    try {
+      await this.others!.start(begin);
+      this.files.further!.ofShards = this.others;
+      await this.peers.listen(this.options.listen);
+    } catch (error) {
+      await this.stop().catch(() => undefined);
+      throw error;
+    }
   }
 
   run(): void {
@@ -137,7 +169,7 @@ export class Host extends Shard {
 
   /** Says why no file can be opened at the moment. */
   get filesObstacle(): string | undefined {
-    return this.disk.obstacle;
+    return this.disk.obstacle ?? this.others?.filesObstacle;
   }
 
   /** Says why no partition here takes records: the disk is full. */
@@ -148,6 +180,39 @@ export class Host extends Shard {
   /** Says why votes have to wait. */
   get votesObstacle(): string | undefined {
     return this.votes.obstacle;
+  }
+
+  /** Whether its log is open, in any shard. */
+  isOpen(key: PartitionKey): boolean {
+    return this.replicas.has(key) || this.others?.summaryOf(key)?.isOpen === true;
+  }
+
+  /** Undefined also for a replica that opens on another thread. */
+  override addReplica(spec: PartitionSpec, applied?: Position): Promise<Replica | undefined> {
+    const isOwn = this.others === undefined || spec.stateMachine !== undefined;
+    return isOwn ? super.addReplica(spec, applied) : this.addElsewhere(spec);
+  }
+
+  /** If this fails, the host tries again. Once the replica is open, its shard does. */
+  private async addElsewhere(spec: PartitionSpec): Promise<undefined> {
+    this.reopening.opening(spec);
+    await this.others!.addReplica(spec);
+    this.failures.forget(partitionKey(spec.id));
+    return undefined;
+  }
+
+  override configure(key: PartitionKey, settings: LogSettings): void {
+    super.configure(key, settings);
+    this.others?.configure(key, settings);
+  }
+
+  protected override async close(id: PartitionId): Promise<void> {
+    await super.close(id);
+    await this.others?.closeReplica(id);
+  }
+
+  override async resign(msMax: number): Promise<void> {
+    await Promise.all([super.resign(msMax), this.others?.resign(msMax)]);
   }
 
   /**
@@ -171,10 +236,10 @@ export class Host extends Shard {
 
   /** What an earlier process left of replicas that this broker should not have. The metadata is up to date, and gives it `wanted`. */
   replicasLeft(wanted: ReadonlyMap<PartitionKey, PartitionSpec>): Promise<readonly ReplicaName[]> {
-    const { replicas, failures } = this;
+    const { replicas, failures, others } = this;
     const isKnown = (key: PartitionKey): boolean =>
-      replicas.has(key) || failures.ofOpening(key) !== undefined;
-    return this.files.findLeft(wanted, { isKnown, isOpen: (key) => replicas.has(key) });
+      replicas.has(key) || failures.ofOpening(key) !== undefined || others?.has(key) === true;
+    return this.files.findLeft(wanted, { isKnown, isOpen: (key) => this.isOpen(key) });
   }
 
   /** What the metadata no longer speaks of, from `start` to `end` in its offsets, is never opened again. */
@@ -194,7 +259,7 @@ export class Host extends Shard {
     // The connections that end free descriptors, and without them the stop would not be a clean one.
     const patience = this.modules.clock.setTimer(STOP_PATIENCE_MS, () => this.disk.giveUp());
     await this.peers.stop();
-    await this.stopReplicas();
+    await Promise.all([this.stopReplicas(), this.others?.stop()]);
     await this.files.close();
     await this.votes.close();
     await this.reserve.close();
@@ -209,6 +274,24 @@ export class Host extends Shard {
     return fault !== undefined;
   }
 
+  protected override tick(isHeartbeatDue: boolean): void {
+    const { others } = this;
+    others?.tick(this.ticker.ticks, isHeartbeatDue);
+    super.tick(isHeartbeatDue);
+    // Behind the lists of beats, which wait for a promise too.
+    if (others && isHeartbeatDue) void Promise.resolve().then(() => others.ownBeatsSent());
+  }
+
+  protected override peerOpened(peer: NodeId): void {
+    this.others?.peerOpened(peer);
+    super.peerOpened(peer);
+  }
+
+  protected override peerClosed(peer: NodeId): void {
+    this.others?.peerClosed(peer);
+    super.peerClosed(peer);
+  }
+
   protected override beat(): void {
     const { heartbeatTicks, electionTicksMax } = this.options;
     this.peers.beat(Math.ceil((SILENT_ELECTIONS_MAX * electionTicksMax) / heartbeatTicks));
@@ -216,7 +299,8 @@ export class Host extends Shard {
   }
 
   protected sendBeats(to: NodeId, item: BeatItem): void {
-    this.peers.send(to, item);
+    if (this.others === undefined) this.peers.send(to, item);
+    else this.others.sendBeats(0, to, item);
   }
 
   private arrived(from: NodeId, item: PartitionItem): void {
@@ -225,6 +309,7 @@ export class Host extends Shard {
       return;
     }
     if (item.kind === 'start-mark') return this.marks.heard(from, item.mark);
-    this.received(from, item);
+    if (this.others === undefined) this.received(from, item);
+    else this.others.received(from, item);
   }
 }

@@ -169,7 +169,8 @@ async function removeUnused(disk: Disk, directory: string): Promise<void> {
   await removeTree(disk, directory);
 }
 
-async function namesIn(disk: Disk, directory: string): Promise<string[] | undefined> {
+/** Undefined if there is no such directory. */
+export async function namesIn(disk: Disk, directory: string): Promise<string[] | undefined> {
   try {
     return (await disk.list(directory)).map(({ name }) => name);
   } catch (error) {
@@ -178,7 +179,7 @@ async function namesIn(disk: Disk, directory: string): Promise<string[] | undefi
   }
 }
 
-async function removeTree(disk: Disk, directory: string): Promise<void> {
+export async function removeTree(disk: Disk, directory: string): Promise<void> {
   for (const { name, kind } of await disk.list(directory)) {
     if (kind === 'directory') await removeTree(disk, `${directory}/${name}`);
     else await disk.remove(`${directory}/${name}`);

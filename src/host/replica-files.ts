@@ -15,6 +15,7 @@ import {
   type ReplicaLogsModules,
 } from './replica-logs.ts';
 import type { ReplicaMarks } from './replica-marks.ts';
+import { FurtherJournals } from './shards/further-journals.ts';
 
 export interface ReplicaFilesModules extends ReplicaLogsModules {
   readonly hardState: HardStateStore;
@@ -22,6 +23,7 @@ export interface ReplicaFilesModules extends ReplicaLogsModules {
 }
 
 interface SharedFiles {
+  readonly further: FurtherJournals | undefined;
   readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
   /** Undefined if an older version can have been at work here, of which it could not know. */
@@ -29,6 +31,9 @@ interface SharedFiles {
 }
 
 export class ReplicaFiles {
+  /** Undefined if this broker has one thread, and has had. */
+  readonly further: FurtherJournals | undefined;
+  usesJournal = false;
   private readonly options: HostOptions;
   private readonly modules: ReplicaFilesModules;
   private readonly logs: ReplicaLogs;
@@ -40,12 +45,13 @@ export class ReplicaFiles {
   private constructor(
     options: HostOptions,
     modules: ReplicaFilesModules,
-    { logs, format, leftovers }: SharedFiles,
+    { logs, further, format, leftovers }: SharedFiles,
   ) {
     const { hardState, reserve } = modules;
     this.options = options;
     this.modules = modules;
     this.logs = logs;
+    this.further = further;
     this.format = format;
     this.leftovers = leftovers;
     this.buried = new BuriedPartitions(hardState);
@@ -59,16 +65,19 @@ export class ReplicaFiles {
     const home = { directory: options.data, hasBounds: format.isExact };
     const logs = await ReplicaLogs.open(options, modules, home);
     format.prepare(() => logs.journal.keepBounds());
+    const hasFurther = options.shards !== undefined || format.journals.length > 0;
+    const further = hasFurther ? await FurtherJournals.open(options, modules, format) : undefined;
     const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
     const leftovers = format.isExact
       ? await Leftovers.open(options.data, { ...modules, hasTakenPart })
       : undefined;
-    return new ReplicaFiles(options, modules, { logs, format, leftovers });
+    return new ReplicaFiles(options, modules, { logs, further, format, leftovers });
   }
 
   /** No broker of this cluster goes back to a version that does not read the journal. */
   useJournal(): void {
-    if (this.options.journalBytes > 0) this.logs.journal.allow();
+    this.usesJournal = this.options.journalBytes > 0;
+    if (this.usesJournal) this.logs.journal.allow();
   }
 
   /** Nor to one that does not read this format of the directory. */
@@ -84,6 +93,7 @@ export class ReplicaFiles {
   async close(): Promise<void> {
     await this.format.close();
     await this.logs.journal.close();
+    await this.further?.close();
   }
 
   releaseIdleCaches(): void {
@@ -105,8 +115,14 @@ export class ReplicaFiles {
     return place && this.logs.open(spec, place, { logger, mark: () => this.mark(spec) });
   }
 
-  /** The first part of `open`. */
-  async prepare(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
+  /** The first part of `open`, for a log that opens on another thread. */
+  async prepareElsewhere(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
+    const place = this.isGone(spec) ? undefined : await this.prepare(spec, logger);
+    if (place !== undefined) await this.logs.handOver(spec, place, logger);
+    return place;
+  }
+
+  private async prepare(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
     const { hardState, marks, reserve } = this.modules;
     const { guide } = this.options;
     const key = partitionKey(spec.id);
@@ -130,7 +146,10 @@ export class ReplicaFiles {
     if (mayLackMark && generation === 0) await this.markAgain(spec.id, prepared.generation, logger);
     if (this.isGone(spec)) return undefined;
     if (!isSuccessor && hardState.read(key) !== undefined) await requireLog(disk, directory);
-    return { directory, generation, isGuide, isSuccessor, isClosedToOlder: this.format.isExact };
+    const isClosedToOlder = this.format.isExact;
+    const place = { directory, generation, isGuide, isSuccessor, isClosedToOlder };
+    await this.further?.handOver(spec, place, logger);
+    return place;
   }
 
   /** A successor has its log. */
@@ -169,6 +188,7 @@ export class ReplicaFiles {
   /** The journal first, or a later log of this partition would go on with what it has. */
   private async deleteLog(topic: string, id: PartitionId): Promise<void> {
     await this.logs.forget(id);
+    await this.further?.forget(id);
     await this.directories.delete(topic, id);
   }
 
@@ -187,9 +207,10 @@ export class ReplicaFiles {
     const { leftovers } = this;
     const { left, spared } = await leftovers.find(isKnown, new Set(names));
     const kept = new Set(spared.map(({ id }) => partitionKey(id)));
-    await this.logs.journal.forgetAllBut(
-      (id) => isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id),
-    );
+    const isNeeded = (id: PartitionId): boolean =>
+      isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id);
+    await this.logs.journal.forgetAllBut(isNeeded);
+    await this.further?.forgetAllBut(isNeeded);
     return left.map(({ id, topic }) => {
       const { generation } = this.modules.marks.get(partitionKey(id));
       if (generation === 0) return { id, topic };

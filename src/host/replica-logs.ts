@@ -2,7 +2,7 @@
 import type { PartitionId } from '../model/topic-partition.ts';
 import { Producers } from '../partition/producers.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { Disk } from '../platform/disk.ts';
+import { DiskFault, type Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Random } from '../platform/random.ts';
 import { CacheBudget } from '../storage/cache-budget.ts';
@@ -25,7 +25,7 @@ export interface ReplicaLogsModules {
 }
 
 /** Where a journal is. */
-interface JournalHome {
+export interface JournalHome {
   readonly directory: string;
   /** See JournalOptions. */
   readonly hasBounds: boolean;
@@ -135,6 +135,23 @@ export class ReplicaLogs {
       });
       throw error;
     }
+  }
+
+  /**
+   * For a partition whose log is to open with another journal: what this one has of it goes to the log's own files. The
+   * journal forgets it for good, or a later start would bring back entries that were cut in the other one.
+   */
+  async handOver(spec: PartitionSpec, place: LogPlace, logger: Logger): Promise<void> {
+    const identity = encodePartitionIdentity(spec.id);
+    if (this.journal.has(identity)) await (await this.openLog(spec, place, logger)).close();
+    if (this.journal.has(identity)) {
+      const reason = 'cannot take its latest records from the journal of another number of threads';
+      const { directory } = place;
+      throw this.modules.reserve.isFull
+        ? new DiskFault('no-space', directory, `the disk is full, so ${directory} ${reason}`)
+        : new Error(`${directory} ${reason}`);
+    }
+    await this.journal.forget(identity);
   }
 
   private async openLog(

@@ -60,6 +60,8 @@ const RELUCTANCE = 4;
 /** A log that takes no entries for twice as long keeps none in memory. */
 const CACHE_IDLE_MS = 10_000;
 const CLEAN_ENDS_MS = 5000;
+/** The time that a stopping broker waits for a free file descriptor. */
+export const STOP_PATIENCE_MS = 5000;
 
 /** Leaderships in one message. The header of a frame has a limit. */
 const ROWS_MAX = 10_000;
@@ -106,17 +108,21 @@ export abstract class Shard {
       this.replicas.get(key)?.rouse(),
     );
     this.backlog = new Backlog(options.limits.unsyncedBytesMax);
-    this.heartbeats = new Heartbeats(options, {
-      ticks: () => this.ticker.ticks,
-      wake: () => this.ticker.wake(),
-      replica: (key) => this.replicas.get(key),
-      isWatched: (key) => this.messages.isWatched(key),
-      send: (to, item) => this.sendBeats(to, item),
-      answered: (key, to, term, hasAgreed) => {
-        const message = { kind: 'beat-answer', term, hasAgreed } as const;
-        this.messages.sent(key, to, message, this.peers.isConnected(to));
+    const answersAtOnce = options.shards !== undefined;
+    this.heartbeats = new Heartbeats(
+      { ...options, answersAtOnce },
+      {
+        ticks: () => this.ticker.ticks,
+        wake: () => this.ticker.wake(),
+        replica: (key) => this.replicas.get(key),
+        isWatched: (key) => this.messages.isWatched(key),
+        send: (to, item) => this.sendBeats(to, item),
+        answered: (key, to, term, hasAgreed) => {
+          const message = { kind: 'beat-answer', term, hasAgreed } as const;
+          this.messages.sent(key, to, message, this.peers.isConnected(to));
+        },
       },
-    });
+    );
     this.cleanEnds = new CleanEnds(this.cleanEndsMs, {
       ...modules,
       replicas: () => this.replicas.values(),
@@ -146,6 +152,7 @@ export abstract class Shard {
     return this.files.hasGaps;
   }
 
+  /** Only of this shard, as `allReplicas`. */
   replica(key: PartitionKey): Replica | undefined {
     return this.replicas.get(key);
   }
@@ -249,6 +256,11 @@ export abstract class Shard {
     const deadline = this.modules.clock.monotonic() + msMax;
     while (this.modules.clock.monotonic() < deadline && this.leadsAny())
       await this.pause(this.options.tickMs);
+  }
+
+  /** For a full disk. Those that rest would not notice that they take no more records, and that others should lead. */
+  protected rouseAll(): void {
+    for (const replica of this.replicas.values()) replica.rouse();
   }
 
   protected async stopReplicas(): Promise<void> {

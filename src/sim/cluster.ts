@@ -11,8 +11,10 @@ import { refuseCopies } from '../broker/metadata/first-contacts.ts';
 import { BrokerNode, type BrokerNodeLimits } from '../broker/node.ts';
 import { resolveBrokerConfig } from '../config/broker-config.ts';
 import type { BrokerConfig } from '../config/values.ts';
+import type { Shard } from '../host/shard.ts';
 import { METADATA_LEVEL } from '../metadata/level.ts';
 import { nodeId, uuid, type Uuid } from '../model/ids.ts';
+import type { PartitionKey } from '../model/topic-partition.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
 import type { Meter } from '../platform/meter.ts';
 import {
@@ -26,6 +28,7 @@ import { KAFKA_PORT, openDoors, WEB_SOCKET_PORT, type Doors } from './doors.ts';
 import type { PowerCut } from './disk-tree.ts';
 import { noMeter, traceLogger } from './observers.ts';
 import type { Simulation } from './simulation.ts';
+import { SimThreads } from './threads.ts';
 import type { Replica } from '../partition/replica.ts';
 
 export interface SimClusterOptions {
@@ -61,6 +64,8 @@ export class SimCluster {
   private readonly simulation: Simulation;
   private readonly options: SimClusterOptions;
   private readonly running = new Map<number, BrokerNode>();
+  /** Those of each broker's latest life. */
+  private readonly threads = new Map<number, SimThreads>();
   private readonly doors = new Map<number, Doors>();
   /** The ports for other brokers that are not the usual one. */
   private readonly ports = new Map<number, number>();
@@ -108,13 +113,15 @@ export class SimCluster {
       watcher: this.options.watcherOf?.(id),
     };
     await refuseCopies(DATA_DIRECTORY, meta, modules);
-    const node = await BrokerNode.start(config, meta, modules, this.options.limits);
+    const threads = new SimThreads(modules);
+    const node = await BrokerNode.start(config, meta, { ...modules, threads }, this.options.limits);
     node.register({
       host: config.advertisedHost ?? name,
       httpPort: WEB_SOCKET_PORT,
       kafkaPort: KAFKA_PORT,
     });
     this.running.set(id, node);
+    this.threads.set(id, threads);
     if (this.options.hasDoors !== true) return;
     this.doors.set(id, await openDoors(name, { ...modules, broker: node.broker }));
   }
@@ -143,6 +150,22 @@ export class SimCluster {
     const node = this.running.get(id);
     invariant(node !== undefined, 'the broker runs');
     return node;
+  }
+
+  /** All shards of a broker, that of its main thread first. */
+  shards(id: number): readonly Shard[] {
+    return [this.node(id).replicas, ...this.threads.get(id)!.shards];
+  }
+
+  /** The replicas of a broker, whichever thread runs them. */
+  replicas(id: number): Replica[] {
+    return this.shards(id).flatMap((shard) => [...shard.allReplicas()]);
+  }
+
+  replica(id: number, key: PartitionKey): Replica | undefined {
+    return this.shards(id)
+      .find((shard) => shard.replica(key))
+      ?.replica(key);
   }
 
   broker(id: number): LocalBroker {

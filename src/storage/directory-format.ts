@@ -63,6 +63,19 @@ export class DirectoryFormat {
     return this.meta.formatVersion >= GAPS_FORMAT;
   }
 
+  /** The journals of further threads. */
+  get journals(): readonly string[] {
+    return this.meta.journals ?? [];
+  }
+
+  /** Durable when it resolves. Only before `raise` or after `close`, because that writes the same file. */
+  async nameJournals(journals: readonly string[]): Promise<void> {
+    if (journals.join() === this.journals.join()) return;
+    const meta = { ...this.meta, journals };
+    await replaceFile(this.modules.disk, this.directory, META_PROPERTIES, encodeMeta(meta));
+    this.meta = meta;
+  }
+
   /** Calls back once, as soon as `isExact` is true: now, or when the format was raised. */
   whenExact(then: () => void): void {
     if (this.isExact) then();

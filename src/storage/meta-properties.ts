@@ -16,6 +16,8 @@ export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
 /** What this version writes. It reads all before it, and allows the versions at work that read those (directory-format.ts). */
 export const FORMAT_VERSION = 5;
+/** Added to the version while there are further journals: a version that would overlook them refuses the directory. */
+const WITH_JOURNALS = 1000;
 const PORT_MAX = 65_535;
 
 export interface MetaProperties {
@@ -31,6 +33,8 @@ export interface MetaProperties {
   readonly others?: readonly MetaContact[];
   /** What the brokers of this cluster understood when it was made (metadata/level.ts). Absent: 0. */
   readonly metadataLevel?: number;
+  /** The journals of further threads, which may have acknowledged records (host/shards/further-journals.ts). */
+  readonly journals?: readonly string[];
 }
 
 export interface MetaContact {
@@ -117,9 +121,10 @@ export async function readMetaProperties(disk: Disk, directory: string): Promise
 }
 
 export function encodeMeta(meta: MetaProperties): Uint8Array {
+  const { journals = [] } = meta;
   return encodeCheckedText([
     '#flotilla data directory; do not edit',
-    `version=${meta.formatVersion}`,
+    `version=${meta.formatVersion + (journals.length === 0 ? 0 : WITH_JOURNALS)}`,
     `cluster.id=${meta.clusterId}`,
     `node.id=${meta.nodeId}`,
     `directory.id=${meta.directoryId}`,
@@ -127,6 +132,7 @@ export function encodeMeta(meta: MetaProperties): Uint8Array {
     `voters=${meta.voters.map(showVoter).join(',')}`,
     ...(meta.others === undefined ? [] : [`others=${meta.others.map(showContact).join(',')}`]),
     ...(meta.metadataLevel === undefined ? [] : [`metadata.level=${meta.metadataLevel}`]),
+    ...(journals.length === 0 ? [] : [`journals=${journals.join(',')}`]),
   ]);
 }
 
@@ -139,7 +145,7 @@ export function decodeMeta(bytes: Uint8Array, path: string): MetaProperties {
     if (at > 0) values.set(line.slice(0, at), line.slice(at + 1));
   }
   // The checksum is correct, so another version means a newer format and not damage.
-  const version = Number(values.get('version'));
+  const version = Number(values.get('version')) - (values.has('journals') ? WITH_JOURNALS : 0);
   if (version > FORMAT_VERSION) {
     throw new StorageRefused(
       `${path} has format version ${version}, but this version of Flotilla reads ${FORMAT_VERSION}; start a newer version.`,
@@ -155,7 +161,15 @@ export function decodeMeta(bytes: Uint8Array, path: string): MetaProperties {
     voters: readVoters(values.get('voters'), path),
     ...readOthers(values.get('others'), path),
     ...readLevel(values.get('metadata.level'), path),
+    ...readJournals(values.get('journals'), path),
   };
+}
+
+function readJournals(text: string | undefined, path: string): { journals?: readonly string[] } {
+  if (text === undefined) return {};
+  const journals = text.split(',');
+  if (!journals.every((name) => /^\d+of\d+$/.test(name))) throw damaged(path);
+  return { journals };
 }
 
 function readLevel(text: string | undefined, path: string): { metadataLevel?: number } {

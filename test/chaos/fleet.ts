@@ -15,9 +15,13 @@ export class Fleet {
   readonly complaints: string[] = [];
   private readonly cluster: ClusterProcesses;
   private readonly mayEnd = new Set<number>();
+  private readonly threads: readonly number[];
+  private starts = 0;
   private isOver = false;
 
-  constructor(cluster: ClusterProcesses) {
+  /** `threads`: see RunOptions. */
+  constructor(cluster: ClusterProcesses, threads: readonly number[] = []) {
+    this.threads = threads;
     this.cluster = cluster;
   }
 
@@ -35,7 +39,9 @@ export class Fleet {
   start(nodeId: number, env?: Readonly<Record<string, string>>): void {
     if (this.cluster.isRunning(nodeId)) return;
     this.mayEnd.delete(nodeId);
-    this.cluster.startBroker(nodeId, env);
+    const threads = this.threads[this.starts++ % this.threads.length];
+    const setting = threads === undefined ? {} : { FLOTILLA_CONFIG_THREADS: String(threads) };
+    this.cluster.startBroker(nodeId, { ...env, ...setting });
   }
 
   async kill(nodeId: number): Promise<void> {

@@ -55,7 +55,7 @@ async function withTable(keptOf: KeptOf, script: (world: World) => Promise<void>
     await broker.transferLeadership(TP, nodeId(2));
     await pause(simulation, 500);
     for (const id of cluster.ids) {
-      const replica = cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+      const replica = cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
       expect(replica.highWatermark).toBe(END);
       await compactWith(replica, keptOf);
     }

@@ -29,7 +29,7 @@ async function begin(
     ...{ name: TOPIC, placed: [brokers] },
     configs: { 'cleanup.policy': 'compact', 'segment.bytes': '4096', ...configs },
   });
-  return (id) => cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+  return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
 }
 
 /** One batch. */

@@ -26,7 +26,7 @@ async function begin({ cluster }: World): Promise<(id: number) => Replica> {
   const { topicId } = await cluster
     .broker(1)
     .createTopic({ name: TOPIC, placed: [[1, 2, 3]], configs });
-  return (id) => cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+  return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
 }
 
 async function write({ cluster }: World, count: number, by = 1): Promise<void> {

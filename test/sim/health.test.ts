@@ -56,7 +56,7 @@ test('a damaged replica of the metadata is named with the command that helps, an
     );
     expect(others).toEqual([]);
     await pause(simulation, 80_000);
-    const replica = cluster.node(1).replicas.replica(partitionKey(METADATA_PARTITION))!;
+    const replica = cluster.replica(1, partitionKey(METADATA_PARTITION))!;
     const voters = replica.raft.configuration.voters.map(({ nodeId }) => nodeId);
     expect(new Set(voters)).toEqual(new Set([1, 2, 4].map(nodeId)));
   });

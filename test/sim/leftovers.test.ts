@@ -35,7 +35,7 @@ async function write({ cluster }: World): Promise<void> {
 
 /** Until the metadata of brokers 1 and 2 begins behind all that was said so far. */
 async function compactMetadata({ cluster, simulation }: World): Promise<void> {
-  const raft = (id: number) => cluster.node(id).replicas.replica(METADATA_KEY)!.raft;
+  const raft = (id: number) => cluster.replica(id, METADATA_KEY)!.raft;
   const end = raft(1).commitIndex.nextOffset;
   await cluster.broker(1).createTopic({ name: 'another', placed: [[1]] });
   for (let n = 0; [1, 2].some((id) => raft(id).base.position.nextOffset < end); n += 1) {

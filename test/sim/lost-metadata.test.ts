@@ -13,7 +13,7 @@ test('a broker whose metadata replica has failed leads nothing, so its partition
     await pause(simulation, 2000);
     expect(await leaderOf(cluster.broker(2), 't')).toBe(1);
     const key = partitionKey(METADATA_PARTITION);
-    cluster.node(1).replicas.replica(key)!.fail('one of its sectors is bad');
+    cluster.replica(1, key)!.fail('one of its sectors is bad');
     const seen = new Set<number | undefined>();
     await pause(simulation, 15_000);
     // It stays the preferred leader.
@@ -57,7 +57,7 @@ test('it looks for one that can lead, also when the first of the others has lost
     await cluster.broker(3).createTopic({ name: 't', placed: [[1, 2, 3]] });
     await pause(simulation, 2000);
     const key = partitionKey(METADATA_PARTITION);
-    for (const id of [1, 2]) cluster.node(id).replicas.replica(key)!.fail('a sector is bad');
+    for (const id of [1, 2]) cluster.replica(id, key)!.fail('a sector is bad');
     await pause(simulation, 40_000);
     expect(await leaderOf(cluster.broker(3), 't')).toBe(3);
   });

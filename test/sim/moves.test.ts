@@ -157,11 +157,11 @@ test('a replica that came back to its broker keeps its small writes over a resta
     await pause(simulation, 100);
     const [topic] = await cluster.broker(1).describeTopics([TOPIC]);
     const key = partitionKey({ topicId: topic!.topicId!, partition: 0 });
-    const synced = cluster.node(3).replicas.replica(key)!.log.syncedPosition;
+    const synced = cluster.replica(3, key)!.log.syncedPosition;
     cluster.kill(3);
     await cluster.startBroker(3);
     await pause(simulation, 5000);
-    expect(cluster.node(3).replicas.replica(key)!.log.recovered.lastPosition).toEqual(synced);
+    expect(cluster.replica(3, key)!.log.recovered.lastPosition).toEqual(synced);
   });
 });
 
@@ -234,8 +234,7 @@ test('a move that was cancelled does not go on after a restart from an older sna
     const admin = cluster.broker(2);
     const tp = { topic: TOPIC, partition: 0 };
     await admin.ask(movePartitions, { moves: [{ ...tp, replicas: [2, 3, 4] }], reason: 'test' });
-    const starts = (): number =>
-      cluster.node(2).replicas.replica(METADATA_KEY)!.raft.base.position.nextOffset;
+    const starts = (): number => cluster.replica(2, METADATA_KEY)!.raft.base.position.nextOffset;
     const before = starts();
     for (let n = 0; starts() === before; n += 1) {
       await cluster.broker(2).alterTopicConfig(TOPIC, { 'retention.ms': String(1e12 + n) });

@@ -26,7 +26,7 @@ async function writeOn(world: World, partitions: number, seconds: number): Promi
           if (!(error instanceof BrokerError && error.retriable)) throw error;
         });
       await pause(simulation, 10);
-      const each = Array.from(cluster.node(1).replicas.allReplicas(), unsynced);
+      const each = Array.from(cluster.replicas(1), unsynced);
       most = Math.max(
         most,
         each.reduce((sum, bytes) => sum + bytes, 0),

@@ -30,7 +30,7 @@ async function begin(
       ...{ 'segment.ms': String(segmentMs), 'min.cleanable.dirty.ratio': '0' },
     },
   });
-  return (id) => cluster.node(id).replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+  return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
 }
 
 /** Each write brings another pass. */

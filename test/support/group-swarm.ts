@@ -324,7 +324,7 @@ export class GroupSwarm {
   }
 
   private coordinates(id: number): boolean {
-    for (const replica of this.cluster.node(id).replicas.allReplicas()) {
+    for (const replica of this.cluster.replicas(id)) {
       if (replica.isServing && replica.options.name.startsWith(GROUPS_TOPIC)) return true;
     }
     return false;

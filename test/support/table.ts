@@ -55,7 +55,7 @@ export class Table {
   }
 
   replica(id: number): Replica | undefined {
-    return this.world.cluster.node(id).replicas.replica(partitionKey(this.id));
+    return this.world.cluster.replica(id, partitionKey(this.id));
   }
 
   /** One record in a batch of its own. */

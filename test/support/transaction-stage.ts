@@ -123,7 +123,7 @@ export class Stage implements World {
   }
 
   async replica(tp: TopicPartition, id: number): Promise<Replica> {
-    return this.cluster.node(id).replicas.replica(partitionKey(await this.located(tp)))!;
+    return this.cluster.replica(id, partitionKey(await this.located(tp)))!;
   }
 
   async lead(tp: TopicPartition, id: number): Promise<void> {

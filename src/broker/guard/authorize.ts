@@ -172,7 +172,7 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
         recordsOf(request),
       ),
     describeProducers: (tp) => allow('read', topicOf(tp), () => own.describeProducers(tp)),
-    describeLogs: () => {
+    describeLogs: async () => {
       access.check('describe', CLUSTER);
       return own.describeLogs();
     },

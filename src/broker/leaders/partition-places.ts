@@ -18,7 +18,7 @@ export interface PartitionPlace {
 
 export interface PartitionPlacesModules {
   readonly metadata: MetadataPartition;
-  readonly lookup: LeaderLookup;
+  readonly lookup: Pick<LeaderLookup, 'known'>;
 }
 
 export class PartitionPlaces {

@@ -20,12 +20,19 @@ const LATE_MS_MAX = 200;
 
 export class CopyPace {
   private readonly clock: Clock;
+  private readonly copiers: () => number;
   private copies: readonly Copy[] = [];
   private timer: Timer | undefined;
   private sinceMs = 0;
 
-  constructor(clock: Clock) {
+  /** `copiers`: the threads that copy at the moment. They divide the rate. */
+  constructor(clock: Clock, copiers: () => number = () => 1) {
     this.clock = clock;
+    this.copiers = copiers;
+  }
+
+  get isPacing(): boolean {
+    return this.timer !== undefined;
   }
 
   /** All partitions that this broker leads and that move, at each look. */
@@ -61,7 +68,8 @@ export class CopyPace {
 
   private turn(): void {
     const nowMs = this.clock.monotonic();
-    const seconds = Math.min(nowMs - this.sinceMs, LATE_MS_MAX) / 1000;
+    const seconds =
+      Math.min(nowMs - this.sinceMs, LATE_MS_MAX) / 1000 / Math.max(1, this.copiers());
     this.sinceMs = nowMs;
     const waiting = learnersOf(this.copies).filter(({ allowance = 0 }) => allowance <= 0);
     for (const learner of waiting) allow(learner, (learner.rate * seconds) / waiting.length);

@@ -21,8 +21,16 @@ export function askBroker<Asked, Own>(
   asked: Asked,
 ): Promise<Own> {
   return to === broker.self
-    ? question.answer(broker, asked)
+    ? answerHere(broker, question, asked)
     : askThere(broker, to, question, asked);
+}
+
+function answerHere<Asked, Own>(
+  broker: AnsweringBroker,
+  question: BrokerQuestion<Asked, Own>,
+  asked: Asked,
+): Promise<Own> {
+  return broker.shards?.answer(broker, question, asked) ?? question.answer(broker, asked);
 }
 
 async function askThere<Asked, Own>(
@@ -84,7 +92,7 @@ export async function answerBroker(
 ): Promise<PeerAnswer | undefined> {
   for (const question of QUESTIONS) {
     const asked = question.asked.fromWire(request);
-    if (asked !== undefined) return question.own.toWire(await question.answer(broker, asked));
+    if (asked !== undefined) return question.own.toWire(await answerHere(broker, question, asked));
   }
   return undefined;
 }

@@ -1,4 +1,5 @@
 /** Produce, fetch and list offsets on a local replica that leads. Nothing here forwards. */
+import type { BrokerConfig } from '../../config/values.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/ids.ts';
@@ -59,6 +60,10 @@ export interface PartitionServiceLimits {
   readonly fetchBytesMax: number;
   readonly waitMsMax: number;
   readonly timeoutMsMax: number;
+}
+
+export function serviceLimitsOf({ fetchMaxBytes }: BrokerConfig): PartitionServiceLimits {
+  return { fetchBytesMax: fetchMaxBytes, waitMsMax: 300_000, timeoutMsMax: 300_000 };
 }
 
 /** What is known of a batch that has passed the checks. */
@@ -231,7 +236,11 @@ export class PartitionService {
     replicaOf: SeveralReadsModules['replicaOf'],
     rights: ReaderRights | undefined,
   ): StandingReader {
-    const reader = new SeveralReads({ replicaOf, clock: this.clock, rights });
+    return this.counted(new SeveralReads({ replicaOf, clock: this.clock, rights }));
+  }
+
+  /** Holds a reader to the limits of this broker, and counts what it reads. */
+  counted(reader: StandingReader): StandingReader {
     return {
       follow: (read) => reader.follow(read),
       move: (partition, read) => reader.move(partition, read),

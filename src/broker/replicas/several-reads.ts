@@ -37,6 +37,8 @@ export interface SeveralReadsModules {
   readonly clock: Clock;
   /** Undefined: the reader may read everything. */
   readonly rights?: ReaderRights | undefined;
+  /** Hears when something happens in one of its partitions, also between two reads. */
+  readonly onNews?: () => void;
 }
 
 /** One call of `read`. */
@@ -123,11 +125,17 @@ export class SeveralReads implements StandingReader {
   private readonly happened = (place: Place): void => {
     this.due.add(place);
     this.wake();
+    this.modules.onNews?.();
   };
 
   constructor(modules: SeveralReadsModules) {
     this.modules = modules;
     this.version = modules.rights?.version;
+  }
+
+  /** The next read has something to look at. */
+  get isDue(): boolean {
+    return this.due.size > 0;
   }
 
   follow(read: PartitionRead): Place {
@@ -325,12 +333,12 @@ async function readOne(
   }
 }
 
-function refusal(error: unknown): BrokerError {
+export function refusal(error: unknown): BrokerError {
   if (error instanceof BrokerError) return error;
   throw error;
 }
 
-function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
+export function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
   let left = room;
   const end = batches.findIndex((batch) => (left -= batch.length) < 0);
   return end === -1 ? batches : batches.slice(0, end);
@@ -356,6 +364,6 @@ export function isResult(outcome: ReadOutcome): outcome is FetchResult {
   return 'batches' in outcome;
 }
 
-function bytesOf(outcome: ReadOutcome): number {
+export function bytesOf(outcome: ReadOutcome): number {
   return isResult(outcome) ? sizeOf(outcome.batches) : 0;
 }

@@ -10,7 +10,7 @@
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
-import type { Logger } from '../../platform/logger.ts';
+import { SILENT_LOGGER, type Logger } from '../../platform/logger.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/checked-text.ts';
 import { readWholeFile, replaceFile } from '../../storage/framed-file.ts';
 import { LatestState } from '../../storage/latest-state.ts';
@@ -31,7 +31,7 @@ interface Skip {
   readonly agoMs: number;
 }
 
-interface ClockFile {
+export interface ClockFile {
   readonly dateMs: number;
   readonly skips: readonly Skip[];
 }
@@ -43,21 +43,25 @@ export interface SkippedTimeModules {
 }
 
 export class SkippedTime {
-  private readonly modules: SkippedTimeModules;
+  private readonly modules: Omit<SkippedTimeModules, 'disk'>;
   private skips: readonly Skip[];
   private dateMs: number;
   private monotonicMs: number;
   private storedMs = Number.NEGATIVE_INFINITY;
   private readonly state: LatestState;
 
-  private constructor(directory: string, file: ClockFile, modules: SkippedTimeModules) {
+  private constructor(
+    file: ClockFile,
+    modules: Omit<SkippedTimeModules, 'disk'>,
+    write: (bytes: Uint8Array) => Promise<void>,
+  ) {
     this.modules = modules;
     this.skips = file.skips;
     this.dateMs = file.dateMs;
     this.monotonicMs = modules.clock.monotonic();
     this.state = new LatestState(() => {
       const { dateMs, skips } = this;
-      return replaceFile(modules.disk, directory, CLOCK_FILE, encodeClock({ dateMs, skips }));
+      return write(encodeClock({ dateMs, skips }));
     });
     this.look();
   }
@@ -66,7 +70,19 @@ export class SkippedTime {
     const bytes = await readWholeFile(modules.disk, `${directory}/${CLOCK_FILE}`);
     const file = bytes && decodeClock(bytes);
     if (bytes !== undefined && file === undefined) modules.logger.warn('clock-file-unreadable');
-    return new SkippedTime(directory, file ?? { dateMs: modules.clock.now(), skips: [] }, modules);
+    return new SkippedTime(file ?? { dateMs: modules.clock.now(), skips: [] }, modules, (written) =>
+      replaceFile(modules.disk, directory, CLOCK_FILE, written),
+    );
+  }
+
+  /** For another thread, which must see a jump before it deletes anything. It stores and logs nothing. */
+  static copyOf(file: ClockFile, clock: Clock): SkippedTime {
+    return new SkippedTime(file, { clock, logger: SILENT_LOGGER }, () => Promise.resolve());
+  }
+
+  get file(): ClockFile {
+    this.look();
+    return { dateMs: this.dateMs, skips: this.skips };
   }
 
   /** How much of the time from this date until now does not count for an age. */

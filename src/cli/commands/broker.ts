@@ -227,7 +227,7 @@ async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
 
 /** Not even a clean stop: that would write too. */
 function endAtOnce(reason: string): void {
-  tell(`Error: ${reason}; this broker was stopped for too long, or its lock was removed.`);
+  tell(`Error: ${reason}.`);
   process.exit(1);
 }
 

@@ -92,7 +92,7 @@ export class Fleet {
 
   /** Whether the broker leads the metadata partition, or any other one. */
   leadsAny(id: number, ofMetadata: boolean): boolean {
-    const replicas = [...this.cluster.node(id).replicas.allReplicas()];
+    const replicas = this.cluster.replicas(id);
     return replicas.some(
       ({ isLeader, options }) => isLeader && (options.name === METADATA_NAME) === ofMetadata,
     );
@@ -115,11 +115,11 @@ export class Fleet {
   }
 
   replica(id: number, key: PartitionKey): Replica | undefined {
-    return this.isUp(id) ? this.cluster.node(id).replicas.replica(key) : undefined;
+    return this.isUp(id) ? this.cluster.replica(id, key) : undefined;
   }
 
   hostedLogs(id: number): HostedLog[] {
-    return [...this.cluster.node(id).replicas.allReplicas()].map(({ options, raft }) => ({
+    return this.cluster.replicas(id).map(({ options, raft }) => ({
       id: options.id,
       topic: topicOf(options.name),
       commitIndex: raft.commitIndex,
@@ -127,14 +127,14 @@ export class Fleet {
   }
 
   queueLengths(id: number): readonly QueueLength[] {
-    return this.cluster.node(id).replicas.queueLengths();
+    return this.cluster.shards(id).flatMap((shard) => shard.queueLengths());
   }
 
   /** The partitions of the running brokers, with the highest base and the lowest commit position of each. */
   hostedPartitions(): HostedPartition[] {
     const partitions = new Map<string, HostedPartition>();
     for (const id of this.up) {
-      for (const { key, options, raft } of this.cluster.node(id).replicas.allReplicas()) {
+      for (const { key, options, raft } of this.cluster.replicas(id)) {
         const topic = topicOf(options.name);
         const known = partitions.get(key);
         partitions.set(key, {

@@ -53,6 +53,7 @@ export const CHECKS_BEGIN = 'swarm: the checks begin';
 
 /** None, and some whose files come and go. Chosen by the seed alone. */
 const JOURNAL_BYTES = [0, 4000, 40_000, 64 * 1024 * 1024];
+const THREADS = [1, 2, 2, 2, 3, 3];
 const VIRTUAL_MS_MAX = 900_000;
 const SWAP_INTERVAL_MS = 50;
 /** So that deletions go in the short time of a life. */
@@ -195,6 +196,7 @@ async function begin(
       ...(hasGroups(plan) ? groupSettings(random) : {}),
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
+    ...(plan.hasThreads && { settingsOf: () => ({ threads: drawThreads(simulation) }) }),
     hasDoors: plan.clients !== 'raw',
     limits: limitsOf(plan),
     onLogLine: (line) => onLogLine(line),
@@ -236,6 +238,11 @@ async function begin(
   if (plan.hasShareGroup) await createQueue(world);
   if (plan.hasConsumerGroups) await createConsumerTopic(world);
   return { world, resets: countResets(world) };
+}
+
+/** Mostly several. */
+function drawThreads(simulation: Simulation): number {
+  return THREADS[simulation.random('swarm/threads').integer(0, THREADS.length - 1)]!;
 }
 
 function both(

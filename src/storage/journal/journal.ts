@@ -127,6 +127,18 @@ export class Journal implements JournalPlace {
     return member;
   }
 
+  /** Whether it has entries that the partition's own files may lack. */
+  has(identity: Uint8Array): boolean {
+    return (this.members.get(keyOf(identity))?.entries.length ?? 0) > 0;
+  }
+
+  /** The partitions that have entries here, and whose logs are not open. */
+  get unopened(): PartitionId[] {
+    return [...this.members.values()]
+      .filter(({ isAttached, from }) => !isAttached && from !== undefined)
+      .map(({ identity }) => decodePartitionIdentity(identity));
+  }
+
   opened(identity: Uint8Array, member: JournalMember): void {
     this.members.set(keyOf(identity), member);
   }

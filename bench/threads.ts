@@ -1,0 +1,160 @@
+/**
+ * What further threads bring one broker: `npx tsx bench/threads.ts [--threads 2] [--rounds 5] [--seconds 3]`, on Linux. A broker
+ * with one thread and one with several take the same loads in turn, from a client on the same cores. The CPU of each thread
+ * says how far that would go on more cores (docs/threads.md).
+ */
+import { Command } from 'commander';
+import { parseInteger } from '../src/cli/arguments.ts';
+import { parseAmount } from '../src/cli/bench/arguments.ts';
+import { buildBatches } from '../src/cli/bench/batches.ts';
+import { runLoad } from '../src/cli/bench/load.ts';
+import { describeMachine } from '../src/cli/bench/machine.ts';
+import { median } from '../src/cli/bench/result-line.ts';
+import { renderError } from '../src/cli/render-error.ts';
+import type { FlotillaConnection } from '../src/client/connection.ts';
+import { NodeClock } from '../src/nodejs/clock.ts';
+import { installRecordCodecs } from '../src/nodejs/record-codecs.ts';
+import { BatchBuilder } from '../src/record/batch-builder.ts';
+import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { fromBuild } from './run/from-build.ts';
+import { threadTimes } from './run/threads.ts';
+
+const TOPIC = 'threads';
+const PARTITIONS = 12;
+const KIB = 1024;
+const WARMUP_SECONDS = 6;
+
+interface Shape {
+  readonly name: string;
+  readonly batches: readonly Uint8Array[];
+  readonly inFlight: number;
+}
+
+/** CPU in microseconds a batch. */
+interface Run {
+  readonly batchesPerSecond: number;
+  readonly main: number;
+  readonly shards: number;
+  readonly others: number;
+  readonly client: number;
+}
+
+interface Subject {
+  readonly threads: number;
+  readonly pid: number;
+  readonly client: FlotillaConnection;
+}
+
+const options = new Command('threads')
+  .option('--threads <n>', 'of the second broker', parseInteger(2, 64), 2)
+  .option('--rounds <n>', 'of all loads', parseInteger(1, 100), 5)
+  .option('--seconds <s>', 'of each run', parseAmount(1, 600), 3)
+  .parse()
+  .opts<{ threads: number; rounds: number; seconds: number }>();
+
+try {
+  await main();
+} catch (error) {
+  console.error(renderError(error).text);
+  process.exitCode = 1;
+}
+process.exit();
+
+async function main(): Promise<void> {
+  const { cores, cpu, node, commit = 'unknown', loadAverage } = await describeMachine();
+  await using one = await ClusterProcesses.start({ brokers: 1, settings: { threads: 1 } });
+  await using more = await ClusterProcesses.start({
+    brokers: 1,
+    settings: { threads: options.threads },
+  });
+  const subjects = [await subjectOf(one, 1), await subjectOf(more, options.threads)];
+  const rows: string[] = [];
+  for (const shape of shapes()) {
+    process.stderr.write(`${shape.name}\n`);
+    for (const subject of subjects) await run(subject, shape, WARMUP_SECONDS);
+    const runs = new Map(subjects.map((subject): [Subject, Run[]] => [subject, []]));
+    for (let round = 0; round < options.rounds; round += 1) {
+      for (const subject of round % 2 === 0 ? subjects : subjects.toReversed()) {
+        runs.get(subject)!.push(await run(subject, shape, options.seconds));
+      }
+    }
+    const base = runs.get(subjects[0]!)!;
+    for (const [{ threads }, own] of runs) rows.push(rowOf(shape, threads, own, base));
+  }
+  console.log(
+    `${cores} cores of ${cpu}, Node ${node}, commit ${commit}, load average ${loadAverage.join(' ')} before. ` +
+      `One broker, ${PARTITIONS} partitions, acks=all; medians of ${options.rounds} rounds of ${options.seconds} s. CPU in µs a batch.\n`,
+  );
+  console.log(
+    '| batch | threads | batches/s | ratio | rounds | main thread | shards | V8 and disk | client |',
+  );
+  console.log(`| --- |${' --: |'.repeat(8)}\n${rows.join('\n')}`);
+}
+
+async function subjectOf(cluster: ClusterProcesses, threads: number): Promise<Subject> {
+  // Retention keeps the disk from filling up.
+  const configs = { 'segment.bytes': String(32 * KIB * KIB), 'retention.bytes': '1' };
+  await cluster.createTopic(TOPIC, PARTITIONS, configs);
+  const { connect } =
+    await fromBuild<typeof import('../src/client/connection.ts')>('client/connection.js');
+  return { threads, pid: cluster.pidOf(1)!, client: await connect(cluster.place(1).url, {}) };
+}
+
+function shapes(): Shape[] {
+  const plain = (batchBytes: number): readonly Uint8Array[] =>
+    buildBatches({ recordBytes: 950, batchBytes }, Date.now()).batches;
+  return [
+    { name: '1 KiB', batches: plain(1), inFlight: 256 },
+    { name: '16 KiB', batches: plain(16 * KIB), inFlight: 256 },
+    { name: '256 KiB of JSON, gzip', batches: [compressed(256 * KIB)], inFlight: 96 },
+  ];
+}
+
+/** The broker decompresses it to check its records. */
+function compressed(bytes: number): Uint8Array {
+  installRecordCodecs();
+  const builder = new BatchBuilder({ compression: 1 });
+  const encoder = new TextEncoder();
+  for (let order = 0; builder.sizeBytes < bytes; order += 1) {
+    const customer = `customer-${(order * 7919) % 1000}`;
+    const event = { order, customer, state: 'paid', currency: 'EUR', cents: (order * 31) % 9973 };
+    const value = encoder.encode(JSON.stringify(event));
+    builder.append({ key: null, value, timestampMs: Date.now() });
+  }
+  return builder.finish();
+}
+
+async function run({ pid, client }: Subject, shape: Shape, seconds: number): Promise<Run> {
+  const { batches, inFlight } = shape;
+  const [before, clientBefore] = [threadTimes([pid]), process.cpuUsage()];
+  const load = { inFlight, durationMs: seconds * 1000 };
+  const result = await runLoad(load, new NodeClock(), (sequence, done) => {
+    const [partition, records] = [sequence % PARTITIONS, batches[sequence % batches.length]!];
+    client
+      .produce({ topic: TOPIC, partition, acks: -1, records, timeoutMs: 30_000 })
+      .then(() => done(), done);
+  });
+  if (result.failures > 0) throw result.firstFailure;
+  const [after, { user, system }] = [threadTimes([pid]), process.cpuUsage(clientBefore)];
+  const used = (...kinds: (keyof typeof after)[]): number =>
+    (1000 * kinds.reduce((sum, kind) => sum + after[kind] - before[kind], 0)) / result.batches;
+  return {
+    batchesPerSecond: (1000 * result.batches) / result.elapsedMs,
+    main: used('mainUserMs', 'mainKernelMs'),
+    shards: used('shardsMs'),
+    others: used('v8Ms', 'diskMs'),
+    client: (user + system) / result.batches,
+  };
+}
+
+function rowOf({ name }: Shape, threads: number, own: Run[], base: Run[]): string {
+  const of = (figure: keyof Run): number => median(own.map((one) => one[figure]));
+  const ratios = own.map((one, round) => one.batchesPerSecond / base[round]!.batchesPerSecond);
+  const cells = [
+    ...[name, threads, Math.round(of('batchesPerSecond')).toLocaleString('en')],
+    median(ratios).toFixed(2),
+    `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+    ...(['main', 'shards', 'others', 'client'] as const).map((figure) => of(figure).toFixed(1)),
+  ];
+  return `| ${cells.join(' | ')} |`;
+}

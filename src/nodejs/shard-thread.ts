@@ -1,0 +1,39 @@
+/** The script of a worker thread: one shard of the broker, on the real disk and clock. */
+import { writeFileSync } from 'node:fs';
+import { parentPort, workerData } from 'node:worker_threads';
+import { runShardNode } from '../broker/shards/shard-node.ts';
+import { SILENT_LOGGER } from '../platform/logger.ts';
+import { NodeClock } from './clock.ts';
+import { NodeDisk } from './disk.ts';
+import { returnMemoryWhenIdle } from './memory-return.ts';
+import { useNativeCrc32c } from './native-crc32c.ts';
+import { NodeRandom } from './random.ts';
+import { installRecordCodecs } from './record-codecs.ts';
+import { channelOf, systemMs, type ShardThreadData } from './threads.ts';
+
+const { number, clockOffsetMs } = workerData as ShardThreadData;
+const aheadMs = clockOffsetMs + systemMs() - performance.now();
+
+/** The trace of a batch has times of both threads. */
+class BrokerClock extends NodeClock {
+  override monotonic(): number {
+    return super.monotonic() + aheadMs;
+  }
+}
+
+try {
+  // For `top -H` and the like.
+  writeFileSync('/proc/thread-self/comm', `shard-${number}`);
+} catch {
+  // Only Linux has it.
+}
+// If it is missing, the main thread has said so.
+await useNativeCrc32c(SILENT_LOGGER);
+installRecordCodecs();
+returnMemoryWhenIdle();
+runShardNode({
+  channel: channelOf(parentPort!),
+  clock: new BrokerClock(),
+  random: new NodeRandom(),
+  disk: new NodeDisk(),
+});

@@ -1,0 +1,66 @@
+/** Worker threads for the shards of a broker. */
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { Worker, type MessagePort } from 'node:worker_threads';
+import type { Channel, Thread, Threads } from '../platform/threads.ts';
+
+/** What a worker is started with. */
+export interface ShardThreadData {
+  readonly number: number;
+  /** The main thread's monotonic time, less `systemMs`. */
+  readonly clockOffsetMs: number;
+}
+
+/** A monotonic time that all threads share. */
+export function systemMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
+export class NodeThreads implements Threads {
+  readonly fail: (reason: string) => void;
+
+  constructor(fail: (reason: string) => void) {
+    this.fail = fail;
+  }
+
+  start(number: number): Thread {
+    const worker = startWorker({ number, clockOffsetMs: performance.now() - systemMs() });
+    let isEnding = false;
+    const failed = (what: string): void => {
+      if (!isEnding) this.fail(`thread ${number} ${what}`);
+    };
+    worker.on('error', (error: unknown) => {
+      failed(`has failed: ${(error instanceof Error && error.stack) || String(error)}`);
+    });
+    worker.on('exit', (code) => failed(`has ended with code ${code}`));
+    return {
+      channel: channelOf(worker),
+      end: async () => {
+        isEnding = true;
+        await worker.terminate();
+      },
+    };
+  }
+}
+
+export function channelOf(port: Worker | MessagePort): Channel {
+  return {
+    send: ({ buffer }) => port.postMessage(buffer, [buffer as ArrayBuffer]),
+    handle: (receive) => {
+      port.on('message', (buffer: ArrayBuffer) => receive(new Uint8Array(buffer)));
+    },
+    atEndOfTurn: (task) => void setImmediate(task),
+  };
+}
+
+/** The script lies beside this one: in `dist/`, in the bundled command, and among the sources, where it needs tsx. */
+function startWorker(workerData: ShardThreadData): Worker {
+  const { url } = import.meta;
+  if (!url.endsWith('.ts')) return new Worker(new URL('shard-thread.js', url), { workerData });
+  const [tsx, script] = [
+    pathToFileURL(createRequire(url).resolve('tsx/esm/api')),
+    new URL('shard-thread.ts', url),
+  ].map(({ href }) => JSON.stringify(href));
+  const code = `import(${tsx}).then(({ register }) => (register(), import(${script})))`;
+  return new Worker(code, { eval: true, workerData });
+}
