@@ -1,8 +1,8 @@
 /**
- * Compares the CPU time that the brokers of two builds need for the same work:
+ * Compares the CPU time that the brokers of several builds need for the same work:
  * `npx tsx bench/builds.ts OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5] [--seconds 2] [--loads small,read]`.
  * A cluster of three brokers of each build runs at the same time, and a round measures one after the other. So a busy machine
- * disturbs both alike, and CPU time depends on it less than throughput does.
+ * disturbs all alike, and CPU time depends on it less than throughput does.
  */
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
@@ -29,6 +29,7 @@ const signal = interruption();
 interface Flags {
   readonly rounds: number;
   readonly seconds: number;
+  readonly warm: number;
   readonly loads: string;
   readonly partitions: number;
 }
@@ -36,7 +37,12 @@ interface Flags {
 /** Returns the CPU time of all brokers together, in microseconds per batch, per MiB or per second. */
 type Measure = (cluster: ClusterProcesses, flags: Flags) => Promise<number>;
 
-const LOADS: Readonly<Record<string, { readonly name: string; readonly measure: Measure }>> = {
+interface Load {
+  readonly name: string;
+  readonly measure: Measure;
+}
+
+const LOADS: Readonly<Record<string, Load>> = {
   small: { name: '1 KiB, one a batch', measure: producing({ batchBytes: 1, inFlight: 256 }) },
   medium: { name: '1 KiB in 16 KiB', measure: producing({ batchBytes: 16 * KIB }) },
   large: { name: '1 KiB in 1 MiB', measure: producing({ batchBytes: MIB }) },
@@ -50,10 +56,10 @@ const LOADS: Readonly<Record<string, { readonly name: string; readonly measure: 
 };
 
 const program = new Command('builds')
-  .argument('<old>', 'main.js of a build')
-  .argument('<new>', 'main.js of the other')
+  .argument('<builds...>', 'main.js of each build, the oldest first')
   .option('--rounds <n>', 'of all loads', Number, 5)
   .option('--seconds <s>', 'of each run', Number, 2)
+  .option('--warm <s>', 'of the first load before the rounds, while V8 compiles', Number, 0)
   .option('--partitions <n>', 'of the load `idle`', Number, 1000)
   .option('--loads <names>', `of ${Object.keys(LOADS).join(', ')}`, 'small,medium,large,read')
   .parse();
@@ -68,33 +74,51 @@ function options(main: string): ClusterOptions {
 
 async function main(builds: readonly string[], flags: Flags): Promise<void> {
   const chosen = flags.loads.split(',').map((key) => LOADS[key]!);
-  await using before = await ClusterProcesses.start(options(builds[0]!));
-  await using after = await ClusterProcesses.start(options(builds[1]!));
-  if (chosen.some(({ measure }) => measure === idle)) {
-    await Promise.all([before, after].map((one) => one.createTopic('idle', flags.partitions)));
-  }
-  const measured = chosen.map(() => ({ before: [] as number[], after: [] as number[] }));
-  for (let round = 0; round < flags.rounds; round += 1) {
-    for (const [at, { name, measure }] of chosen.entries()) {
-      process.stderr.write(`round ${round + 1} of ${flags.rounds}: ${name}\n`);
-      const turns = [
-        async () => measured[at]!.before.push(await measure(before, flags)),
-        async () => measured[at]!.after.push(await measure(after, flags)),
-      ];
-      for (const turn of round % 2 === 0 ? turns : turns.toReversed()) await turn();
+  const clusters: ClusterProcesses[] = [];
+  try {
+    for (const build of builds) clusters.push(await ClusterProcesses.start(options(build)));
+    if (chosen.some(({ measure }) => measure === idle)) {
+      await Promise.all(clusters.map((one) => one.createTopic('idle', flags.partitions)));
     }
+    const measured = await measureAll(clusters, chosen, flags);
+    console.log('| CPU of the brokers | build | us | against the build before | rounds |');
+    console.log('| --- | --: | --: | --: | --- |');
+    for (const [at, { name }] of chosen.entries()) console.log(renderRows(name, measured[at]!));
+  } finally {
+    for (const cluster of clusters) await cluster.stop();
   }
-  console.log(
-    '| CPU of the brokers | old, us | new, us | ratio | rounds |\n| --- | --: | --: | --: | --- |',
-  );
-  for (const [at, { name }] of chosen.entries()) console.log(renderRow(name, measured[at]!));
 }
 
-function renderRow(name: string, one: Readonly<Record<'before' | 'after', number[]>>): string {
-  const ratios = one.after.map((micros, round) => micros / one.before[round]!);
-  const spread = ratios.map((ratio) => ratio.toFixed(2)).join(', ');
-  const medians = [median(one.before).toFixed(0), median(one.after).toFixed(0)];
-  return `| ${[name, ...medians, median(ratios).toFixed(2), spread].join(' | ')} |`;
+/** By load, build and round. */
+async function measureAll(
+  clusters: readonly ClusterProcesses[],
+  loads: readonly Load[],
+  flags: Flags,
+): Promise<number[][][]> {
+  const measured = loads.map(() => clusters.map((): number[] => []));
+  for (const cluster of flags.warm > 0 ? clusters : []) {
+    await loads[0]!.measure(cluster, { ...flags, seconds: flags.warm });
+  }
+  for (let round = 0; round < flags.rounds; round += 1) {
+    for (const [at, { name, measure }] of loads.entries()) {
+      process.stderr.write(`round ${round + 1} of ${flags.rounds}: ${name}\n`);
+      const turns = [...clusters.entries()];
+      for (const [build, cluster] of round % 2 === 0 ? turns : turns.toReversed()) {
+        measured[at]![build]!.push(await measure(cluster, flags));
+      }
+    }
+  }
+  return measured;
+}
+
+function renderRows(name: string, builds: readonly (readonly number[])[]): string {
+  const rows = builds.map((rounds, at) => {
+    const ratios = builds[at - 1]?.map((before, round) => rounds[round]! / before) ?? [];
+    const spread = ratios.map((ratio) => ratio.toFixed(2)).join(', ');
+    const ratio = at === 0 ? '' : median(ratios).toFixed(2);
+    return `| ${[name, at + 1, median(rounds).toFixed(0), ratio, spread].join(' | ')} |`;
+  });
+  return rows.join('\n');
 }
 
 function producing(load: {
