@@ -1,5 +1,5 @@
 /**
- * What further threads bring one broker: `npx tsx bench/threads.ts [--threads 2] [--rounds 5] [--seconds 3]`, on Linux. A broker
+ * What further threads bring one broker: `npx tsx bench/threads.ts [--threads 2] [--brokers 1] [--rounds 5]`, on Linux. A broker
  * with one thread and one with several take the same loads in turn, from a client on the same cores. The CPU of each thread
  * says how far that would go on more cores (docs/threads.md).
  */
@@ -41,16 +41,19 @@ interface Run {
 
 interface Subject {
   readonly threads: number;
-  readonly pid: number;
-  readonly client: FlotillaConnection;
+  readonly pids: readonly number[];
+  /** To the leader of each partition. */
+  readonly clients: readonly FlotillaConnection[];
 }
 
 const options = new Command('threads')
   .option('--threads <n>', 'of the second broker', parseInteger(2, 64), 2)
+  .option('--brokers <n>', 'of each cluster; all have all partitions', parseInteger(1, 5), 1)
+  .option('--only <text>', 'the loads whose names begin so', '')
   .option('--rounds <n>', 'of all loads', parseInteger(1, 100), 5)
   .option('--seconds <s>', 'of each run', parseAmount(1, 600), 3)
   .parse()
-  .opts<{ threads: number; rounds: number; seconds: number }>();
+  .opts<{ threads: number; brokers: number; only: string; rounds: number; seconds: number }>();
 
 try {
   await main();
@@ -62,14 +65,12 @@ process.exit();
 
 async function main(): Promise<void> {
   const { cores, cpu, node, commit = 'unknown', loadAverage } = await describeMachine();
-  await using one = await ClusterProcesses.start({ brokers: 1, settings: { threads: 1 } });
-  await using more = await ClusterProcesses.start({
-    brokers: 1,
-    settings: { threads: options.threads },
-  });
+  const { brokers } = options;
+  await using one = await start(1);
+  await using more = await start(options.threads);
   const subjects = [await subjectOf(one, 1), await subjectOf(more, options.threads)];
   const rows: string[] = [];
-  for (const shape of shapes()) {
+  for (const shape of shapes().filter(({ name }) => name.startsWith(options.only))) {
     process.stderr.write(`${shape.name}\n`);
     for (const subject of subjects) await run(subject, shape, WARMUP_SECONDS);
     const runs = new Map(subjects.map((subject): [Subject, Run[]] => [subject, []]));
@@ -83,7 +84,7 @@ async function main(): Promise<void> {
   }
   console.log(
     `${cores} cores of ${cpu}, Node ${node}, commit ${commit}, load average ${loadAverage.join(' ')} before. ` +
-      `One broker, ${PARTITIONS} partitions, acks=all; medians of ${options.rounds} rounds of ${options.seconds} s. CPU in µs a batch.\n`,
+      `Brokers: ${brokers}; ${PARTITIONS} partitions, acks=all; medians of ${options.rounds} rounds of ${options.seconds} s. CPU of all brokers in µs a batch.\n`,
   );
   console.log(
     '| batch | threads | batches/s | ratio | rounds | main thread | shards | V8 and disk | client |',
@@ -91,13 +92,21 @@ async function main(): Promise<void> {
   console.log(`| --- |${' --: |'.repeat(8)}\n${rows.join('\n')}`);
 }
 
+/** Retention keeps the disk from filling up. */
+function start(threads: number): Promise<ClusterProcesses> {
+  const settings = { threads, 'log.retention.check.interval.ms': 1000 };
+  return ClusterProcesses.start({ brokers: options.brokers, settings });
+}
+
 async function subjectOf(cluster: ClusterProcesses, threads: number): Promise<Subject> {
-  // Retention keeps the disk from filling up.
   const configs = { 'segment.bytes': String(32 * KIB * KIB), 'retention.bytes': '1' };
   await cluster.createTopic(TOPIC, PARTITIONS, configs);
   const { connect } =
     await fromBuild<typeof import('../src/client/connection.ts')>('client/connection.js');
-  return { threads, pid: cluster.pidOf(1)!, client: await connect(cluster.place(1).url, {}) };
+  const toBrokers = await Promise.all(cluster.places.map(({ url }) => connect(url, {})));
+  const [topic] = await cluster.waitLed(TOPIC);
+  const clients = topic!.partitions.map(({ leader }) => toBrokers[leader! - 1]!);
+  return { threads, pids: cluster.nodeIds.map((nodeId) => cluster.pidOf(nodeId)!), clients };
 }
 
 function shapes(): Shape[] {
@@ -124,18 +133,22 @@ function compressed(bytes: number): Uint8Array {
   return builder.finish();
 }
 
-async function run({ pid, client }: Subject, shape: Shape, seconds: number): Promise<Run> {
+async function run({ pids, clients }: Subject, shape: Shape, seconds: number): Promise<Run> {
   const { batches, inFlight } = shape;
-  const [before, clientBefore] = [threadTimes([pid]), process.cpuUsage()];
+  const [before, clientBefore] = [threadTimes(pids), process.cpuUsage()];
   const load = { inFlight, durationMs: seconds * 1000 };
   const result = await runLoad(load, new NodeClock(), (sequence, done) => {
     const [partition, records] = [sequence % PARTITIONS, batches[sequence % batches.length]!];
-    client
-      .produce({ topic: TOPIC, partition, acks: -1, records, timeoutMs: 30_000 })
-      .then(() => done(), done);
+    clients[partition]!.produce({
+      topic: TOPIC,
+      partition,
+      acks: -1,
+      records,
+      timeoutMs: 30_000,
+    }).then(() => done(), done);
   });
   if (result.failures > 0) throw result.firstFailure;
-  const [after, { user, system }] = [threadTimes([pid]), process.cpuUsage(clientBefore)];
+  const [after, { user, system }] = [threadTimes(pids), process.cpuUsage(clientBefore)];
   const used = (...kinds: (keyof typeof after)[]): number =>
     (1000 * kinds.reduce((sum, kind) => sum + after[kind] - before[kind], 0)) / result.batches;
   return {

@@ -143,7 +143,7 @@ test.each([
     const replica = (await begin(world, [1], { 'segment.ms': '1000' }))(1);
     world.simulation.disk(hostOf(1)).failNext(operation, '.log.new', kind);
     for (let n = 0; n < 30; n += 1) await write(world, { a: `${n}`.padEnd(500, 'x') });
-    await pause(world.simulation, 20_000);
+    await pause(world.simulation, 15_000);
     expect(replica.compaction.status?.obstacle).toBeDefined();
     expect(replica.faultReason).toBeUndefined();
     await write(world, { a: 'last' });
@@ -179,16 +179,16 @@ test('a topic that is no longer compacted keeps what it has from then on', async
     const replica = (await begin(world, [1], { 'segment.ms': '1000' }))(1);
     await write(world, { a: '1' });
     await write(world, { a: '2' });
-    await pause(world.simulation, 20_000);
+    await pause(world.simulation, 15_000);
     expect(await recordsOf(replica)).toEqual([['a', '2']]);
     await broker.alterTopicConfig(TOPIC, { 'cleanup.policy': 'delete' });
     await write(world, { a: '3' });
     await write(world, { a: '4' });
-    await pause(world.simulation, 20_000);
+    await pause(world.simulation, 15_000);
     expect(await recordsOf(replica)).toHaveLength(3);
     expect(replica.compaction.status).toBeUndefined();
     await broker.alterTopicConfig(TOPIC, { 'cleanup.policy': 'compact' });
-    await pause(world.simulation, 20_000);
+    await pause(world.simulation, 15_000);
     expect(await recordsOf(replica)).toEqual([['a', '4']]);
   });
 });

@@ -107,7 +107,8 @@ describe('old places that cannot be read', () => {
       await spoil(world, 1, 1500);
       await lead(world, 1);
       // As with brokers of an earlier version.
-      cluster.node(1).replicas.gatherElsewhere = () => Promise.reject(new Error('not known'));
+      for (const shard of cluster.shards(1))
+        shard.gatherElsewhere = () => Promise.reject(new Error('not known'));
       await expect(readAll(cluster.broker(1), TOPIC)).rejects.toThrow('Reading orders/0 failed');
       await pause(simulation, 500);
       expect(await leaderOf(cluster.broker(1), TOPIC)).not.toBe(1);
@@ -153,6 +154,8 @@ describe('a log that could not be written once', () => {
           }
         }
         expect(acknowledged.length).toBeGreaterThan(70);
+        // The second fault of broker 1 has the longer pause.
+        await pause(simulation, 2000);
         for (const id of [1, 2, 3]) {
           expect(cluster.node(id).replicas.failures.count).toBe(0);
           await lead(world, id);

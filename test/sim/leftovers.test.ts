@@ -90,8 +90,7 @@ describe('the files of a deleted topic', () => {
   test('are found, though their successor could not be opened when the broker looked', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
-      const { replicas } = world.cluster.node(3);
-      const [old] = [...replicas.allReplicas()].filter(({ key }) => key !== METADATA_KEY);
+      const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);
       await world.cluster.stopBroker(3);
       await world.cluster.startBroker(3);
       const host = world.cluster.node(3).replicas;

@@ -41,8 +41,9 @@ function withProducer(script: (scene: Scene) => Promise<void>, replicationFactor
 }
 
 async function hangIn({ cluster, broker }: Scene, producerId: number): Promise<void> {
-  const leader = cluster.node((await leaderOf(broker, 'orders'))!).broker;
-  await leaveHanging(leader.own.replicaOf(A), { producerId, producerEpoch: 0 });
+  const replicas = cluster.replicas((await leaderOf(broker, 'orders'))!);
+  const replica = replicas.find(({ options }) => options.name === 'orders/0')!;
+  await leaveHanging(replica, { producerId, producerEpoch: 0 });
 }
 
 /** A member of `billing` that has partition A, and stays alive while it waits. */

@@ -15,8 +15,8 @@ test('a read in the turn that commits a batch knows what the batch does to its t
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });
     await pause(simulation, 200);
     const producer = await ScriptedProducer.start(broker, 'pay');
-    const { replicas } = cluster.node((await leaderOf(broker, A.topic))!);
-    const replica = replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+    const leader = (await leaderOf(broker, A.topic))!;
+    const replica = cluster.replica(leader, partitionKey({ topicId, partition: 0 }))!;
     const reads: Promise<ReadBatches>[] = [];
     const step = replica.step.bind(replica);
     replica.step = (input) => {
@@ -38,8 +38,8 @@ test('a follower shows nothing of a transaction whose commit its table has not h
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });
     await pause(simulation, 200);
     const producer = await ScriptedProducer.start(broker, 'pay');
-    const { replicas } = cluster.node(((await leaderOf(broker, A.topic))! % 3) + 1);
-    const replica = replicas.replica(partitionKey({ topicId, partition: 0 }))!;
+    const follower = ((await leaderOf(broker, A.topic))! % 3) + 1;
+    const replica = cluster.replica(follower, partitionKey({ topicId, partition: 0 }))!;
     const stable = new Set<number>();
     const step = replica.step.bind(replica);
     replica.step = (input) => {

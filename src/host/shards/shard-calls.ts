@@ -29,6 +29,8 @@ export interface ReplicaSummary {
   readonly isLost: boolean;
   readonly logStartOffset: number;
   readonly highWatermark: number;
+  /** See partition/transactions/markers-from.ts. */
+  readonly markersFrom: number | undefined;
 }
 
 /** At each heartbeat, behind the lists of beats. */

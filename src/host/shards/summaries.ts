@@ -1,8 +1,12 @@
 /** Tells the host how the replicas of a shard are, whenever that has changed. */
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
+import { markersFrom } from '../../partition/transactions/markers-from.ts';
 import type { Shard } from '../shard.ts';
 import type { ReplicaSummary } from './shard-calls.ts';
+
+/** The rest changes only with the high watermark, and takes longer to find. */
+type Compared = Omit<ReplicaSummary, 'markersFrom'>;
 
 /** Little happens to a replica that rests, and there may be thousands. */
 const ALL_EVERY_LOOKS = 10;
@@ -10,7 +14,7 @@ const ALL_EVERY_LOOKS = 10;
 export class Summaries {
   private readonly shard: Shard;
   private readonly tell: (key: PartitionKey, summary: ReplicaSummary) => void;
-  private readonly told = new Map<PartitionKey, ReplicaSummary>();
+  private readonly told = new Map<PartitionKey, Compared>();
   private looks = 0;
 
   constructor(shard: Shard, tell: (key: PartitionKey, summary: ReplicaSummary) => void) {
@@ -28,7 +32,7 @@ export class Summaries {
   lookAt(key: PartitionKey): void {
     const replica = this.shard.replica(key);
     const obstacle = this.shard.failures.of(key);
-    const now: ReplicaSummary = {
+    const now = {
       isOpen: replica !== undefined,
       hasFailed: replica?.faultReason !== undefined,
       obstacle,
@@ -39,7 +43,7 @@ export class Summaries {
     const before = this.told.get(key);
     if (before !== undefined && isSame(before, now)) return;
     this.told.set(key, now);
-    this.tell(key, now);
+    this.tell(key, { ...now, markersFrom: replica && markersFrom(replica) });
   }
 
   forget(key: PartitionKey): void {
@@ -47,7 +51,7 @@ export class Summaries {
   }
 }
 
-function isSame(a: ReplicaSummary, b: ReplicaSummary): boolean {
+function isSame(a: Compared, b: Compared): boolean {
   return (
     a.highWatermark === b.highWatermark &&
     a.logStartOffset === b.logStartOffset &&
