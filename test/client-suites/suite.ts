@@ -29,7 +29,7 @@ export interface Suite {
   readonly failure: RegExp;
 }
 
-/** librdkafka's 0174 waits for each of its many records in turn. */
+/** librdkafka's 0174 flushes its producer after one record for each partition, many thousand times. */
 const TEST_MS_MAX = 4_500_000;
 
 export async function runTest(suite: Suite, test: SuiteTest, logPath: string): Promise<string> {
