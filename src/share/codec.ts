@@ -69,7 +69,12 @@ function requestToWire(request: ShareRequest): WireRequest {
       const { takesWholeBatches = false, lockMs = null, aheadMax = null } = request;
       const subscription = topicsToWire(request.topics);
       const partitions = (request.partitions ?? []).map(partitionToWire);
-      const wishes = { takesWholeBatches, lockMs, aheadMax };
+      const wishes = {
+        takesWholeBatches,
+        lockMs,
+        aheadMax,
+        fetchNumber: request.fetchNumber ?? null,
+      };
       return { fetch: { ...request, ...wishes, subscription, partitions } };
     }
     case 'acknowledge': {
@@ -118,6 +123,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       ...{ recordsMax: fetch.recordsMax ?? 0, takesWholeBatches: fetch.takesWholeBatches ?? false },
       ...{ bytesMax: fetch.bytesMax ?? 0, waitMsMax: fetch.waitMsMax ?? 0 },
       aheadMax: fetch.aheadMax || undefined,
+      fetchNumber: fetch.fetchNumber || undefined,
     };
   }
   if (acknowledge) {
@@ -236,14 +242,15 @@ function acknowledgementToWire(
   one: Acknowledgement,
 ): flotilla.share.v1.Acknowledgement.$Properties {
   const types = one.types.map((type) => ACKNOWLEDGE_TYPES.indexOf(type));
-  const { afterMs = null, reason = null, isUnstarted = null } = one;
-  return { ...one, types, afterMs, reason, isUnstarted };
+  const { afterMs = null, reason = null, isUnstarted = null, upToFetch = null } = one;
+  return { ...one, types, afterMs, reason, isUnstarted, upToFetch };
 }
 
 function acknowledgementOf(wire: flotilla.share.v1.Acknowledgement.$Properties): Acknowledgement {
   const types = listOf(wire.types, (type) => nameOf(ACKNOWLEDGE_TYPES, type));
   const [afterMs, reason] = [wire.afterMs ?? undefined, wire.reason ?? undefined];
-  return { ...rangeOf(wire), types, afterMs, reason, isUnstarted: wire.isUnstarted || undefined };
+  const [isUnstarted, upToFetch] = [wire.isUnstarted || undefined, wire.upToFetch || undefined];
+  return { ...rangeOf(wire), types, afterMs, reason, isUnstarted, upToFetch };
 }
 
 function sharesToWire(shares: readonly TopicShare[]): WireShare[] {

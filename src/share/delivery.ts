@@ -22,6 +22,8 @@ export interface Lease {
   readonly holder: { readonly memberId: string };
   /** Counts the holder's fetches. */
   readonly serial: number;
+  /** As the member counts them, if it does. */
+  readonly fetchNumber?: number | undefined;
   readonly lockMs: number;
 }
 
@@ -170,11 +172,13 @@ export class Delivery {
         else if (entry !== undefined || type !== 'gap') throw notHeld(offset, entry);
       }
     }
-    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted }] of steps) {
+    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted, upToFetch }] of steps) {
       if (type === 'renew') this.wakeAt(entry, nowMs + entry.lease!.lockMs);
       else if (type === 'gap') this.finish(offset);
-      else if (type === 'release' && isUnstarted) this.unacquire(offset, entry);
-      else if (type === 'accept') {
+      else if (type === 'release' && isUnstarted) {
+        if ((entry.lease!.fetchNumber ?? 0) <= (upToFetch ?? Infinity))
+          this.unacquire(offset, entry);
+      } else if (type === 'accept') {
         this.finish(offset);
         this.ended('accepted');
       } else {

@@ -197,6 +197,8 @@ export interface FetchRequest extends ShareMember {
    * `recordsMax` only if all are at their first attempt. Older brokers give none.
    */
   readonly aheadMax?: number | undefined;
+  /** Counts the member's fetches over all its connections, from 1. */
+  readonly fetchNumber?: number | undefined;
   /** May exceed `recordsMax` up to the end of a batch. */
   readonly takesWholeBatches?: boolean | undefined;
   /** The first batch is returned whatever its size. */
@@ -243,6 +245,8 @@ export interface Acknowledgement extends OffsetRange {
   readonly afterMs?: number | undefined;
   /** With `release`: no handler has seen the records, so that was no attempt. Older brokers count it. */
   readonly isUnstarted?: boolean | undefined;
+  /** With `isUnstarted`: records from a later fetch stay with the member. A request may be late, and they may be at work by then. */
+  readonly upToFetch?: number | undefined;
   /** With `release` or `reject`: for operators, and for the dead letter. */
   readonly reason?: string | undefined;
 }

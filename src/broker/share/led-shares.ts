@@ -75,7 +75,8 @@ export class LedShares implements ShareLeader {
     const { groupId, partitions: wanted = [] } = request;
     const config = this.modules.configOf(groupId);
     const holder = this.holderOf(fetch);
-    const lease = { holder, serial, lockMs: request.lockMs ?? config.recordLockDurationMs };
+    const { fetchNumber, lockMs = config.recordLockDurationMs } = request;
+    const lease = { holder, serial, fetchNumber, lockMs };
     const portion = new Portion({
       ...{ recordsMax: request.recordsMax, takesWholeBatches: request.takesWholeBatches ?? false },
       ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },

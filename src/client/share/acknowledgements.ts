@@ -21,6 +21,7 @@ export interface Verdict {
   readonly afterMs?: number | undefined;
   readonly reason?: string | undefined;
   readonly isUnstarted?: boolean;
+  readonly upToFetch?: number;
 }
 
 export interface Entry {

@@ -42,6 +42,8 @@ export class Holdings {
   private readonly returns: Acknowledgements;
   /** Those without a verdict, by partition and offset. */
   private readonly held = new Map<string, Delivery>();
+  /** What unstarted records go back with. It names the last fetch that was answered. */
+  private unstarted: Verdict | undefined;
   private isClosed = false;
 
   /** `changed`: an acknowledgement has its outcome, or the connection has ended. */
@@ -68,15 +70,17 @@ export class Holdings {
     return this.held.size === 0 && this.unconfirmed === 0;
   }
 
-  async fetch(recordsMax: number, aheadMax: number): Promise<Fetched> {
+  async fetch(recordsMax: number, aheadMax: number, fetchNumber: number): Promise<Fetched> {
     const { handlerTimeout, platform } = this.context;
     const { lockMs, partitions } = await this.acquire(
       Math.min(recordsMax, RECORDS_MAX),
       Math.min(aheadMax, RECORDS_MAX),
+      fetchNumber,
     );
     const untilMs = platform.clock.monotonic() + lockMs;
     const deliveries: Delivery[] = [];
     for (const fetched of partitions) await this.receive(fetched, untilMs, deliveries);
+    this.unstarted = { type: 'release', isUnstarted: true, upToFetch: fetchNumber };
     const problems = partitions.flatMap(({ error }) => error ?? []);
     const problem = problems.find(({ name }) => !ERRORS[name].retriable) ?? problems[0];
     // The broker may allow less than was asked for.
@@ -104,11 +108,15 @@ export class Holdings {
       .catch(() => this.connection.close());
   }
 
-  private async acquire(recordsMax: number, aheadMax: number): Promise<FetchResponse> {
+  private async acquire(
+    recordsMax: number,
+    aheadMax: number,
+    fetchNumber: number,
+  ): Promise<FetchResponse> {
     const { cluster, groupId, memberId, topics, handlerTimeout } = this.context;
     const request = {
       ...{ kind: 'fetch' as const, groupId, memberId, topics, recordsMax, aheadMax },
-      ...{ bytesMax: FETCH_BYTES_MAX, waitMsMax: WAIT_MS_MAX },
+      ...{ bytesMax: FETCH_BYTES_MAX, waitMsMax: WAIT_MS_MAX, fetchNumber },
       lockMs: Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX),
     };
     try {
@@ -164,8 +172,9 @@ export class Holdings {
         resolve(isStored);
         this.changed();
       };
-      const way = verdict.isUnstarted ? this.returns : this.acknowledgements;
-      way.add({ partition, offset, verdict, untilMs, done });
+      const entry = { partition, offset, verdict, untilMs, done };
+      if (verdict.isUnstarted) this.returns.add({ ...entry, verdict: this.unstarted ?? verdict });
+      else this.acknowledgements.add(entry);
     });
   }
 

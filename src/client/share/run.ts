@@ -43,6 +43,7 @@ export class ShareRun {
   private readonly all = new Set<Holdings>();
   private current: Holdings | undefined;
   private fetchingFor: Holdings | undefined;
+  private fetches = 0;
   private failures = 0;
   private pause: Timer | undefined;
   private isDue = false;
@@ -182,7 +183,8 @@ export class ShareRun {
     let failure: Error | undefined;
     try {
       holdings.ignoresLastFetch = true;
-      const fetched = await holdings.fetch(room, this.stock.wanted);
+      this.fetches += 1;
+      const fetched = await holdings.fetch(room, this.stock.wanted, this.fetches);
       // After the stop, the release that follows gives them back.
       if (this.current === undefined) return;
       this.accept(fetched, room);

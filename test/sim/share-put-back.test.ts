@@ -1,0 +1,37 @@
+// Goal: jobs that a worker fetched ahead from a leader that has gone since disturb no other job.
+// Method: simulated brokers, and the client as applications have it.
+import { describe, expect, it } from 'vitest';
+import { QUEUE, withQueue } from '../support/queue-world.ts';
+import { numbered } from '../support/share-stage.ts';
+
+describe('a worker that gives back unstarted jobs', () => {
+  it('keeps those that it has got again from the next leader', () =>
+    withQueue(
+      async (world) => {
+        const { cluster } = world;
+        await world.send(...numbered(700));
+        const leader = await cluster.leaderOf(QUEUE.topic);
+        const brokers = [1 + (leader % 3)];
+        const [atWork, twice]: [string[], string[]] = [[], []];
+        const first = await world.worker({ concurrency: 20 }, { brokers });
+        const slow = new Set<string>();
+        // The jobs behind the slow ones lie in the stock when the leader is cut off.
+        await first.run(async ({ offset }) => {
+          if (Number(offset) < 450 || slow.has(offset)) return;
+          if (Number(offset) >= 470) await new Promise(() => atWork.push(offset));
+          if (slow.size === 0)
+            void cluster.sleep(20).then(() => cluster.isolateLeader(QUEUE.topic));
+          slow.add(offset);
+          await cluster.sleep(150);
+        });
+        await cluster.until(() => atWork.length === 20);
+        const second = await world.worker({}, { brokers });
+        await second.run(({ offset }) => atWork.includes(offset) && twice.push(offset));
+        await cluster.sleep(8000);
+        await second.stop();
+        await first.stop({ graceMs: 0 });
+        expect(twice).toEqual([]);
+      },
+      { brokers: 3 },
+    ));
+});
