@@ -37,25 +37,36 @@ export interface Entry {
 const IN_FLIGHT_MAX = 3;
 /** With the longest reasons, a request stays below what a broker takes. */
 const ENTRIES_MAX = 500;
+const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']);
 
 export class Acknowledgements {
   private readonly context: MemberContext;
   private readonly connection: FlotillaConnection;
+  private readonly relieved: () => void;
   private readonly open = new Set<Entry>();
+  /** Those of them whose partition had no leader at the last try. */
+  private readonly leaderless = new Set<Entry>();
   private readonly timers = new Set<Timer>();
   private queue: Entry[] = [];
   private inFlight = 0;
   private isDue = false;
   private isClosed = false;
 
-  constructor(context: MemberContext, connection: FlotillaConnection) {
+  /** `relieved`: the backlog has shrunk without an outcome. */
+  constructor(context: MemberContext, connection: FlotillaConnection, relieved: () => void) {
     this.context = context;
     this.connection = connection;
+    this.relieved = relieved;
   }
 
   /** How many have no outcome yet. */
   get size(): number {
     return this.open.size;
+  }
+
+  /** Without those that wait for a leader. Their partition adds no more to them, and must not hold up the others. */
+  get backlog(): number {
+    return this.open.size - this.leaderless.size;
   }
 
   add(entry: Entry): void {
@@ -127,6 +138,10 @@ export class Acknowledgements {
     if (this.isClosed) return;
     if (refusal === undefined) return this.finish(entries, true);
     const { platform, logger } = this.context;
+    if (NO_LEADER.has(refusal.name)) {
+      for (const entry of entries) this.leaderless.add(entry);
+      this.relieved();
+    } else for (const entry of entries) this.leaderless.delete(entry);
     if (refusal.name === 'INVALID_RECORD_STATE') {
       if (entries.length === 1) return this.finish(entries, false);
       // One lost lock fails all of its partition. The others would stay locked until their time is up.
@@ -150,7 +165,10 @@ export class Acknowledgements {
   }
 
   private finish(entries: readonly Entry[], isStored: boolean): void {
-    for (const entry of entries) if (this.open.delete(entry)) entry.done(isStored);
+    for (const entry of entries) {
+      this.leaderless.delete(entry);
+      if (this.open.delete(entry)) entry.done(isStored);
+    }
   }
 }
 

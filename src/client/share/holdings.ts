@@ -51,8 +51,8 @@ export class Holdings {
     this.context = context;
     this.connection = connection;
     this.changed = changed;
-    this.acknowledgements = new Acknowledgements(context, connection);
-    this.returns = new Acknowledgements(context, connection);
+    this.acknowledgements = new Acknowledgements(context, connection, changed);
+    this.returns = new Acknowledgements(context, connection, changed);
     void connection.closed.then((reason) =>
       this.close(new KafkaJSError(`The record's lock ended with the connection: ${reason}.`)),
     );
@@ -60,6 +60,11 @@ export class Holdings {
 
   get isOpen(): boolean {
     return !this.isClosed;
+  }
+
+  /** The verdicts that further fetches should wait for. */
+  get backlog(): number {
+    return this.acknowledgements.backlog;
   }
 
   get unconfirmed(): number {

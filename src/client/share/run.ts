@@ -172,7 +172,7 @@ export class ShareRun {
     if (!current?.isOpen || this.fetchingFor === current || this.pause || this.isStopping) return;
     const unconfirmedMax =
       UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.stock.wanted;
-    if (current.unconfirmed >= unconfirmedMax) return;
+    if (current.backlog >= unconfirmedMax) return;
     const demand = this.taker.demand - this.waiting.length;
     const room = Math.min(context.concurrency - this.places.size, demand);
     if (room > 0) void this.fetch(current, room);
