@@ -43,6 +43,8 @@ interface Part {
 
 interface Place extends FollowedPartition {
   readonly number: number;
+  /** When it came, or last got records. The lowest is served first. */
+  turn: number;
   read: PartitionRead;
   part: Part | undefined;
   wantedBytes: number;
@@ -61,7 +63,6 @@ export class ShardedReader implements StandingReader {
   private readonly places = new Map<number, Place>();
   /** Their shards have yet to hear of them. */
   private readonly unplaced = new Set<Place>();
-  /** In the order of their turns. */
   private readonly parts = new Map<number, Part>();
   private wake: (isNews: boolean) => void = () => undefined;
   private version: unknown;
@@ -74,7 +75,8 @@ export class ShardedReader implements StandingReader {
   }
 
   follow(read: PartitionRead): FollowedPartition {
-    const place = { number: (this.lastNumber += 1), read, part: undefined, wantedBytes: 0 };
+    const number = (this.lastNumber += 1);
+    const place = { number, turn: number, read, part: undefined, wantedBytes: 0 };
     this.places.set(place.number, place);
     this.unplaced.add(place);
     return place;
@@ -112,6 +114,9 @@ export class ShardedReader implements StandingReader {
       if (!this.hasNews && leftMs() > 0) await this.wait(leftMs(), limits.signal, true);
       if (!this.hasNews) break;
     }
+    for (const [place, outcome] of found) {
+      if (bytesOf(outcome) > 0) place.turn = this.lastNumber += 1;
+    }
     return Array.from(found, ([place, outcome]) => this.checked(place, outcome));
   }
 
@@ -138,8 +143,6 @@ export class ShardedReader implements StandingReader {
       for (const place of this.places.values()) this.unplaced.add(place);
     this.version = version;
     for (const part of this.parts.values()) part.hasNews ||= part.isDue;
-    const [first] = this.parts.values();
-    if (first !== undefined && this.parts.delete(first.shard)) this.parts.set(first.shard, first);
   }
 
   private async look(found: Found, { bytesMax, room }: ReadLimits): Promise<void> {
@@ -155,9 +158,7 @@ export class ShardedReader implements StandingReader {
     const granted = room?.take(Math.min(bytesMax, bytes + wanted)) ?? bytesMax;
     const share = Math.min(1, Math.max(0, granted - bytes) / Math.max(wanted, 1));
     const reads = parts.map((part) => this.ask(part, Math.ceil(share * part.wantedBytes)));
-    for (const [number, whole] of (await Promise.all(reads)).flat()) {
-      const place = this.places.get(number);
-      if (place === undefined) continue;
+    for (const [place, whole] of this.inTurn((await Promise.all(reads)).flat())) {
       // Each shard gives its first batch whatever the size.
       const outcome =
         bytes === 0 || !isResult(whole) || sizeOf(whole.batches) <= granted - bytes
@@ -169,6 +170,14 @@ export class ShardedReader implements StandingReader {
       if (outcome instanceof BrokerError) this.unplaced.add(place);
     }
     room?.keep(bytes);
+  }
+
+  /** A shard takes a partition for served even if its records find no room here. So the turns are kept here. */
+  private inTurn(found: PartRead['found']): (readonly [Place, ReadOutcome])[] {
+    return found
+      .filter(([number]) => this.places.has(number))
+      .map(([number, outcome]) => [this.places.get(number)!, outcome] as const)
+      .toSorted(([a], [b]) => a.turn - b.turn);
   }
 
   private async ask(part: Part, bytesMax: number): Promise<PartRead['found']> {

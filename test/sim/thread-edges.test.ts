@@ -1,0 +1,44 @@
+// Goal: what one thread does by itself still holds when a request crosses to another: every partition gets its turn, a
+// replica says why it has failed, and a small batch keeps little memory. Method: one whole broker in virtual time.
+import { expect, test } from 'vitest';
+import { bytesOf } from '../../src/broker/replicas/several-reads.ts';
+import { batchOf, inWorld, type World } from '../support/sim-broker.ts';
+
+const TOPIC = 'orders';
+const THREADS = [1, 2, 3];
+const { signal } = new AbortController();
+
+function withTopic(
+  threads: number,
+  partitionCount: number,
+  script: (world: World) => Promise<void>,
+): Promise<void> {
+  return inWorld({ brokers: 1, settings: { threads } }, async (world) => {
+    const topic = { name: TOPIC, partitionCount, replicationFactor: 1, configs: {} };
+    await world.cluster.broker(1).createTopic(topic);
+    await script(world);
+  });
+}
+
+function write({ cluster }: World, partition: number, value: string) {
+  const request = { topic: TOPIC, partition, records: batchOf(value), timeoutMs: 3000 };
+  return cluster.broker(1).own.produce({ ...request, acks: -1 });
+}
+
+test.each(THREADS)('with %i threads and room for one batch, no partition starves', (threads) =>
+  withTopic(threads, 2 * threads, async (world) => {
+    const partitions = Array.from({ length: 2 * threads }, (_, partition) => partition);
+    for (const partition of partitions) await write(world, partition, 'x'.repeat(1000));
+    const reader = world.cluster.broker(1).own.openReader();
+    for (const partition of partitions) {
+      reader.follow({ topic: TOPIC, partition, offset: 0, bytesMax: 1 << 20 });
+    }
+    // The reader stays where it is, so each partition always has more.
+    const served = new Set<number>();
+    for (let turn = 0; turn < 4 * partitions.length; turn += 1) {
+      const found = await reader.read({ bytesMin: 1, bytesMax: 1500, waitMsMax: 0, signal });
+      for (const { read, outcome } of found) if (bytesOf(outcome) > 0) served.add(read.partition);
+    }
+    expect([...served].toSorted((a, b) => a - b)).toEqual(partitions);
+  }),
+);
