@@ -2,7 +2,7 @@
 // replica says why it has failed, and a small batch keeps little memory. Method: one whole broker in virtual time.
 import { expect, test } from 'vitest';
 import { bytesOf } from '../../src/broker/replicas/several-reads.ts';
-import { batchOf, inWorld, type World } from '../support/sim-broker.ts';
+import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
 const THREADS = [1, 2, 3];
@@ -40,5 +40,23 @@ test.each(THREADS)('with %i threads and room for one batch, no partition starves
       for (const { read, outcome } of found) if (bytesOf(outcome) > 0) served.add(read.partition);
     }
     expect([...served].toSorted((a, b) => a - b)).toEqual(partitions);
+  }),
+);
+
+test.each(THREADS)('with %i threads, a replica that cannot be opened says why', (threads) =>
+  withTopic(threads, 1, async (world) => {
+    const { cluster, simulation } = world;
+    const disk = () => simulation.disk('broker-1');
+    cluster.kill(1);
+    disk().failAll('open', `${TOPIC}-0`, 'not-permitted');
+    await cluster.startBroker(1);
+    await pause(simulation, 3000);
+    await expect(write(world, 0, 'refused')).rejects.toMatchObject({
+      errorName: 'KAFKA_STORAGE_ERROR',
+      message: expect.stringContaining('has failed'),
+    });
+    disk().clearFaults();
+    await pause(simulation, 10_000);
+    await write(world, 0, 'taken');
   }),
 );

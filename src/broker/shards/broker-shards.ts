@@ -87,11 +87,14 @@ export class BrokerShards {
     return this.toldCopiers;
   }
 
-  /** 0 for the main thread: it has the broker's own topics, and refuses partitions that do not exist. */
+  /** 0 for the main thread: it has the broker's own topics, and refuses partitions that do not exist or did not open. */
   numberOf({ topic: name, partition }: TopicPartition): number {
     const topic = isOwnTopic(name) ? undefined : this.metadata.image.topic(name);
     if (topic?.partitions[partition] === undefined) return 0;
-    return this.host.others!.numberOf({ topicId: topic.topicId, partition });
+    const id = { topicId: topic.topicId, partition };
+    // The host tries again, and only it knows the reason.
+    if (this.host.failures.ofOpening(partitionKey(id)) !== undefined) return 0;
+    return this.host.others!.numberOf(id);
   }
 
   /** Undefined for the main thread. */
