@@ -2,6 +2,7 @@
 // replica says why it has failed, and a small batch keeps little memory. Method: one whole broker in virtual time.
 import { expect, test } from 'vitest';
 import { bytesOf } from '../../src/broker/replicas/several-reads.ts';
+import { offset } from '../../src/model/ids.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
@@ -58,5 +59,17 @@ test.each(THREADS)('with %i threads, a replica that cannot be opened says why', 
     disk().clearFaults();
     await pause(simulation, 10_000);
     await write(world, 0, 'taken');
+  }),
+);
+
+test.each(THREADS)('with %i threads, a small batch keeps no large ones in memory', (threads) =>
+  withTopic(threads, 6, async (world) => {
+    const large = [1, 2, 3, 4, 5].map((partition) => write(world, partition, 'x'.repeat(40_000)));
+    await Promise.all([...large, write(world, 0, 'small')]);
+    const { log, highWatermark } = world.cluster
+      .replicas(1)
+      .find(({ options }) => options.name === `${TOPIC}/0`)!;
+    const [batch] = await log.readBatches(offset(0), highWatermark, 1000);
+    expect(batch!.buffer.byteLength).toBeLessThan(10_000);
   }),
 );

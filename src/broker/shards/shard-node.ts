@@ -2,6 +2,7 @@
  * What a further thread of a broker runs: a shard, a copy of the metadata, and the parts of a broker that work on replicas.
  * They are those of the main thread (node.ts). For all else they call that thread.
  */
+import { withoutMuchElse } from '../../base/without-much-else.ts';
 import { Line, type Remote } from '../../host/shards/line.ts';
 import { ThreadShard } from '../../host/shards/thread-shard.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -180,7 +181,8 @@ function count(sums: [number, number], bytes: number, records: number): void {
 
 function replicaCalls(own: ShardReplicas): ReplicaCalls {
   return {
-    produce: (request, receivedMs) => own.produce(request, receivedMs),
+    produce: (request, receivedMs) =>
+      own.produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),
     fetch: (request) => own.fetch(request),
     fetchKnown: (request) => own.fetchKnown(request),
     listOffsets: (request) => own.listOffsets(request),

@@ -4,6 +4,7 @@
  * transaction; from 13 on topics have ids for names. acks=0 has no answer; when
  * something is wrong there the connection ends, so that the client looks for the leaders again.
  */
+import { withoutMuchElse } from '../../../base/without-much-else.ts';
 import type { Acks } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transactions.ts';
@@ -131,14 +132,6 @@ function recordErrorsOf(error: unknown): PartitionOutcome['recordErrors'] {
 }
 
 const NO_BYTES = new Uint8Array(0);
-/** A batch stays in memory for as long as its log has it there. */
-const KEPT_SHARE_MIN = 1 / 4;
-
-/** The batch is a view of all that came with it: a small one is not to keep that alive. */
-function withoutMuchElse(records: Uint8Array): Uint8Array {
-  const isMostOfIt = records.length >= KEPT_SHARE_MIN * records.buffer.byteLength;
-  return isMostOfIt ? records : records.slice();
-}
 
 function isAcks(acks: number): acks is Acks {
   return acks === -1 || acks === 0 || acks === 1;
