@@ -2,22 +2,32 @@
 import { writeFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { runShardNode } from '../broker/shards/shard-node.ts';
+import type { Timer } from '../platform/clock.ts';
 import { SILENT_LOGGER } from '../platform/logger.ts';
 import { NodeClock } from './clock.ts';
 import { NodeDisk } from './disk.ts';
+import { followPulse } from './main-pulse.ts';
 import { returnMemoryWhenIdle } from './memory-return.ts';
 import { useNativeCrc32c } from './native-crc32c.ts';
 import { NodeRandom } from './random.ts';
 import { installRecordCodecs } from './record-codecs.ts';
 import { channelOf, systemMs, type ShardThreadData } from './threads.ts';
 
-const { number, clockOffsetMs } = workerData as ShardThreadData;
+const { number, pulse, clockOffsetMs } = workerData as ShardThreadData;
 const aheadMs = clockOffsetMs + systemMs() - performance.now();
+const waitForMain = followPulse(pulse);
 
-/** The trace of a batch has times of both threads. */
 class BrokerClock extends NodeClock {
+  /** The trace of a batch has times of both threads. */
   override monotonic(): number {
     return super.monotonic() + aheadMs;
+  }
+
+  override setTimer(delayMs: number, fire: () => void): Timer {
+    return super.setTimer(delayMs, () => {
+      waitForMain();
+      fire();
+    });
   }
 }
 

@@ -3,12 +3,14 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { Worker, type MessagePort } from 'node:worker_threads';
 import type { Channel, Thread, Threads } from '../platform/threads.ts';
+import { givePulse, type Pulse } from './main-pulse.ts';
 
 /** What a worker is started with. */
 export interface ShardThreadData {
   readonly number: number;
   /** The main thread's monotonic time, less `systemMs`. */
   readonly clockOffsetMs: number;
+  readonly pulse: Pulse;
 }
 
 /** A monotonic time that all threads share. */
@@ -24,7 +26,8 @@ export class NodeThreads implements Threads {
   }
 
   start(number: number): Thread {
-    const worker = startWorker({ number, clockOffsetMs: performance.now() - systemMs() });
+    const { pulse, end } = givePulse();
+    const worker = startWorker({ number, pulse, clockOffsetMs: performance.now() - systemMs() });
     let isEnding = false;
     const failed = (what: string): void => {
       if (!isEnding) this.fail(`thread ${number} ${what}`);
@@ -37,6 +40,7 @@ export class NodeThreads implements Threads {
       channel: channelOf(worker),
       end: async () => {
         isEnding = true;
+        end();
         await worker.terminate();
       },
     };
