@@ -51,6 +51,8 @@ export interface OpenedLog {
 
 /** Bounds the files that all logs together have open for reading; each has one more for writing. */
 const READ_FILES_MAX = 256;
+/** For each of many shards. */
+const READ_FILES_MIN = 16;
 
 export class ReplicaLogs {
   readonly journal: Journal;
@@ -71,7 +73,10 @@ export class ReplicaLogs {
     this.flush = flush;
     this.journal = journal;
     this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
-    this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
+    this.readHandles = new ReadHandles(
+      modules.disk,
+      Math.max(READ_FILES_MIN, Math.floor(READ_FILES_MAX / (1 + (options.shards ?? 0)))),
+    );
   }
 
   static async open(

@@ -5,6 +5,9 @@ import { Worker, type MessagePort } from 'node:worker_threads';
 import type { Channel, Thread, Threads } from '../platform/threads.ts';
 import { givePulse, type Pulse } from './main-pulse.ts';
 
+/** As in the main thread (young-space.ts): V8 makes two halves of a third each. */
+const YOUNG_MB = 12;
+
 /** What a worker is started with. */
 export interface ShardThreadData {
   readonly number: number;
@@ -60,11 +63,12 @@ export function channelOf(port: Worker | MessagePort): Channel {
 /** The script lies beside this one: in `dist/`, in the bundled command, and among the sources, where it needs tsx. */
 function startWorker(workerData: ShardThreadData): Worker {
   const { url } = import.meta;
-  if (!url.endsWith('.ts')) return new Worker(new URL('shard-thread.js', url), { workerData });
+  const options = { workerData, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } };
+  if (!url.endsWith('.ts')) return new Worker(new URL('shard-thread.js', url), options);
   const [tsx, script] = [
     pathToFileURL(createRequire(url).resolve('tsx/esm/api')),
     new URL('shard-thread.ts', url),
   ].map(({ href }) => JSON.stringify(href));
   const code = `import(${tsx}).then(({ register }) => (register(), import(${script})))`;
-  return new Worker(code, { eval: true, workerData });
+  return new Worker(code, { ...options, eval: true });
 }

@@ -39,6 +39,7 @@ import type {
   StartCall,
   Tidings,
 } from './calls.ts';
+import { ProduceTurns } from './produce-turns.ts';
 import { readerParts } from './reader-parts.ts';
 import { ShardMeter } from './relayed-meter.ts';
 import { questionNamed } from './shard-questions.ts';
@@ -148,7 +149,7 @@ class ShardNode {
       describeReplica: (tp) => own.describeReplica(tp),
     };
     return {
-      ...replicaCalls(own),
+      ...replicaCalls(own, new ProduceTurns(clock, this.modules.channel)),
       ...shareCalls(led),
       ...readerParts({ clock, replicaOf: (read) => own.leaderOf(read) }, (reader) =>
         main.tell('readerNews', reader),
@@ -179,10 +180,12 @@ function count(sums: [number, number], bytes: number, records: number): void {
   sums[1] += records;
 }
 
-function replicaCalls(own: ShardReplicas): ReplicaCalls {
+function replicaCalls(own: ShardReplicas, turns: ProduceTurns): ReplicaCalls {
   return {
     produce: (request, receivedMs) =>
-      own.produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),
+      turns.run(() =>
+        own.produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),
+      ),
     fetch: (request) => own.fetch(request),
     fetchKnown: (request) => own.fetchKnown(request),
     listOffsets: (request) => own.listOffsets(request),

@@ -134,16 +134,26 @@ export class Line {
     try {
       this.answerWith(number, Promise.resolve(this.call(name, values)));
     } catch (error) {
-      this.write([FAILURE, number, error]);
+      this.reply([FAILURE, number, error]);
     }
   }
 
   /** On its own, so that nothing that waits refers to the arguments: they may hold a large batch. */
   private answerWith(number: number, answer: Promise<unknown>): void {
     answer.then(
-      (value) => this.write([ANSWER, number, value]),
-      (error: unknown) => this.write([FAILURE, number, error]),
+      (value) => this.reply([ANSWER, number, value]),
+      (error: unknown) => this.reply([FAILURE, number, error]),
     );
+  }
+
+  /** An error may refer to anything. That must fail one call, and not the broker. */
+  private reply(entry: Entry): void {
+    try {
+      this.write(entry);
+    } catch (error) {
+      const [what, number, value] = entry;
+      this.write([FAILURE, number, new Error(String(what === FAILURE ? value : error))]);
+    }
   }
 
   private answered(number: number, isAnswer: boolean, value: unknown): void {

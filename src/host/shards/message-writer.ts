@@ -105,7 +105,8 @@ export class MessageWriter {
       this.tagged(tag.BYTES, value.length);
       this.arrays.push(value);
       this.arrayBytes += value.length;
-    } else if (Object.getPrototypeOf(value) === Object.prototype) this.fields(value);
+    } else if ((Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype)
+      this.fields(value);
     else this.instance(value);
   }
 

@@ -65,6 +65,8 @@ export class OtherShards {
   private readonly ways: BeatWays;
   private readonly beatsTo: JoinedBeats;
   private readonly beatsFrom = new Map<NodeId, SplitBeats>();
+  /** As the shards were told. */
+  private readonly connected = new Set<NodeId>();
   private toldConditions = '';
 
   constructor(options: HostOptions, modules: OtherShardsModules) {
@@ -152,10 +154,12 @@ export class OtherShards {
   }
 
   peerOpened(peer: NodeId): void {
+    this.connected.add(peer);
     for (const { calls } of this.shards) calls.tell('peerOpened', peer);
   }
 
   peerClosed(peer: NodeId): void {
+    this.connected.delete(peer);
     this.beatsTo.disconnected(peer);
     this.beatsFrom.delete(peer);
     for (const { calls, unseen } of this.shards) {
@@ -232,6 +236,10 @@ export class OtherShards {
 
   private heartbeat(): void {
     const heartbeatMs = this.options.tickMs * this.options.heartbeatTicks;
+    // The link to a removed broker ends without a word.
+    for (const peer of this.connected) {
+      if (!this.modules.host.peers.isConnected(peer)) this.peerClosed(peer);
+    }
     this.beatsTo.begin();
     this.tellConditions();
     for (const shard of this.shards) {

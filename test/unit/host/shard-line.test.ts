@@ -12,6 +12,7 @@ interface Calls {
   echo(value: unknown): unknown;
   refuse(error: unknown): void;
   note(value: unknown): void;
+  odd(): void;
 }
 
 function pair() {
@@ -34,6 +35,9 @@ function pair() {
     echo: (value) => value,
     refuse: (error) => {
       throw error;
+    },
+    odd: () => {
+      throw Object.assign(new Error('odd'), { since: new Date() });
     },
     note: (value) => void notes.push(value),
   });
@@ -77,6 +81,7 @@ describe('a line between threads', () => {
   it('refuses what is not plain, and goes on', async () => {
     const { calls, carried } = pair();
     await expect(calls.ask('echo', { name: 'new', date: new Date() })).rejects.toThrow(TypeError);
+    await expect(carried(calls.ask('odd'))).rejects.toThrow('odd');
     expect(await carried(calls.ask('echo', { name: 'new' }))).toEqual({ name: 'new' });
   });
 
