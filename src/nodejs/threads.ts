@@ -66,7 +66,8 @@ function startWorker(workerData: ShardThreadData): Worker {
   const options = { workerData, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } };
   if (!url.endsWith('.ts')) return new Worker(new URL('shard-thread.js', url), options);
   const [tsx, script] = [
-    pathToFileURL(createRequire(url).resolve('tsx/esm/api')),
+    // `require` would resolve the name `tsx/esm/api` to a CommonJS file that does not work here.
+    new URL('esm/api/index.mjs', pathToFileURL(createRequire(url).resolve('tsx'))),
     new URL('shard-thread.ts', url),
   ].map(({ href }) => JSON.stringify(href));
   const code = `import(${tsx}).then(({ register }) => (register(), import(${script})))`;

@@ -1,10 +1,12 @@
 // Goal: brokers with worker threads serve both doors, keep their records when the number of threads changes, and end when a
-// thread dies. Method: real processes of the bundled command.
+// thread dies. Method: real processes.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Kafka, logLevel } from 'kafkajs';
 import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
+import { builtCommand } from '../support/built-command.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { produceText, readText } from '../support/text-records.ts';
 
@@ -109,3 +111,22 @@ it('ends when a thread dies, and the others lead', async () => {
   await writeToAll(cluster, 'after');
   expect(await readAll(cluster)).toEqual(PARTITIONS.map(() => ['before', 'after']));
 });
+
+it.each([
+  ['the modules in dist/', (built: string) => join(built, '../../cli/main.js'), ''],
+  ['the sources', () => fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url)), 'tsx'],
+])(
+  'finds the script of its threads also among %s',
+  async (_, commandFrom, loader) => {
+    let command = await builtCommand();
+    const options = { brokers: 1, settings: { threads: 2 }, waitMsMax: 200_000 };
+    await using cluster = await ClusterProcesses.format({ ...options, commandOf: () => command });
+    command = commandFrom(command);
+    cluster.startBroker(1, loader === '' ? {} : { NODE_OPTIONS: `--import ${loader}` });
+    await cluster.waitReady();
+    await cluster.createTopic(TOPIC, PARTITIONS.length);
+    await writeToAll(cluster, 'found');
+    expect(await readAll(cluster)).toEqual(PARTITIONS.map(() => ['found']));
+  },
+  240_000,
+);
