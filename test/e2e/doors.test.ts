@@ -40,6 +40,8 @@ beforeAll(async () => {
       'websocket.ping.interval.ms': 500,
       'websocket.slow.reader.timeout.ms': 1000,
       'frame.max.bytes': FRAME_BYTES_MAX,
+      // On a slow machine the leader may change, and writes would be refused while it moves back.
+      'auto.leader.rebalance.enable': false,
     },
   });
   await cluster.createTopic(PLACE.topic);

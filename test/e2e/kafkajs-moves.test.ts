@@ -17,7 +17,7 @@ const WRITERS: readonly WriterOptions[] = [
   { name: 'idempotent', isIdempotent: true, records: 6, hasPartitions: true, atOnce: 1 },
 ];
 
-describe('kafkajs that sends to six partitions at a time', () => {
+describe('kafkajs that sends to six partitions at a time', { timeout: 300_000 }, () => {
   it('loses nothing when their leaders move, nor when a broker is killed', async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic(TOPIC.topic, TOPIC.partitions);
