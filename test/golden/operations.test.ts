@@ -493,7 +493,7 @@ async function playPeer({ ask, answer }: Case<RemoteBroker, PeerAnswer>): Promis
       return { body: answered, payloads: [] };
     },
   };
-  await ask(new RemoteBroker(peers as Peers, nodeId(2), 1000));
+  await ask(new RemoteBroker(peers, nodeId(2), 1000));
   return [`another broker asked ${hex(asked)}`, `another broker answered ${hex(answered)}`];
 }
 
