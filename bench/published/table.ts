@@ -27,7 +27,15 @@ export function renderTable(rows: readonly Row[], document: BenchDocument): stri
 }
 
 export function renderMarkdown(rows: readonly Row[], document: BenchDocument): string {
-  return [describeRun(document), renderTable(rows, document), ...notes(document)].join('\n\n');
+  const head = [describeRun(document), ...shortfall(rows, document)].join(' ');
+  return [head, renderTable(rows, document), ...notes(document)].join('\n\n');
+}
+
+/** A run may end before its last round does. */
+function shortfall(rows: readonly Row[], document: BenchDocument): string[] {
+  const verdicts = rows.flatMap((row) => judge(row, document) ?? []);
+  const short = verdicts.filter(({ ratios }) => ratios.length < document.rounds).length;
+  return short === 0 ? [] : [`${short} of the ${verdicts.length} rows have fewer rounds.`];
 }
 
 function cellsOf(row: Row, verdict: Verdict | undefined, document: BenchDocument): string[] {
