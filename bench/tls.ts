@@ -44,6 +44,7 @@ const { rounds, seconds } = new Command('tls')
   .parse()
   .opts<{ rounds: number; seconds: number }>();
 
+const signal = interruption();
 const authority = new TestAuthority();
 process.env['FLOTILLA_CA'] = authority.caFile;
 try {
@@ -125,7 +126,7 @@ async function measureLoad(
       durationMs: seconds * 1000,
       ceilMs: 0,
       durability: 'fsync',
-      signal: interruption(),
+      signal,
     } as const;
     const figures = figuresOf(await runBench('produce', openProduceSender, options, modules));
     base ??= figures;
