@@ -1,34 +1,25 @@
 /**
  * What further threads bring one broker: `npx tsx bench/threads.ts [--threads 2] [--brokers 1] [--rounds 5]`, on Linux. A broker
- * with one thread and one with several take the same loads in turn, from a client on the same cores. The CPU of each thread
+ * with one thread and one with several take the same loads in turn, from a client on the same cores. threads-simulated.ts
  * says how far that would go on more cores (docs/threads.md).
  */
 import { Command } from 'commander';
 import { parseInteger } from '../src/cli/arguments.ts';
 import { parseAmount } from '../src/cli/bench/arguments.ts';
-import { buildBatches } from '../src/cli/bench/batches.ts';
 import { runLoad } from '../src/cli/bench/load.ts';
 import { describeMachine } from '../src/cli/bench/machine.ts';
 import { median } from '../src/cli/bench/result-line.ts';
 import { renderError } from '../src/cli/render-error.ts';
 import type { FlotillaConnection } from '../src/client/connection.ts';
 import { NodeClock } from '../src/nodejs/clock.ts';
-import { installRecordCodecs } from '../src/nodejs/record-codecs.ts';
-import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { fromBuild } from './run/from-build.ts';
 import { threadTimes } from './run/threads.ts';
+import { shapes, type Shape } from './threads/shapes.ts';
 
 const TOPIC = 'threads';
-const PARTITIONS = 12;
 const KIB = 1024;
 const WARMUP_SECONDS = 6;
-
-interface Shape {
-  readonly name: string;
-  readonly batches: readonly Uint8Array[];
-  readonly inFlight: number;
-}
 
 /** CPU in microseconds a batch. */
 interface Run {
@@ -46,14 +37,26 @@ interface Subject {
   readonly clients: readonly FlotillaConnection[];
 }
 
+interface Options {
+  readonly threads: number;
+  readonly brokers: number;
+  readonly partitions: number;
+  readonly before?: string;
+  readonly only: string;
+  readonly rounds: number;
+  readonly seconds: number;
+}
+
 const options = new Command('threads')
   .option('--threads <n>', 'of the second broker', parseInteger(2, 64), 2)
   .option('--brokers <n>', 'of each cluster; all have all partitions', parseInteger(1, 5), 1)
+  .option('--partitions <n>', 'of the topic', parseInteger(1, 1000), 12)
+  .option('--before <main.js>', 'another build, with as many threads, in place of the first broker')
   .option('--only <text>', 'the loads whose names begin so', '')
   .option('--rounds <n>', 'of all loads', parseInteger(1, 100), 5)
   .option('--seconds <s>', 'of each run', parseAmount(1, 600), 3)
   .parse()
-  .opts<{ threads: number; brokers: number; only: string; rounds: number; seconds: number }>();
+  .opts<Options>();
 
 try {
   await main();
@@ -65,10 +68,11 @@ process.exit();
 
 async function main(): Promise<void> {
   const { cores, cpu, node, commit = 'unknown', loadAverage } = await describeMachine();
-  const { brokers } = options;
-  await using one = await start(1);
+  const { brokers, before } = options;
+  const first = before === undefined ? 1 : options.threads;
+  await using one = await start(first, before);
   await using more = await start(options.threads);
-  const subjects = [await subjectOf(one, 1), await subjectOf(more, options.threads)];
+  const subjects = [await subjectOf(one, first), await subjectOf(more, options.threads)];
   const rows: string[] = [];
   for (const shape of shapes().filter(({ name }) => name.startsWith(options.only))) {
     process.stderr.write(`${shape.name}\n`);
@@ -84,7 +88,7 @@ async function main(): Promise<void> {
   }
   console.log(
     `${cores} cores of ${cpu}, Node ${node}, commit ${commit}, load average ${loadAverage.join(' ')} before. ` +
-      `Brokers: ${brokers}; ${PARTITIONS} partitions, acks=all; medians of ${options.rounds} rounds of ${options.seconds} s. CPU of all brokers in µs a batch.\n`,
+      `Brokers: ${brokers}; ${options.partitions} partitions, acks=all; medians of ${options.rounds} rounds of ${options.seconds} s. CPU of all brokers in µs a batch.\n`,
   );
   console.log(
     '| batch | threads | batches/s | ratio | rounds | main thread | shards | V8 and disk | client |',
@@ -93,14 +97,15 @@ async function main(): Promise<void> {
 }
 
 /** Retention keeps the disk from filling up. */
-function start(threads: number): Promise<ClusterProcesses> {
+function start(threads: number, command?: string): Promise<ClusterProcesses> {
   const settings = { threads, 'log.retention.check.interval.ms': 1000 };
-  return ClusterProcesses.start({ brokers: options.brokers, settings });
+  const other = command === undefined ? {} : { commandOf: () => command };
+  return ClusterProcesses.start({ brokers: options.brokers, settings, ...other });
 }
 
 async function subjectOf(cluster: ClusterProcesses, threads: number): Promise<Subject> {
   const configs = { 'segment.bytes': String(32 * KIB * KIB), 'retention.bytes': '1' };
-  await cluster.createTopic(TOPIC, PARTITIONS, configs);
+  await cluster.createTopic(TOPIC, options.partitions, configs);
   const { connect } =
     await fromBuild<typeof import('../src/client/connection.ts')>('client/connection.js');
   const toBrokers = await Promise.all(cluster.places.map(({ url }) => connect(url, {})));
@@ -109,36 +114,15 @@ async function subjectOf(cluster: ClusterProcesses, threads: number): Promise<Su
   return { threads, pids: cluster.nodeIds.map((nodeId) => cluster.pidOf(nodeId)!), clients };
 }
 
-function shapes(): Shape[] {
-  const plain = (batchBytes: number): readonly Uint8Array[] =>
-    buildBatches({ recordBytes: 950, batchBytes }, Date.now()).batches;
-  return [
-    { name: '1 KiB', batches: plain(1), inFlight: 256 },
-    { name: '16 KiB', batches: plain(16 * KIB), inFlight: 256 },
-    { name: '256 KiB of JSON, gzip', batches: [compressed(256 * KIB)], inFlight: 96 },
-  ];
-}
-
-/** The broker decompresses it to check its records. */
-function compressed(bytes: number): Uint8Array {
-  installRecordCodecs();
-  const builder = new BatchBuilder({ compression: 1 });
-  const encoder = new TextEncoder();
-  for (let order = 0; builder.sizeBytes < bytes; order += 1) {
-    const customer = `customer-${(order * 7919) % 1000}`;
-    const event = { order, customer, state: 'paid', currency: 'EUR', cents: (order * 31) % 9973 };
-    const value = encoder.encode(JSON.stringify(event));
-    builder.append({ key: null, value, timestampMs: Date.now() });
-  }
-  return builder.finish();
-}
-
 async function run({ pids, clients }: Subject, shape: Shape, seconds: number): Promise<Run> {
   const { batches, inFlight } = shape;
   const [before, clientBefore] = [threadTimes(pids), process.cpuUsage()];
   const load = { inFlight, durationMs: seconds * 1000 };
   const result = await runLoad(load, new NodeClock(), (sequence, done) => {
-    const [partition, records] = [sequence % PARTITIONS, batches[sequence % batches.length]!];
+    const [partition, records] = [
+      sequence % options.partitions,
+      batches[sequence % batches.length]!,
+    ];
     clients[partition]!.produce({
       topic: TOPIC,
       partition,

@@ -16,7 +16,11 @@ import { METADATA_LEVEL } from '../metadata/level.ts';
 import { nodeId, uuid, type Uuid } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Disk } from '../platform/disk.ts';
 import type { Meter } from '../platform/meter.ts';
+import type { Network } from '../platform/network.ts';
+import type { Threads } from '../platform/threads.ts';
 import {
   FORMAT_VERSION,
   formatDirectory,
@@ -31,6 +35,13 @@ import type { Simulation } from './simulation.ts';
 import { SimThreads } from './threads.ts';
 import type { Replica } from '../partition/replica.ts';
 
+export interface SimPlatform {
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly network: Network;
+  readonly threads: Threads;
+}
+
 export interface SimClusterOptions {
   readonly brokers: number;
   /** Settings by dotted name, the same for all brokers. */
@@ -44,6 +55,8 @@ export interface SimClusterOptions {
   readonly meterOf?: (id: number) => Meter;
   /** Gives a broker a watcher that sees what its replicas do. */
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
+  /** Takes the place of what the simulation gives a broker, for a world in which work takes time. */
+  readonly platformOf?: (id: number) => SimPlatform;
   /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
   readonly hasDoors?: boolean;
   /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
@@ -111,10 +124,11 @@ export class SimCluster {
       logger: traceLogger(log, { node: id }),
       meter: this.options.meterOf?.(id) ?? noMeter,
       watcher: this.options.watcherOf?.(id),
+      ...this.options.platformOf?.(id),
     };
     await refuseCopies(DATA_DIRECTORY, meta, modules);
     const threads = new SimThreads(modules);
-    const node = await BrokerNode.start(config, meta, { ...modules, threads }, this.options.limits);
+    const node = await BrokerNode.start(config, meta, { threads, ...modules }, this.options.limits);
     node.register({
       host: config.advertisedHost ?? name,
       httpPort: WEB_SOCKET_PORT,
