@@ -10,6 +10,12 @@ export interface CacheMember {
   release(): number;
 }
 
+/**
+ * A log cannot give up what only the journal has, and with many partitions that alone is above the limit. So a write asks only
+ * a few logs in vain, and the next write goes on from there.
+ */
+const IN_VAIN_MAX = 2;
+
 /** A link in a ring, in the order of use. To delete from a Map and set again for every write would rebuild it all the time. */
 class Place {
   before: Place = this;
@@ -61,8 +67,12 @@ export class CacheBudget {
     place.isUsed = true;
     this.put(place, bytes);
     // A member that still holds something moves to the end, so each member is asked once.
+    let inVain = 0;
     for (let left = this.places.size; left > 0 && this.totalBytes > this.bytesMax; left -= 1) {
+      const before = this.totalBytes;
       this.release(this.ring.after);
+      if (this.totalBytes === before) inVain += 1;
+      if (inVain === IN_VAIN_MAX) return;
     }
   }
 

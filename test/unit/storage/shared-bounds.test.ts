@@ -106,6 +106,21 @@ describe('CacheBudget', () => {
     expect(budget.bytes).toBe(5);
   });
 
+  it('asks few logs for each write while the journal holds more than the limit, and each in its turn', () => {
+    const budget = new CacheBudget(100);
+    let asked = 0;
+    const logs = Array.from({ length: 100 }, () => {
+      const log = { keeps: 10, release: () => ((asked += 1), log.keeps) };
+      budget.update(log, 10);
+      return log;
+    });
+    for (const log of logs.slice(0, 10)) log.keeps = 0;
+    asked = 0;
+    for (let write = 0; write < 50; write += 1) budget.update(logs[99]!, 10);
+    expect(asked).toBe(2 * 50 + 10);
+    expect(budget.bytes).toBe(900);
+  });
+
   it('takes from whoever was used longest ago, as much as it can give up', () => {
     const budget = new CacheBudget(100);
     const released: string[] = [];
