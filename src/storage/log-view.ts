@@ -52,6 +52,7 @@ export class LogView {
 
   /** Both are boundaries of the log, or lie inside a gap. */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
+    this.recent.noteRead();
     const { start } = this.recent;
     if (isAtOrBefore(start, from)) return this.recent.between(from, upTo);
     const recent = isBefore(start, upTo) ? this.recent.between(start, upTo) : [];
@@ -64,6 +65,7 @@ export class LogView {
     range: BatchRange,
     resets: () => number,
   ): readonly Uint8Array[] | Promise<readonly Uint8Array[]> {
+    this.recent.noteRead();
     if (range.from < this.recent.start.nextOffset) return this.coldBatches(range, resets);
     const batches: Uint8Array[] = [];
     this.recent.collectBatches(batches, range);

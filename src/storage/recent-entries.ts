@@ -10,6 +10,9 @@ import { partOf } from '../model/gap.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../model/position.ts';
 
+/** A reader that has missed so many times the size of the cache counts as gone. A slow follower misses less. */
+const MISSED_CACHES_MAX = 16;
+
 export class RecentEntries {
   /**
    * `entries[head]` is the oldest entry that is kept. The places before it are removed from time to time, many at once.
@@ -22,6 +25,9 @@ export class RecentEntries {
   private droppedBytes = 0;
   /** The last of `totals`, or `droppedBytes` if there is none. */
   private totalBytes = 0;
+  /** What was added since somebody last read the log, here or in its files. */
+  private unreadBytes = 0;
+  private wasRead = false;
 
   constructor(start: Position) {
     this.startsAt = start;
@@ -46,8 +52,20 @@ export class RecentEntries {
     return first === this.entries.length ? 0 : this.totalBytes - this.totalBefore(first);
   }
 
+  noteRead(): void {
+    this.wasRead = true;
+    this.unreadBytes = 0;
+  }
+
+  /** Whether somebody is likely to come for the newest `cacheBytes`. On a follower nobody does. */
+  hasReader(cacheBytes: number): boolean {
+    return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);
+  }
+
   add(entry: LogEntry): void {
-    this.totalBytes += entryBytesOf(entry);
+    const bytes = entryBytesOf(entry);
+    this.totalBytes += bytes;
+    this.unreadBytes += bytes;
     this.totals.push(this.totalBytes);
     this.entries.push(entry);
   }

@@ -478,7 +478,9 @@ export class SegmentedLog implements Log {
     invariant(term !== undefined, 'what is persisted is in the log');
     this.syncedTo(position);
     const { tailCacheBytes = TAIL_CACHE_BYTES } = this.options;
-    if (this.recent.bytes > tailCacheBytes) this.recent.evict(tailCacheBytes, this.readableEnd);
+    // A batch that stays a while costs more than its memory: only a collection of the whole heap frees it.
+    const keptBytes = this.recent.hasReader(tailCacheBytes) ? tailCacheBytes : 0;
+    if (this.recent.bytes > keptBytes) this.recent.evict(keptBytes, this.readableEnd);
     this.options.cacheBudget?.update(this.cached, this.recent.bytes);
     this.listener?.persisted(position, term);
   }

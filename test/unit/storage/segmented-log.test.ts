@@ -128,6 +128,41 @@ describe('writes', () => {
   });
 });
 
+describe('the newest entries', () => {
+  type Read = (log: SegmentedLog) => unknown;
+  const lastEntry: Read = (log) =>
+    log.readEntries(position(log.lastPosition.nextOffset - 1, 0), log.lastPosition);
+  const lastBatch: Read = (log) =>
+    log.readBatches(offset(log.lastPosition.nextOffset - 1), log.lastPosition.nextOffset, 1000);
+
+  /** Writes twice what the cache takes, and reads after each write. Says of each read whether it needed the disk. */
+  async function write(opened: Awaited<ReturnType<typeof open>>, read?: Read): Promise<boolean[]> {
+    const neededDisk: boolean[] = [];
+    for (let count = 0; count < 8; count += 1) {
+      opened.log.append(opened.maker.batches(1, { valueBytes: 500 }));
+      await opened.recorder.synced();
+      const found = read?.(opened.log);
+      neededDisk.push(found instanceof Promise);
+      await found;
+    }
+    return neededDisk;
+  }
+
+  for (const [reader, read] of Object.entries({ follower: lastEntry, consumer: lastBatch })) {
+    it(`leave the memory at once while nobody reads, and stay when a ${reader} comes`, async () => {
+      const opened = await open(new SimDisk(), { tailCacheBytes: 2000 });
+      const onlyTheFirst = [true, ...Array.from({ length: 7 }, () => false)];
+      await write(opened);
+      expect(await write(opened, read)).toEqual(onlyTheFirst);
+      // A reader that is slow for a moment is not gone.
+      await write(opened);
+      expect(await write(opened, read)).not.toContain(true);
+      for (let count = 0; count < 8; count += 1) await write(opened);
+      expect(await write(opened, read)).toEqual(onlyTheFirst);
+    });
+  }
+});
+
 describe('a disk that fails', () => {
   for (const operation of ['write', 'sync'] as const) {
     it(`at a ${operation} fails the log for good, which still serves what it has`, async () => {
