@@ -2,8 +2,7 @@
  * Frees the batches of a load that is over. V8 collects garbage only when something new needs the room, so an idle broker
  * would keep all that its logs let go of last, often more than 100 MB.
  */
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { garbageCollector } from './garbage-collector.ts';
 
 export interface MemoryReturnModules {
   /** Batches and frames in memory, in use or not. */
@@ -61,9 +60,6 @@ export function returnMemoryWhenIdle(): void {
   setInterval(() => memory.look(), LOOK_MS).unref();
 }
 
-/** Node offers this only to programs that were started with a flag, or to contexts that are made while it is set. */
 export function collectGarbage(): void {
-  setFlagsFromString('--expose-gc');
-  runInNewContext('globalThis.gc?.()');
-  setFlagsFromString('--no-expose-gc');
+  garbageCollector()();
 }

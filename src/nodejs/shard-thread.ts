@@ -12,6 +12,7 @@ import { useNativeCrc32c } from './native-crc32c.ts';
 import { NodeRandom } from './random.ts';
 import { installRecordCodecs } from './record-codecs.ts';
 import { channelOf, systemMs, type ShardThreadData } from './threads.ts';
+import { freeBatchesYoung } from './young-batches.ts';
 
 const { number, pulse, clockOffsetMs } = workerData as ShardThreadData;
 const aheadMs = clockOffsetMs + systemMs() - performance.now();
@@ -41,6 +42,7 @@ try {
 await useNativeCrc32c(SILENT_LOGGER);
 installRecordCodecs();
 returnMemoryWhenIdle();
+freeBatchesYoung();
 runShardNode({
   channel: channelOf(parentPort!),
   clock: new BrokerClock(),

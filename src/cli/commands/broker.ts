@@ -198,10 +198,11 @@ async function runBroker(options: StartOptions, stop: AbortSignal): Promise<void
 
 /**
  * V8 counts the batches that a broker receives as if they lay in its heap, and so it marked the whole heap again for every
- * 30 MB of them. Three times what is alive is less than V8 allows a heap that fills slowly. V8 reads this flag after each
- * collection, so it is safe to set in a process that runs; Node warns of flags that are not.
+ * 30 MB of them. With this, the heap may grow to 2.7 times what is alive: at 2.4, large batches caused twice as many
+ * full collections as at 3, and at 3 a broker needed 10 MB more. V8 reads this flag after each collection, so it is safe to
+ * set in a process that runs; Node warns of flags that are not.
  */
-const HEAP_LIMIT = '--heap-growing-percent=200';
+const HEAP_LIMIT = '--heap-growing-percent=170';
 /** Little is alive when V8 looks through its new objects, and to wake up helpers for that costs more than they do. */
 const ONE_COLLECTOR = '--no-parallel-scavenge';
 
@@ -212,8 +213,10 @@ async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
   (await import('../../nodejs/young-space.ts')).limitYoungSpace();
   const { startBroker } = await import('../../server.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/memory-return.ts');
+  const { freeBatchesYoung } = await import('../../nodejs/young-batches.ts');
   const running = await startBroker(config, endAtOnce);
   returnMemoryWhenIdle();
+  freeBatchesYoung();
   // `flotilla dev` waits for it; if that is gone by now, standard input has closed too.
   process.send?.(READY, undefined, {}, () => undefined);
   const stopped = new Promise<undefined>((done) => {

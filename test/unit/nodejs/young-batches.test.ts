@@ -1,0 +1,60 @@
+// Goal: large batches are freed without collections of the whole heap, and an idle broker is left alone. Method: made-up
+// figures for the decisions; a child process that counts V8's collections for the effect.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { YoungBatches } from '../../../src/nodejs/young-batches.ts';
+
+const MIB = 1024 * 1024;
+const MODULE = new URL('../../../src/nodejs/young-batches.ts', import.meta.url).href;
+
+function look(heldMib: readonly number[]): { collected: number[]; waitsMs: number[] } {
+  const collected: number[] = [];
+  const waitsMs: number[] = [];
+  const batches = new YoungBatches({
+    heldBytes: () => heldMib[waitsMs.length]! * MIB,
+    collectYoung: () => collected.push(waitsMs.length),
+  });
+  while (waitsMs.length < heldMib.length) waitsMs.push(batches.look());
+  return { collected, waitsMs };
+}
+
+test('collects when enough has come since the least was held', () => {
+  expect(look([1, 9, 17, 18, 3, 11, 18, 19]).collected).toEqual([2, 7]);
+});
+
+test('does not collect again and again what is in use', () => {
+  expect(look([100, 100, 105, 100, 110]).collected).toEqual([0]);
+});
+
+test('looks often under load, and seldom after it', () => {
+  const { waitsMs } = look([0, 50, 100, 150, ...Array.from({ length: 8 }, () => 150)]);
+  expect([waitsMs[0], waitsMs[3], waitsMs.at(-1)]).toEqual([500, 5, 500]);
+});
+
+/** Neither a real timer nor a thread of V8 takes part, so the speed of the machine does not count. */
+test('600 batches of 1 MiB cause a young collection for about every 16, and hardly a full one', async () => {
+  const program = `
+    import { constants, PerformanceObserver } from 'node:perf_hooks';
+    import { setImmediate as turn } from 'node:timers/promises';
+    import { freeBatchesYoung } from '${MODULE}';
+    const kinds = [];
+    new PerformanceObserver((list) => kinds.push(...list.getEntries().map((one) => one.detail.kind)))
+      .observe({ entryTypes: ['gc'] });
+    let look;
+    globalThis.setTimeout = (next) => ((look = next), { unref() {} });
+    freeBatchesYoung();
+    for (let n = 0; n < 600; n += 1) {
+      globalThis.batch = Buffer.allocUnsafeSlow(${MIB});
+      await turn();
+      look();
+    }
+    const count = (kind) => kinds.filter((one) => one === kind).length;
+    console.log(count(constants.NODE_PERFORMANCE_GC_MINOR) + ' ' + count(constants.NODE_PERFORMANCE_GC_MAJOR));`;
+  const flags = ['--single-threaded-gc', '--heap-growing-percent=400'];
+  const args = [...flags, '--import', 'tsx', '--input-type=module', '--eval', program];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  const [young, full] = stdout.split(' ').map(Number);
+  expect(young).toBeGreaterThanOrEqual(30);
+  expect(full).toBeLessThanOrEqual(3);
+});
