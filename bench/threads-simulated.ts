@@ -19,6 +19,7 @@ interface Options {
   readonly threads: readonly number[];
   readonly brokers: readonly number[];
   readonly partitions: readonly number[];
+  readonly clients: number;
   readonly only: string;
   readonly rounds: number;
   readonly seconds: number;
@@ -32,6 +33,7 @@ const options = new Command('threads-simulated')
   .option('--threads <n,...>', 'ratios are against the first', list(64), [1, 2, 4, 8, 15])
   .option('--brokers <n,...>', 'all have all partitions', list(5), [1, 3])
   .option('--partitions <n,...>', 'of the topic', list(1000), [12, 100])
+  .option('--clients <n>', 'each with the load of threads.ts', parseInteger(1, 64), 4)
   .option('--only <text>', 'the loads whose names begin so', '')
   .option('--rounds <n>', 'of all numbers of threads', parseInteger(1, 100), 3)
   .option('--seconds <s>', 'real time of each run', parseAmount(0.1, 600), 0.6)
@@ -49,11 +51,12 @@ process.exit();
 async function main(): Promise<void> {
   const { cpu, node, commit = 'unknown' } = await describeMachine();
   await installNatives();
+  const { clients } = options;
   const costs = await measureCosts();
   const shown = Object.entries(costs).map(([name, us]) => `${name} ${us.toFixed(2)}`);
   console.log(
     `Simulated cores of ${cpu}, Node ${node}, commit ${commit}; ${shown.join(', ')}. ` +
-      `Medians of ${options.rounds} rounds. Busy: the busiest thread of its kind. CPU of all brokers in µs a batch.\n`,
+      `Clients: ${clients}; medians of ${options.rounds} rounds. Busy: the busiest thread of its kind. CPU of all brokers in µs a batch.\n`,
   );
   console.log(
     '| batch | brokers | partitions | threads | batches/s | ratio | main busy | shard busy | main thread | shards |',
@@ -62,12 +65,12 @@ async function main(): Promise<void> {
   for (const shape of shapes().filter(({ name }) => name.startsWith(options.only))) {
     const brokers = Math.max(...options.brokers);
     for (const threads of [1, 2]) {
-      const cluster = await started({ brokers, threads, partitions: 12 }, costs);
+      const cluster = await started({ brokers, threads, partitions: 12, clients }, costs);
       await cluster.measure(shape, WARMUP_MS);
     }
     for (const brokers of options.brokers) {
       for (const partitions of options.partitions) {
-        await compare(shape, { brokers, partitions }, costs);
+        await compare(shape, { brokers, partitions, clients }, costs);
       }
     }
   }

@@ -15,6 +15,8 @@ export interface Setup {
   readonly brokers: number;
   readonly threads: number;
   readonly partitions: number;
+  /** Each has connections of its own, and as many batches on their way as the load says. */
+  readonly clients: number;
 }
 
 export interface Figures {
@@ -53,8 +55,8 @@ export class TimedCluster {
   private readonly mains: Core[] = [];
   private readonly shards: Core[] = [];
   private readonly client = new Core(this.cores, true);
-  /** To the leader of each partition. */
-  private leaders: FlotillaConnection[] = [];
+  /** For each client, to the leader of each partition. */
+  private readonly leaders: FlotillaConnection[][] = [];
   private isLoaded = false;
 
   constructor(setup: Setup, costs: Costs) {
@@ -65,7 +67,7 @@ export class TimedCluster {
   }
 
   async start(): Promise<void> {
-    const { brokers, threads, partitions } = this.setup;
+    const { brokers, threads, partitions, clients } = this.setup;
     const cluster = new SimCluster(this.simulation, {
       ...{ brokers, settings: { threads }, hasDoors: true },
       platformOf: (id) => this.platformOf(hostOf(id)),
@@ -76,29 +78,33 @@ export class TimedCluster {
       const topic = { name: TOPIC, partitionCount: partitions, replicationFactor: brokers };
       await cluster.broker(1).createTopic(topic);
       await this.pause(500);
-      const connections = await Promise.all(cluster.ids.map((id) => this.connect(hostOf(id))));
       const [described] = await cluster.broker(1).describeTopics([TOPIC]);
-      this.leaders = described!.partitions.map(({ leader }) => connections[leader! - 1]!);
+      while (this.leaders.length < clients) {
+        const connections = await Promise.all(cluster.ids.map((id) => this.connect(hostOf(id))));
+        this.leaders.push(described!.partitions.map(({ leader }) => connections[leader! - 1]!));
+      }
     };
     await this.simulation.run(start());
   }
 
   /** Keeps the load up for so much real time, and measures its later two thirds. */
   async measure({ batches, inFlight }: Shape, realMs: number): Promise<Figures> {
-    const { simulation, leaders, mains, shards } = this;
+    const { simulation, mains, shards } = this;
     const enough = new AbortController();
     let answered = 0;
     this.isLoaded = true;
-    const load = runLoad({ inFlight, signal: enough.signal }, this.client.clock, (n, done) => {
-      const [partition, records] = [n % leaders.length, batches[n % batches.length]!];
-      const request = { topic: TOPIC, partition, records, timeoutMs: 30_000 };
-      leaders[partition]!.produce({ ...request, acks: -1 }).then(() => {
-        answered += 1;
-        done();
-      }, done);
-    });
+    const loads = this.leaders.map((leaders) =>
+      runLoad({ inFlight, signal: enough.signal }, this.client.clock, (n, done) => {
+        const [partition, records] = [n % leaders.length, batches[n % batches.length]!];
+        const request = { topic: TOPIC, partition, records, timeoutMs: 30_000 };
+        leaders[partition]!.produce({ ...request, acks: -1 }).then(() => {
+          answered += 1;
+          done();
+        }, done);
+      }),
+    );
     const runFor = async (ms: number): Promise<void> => {
-      const [untilMs, least] = [performance.now() + ms, answered + 4 * inFlight];
+      const [untilMs, least] = [performance.now() + ms, answered + 2 * inFlight * loads.length];
       await simulation.runUntil(() => answered >= least && performance.now() > untilMs, 60_000);
     };
     await runFor(realMs / 3);
@@ -109,8 +115,9 @@ export class TimedCluster {
     const [ms, count] = [simulation.now - startMs, answered];
     const [ofMains, ofShards] = [mains, shards].map((all) => all.map(({ busyMs }) => busyMs));
     enough.abort();
-    const { failures, firstFailure } = await simulation.run(load);
-    if (failures > 0) throw firstFailure;
+    for (const { failures, firstFailure } of await simulation.run(Promise.all(loads))) {
+      if (failures > 0) throw firstFailure;
+    }
     const each = (all: number[]): number => (1000 * all.reduce((a, b) => a + b, 0)) / count;
     return {
       batchesPerSecond: (1000 * count) / ms,
