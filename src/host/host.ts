@@ -107,6 +107,7 @@ export class Host extends Shard {
         identities: opened.identities,
         starts: opened.starts,
         received: (from, item) => this.arrived(from, item),
+        passesOn: this.others && ((from, frame) => this.others!.passesOn(from, frame)),
         opened: (peer) => this.peerOpened(peer),
         closed: (peer) => this.peerClosed(peer),
         guide: () => this.guide(),

@@ -43,6 +43,7 @@ export class Line {
   private readonly reader = new MessageReader();
   private readonly handlers = new Map<string, Handler>();
   private readonly askers = new Map<number, Asker>();
+  private lastTasks: (() => void)[] = [];
   private lastNumber = 0;
   private isScheduled = false;
   private isClosed = false;
@@ -74,6 +75,12 @@ export class Line {
     };
   }
 
+  /** Runs the task just before the message of this turn leaves, so that it can add to it. */
+  atEndOfTurn(task: () => void): void {
+    this.lastTasks.push(task);
+    this.schedule();
+  }
+
   /** The other thread has stopped. */
   close(): void {
     this.isClosed = true;
@@ -97,10 +104,16 @@ export class Line {
   private write(entry: Entry): void {
     if (this.isClosed) return;
     this.writer.add(entry);
-    if (this.writer.bytes >= MESSAGE_BYTES) return this.flush();
+    if (this.writer.bytes >= MESSAGE_BYTES) this.flush();
+    else this.schedule();
+  }
+
+  private schedule(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
     this.channel.atEndOfTurn(() => {
+      for (const task of this.lastTasks) task();
+      this.lastTasks = [];
       this.isScheduled = false;
       this.flush();
     });

@@ -9,6 +9,19 @@ const KEPT_LENGTH_MAX = 256;
 /** A tag and the longest number. */
 const VALUE_BYTES_MAX = 9;
 
+class Chunks {
+  readonly chunks: readonly Uint8Array[];
+
+  constructor(chunks: readonly Uint8Array[]) {
+    this.chunks = chunks;
+  }
+}
+
+/** Only for a message: the other thread gets one array, and no copy is made for that. */
+export function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  return new Chunks(chunks) as unknown as Uint8Array;
+}
+
 export class MessageWriter {
   private view = new DataView(new ArrayBuffer(FIRST_BYTES));
   private at = tag.HEADER_BYTES;
@@ -122,7 +135,17 @@ export class MessageWriter {
     this.view.setInt32(countAt, count, true);
   }
 
+  private chunks({ chunks }: Chunks): void {
+    const before = this.arrayBytes;
+    for (const chunk of chunks) {
+      this.arrays.push(chunk);
+      this.arrayBytes += chunk.length;
+    }
+    this.tagged(tag.BYTES, this.arrayBytes - before);
+  }
+
   private instance(value: object): void {
+    if (value instanceof Chunks) return this.chunks(value);
     if (value instanceof Error) {
       this.view.setUint8(this.at++, tag.ERROR);
       return this.value(fieldsOf(value));

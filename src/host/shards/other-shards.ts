@@ -11,6 +11,7 @@ import type { BrokerFiles } from '../broker-files.ts';
 import type { BeatItem } from '../heartbeats.ts';
 import type { HostOptions, PartitionSpec } from '../host-options.ts';
 import type { PeerItem } from '../peer-item.ts';
+import type { Peers } from '../peers.ts';
 import type { Shard, ShardItem } from '../shard.ts';
 import { JoinedBeats, type BeatWays } from './joined-beats.ts';
 import { Line, type Remote } from './line.ts';
@@ -22,13 +23,14 @@ import type {
   ShardReport,
 } from './shard-calls.ts';
 import { shardNumberOf } from './shard-number.ts';
+import { soleOwner } from './sole-owner.ts';
 import { SplitBeats } from './split-beats.ts';
 import type { ShardStart } from './thread-shard.ts';
 
 export interface OtherShardsModules {
   readonly threads: Threads;
   readonly logger: Logger;
-  readonly host: Shard;
+  readonly host: Shard & { readonly peers: Peers };
   readonly opened: BrokerFiles;
   /** Hands an item to the host's own replicas. */
   readonly received: (from: NodeId, item: ShardItem) => void;
@@ -67,6 +69,7 @@ export class OtherShards {
   private readonly beatsFrom = new Map<NodeId, SplitBeats>();
   /** As the shards were told. */
   private readonly connected = new Set<NodeId>();
+  private readonly ownerOf = (id: PartitionId) => this.placed.get(partitionKey(id))?.shard;
   private toldConditions = '';
 
   constructor(options: HostOptions, modules: OtherShardsModules) {
@@ -151,6 +154,13 @@ export class OtherShards {
     if (placed === undefined && this.isOwn(item.id)) return;
     const { line, calls } = placed?.shard ?? this.shardOf(item.id);
     if (!line.isFull) calls.tell('received', from, item);
+  }
+
+  /** True if the frame has nothing but Raft messages for one shard, which gets it as it is. */
+  passesOn(from: NodeId, frame: Uint8Array): boolean {
+    const shard = soleOwner(frame, this.ownerOf);
+    if (shard !== undefined && !shard.line.isFull) shard.calls.tell('receivedFrame', from, frame);
+    return shard !== undefined;
   }
 
   peerOpened(peer: NodeId): void {
@@ -280,11 +290,17 @@ export class OtherShards {
     const { files, hardState, reserve } = opened;
     return {
       send: (to, item) => this.send(shard, to, item),
+      sendFrame: (to, frame) => {
+        if (!hasUnseenLoss(shard, to)) host.peers.sendEncoded(to, frame);
+      },
+      malformed: (from, reason) => {
+        if (!hasUnseenLoss(shard, from)) host.peers.refuseFrame(from, reason);
+      },
       sawClosed: (peer) => void shard.unseen.set(peer, shard.unseen.get(peer)! - 1),
       forward: (...request) => host.peers.forward(...request),
       learn: (row) => {
         // A leader whose connection has closed meanwhile would stay in the table.
-        const isGone = row.leader !== undefined && (shard.unseen.get(row.leader) ?? 0) > 0;
+        const isGone = row.leader !== undefined && hasUnseenLoss(shard, row.leader);
         host.leadership.learn(isGone ? { ...row, leader: undefined } : row);
       },
       disown: (key, leader) => {
@@ -309,10 +325,10 @@ export class OtherShards {
     };
   }
 
-  private send({ number, unseen }: OtherShard, to: NodeId, item: PeerItem): void {
-    // It was meant for a connection that is gone, and is lost with it.
-    if ((unseen.get(to) ?? 0) > 0) return;
-    if (item.kind === 'beats' || item.kind === 'beat-answer') this.sendBeats(number, to, item);
+  private send(shard: OtherShard, to: NodeId, item: PeerItem): void {
+    if (hasUnseenLoss(shard, to)) return;
+    if (item.kind === 'beats' || item.kind === 'beat-answer')
+      this.sendBeats(shard.number, to, item);
     else this.modules.host.peers.send(to, item);
   }
 
@@ -333,4 +349,9 @@ export class OtherShards {
       reason === undefined ? undefined : { reason, isLost },
     );
   }
+}
+
+/** What the shard says then is about a connection that is gone, and is lost with it. */
+function hasUnseenLoss({ unseen }: OtherShard, peer: NodeId): boolean {
+  return (unseen.get(peer) ?? 0) > 0;
 }

@@ -52,6 +52,8 @@ export interface CallsToShard {
   peerOpened(peer: NodeId): void;
   peerClosed(peer: NodeId): void;
   received(from: NodeId, item: ShardItem): void;
+  /** A frame that the main thread has not decoded, because all of it is for this shard. */
+  receivedFrame(from: NodeId, frame: Uint8Array): void;
   addReplica(spec: PartitionSpec): Promise<void>;
   configure(key: PartitionKey, settings: LogSettings): void;
   closeReplica(id: PartitionId): Promise<void>;
@@ -64,6 +66,9 @@ export interface CallsToShard {
 
 export interface CallsToHost {
   send(to: NodeId, item: PeerItem): void;
+  /** Raft messages that the shard has encoded. */
+  sendFrame(to: NodeId, frame: Uint8Array): void;
+  malformed(from: NodeId, reason: string): void;
   /** What it sends from now on is meant for the next connection. */
   sawClosed(peer: NodeId): void;
   forward: Peers['forward'];

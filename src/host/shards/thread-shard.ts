@@ -2,18 +2,22 @@
  * A shard on a thread of its own. It has its replicas, their logs and a journal. For all else it calls the host in the main
  * thread, which also sends the ticks: while the main thread stands still no message arrives, and so no timer may run either.
  */
+import { withoutMuchElse } from '../../base/without-much-else.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { PatientDisk } from '../../storage/patient-disk.ts';
 import type { BeatItem } from '../heartbeats.ts';
 import type { HostOptions, PartitionSpec } from '../host-options.ts';
+import { meansMalformed } from '../malformed.ts';
+import { decodePeerFrame } from '../peer-codec.ts';
 import type { PeerItem } from '../peer-item.ts';
 import { ReplicaLogs } from '../replica-logs.ts';
 import {
   Shard,
   STOP_PATIENCE_MS,
   type ShardFiles,
+  type ShardItem,
   type ShardLinks,
   type ShardModules,
 } from '../shard.ts';
@@ -21,6 +25,7 @@ import { journalHome, journalName } from './further-journals.ts';
 import { RemoteLeadership, RemoteReserve, RemoteVotes } from './host-parts.ts';
 import type { Line, Remote } from './line.ts';
 import type { CallsToHost, CallsToShard, Conditions } from './shard-calls.ts';
+import { ShardOutbox } from './shard-outbox.ts';
 import { Summaries } from './summaries.ts';
 
 export interface ThreadShardModules extends ShardModules {
@@ -71,6 +76,7 @@ export class ThreadShard extends Shard {
   private readonly parts: ThreadShardParts;
   private readonly host: Remote<CallsToHost>;
   private readonly connected = new Set<NodeId>();
+  private readonly outbox: ShardOutbox;
   private readonly summaries: Summaries;
   private readonly openedListeners: ((peer: NodeId) => void)[] = [];
   private readonly heartbeatListeners: (() => void)[] = [];
@@ -81,6 +87,7 @@ export class ThreadShard extends Shard {
     super(options, modules, parts);
     this.parts = parts;
     this.host = parts.line.to();
+    this.outbox = new ShardOutbox(parts.line, options.limits.peerFrameBytesMax);
     this.summaries = new Summaries(this, (...news) => this.host.tell('summary', ...news));
   }
 
@@ -137,10 +144,12 @@ export class ThreadShard extends Shard {
       },
       peerClosed: (peer) => {
         this.connected.delete(peer);
+        this.outbox.drop(peer);
         this.host.tell('sawClosed', peer);
         this.peerClosed(peer);
       },
-      received: (from, item) => this.received(from, item),
+      received: (from, item) => this.received(from, withOwnBatches(item)),
+      receivedFrame: (from, frame) => this.receivedFrame(from, withoutMuchElse(frame)),
       addReplica: (spec) => this.add(spec),
       configure: (key, settings) => this.configure(key, settings),
       closeReplica: (id) => this.remove(id),
@@ -151,10 +160,19 @@ export class ThreadShard extends Shard {
     };
   }
 
-  /** Raft repeats what a full line drops. */
   private send(to: NodeId, item: PeerItem): void {
-    if (!this.connected.has(to) || (item.kind === 'raft' && this.parts.line.isFull)) return;
-    this.host.tell('send', to, item);
+    if (this.connected.has(to)) this.outbox.send(to, item);
+  }
+
+  private receivedFrame(from: NodeId, frame: Uint8Array): void {
+    let items: readonly PeerItem[];
+    try {
+      items = decodePeerFrame(frame);
+    } catch (error) {
+      if (!meansMalformed(error)) throw error;
+      return this.host.tell('malformed', from, error.message);
+    }
+    for (const item of items) if (item.kind === 'raft') this.received(from, item);
   }
 
   private tellBusy(isBusy: boolean): void {
@@ -188,8 +206,11 @@ export class ThreadShard extends Shard {
   }
 
   private async add(spec: PartitionSpec): Promise<void> {
+    const key = partitionKey(spec.id);
     await this.addReplica(spec);
-    this.summaries.lookAt(partitionKey(spec.id));
+    // The host begins without a summary, also if the last close has failed here.
+    this.summaries.forget(key);
+    this.summaries.lookAt(key);
   }
 
   private async remove(id: PartitionId): Promise<void> {
@@ -207,6 +228,15 @@ export class ThreadShard extends Shard {
     await logs.journal.close();
     patience.cancel();
   }
+}
+
+/** The log's cache counts the bytes of a batch, and would keep alive all of the message that has brought it. */
+function withOwnBatches(item: ShardItem): ShardItem {
+  if (item.kind !== 'raft' || item.message.kind !== 'append-entries') return item;
+  const entries = item.message.entries.map((entry) =>
+    entry.kind === 'batch' ? { ...entry, bytes: withoutMuchElse(entry.bytes) } : entry,
+  );
+  return { ...item, message: { ...item.message, entries } };
 }
 
 /** The shards divide what bounds the whole broker, but each has at least what one partition may use. */

@@ -1,10 +1,14 @@
 // Goal: what one thread says to another arrives as it was, in order and in few messages, and partitions spread evenly.
 // Method: two lines whose messages the test carries over by hand.
 import { describe, expect, it } from 'vitest';
+import { decodePeerFrame } from '../../../src/host/peer-codec.ts';
+import { itemBytes, raftItem, type PeerItem } from '../../../src/host/peer-item.ts';
 import { Line } from '../../../src/host/shards/line.ts';
+import type { CallsToHost } from '../../../src/host/shards/shard-calls.ts';
 import { shardNumberOf } from '../../../src/host/shards/shard-number.ts';
+import { ShardOutbox } from '../../../src/host/shards/shard-outbox.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { offset, uuid } from '../../../src/model/ids.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import { DiskFault } from '../../../src/platform/disk.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 
@@ -13,6 +17,7 @@ interface Calls {
   refuse(error: unknown): void;
   note(value: unknown): void;
   odd(): void;
+  oddAnswer(): Promise<unknown>;
 }
 
 function pair() {
@@ -39,6 +44,7 @@ function pair() {
     odd: () => {
       throw Object.assign(new Error('odd'), { since: new Date() });
     },
+    oddAnswer: () => Promise.resolve({ name: 'new', since: new Date() }),
     note: (value) => void notes.push(value),
   });
   const carried = async <T>(answer: Promise<T>): Promise<T> => {
@@ -46,7 +52,7 @@ function pair() {
     while (work.length > 0) await Promise.resolve(work.shift()!());
     return answer;
   };
-  return { here, calls: here.to<Calls>(), carried, notes, messages: () => messages };
+  return { here, there, calls: here.to<Calls>(), carried, notes, messages: () => messages };
 }
 
 describe('a line between threads', () => {
@@ -82,6 +88,7 @@ describe('a line between threads', () => {
     const { calls, carried } = pair();
     await expect(calls.ask('echo', { name: 'new', date: new Date() })).rejects.toThrow(TypeError);
     await expect(carried(calls.ask('odd'))).rejects.toThrow('odd');
+    await expect(carried(calls.ask('oddAnswer'))).rejects.toThrow('a Date cannot go');
     expect(await carried(calls.ask('echo', { name: 'new' }))).toEqual({ name: 'new' });
   });
 
@@ -108,6 +115,41 @@ describe('a line between threads', () => {
     await expect(calls.ask('echo', 2)).rejects.toMatchObject({
       errorName: 'NOT_LEADER_OR_FOLLOWER',
     });
+  });
+});
+
+describe('what a shard sends to another broker', () => {
+  const [to, topicId] = [nodeId(2), uuid('AAAAAAAAAAAAAAAAAAAABQ')];
+  const raft = (partition: number): PeerItem =>
+    raftItem({ topicId, partition }, { kind: 'timeout-now', term: term(1) }, 0);
+  const other: PeerItem = { kind: 'beat-answer', sequence: 1, refused: [] };
+
+  async function sent(script: (outbox: ShardOutbox) => void) {
+    const { here, there, carried, messages } = pair();
+    const calls: unknown[] = [];
+    there.serve<Pick<CallsToHost, 'send' | 'sendFrame'>>({
+      send: (_to, item) => void calls.push(item),
+      sendFrame: (_to, frame) => void calls.push(decodePeerFrame(frame)),
+    });
+    script(new ShardOutbox(here, 3 * itemBytes(raft(0))));
+    await carried(Promise.resolve());
+    expect(messages()).toBe(1);
+    return calls;
+  }
+
+  it('leaves in its turn and in its order, with Raft messages joined to frames of a bounded size', async () => {
+    const items = [raft(0), other, raft(1), raft(2), raft(3), raft(4)];
+    const calls = await sent((outbox) => items.forEach((item) => outbox.send(to, item)));
+    expect(calls).toEqual([[raft(0)], other, items.slice(2, 5), [raft(4)]]);
+  });
+
+  it('does not reach the next connection', async () => {
+    const calls = await sent((outbox) => {
+      outbox.send(to, raft(0));
+      outbox.drop(to);
+      outbox.send(to, raft(1));
+    });
+    expect(calls).toEqual([[raft(1)]]);
   });
 });
 
