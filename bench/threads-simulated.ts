@@ -1,7 +1,7 @@
 /**
  * What further threads bring on more cores than this machine has: `npx tsx bench/threads-simulated.ts [--threads 1,2,4]`, on Linux.
  * The brokers' code runs here in one thread, and the time that each of their threads takes passes on a simulated core of its own
- * (docs/threads.md). So the figures differ from run to run, and other work on the machine spoils them.
+ * (docs/threads.md). So the figures differ from run to run.
  */
 import { Command } from 'commander';
 import { parseInteger } from '../src/cli/arguments.ts';
@@ -94,9 +94,10 @@ async function started(setup: Setup, costs: Costs): Promise<TimedCluster> {
 /** In turn, because the speed of the machine changes. */
 async function compare(shape: Shape, setup: Omit<Setup, 'threads'>, costs: Costs): Promise<void> {
   const runs = options.threads.map((): Figures[] => []);
+  const clusters: TimedCluster[] = [];
+  for (const threads of options.threads) clusters.push(await started({ ...setup, threads }, costs));
   for (let round = 0; round < options.rounds; round += 1) {
-    for (const [at, threads] of options.threads.entries()) {
-      const cluster = await started({ ...setup, threads }, costs);
+    for (const [at, cluster] of clusters.entries()) {
       runs[at]!.push(await cluster.measure(shape, 1000 * options.seconds));
     }
   }

@@ -19,7 +19,6 @@ import { shapes, type Shape } from './threads/shapes.ts';
 
 const TOPIC = 'threads';
 const KIB = 1024;
-const WARMUP_SECONDS = 6;
 
 /** CPU in microseconds a batch. */
 interface Run {
@@ -45,6 +44,7 @@ interface Options {
   readonly only: string;
   readonly rounds: number;
   readonly seconds: number;
+  readonly warmup: number;
 }
 
 const options = new Command('threads')
@@ -55,6 +55,7 @@ const options = new Command('threads')
   .option('--only <text>', 'the loads whose names begin so', '')
   .option('--rounds <n>', 'of all loads', parseInteger(1, 100), 5)
   .option('--seconds <s>', 'of each run', parseAmount(1, 600), 3)
+  .option('--warmup <s>', 'of each broker and load', parseAmount(1, 600), 6)
   .parse()
   .opts<Options>();
 
@@ -76,7 +77,7 @@ async function main(): Promise<void> {
   const rows: string[] = [];
   for (const shape of shapes().filter(({ name }) => name.startsWith(options.only))) {
     process.stderr.write(`${shape.name}\n`);
-    for (const subject of subjects) await run(subject, shape, WARMUP_SECONDS);
+    for (const subject of subjects) await run(subject, shape, options.warmup);
     const runs = new Map(subjects.map((subject): [Subject, Run[]] => [subject, []]));
     for (let round = 0; round < options.rounds; round += 1) {
       for (const subject of round % 2 === 0 ? subjects : subjects.toReversed()) {

@@ -5,6 +5,7 @@
 import type { Clock } from '../../src/platform/clock.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
 import type { Turns } from '../../src/sim/turns.ts';
+import { ownMs } from './thread-time.ts';
 
 type Task = () => void;
 
@@ -97,7 +98,7 @@ export class Core {
   }
 
   private get takenMs(): number {
-    return this.isFree ? 0 : performance.now() - this.realStartMs + this.chargedMs;
+    return this.isFree ? 0 : ownMs() - this.realStartMs + this.chargedMs;
   }
 
   private wake(): void {
@@ -118,7 +119,7 @@ export class Core {
     if (task === undefined) return void (this.isAtEnd = true);
     this.cores.running = this;
     this.chargedMs = 0;
-    this.realStartMs = performance.now();
+    this.realStartMs = ownMs();
     task();
   };
 }

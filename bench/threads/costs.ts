@@ -1,11 +1,12 @@
 /** Measures on this machine what a simulated thread does not really do: system calls, and Node's code around them. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MessageChannel } from 'node:worker_threads';
 import { median } from '../../src/cli/bench/result-line.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { fromBuild } from '../run/from-build.ts';
+import { schedulerMs } from './thread-time.ts';
 
 /** Microseconds of the thread that does it. Sender and receiver each pay this for sockets and hops. */
 export interface Costs {
@@ -34,21 +35,18 @@ export async function measureCosts(): Promise<Costs> {
 async function timeOf(call: () => Promise<void>): Promise<{ passes: number; works: number }> {
   const rounds: { passes: number; works: number }[] = [];
   while (rounds.length < ROUNDS) {
-    const [startMs, before] = [performance.now(), threadUs()];
+    const [startMs, before] = [performance.now(), schedulerMs()];
     let calls = 0;
     for (; performance.now() - startMs < ROUND_MS; calls += 1) await call();
-    const passedUs = 1000 * (performance.now() - startMs);
-    rounds.push({ passes: passedUs / calls, works: (threadUs() - before) / calls });
+    const { ran, waited } = schedulerMs();
+    const passedMs = performance.now() - startMs - (waited - before.waited);
+    rounds.push({ passes: (1000 * passedMs) / calls, works: (1000 * (ran - before.ran)) / calls });
   }
   return {
-    passes: median(rounds.map(({ passes }) => passes)),
+    // Other programs may use the disk.
+    passes: Math.min(...rounds.map(({ passes }) => passes)),
     works: median(rounds.map(({ works }) => works)),
   };
-}
-
-/** The CPU time of this thread. */
-function threadUs(): number {
-  return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1000;
 }
 
 async function socketCosts(): Promise<Pick<Costs, 'socketUs' | 'frameUs' | 'kibUs'>> {

@@ -8,6 +8,7 @@ import { fromBuild } from '../run/from-build.ts';
 import { Core, Cores } from './cores.ts';
 import type { Costs } from './costs.ts';
 import type { Shape } from './shapes.ts';
+import { ownMs } from './thread-time.ts';
 import { timedDisk } from './timed-disk.ts';
 import { TimedNetwork } from './timed-network.ts';
 
@@ -104,8 +105,8 @@ export class TimedCluster {
       }),
     );
     const runFor = async (ms: number): Promise<void> => {
-      const [untilMs, least] = [performance.now() + ms, answered + 2 * inFlight * loads.length];
-      await simulation.runUntil(() => answered >= least && performance.now() > untilMs, 60_000);
+      const [untilMs, least] = [ownMs() + ms, answered + 2 * inFlight * loads.length];
+      await simulation.runUntil(() => answered >= least && ownMs() > untilMs, 60_000);
     };
     await runFor(realMs / 3);
     const startMs = simulation.now;
