@@ -55,7 +55,7 @@ test('a batch that was damaged on its way ends the connection, and comes again',
     const key = partitionKey(await create(world));
     const send = vi.spyOn(Peers.prototype, 'sendEncoded');
     send.mockImplementationOnce(function (this: Peers, to, frame) {
-      this.sendEncoded(to, frame.with(-1, frame.at(-1)! ^ 1));
+      this.sendEncoded(to, frame.with(frame.length - 1, frame.at(-1)! ^ 1));
     });
     await write(world, 0, 'whole');
     await pause(world.simulation, 3000);

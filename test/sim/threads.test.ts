@@ -9,6 +9,7 @@ import { bytesOf, isResult } from '../../src/broker/replicas/several-reads.ts';
 import { acceptBackup } from '../../src/host/from-backup.ts';
 import { removeTree } from '../../src/host/partition-directory.ts';
 import { BrokerError } from '../../src/model/errors.ts';
+import { offset } from '../../src/model/ids.ts';
 import { PromMeter } from '../../src/nodejs/meter.ts';
 import type { SimClusterOptions } from '../../src/sim/cluster.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../support/sim-broker.ts';
@@ -194,6 +195,23 @@ test('views and metrics are those of one thread', async () => {
   const one = await viewsWith(1);
   expect(one).toMatchObject({ leads: 7, recordsOut: 6, sizes: [{ partitions: 6, records: 6 }] });
   expect(await viewsWith(3)).toEqual(one);
+});
+
+test('receipts are those of one thread, with and without a trace', async () => {
+  const receiptsWith = (threads: number) =>
+    inWorld({ brokers: 1, settings: { threads } }, async (world) => {
+      await create(world);
+      const [broker, tp] = [world.cluster.broker(1), { topic: TOPIC, partition: 0 }];
+      const produce = (acks: -1 | 0 | 1, trace = false) =>
+        broker.produce({ ...tp, acks, trace, records: batchOf('a', 'b', 'c'), timeoutMs: 3000 });
+      await produce(-1);
+      await broker.own.deleteRecords({ ...tp, beforeOffset: offset(2) });
+      const receipts = [await produce(-1), await produce(1), await produce(0)];
+      return { receipts, isTraced: (await produce(-1, true)).trace !== undefined };
+    });
+  const one = await receiptsWith(1);
+  expect(one.receipts[0]).toMatchObject({ baseOffset: 3, lastOffset: 5, logStartOffset: 2 });
+  expect(await receiptsWith(2)).toEqual({ ...one, isTraced: true });
 });
 
 describe('a read over the partitions of several shards', () => {

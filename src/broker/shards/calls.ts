@@ -12,6 +12,7 @@ import type { ShareWays } from '../share/host-shares.ts';
 import type { ShareLeader } from '../share/share-leader.ts';
 import type { MarkerWrite } from '../transactions/marker-posts.ts';
 import type { Admit } from '../transactions/transaction-gate.ts';
+import type { PlainReceipt, PlainRequest } from './plain-produce.ts';
 import type { ReaderPartCalls } from './reader-parts.ts';
 import type { GaugeSamples, Measurements } from './relayed-meter.ts';
 
@@ -42,6 +43,7 @@ export type ReplicaCalls = Pick<
 >;
 
 export interface CallsToNode extends ReplicaCalls, ReaderPartCalls, ShareLeader {
+  producePlain(...request: PlainRequest): Promise<PlainReceipt>;
   applyMetadata(batch: Uint8Array): void;
   restoreMetadata(state: Uint8Array): void;
   writeMarker(write: MarkerWrite): Promise<void>;

@@ -39,6 +39,7 @@ import type {
   StartCall,
   Tidings,
 } from './calls.ts';
+import { packReceipt } from './plain-produce.ts';
 import { ProduceTurns } from './produce-turns.ts';
 import { readerParts } from './reader-parts.ts';
 import { ShardMeter } from './relayed-meter.ts';
@@ -180,8 +181,17 @@ function count(sums: [number, number], bytes: number, records: number): void {
   sums[1] += records;
 }
 
-function replicaCalls(own: ShardReplicas, turns: ProduceTurns): ReplicaCalls {
+function replicaCalls(
+  own: ShardReplicas,
+  turns: ProduceTurns,
+): ReplicaCalls & Pick<CallsToNode, 'producePlain'> {
   return {
+    producePlain: (topic, partition, acks, timeoutMs, records) =>
+      turns
+        .run(() =>
+          own.produce({ topic, partition, acks, timeoutMs, records: withoutMuchElse(records) }),
+        )
+        .then(packReceipt),
     produce: (request, receivedMs) =>
       turns.run(() =>
         own.produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),

@@ -13,6 +13,7 @@ import { LocalReplicas, type LocalReplicasModules } from '../replicas/local-repl
 import type { ShardReplicasOptions } from '../replicas/shard-replicas.ts';
 import type { BrokerShards } from './broker-shards.ts';
 import type { CallsToNode } from './calls.ts';
+import { isPlain, unpackReceipt } from './plain-produce.ts';
 import { readerParts, type ReaderPartCalls } from './reader-parts.ts';
 import { ShardedReader } from './sharded-reader.ts';
 
@@ -41,9 +42,13 @@ export class ShardedReplicas extends LocalReplicas {
 
   /** The shard takes calls in their order, so the batches of a partition keep theirs. */
   override produce(request: api.ProduceRequest, receivedMs?: number): Promise<api.ProduceReceipt> {
-    return (
-      this.at(request)?.ask('produce', request, receivedMs) ?? super.produce(request, receivedMs)
-    );
+    const shard = this.at(request);
+    if (shard === undefined) return super.produce(request, receivedMs);
+    if (!isPlain(request)) return shard.ask('produce', request, receivedMs);
+    const { topic, partition, acks, timeoutMs, records } = request;
+    return shard
+      .ask('producePlain', topic, partition, acks, timeoutMs, records)
+      .then(unpackReceipt);
   }
 
   override fetch(request: api.FetchRequest): Promise<api.FetchResult> {

@@ -7,19 +7,22 @@ const UNITS_AT_ONCE = 4096;
 
 export class MessageReader {
   private view = NOTHING;
+  /** That of the view, which is slow to ask for it. */
+  private buffer = NOTHING.buffer;
   private at = 0;
   private arraysAt = 0;
   private readonly texts: string[] = [];
 
   /** Byte arrays among the values are views of the message. */
   read(message: Uint8Array): unknown[] {
-    this.view = new DataView(message.buffer);
+    this.buffer = message.buffer;
+    this.view = new DataView(this.buffer);
     const end = this.view.getUint32(0, true);
     this.at = tag.HEADER_BYTES;
     this.arraysAt = end;
     const values: unknown[] = [];
     while (this.at < end) values.push(this.value());
-    this.view = NOTHING;
+    [this.view, this.buffer] = [NOTHING, NOTHING.buffer];
     return values;
   }
 
@@ -77,7 +80,7 @@ export class MessageReader {
   }
 
   private bytes(): Uint8Array {
-    const bytes = new Uint8Array(this.view.buffer, this.arraysAt, this.int32());
+    const bytes = new Uint8Array(this.buffer, this.arraysAt, this.int32());
     this.arraysAt += bytes.length;
     return bytes;
   }

@@ -24,6 +24,8 @@ export function joined(chunks: readonly Uint8Array[]): Uint8Array {
 
 export class MessageWriter {
   private view = new DataView(new ArrayBuffer(FIRST_BYTES));
+  /** The length of the view, which is slow to ask for it. */
+  private room = FIRST_BYTES;
   private at = tag.HEADER_BYTES;
   private arrays: Uint8Array[] = [];
   private arrayBytes = 0;
@@ -64,12 +66,12 @@ export class MessageWriter {
     this.at = tag.HEADER_BYTES;
     this.arrays = [];
     this.arrayBytes = 0;
-    if (this.view.byteLength > FIRST_BYTES) this.view = new DataView(new ArrayBuffer(FIRST_BYTES));
+    if (this.room > FIRST_BYTES) this.writeTo(new ArrayBuffer(FIRST_BYTES));
     return message;
   }
 
   private value(value: unknown): void {
-    if (this.at + VALUE_BYTES_MAX > this.view.byteLength) this.grow(VALUE_BYTES_MAX);
+    if (this.at + VALUE_BYTES_MAX > this.room) this.grow(VALUE_BYTES_MAX);
     if (typeof value === 'string') this.text(value);
     else if (typeof value === 'number') this.number(value);
     else if (value === undefined) this.view.setUint8(this.at++, tag.UNDEFINED);
@@ -158,10 +160,15 @@ export class MessageWriter {
   }
 
   private grow(bytes: number): void {
-    if (this.at + bytes <= this.view.byteLength) return;
+    if (this.at + bytes <= this.room) return;
     const larger = new Uint8Array(2 * (this.at + bytes));
     larger.set(new Uint8Array(this.view.buffer, 0, this.at));
-    this.view = new DataView(larger.buffer);
+    this.writeTo(larger.buffer);
+  }
+
+  private writeTo(buffer: ArrayBuffer): void {
+    this.view = new DataView(buffer);
+    this.room = buffer.byteLength;
   }
 }
 
