@@ -1,20 +1,15 @@
 /**
  * Limits how many bytes of synced entries all logs of a broker together keep in memory. Above the limit, the log that
  * was used longest ago gives up its entries: its followers have probably read them. So does a log that is not used for a
- * while.
+ * while. A log cannot give up what only the journal has, and that may be more than the limit. So it is asked again only when
+ * its files have got more, or each write would ask all logs.
  */
 import { invariant } from '../base/invariant.ts';
 
 export interface CacheMember {
-  /** Gives up what it can and returns how many bytes it still holds. */
+  /** Gives up what it can and returns how many bytes it still holds. It can give up no more until it calls `loosened`. */
   release(): number;
 }
-
-/**
- * A log cannot give up what only the journal has, and with many partitions that alone is above the limit. So a write asks only
- * a few logs in vain, and the next write goes on from there.
- */
-const IN_VAIN_MAX = 2;
 
 /** A link in a ring, in the order of use. To delete from a Map and set again for every write would rebuild it all the time. */
 class Place {
@@ -23,6 +18,8 @@ class Place {
   bytes = 0;
   /** Used since the last call of `releaseIdle`. */
   isUsed = false;
+  /** It has given up what it could, and is not in the ring. */
+  isStuck = false;
   readonly member: CacheMember;
 
   constructor(member: CacheMember) {
@@ -32,6 +29,7 @@ class Place {
   leave(): void {
     this.before.after = this.after;
     this.after.before = this.before;
+    this.before = this.after = this;
   }
 
   moveBefore(other: Place): void {
@@ -65,15 +63,18 @@ export class CacheBudget {
     let place = this.places.get(member);
     if (place === undefined) this.places.set(member, (place = new Place(member)));
     place.isUsed = true;
-    this.put(place, bytes);
-    // A member that still holds something moves to the end, so each member is asked once.
-    let inVain = 0;
-    for (let left = this.places.size; left > 0 && this.totalBytes > this.bytesMax; left -= 1) {
-      const before = this.totalBytes;
-      this.release(this.ring.after);
-      if (this.totalBytes === before) inVain += 1;
-      if (inVain === IN_VAIN_MAX) return;
-    }
+    if (!place.isStuck) place.moveBefore(this.ring);
+    this.resize(place, bytes);
+    this.trim();
+  }
+
+  /** The member may be able to give up more than at its last `release`. */
+  loosened(member: CacheMember): void {
+    const place = this.places.get(member);
+    if (place?.isStuck !== true) return;
+    place.isStuck = false;
+    place.moveBefore(this.ring);
+    this.trim();
   }
 
   /** Called at intervals: members that were not used since the last call give up what they can. */
@@ -92,14 +93,20 @@ export class CacheBudget {
     this.places.delete(member);
   }
 
-  private release(place: Place): void {
-    this.put(place, place.member.release());
+  private trim(): void {
+    const { ring } = this;
+    while (this.totalBytes > this.bytesMax && ring.after !== ring) this.release(ring.after);
   }
 
-  private put(place: Place, bytes: number): void {
+  private release(place: Place): void {
+    place.isStuck = true;
+    place.leave();
+    this.resize(place, place.member.release());
+  }
+
+  private resize(place: Place, bytes: number): void {
     if (bytes === 0) return this.forget(place.member);
     this.totalBytes += bytes - place.bytes;
     place.bytes = bytes;
-    place.moveBefore(this.ring);
   }
 }

@@ -34,6 +34,8 @@ export interface LogWriterModules {
   readonly writing: (end: Position) => void;
   /** Everything up to `end` is durable, except what a change in the queue cuts off. */
   readonly persisted: (end: Position) => void;
+  /** The files have more of what the log keeps in memory. */
+  readonly filed: () => void;
   /** A write that `enlist` began is over. `rest` has to run before the next change. */
   readonly journaled: (rest?: () => Promise<void>) => void;
   /** Called while a write waits for room, with retention that may free some. */
@@ -145,6 +147,7 @@ export class LogWriter {
       await this.writeToFiles(entries, resets, journal.syncedTo);
       // Also after a reset: until that is carried out, nothing may be written twice.
       journal.settledTo(files.end);
+      this.modules.filed();
     }
   }
 
@@ -207,8 +210,9 @@ export class LogWriter {
   }
 
   private report(resets: number): void {
-    const { persisted, files } = this.modules;
+    const { persisted, filed, files } = this.modules;
     if (resets === this.resets) persisted(files.end);
+    filed();
   }
 
   /** Waits for room if the disk is full. Writes nothing if a reset came since there were so many `resets`. */

@@ -146,6 +146,7 @@ export class SegmentedLog implements Log {
         if (isBefore(this.synced, end)) this.listener?.writing?.(end);
       },
       persisted: (end) => this.reportPersisted(end),
+      filed: () => this.filed(),
       journaled: (rest) => (rest === undefined ? this.goOn() : void this.drain(rest)),
       carryOut: (work) => this.carryOutWork(work),
     });
@@ -477,12 +478,23 @@ export class SegmentedLog implements Log {
     const term = this.outline.termAt(position);
     invariant(term !== undefined, 'what is persisted is in the log');
     this.syncedTo(position);
-    const { tailCacheBytes = TAIL_CACHE_BYTES } = this.options;
-    // A batch that stays a while costs more than its memory: only a collection of the whole heap frees it.
-    const keptBytes = this.recent.hasReader(tailCacheBytes) ? tailCacheBytes : 0;
-    if (this.recent.bytes > keptBytes) this.recent.evict(keptBytes, this.readableEnd);
-    this.options.cacheBudget?.update(this.cached, this.recent.bytes);
+    this.keepRecent(this.tailCacheBytes);
     this.listener?.persisted(position, term);
+  }
+
+  /** A batch that stays a while costs more than its memory: only a collection of the whole heap frees it. */
+  private filed(): void {
+    if (!this.recent.hasReader(this.tailCacheBytes)) this.keepRecent(0);
+    this.options.cacheBudget?.loosened(this.cached);
+  }
+
+  private keepRecent(bytesMax: number): void {
+    if (this.recent.bytes > bytesMax) this.recent.evict(bytesMax, this.readableEnd);
+    this.options.cacheBudget?.update(this.cached, this.recent.bytes);
+  }
+
+  private get tailCacheBytes(): number {
+    return this.options.tailCacheBytes ?? TAIL_CACHE_BYTES;
   }
 
   private syncedTo(position: Position): void {

@@ -106,19 +106,20 @@ describe('CacheBudget', () => {
     expect(budget.bytes).toBe(5);
   });
 
-  it('asks few logs for each write while the journal holds more than the limit, and each in its turn', () => {
+  it('asks a member that could not give up all again only when it says that it can', () => {
     const budget = new CacheBudget(100);
-    let asked = 0;
-    const logs = Array.from({ length: 100 }, () => {
-      const log = { keeps: 10, release: () => ((asked += 1), log.keeps) };
-      budget.update(log, 10);
-      return log;
-    });
-    for (const log of logs.slice(0, 10)) log.keeps = 0;
-    asked = 0;
-    for (let write = 0; write < 50; write += 1) budget.update(logs[99]!, 10);
-    expect(asked).toBe(2 * 50 + 10);
-    expect(budget.bytes).toBe(900);
+    let [asked, keeps] = [0, 10];
+    const members = Array.from({ length: 1000 }, () => ({
+      release: () => {
+        asked += 1;
+        return keeps;
+      },
+    }));
+    for (let round = 0; round < 3; round += 1) for (const one of members) budget.update(one, 10);
+    expect([asked, budget.bytes]).toEqual([1000, 10_000]);
+    keeps = 0;
+    for (const one of members) budget.loosened(one);
+    expect([asked, budget.bytes]).toEqual([1990, 100]);
   });
 
   it('takes from whoever was used longest ago, as much as it can give up', () => {
@@ -142,7 +143,7 @@ describe('CacheBudget', () => {
     expect(released).toEqual(['b', 'a']);
     expect(budget.bytes).toBe(70);
     budget.update(c, 200);
-    expect(released).toEqual(['b', 'a', 'a', 'c']);
+    expect(released).toEqual(['b', 'a', 'c']);
     expect(budget.bytes).toBe(70);
     budget.forget(c);
     budget.forget(b);
