@@ -12,7 +12,7 @@ import { checkBeats } from './beats-wire.ts';
 import type { CleanEndAnswer, CleanEndQuestion } from './clean-ends.ts';
 import type { Leadership } from './leadership-table.ts';
 import type { PeerItem, RaftItem, PeerRequest, PeerResponse } from './peer-item.ts';
-import { readRaftFrame } from './raft-reader.ts';
+import { readUsualItems } from './raft-reader.ts';
 import { prepareMessage, writeMessages, type WrittenMessage } from './raft-writer.ts';
 import {
   bytesOfUuid,
@@ -86,14 +86,18 @@ function encodeOthers(items: readonly PeerItem[], payloads: Uint8Array[]): PeerH
 /** Throws MalformedBytes, and no other error, if the bytes are not a valid frame. */
 export function decodePeerFrame(frame: Uint8Array): readonly PeerItem[] {
   const { encoded, payload } = openFrame(frame);
-  const quick = new ByteReader(payload);
-  const raftItems = readRaftFrame(encoded, quick);
-  if (raftItems !== undefined) return wholly(raftItems, quick);
-  return decodeItems(decodeHeader(encoded), new ByteReader(payload));
+  const { items, headerBytes, payloadBytes } = readUsualItems(encoded, payload);
+  if (headerBytes === encoded.length && payloadBytes === payload.length) return items;
+  const rest = decodeHeader(encoded.subarray(headerBytes));
+  return decodeItems(rest, new ByteReader(payload.subarray(payloadBytes)), items);
 }
 
-function decodeItems(wire: flotilla.peer.v1.PeerFrame, payloads: ByteReader): readonly PeerItem[] {
-  const items: PeerItem[] = [];
+/** Adds them to `items`. */
+function decodeItems(
+  wire: flotilla.peer.v1.PeerFrame,
+  payloads: ByteReader,
+  items: PeerItem[],
+): readonly PeerItem[] {
   for (const message of wire.messages) {
     const id = decodeGroup(message as GroupFields);
     const raft: RaftItem = { kind: 'raft', id, message: decodeGroupMessage(message, payloads) };
@@ -135,10 +139,6 @@ function decodeItems(wire: flotilla.peer.v1.PeerFrame, payloads: ByteReader): re
     items.push(decodeExchange('request', exchange as WireExchange, payloads));
   for (const exchange of wire.responses)
     items.push(decodeExchange('response', exchange as WireExchange, payloads));
-  return wholly(items, payloads);
-}
-
-function wholly(items: readonly PeerItem[], payloads: ByteReader): readonly PeerItem[] {
   if (payloads.remaining > 0)
     throw new MalformedBytes(`${payloads.remaining} payload bytes belong to nothing`);
   return items;

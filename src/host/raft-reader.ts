@@ -1,9 +1,9 @@
 /**
- * Reads the frames that have nothing but entries and their acknowledgements, as raft-writer.ts writes them. These come with
- * every batch, and the generated code takes several times as long. It reads all others: whatever is not in its usual
- * place here is left to it.
+ * Reads the entries and acknowledgements at the start of a frame, as raft-writer.ts writes them. These come with every
+ * batch, and the generated code takes several times as long. It reads the rest, from the first item on that is not in its
+ * usual form.
  */
-import type { ByteReader } from '../base/byte-reader.ts';
+import { ByteReader } from '../base/byte-reader.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { offset, type Uuid } from '../model/ids.ts';
 import { position, type Position } from '../model/position.ts';
@@ -17,21 +17,30 @@ const UINT32_MAX = 0xffff_ffff;
 /** Seven bytes hold 49 bits, which is enough for the offset of a log. */
 const SCALE_MAX = 2 ** 49;
 
-/** Thrown when the generated code has to read the frame. */
-class Unusual extends Error {}
+/** Thrown when the generated code has to read an item. There is only one, because a stack trace takes long. */
+const UNUSUAL = new Error('an unusual item');
 
-/** Undefined: the generated code has to read the frame. Throws MalformedBytes. */
-export function readRaftFrame(header: Uint8Array, payloads: ByteReader): RaftItem[] | undefined {
-  if (header[0] !== TAGS.frame.messages) return undefined;
-  const fields = new Fields(header);
-  const items: RaftItem[] = [];
+export interface UsualItems {
+  readonly items: RaftItem[];
+  /** What they take of the header and of the payload. */
+  readonly headerBytes: number;
+  readonly payloadBytes: number;
+}
+
+/** Throws MalformedBytes. */
+export function readUsualItems(header: Uint8Array, payload: Uint8Array): UsualItems {
+  const [fields, payloads] = [new Fields(header), new ByteReader(payload)];
+  const read = { items: [] as RaftItem[], headerBytes: 0, payloadBytes: 0 };
   try {
-    while (!fields.isAtEnd) items.push(readItem(fields, payloads));
-    return items;
+    while (fields.isAt(TAGS.frame.messages)) {
+      read.items.push(readItem(fields, payloads));
+      read.headerBytes = fields.position;
+      read.payloadBytes = payloads.position;
+    }
   } catch (error) {
-    if (error instanceof Unusual) return undefined;
-    throw error;
+    if (error !== UNUSUAL) throw error;
   }
+  return read;
 }
 
 function readItem(fields: Fields, payloads: ByteReader): RaftItem {
@@ -114,8 +123,8 @@ class Fields {
     this.end = bytes.length;
   }
 
-  get isAtEnd(): boolean {
-    return this.at === this.end;
+  get position(): number {
+    return this.at;
   }
 
   isAt(tag: number): boolean {
@@ -124,17 +133,17 @@ class Fields {
 
   /** Returns what `leave` wants to know. */
   enter(tag: number): number {
-    if (!this.isAt(tag)) throw new Unusual();
+    if (!this.isAt(tag)) throw UNUSUAL;
     this.at += 1;
     const outer = this.end;
     const size = this.varint();
-    if (this.at + size > outer) throw new Unusual();
+    if (this.at + size > outer) throw UNUSUAL;
     this.end = this.at + size;
     return outer;
   }
 
   leave(outer: number): void {
-    if (this.at !== this.end) throw new Unusual();
+    if (this.at !== this.end) throw UNUSUAL;
     this.end = outer;
   }
 
@@ -147,13 +156,13 @@ class Fields {
 
   uint32(tag: number): number {
     const value = this.uint(tag);
-    if (value > UINT32_MAX) throw new Unusual();
+    if (value > UINT32_MAX) throw UNUSUAL;
     return value;
   }
 
   uuid(tag: number): Uuid {
     const outer = this.enter(tag);
-    if (this.end - this.at !== UUID_BYTES) throw new Unusual();
+    if (this.end - this.at !== UUID_BYTES) throw UNUSUAL;
     const id = uuidAt(this.bytes, this.at);
     this.at = this.end;
     this.leave(outer);
@@ -168,6 +177,6 @@ class Fields {
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
-    throw new Unusual();
+    throw UNUSUAL;
   }
 }

@@ -1,6 +1,6 @@
 // Goal: what one broker says reaches the other as it was said, and damaged frames are refused, never believed.
 // Method: every kind of item there and back; every truncation and every flipped byte of a frame.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
@@ -226,6 +226,14 @@ describe('the frames between brokers', () => {
     expect(plain(decodePeerFrame(frameOf(ITEMS)))).toEqual(plain(ITEMS));
   });
 
+  test('items behind the usual ones find their payloads, and the usual ones are read once', () => {
+    const frame = frameOf([...USUAL, ANSWER, ...ITEMS]);
+    const decode = vi.spyOn(flotilla.peer.v1.GroupMessage, 'decode');
+    expect(plain(decodePeerFrame(frame))).toEqual(plain([...USUAL, ANSWER, ...ITEMS]));
+    expect(decode).toHaveBeenCalledTimes(ITEMS.filter(({ kind }) => kind === 'raft').length);
+    decode.mockRestore();
+  });
+
   test('every truncation is refused with a typed error', () => {
     const frame = frameOf(ITEMS);
     for (let length = 0; length < frame.length; length += 1) {
@@ -276,8 +284,8 @@ describe('the frames between brokers', () => {
       for (const change of [1, 0x08, 0x80, 0xff]) {
         const changed = header.slice();
         changed[at]! ^= change;
-        // A field that nobody knows makes the generated code read the frame.
-        const other = join([changed, UNKNOWN_FIELD]);
+        // The generated code reads everything behind a field that nobody knows.
+        const other = join([UNKNOWN_FIELD, changed]);
         expect(outcomeOf(framed(changed, payload)), `byte ${at} ^ ${change}`).toEqual(
           outcomeOf(framed(other, payload)),
         );
