@@ -35,6 +35,7 @@ function appendEntries(raft: RaftState, peer: Peer): void {
     const window = settings.inflightBytesMax - progress.inflightBytes;
     const bytesMax = Math.min(settings.appendBytesMax, window, copyRoom(peer));
     noteSent(progress, sendStretch(raft, peer, progress.nextIndex, bytesMax)!);
+    peer.sentSinceHeartbeat += 1;
   }
 }
 

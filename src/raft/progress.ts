@@ -43,6 +43,8 @@ export interface Peer {
   progress: Progress;
   /** The highest commit position that the peer can have learned from a message. */
   commitSent: Position;
+  /** Messages with entries since the last heartbeat was due. */
+  sentSinceHeartbeat: number;
   /** Infinity until it is heard in this term. */
   ticksSinceHeard: number;
   /** Ticks since matchIndex last reached what then was the log's end; Infinity before the first time. */
@@ -69,6 +71,7 @@ export function newPeer({ nodeId, directoryId }: ReplicaId, logEnd: Position): P
     matchIndex: ORIGIN,
     progress: probeFrom(logEnd),
     commitSent: ORIGIN,
+    sentSinceHeartbeat: 0,
     ticksSinceHeard: Infinity,
     ticksSinceCaughtUp: Infinity,
     target: { position: logEnd, ticks: 0 },

@@ -39,11 +39,32 @@ function tickLeader(raft: RaftState, leader: Leader, isHeartbeatDue: boolean): v
   for (const peer of leader.peers.values()) {
     repeatSnapshot(raft, peer);
     checkForLoss(raft, peer);
-    if (isHeartbeatDue && isQuiet(raft, leader, peer)) sendBeat(raft, peer);
-    else if (isHeartbeatDue) sendHeartbeat(raft, leader, peer);
+    if (isHeartbeatDue) heartbeat(raft, leader, peer);
     else if (raft.settings.tellsCommitsSoon) sendCommit(raft, peer);
   }
   if (isHeartbeatDue) sendTimeoutNowIfCaughtUp(raft);
+}
+
+function heartbeat(raft: RaftState, leader: Leader, peer: Peer): void {
+  if (isQuiet(raft, leader, peer)) sendBeat(raft, peer);
+  else if (!isBusy(raft, leader, peer)) sendHeartbeat(raft, leader, peer);
+  peer.sentSinceHeartbeat = 0;
+}
+
+/**
+ * Entries flow to the peer and it answers, so the next ones will tell it what a heartbeat would. If none follow, it hears of
+ * the leader and the commit one heartbeat later, and the election time-out must leave room for that.
+ */
+function isBusy({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
+  return (
+    peer.sentSinceHeartbeat > 1 &&
+    peer.ticksSinceHeard < settings.heartbeatTicks &&
+    peer.progress.kind === 'replicate' &&
+    !peer.lacksRoom &&
+    leader.reads.rounds.length === 0 &&
+    !settings.tellsCommitsSoon &&
+    4 * settings.heartbeatTicks <= settings.electionTicksMin
+  );
 }
 
 function tickPeer(raft: RaftState, peer: Peer): void {

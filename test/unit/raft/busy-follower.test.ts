@@ -1,0 +1,57 @@
+// Goal: a follower to which entries flow gets no heartbeat beside them, unless something depends on one.
+// Method: three servers whose messages are carried by hand.
+import { expect, test } from 'vitest';
+import type { RaftOptions } from '../../../src/raft/options.ts';
+import { RaftWorld } from '../../support/raft-world.ts';
+
+/** Server 1 leads. Since its last heartbeat it has committed so many batches, one after the other. */
+function worldAfter(batches: number, raft: Partial<RaftOptions> = {}): RaftWorld {
+  const world = new RaftWorld({ servers: 3, raft: { tellsCommitsSoon: false, ...raft } });
+  world.elect(1);
+  world.heartbeat(1);
+  world.stabilize();
+  for (let count = 0; count < batches; count += 1) {
+    world.propose(1);
+    world.stabilize();
+  }
+  return world;
+}
+
+function heartbeatsOf(world: RaftWorld): number {
+  world.heartbeat(1);
+  return world.pool.length;
+}
+
+test('one heartbeat is left out, and the next one tells the commit', () => {
+  const world = worldAfter(2);
+  expect(heartbeatsOf(world)).toBe(0);
+  expect(world.raft(2).commitIndex).not.toEqual(world.raft(1).commitIndex);
+  expect(heartbeatsOf(world)).toBe(2);
+  world.stabilize();
+  expect(world.raft(2).commitIndex).toEqual(world.raft(1).commitIndex);
+});
+
+test.each([
+  ['a single batch came', 1, {}],
+  ['followers are to hear of commits soon', 2, { tellsCommitsSoon: true }],
+  ['the election time-out is short', 2, { electionTicksMin: 19 }],
+])('none is left out if %s', (_, batches, options) => {
+  expect(heartbeatsOf(worldAfter(batches, options))).toBe(2);
+});
+
+test('none is left out for a follower that has not answered since the last one', () => {
+  const world = worldAfter(2);
+  for (let count = 0; count < 4; count += 1) world.step(1, { kind: 'tick', isHeartbeatDue: false });
+  world.propose(1);
+  world.stabilize(({ to }) => to !== 3);
+  world.take();
+  world.heartbeat(1);
+  expect(world.pool.map(({ to }) => to)).toEqual([3]);
+});
+
+test('none is left out while a read waits for its answers', () => {
+  const world = worldAfter(2);
+  world.step(1, { kind: 'read-requested', id: 1 });
+  world.take();
+  expect(heartbeatsOf(world)).toBe(2);
+});
