@@ -23,14 +23,16 @@ export class TermRuns {
   /** Fields, because every step of every replica asks for them. */
   private end: Position;
   private endTerm: Term;
+  /** Every offset above this one is in the last run. -1 if there is no run. */
+  private lastRunFrom = -1;
   private start: PositionAndTerm;
-  private runs: OwnRun[];
+  /** The last one ends at `end`, whatever it says: an append touches only this object. */
+  private stored: OwnRun[] = [];
 
   constructor(base: PositionAndTerm, runs: readonly TermRun[]) {
     this.start = base;
     this.end = base.position;
     this.endTerm = base.term;
-    this.runs = [];
     for (const run of runs) {
       invariant(isSamePosition(run.from, this.lastPosition), 'runs are contiguous');
       this.append(run.to, run.term);
@@ -49,6 +51,12 @@ export class TermRuns {
     return this.endTerm;
   }
 
+  private get runs(): OwnRun[] {
+    const { stored } = this;
+    if (stored.length > 0) stored[stored.length - 1]!.to = this.end;
+    return stored;
+  }
+
   toArray(): readonly TermRun[] {
     return this.runs.map(copyOf);
   }
@@ -56,9 +64,10 @@ export class TermRuns {
   append(end: Position, term: Term): void {
     invariant(isBefore(this.lastPosition, end), 'positions strictly increase');
     invariant(term >= this.lastTerm, 'the terms of a log never decrease');
-    const { runs } = this;
-    if (runs.length > 0 && term === this.endTerm) runs[runs.length - 1]!.to = end;
-    else runs.push({ term, from: this.end, to: end });
+    if (this.lastRunFrom === -1 || term !== this.endTerm) {
+      this.runs.push({ term, from: this.end, to: end });
+      this.lastRunFrom = this.end.nextOffset;
+    }
     this.end = end;
     this.endTerm = term;
   }
@@ -66,22 +75,29 @@ export class TermRuns {
   truncate(to: Position): void {
     invariant(isAtOrBefore(this.start.position, to), 'what is below the base cannot be truncated');
     invariant(isAtOrBefore(to, this.lastPosition), 'a log cannot be truncated upwards');
-    this.runs.length = this.countOfRunsBefore(to);
-    const last = this.runs.at(-1);
+    const { runs } = this;
+    runs.length = this.countOfRunsBefore(to);
+    const last = runs.at(-1);
     if (last !== undefined) last.to = earlier(last.to, to);
     this.end = last?.to ?? this.start.position;
     this.endTerm = last?.term ?? this.start.term;
+    this.lastRunFrom = last?.from.nextOffset ?? -1;
   }
 
   moveBase(base: PositionAndTerm): void {
     invariant(this.termAt(base.position) === base.term, 'a base is a position of this log');
-    this.runs = this.runs.filter((run) => isBefore(base.position, run.to));
-    if (this.runs.length > 0) this.runs[0]!.from = base.position;
+    const runs = this.runs.filter((run) => isBefore(base.position, run.to));
+    if (runs.length > 0) runs[0]!.from = base.position;
+    this.stored = runs;
+    this.lastRunFrom = runs.at(-1)?.from.nextOffset ?? -1;
     this.start = base;
   }
 
   /** The term of the entry that ends at `position`; undefined below the base and beyond the end. */
   termAt(position: Position): Term | undefined {
+    if (this.lastRunFrom !== -1 && position.nextOffset > this.lastRunFrom) {
+      return isAtOrBefore(position, this.end) ? this.endTerm : undefined;
+    }
     if (isSamePosition(position, this.end)) return this.endTerm;
     if (isSamePosition(position, this.start.position)) return this.start.term;
     if (isBefore(position, this.start.position)) return undefined;
@@ -101,24 +117,26 @@ export class TermRuns {
    * common boundary looks next. Undefined when only the base is left.
    */
   lastRunAtOrBelow(position: Position, term: Term): TermRun | undefined {
+    const { runs } = this;
     let low = 0;
-    let high = this.runs.length;
+    let high = runs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const run = this.runs[middle]!;
+      const run = runs[middle]!;
       if (run.term <= term && isBefore(run.from, position)) low = middle + 1;
       else high = middle;
     }
-    return low === 0 ? undefined : copyOf(this.runs[low - 1]!);
+    return low === 0 ? undefined : copyOf(runs[low - 1]!);
   }
 
   /** Index of the first run that reaches `position`: `from < position <= to`. */
   private indexOfRunAt(position: Position): number {
+    const { runs } = this;
     let low = 0;
-    let high = this.runs.length;
+    let high = runs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (isBefore(this.runs[middle]!.to, position)) low = middle + 1;
+      if (isBefore(runs[middle]!.to, position)) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -3,8 +3,12 @@
  * is written twice or kept until then. For what is sent with every batch: the Writer of protobufjs makes an object of
  * each number.
  */
+import { smallBytes } from '../base/small-bytes.ts';
+
 const BITS_7 = 0x80;
 const BITS_31 = 0x8000_0000;
+/** So few are copied sooner than a view is made. */
+const FEW_BYTES = 48;
 const BUFFER_BYTES = 4096;
 const BUFFER_BYTES_KEPT = 64 * 1024;
 
@@ -51,8 +55,9 @@ export class BackwardWriter {
   /** A copy, behind as many bytes for the caller to fill. The writer is empty afterwards. */
   finish(bytesBefore = 0): Uint8Array<ArrayBuffer> {
     const { buffer, length } = this;
-    const written = new Uint8Array(bytesBefore + length);
-    written.set(buffer.subarray(this.at), bytesBefore);
+    const written = smallBytes(bytesBefore + length);
+    if (length > FEW_BYTES) written.set(buffer.subarray(this.at), bytesBefore);
+    else for (let i = 0; i < length; i += 1) written[bytesBefore + i] = buffer[this.at + i]!;
     this.reset();
     return written;
   }

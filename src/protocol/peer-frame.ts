@@ -42,7 +42,7 @@ export function joinFrame(
   if (header !== undefined) writer.raw(PeerFrame.encode(header).finish());
   writeMessages?.(writer);
   const start = writer.finish(PREFIX_BYTES);
-  const view = new DataView(start.buffer);
+  const view = new DataView(start.buffer, start.byteOffset, PREFIX_BYTES);
   view.setUint32(0, start.length - PREFIX_BYTES);
   view.setUint32(4, crc32c(start.subarray(PREFIX_BYTES)));
   return [start, ...payloads];

@@ -16,18 +16,22 @@ export interface ConfigurationAt {
 export class ConfigurationHistory {
   /** Never empty. Only the first is known committed. */
   private items: ConfigurationAt[];
+  /** Fields, because every step of a leader asks for them. */
+  private last: Configuration;
+  private isSettled = true;
 
   constructor(base: ConfigurationAt, above: readonly ConfigurationAt[]) {
     this.items = [base];
+    this.last = base.configuration;
     for (const item of above) this.append(item);
   }
 
   get latest(): Configuration {
-    return this.items[this.items.length - 1]!.configuration;
+    return this.last;
   }
 
   get isLatestCommitted(): boolean {
-    return this.items.length === 1;
+    return this.isSettled;
   }
 
   toArray(): readonly ConfigurationAt[] {
@@ -37,18 +41,25 @@ export class ConfigurationHistory {
   append(item: ConfigurationAt): void {
     invariant(isBefore(this.items.at(-1)!.position, item.position), 'configurations are in order');
     this.items.push(item);
+    this.keep(this.items);
   }
 
   truncate(to: Position): void {
     const kept = this.items.filter((item) => isAtOrBefore(item.position, to));
     invariant(kept.length > 0, 'a committed configuration is never truncated');
-    this.items = kept;
+    this.keep(kept);
   }
 
   commit(commitIndex: Position): void {
-    while (this.items.length > 1 && isAtOrBefore(this.items[1]!.position, commitIndex)) {
-      this.items.shift();
-    }
+    if (this.isSettled) return;
+    const first = this.items.findLastIndex(({ position }) => isAtOrBefore(position, commitIndex));
+    if (first > 0) this.keep(this.items.slice(first));
+  }
+
+  private keep(items: ConfigurationAt[]): void {
+    this.items = items;
+    this.last = items.at(-1)!.configuration;
+    this.isSettled = items.length === 1;
   }
 
   /**

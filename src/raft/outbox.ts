@@ -16,8 +16,11 @@ interface Withheld {
   readonly needs: HardState;
 }
 
+const NO_EFFECTS: readonly Effect[] = [];
+
 export class Outbox {
-  private effects: Effect[] = [];
+  /** Undefined rather than empty: each new array that an old object holds is work for the garbage collector. */
+  private effects: Effect[] | undefined;
   private appending: LogEntry[] | undefined;
   private waiting: Withheld[] = [];
 
@@ -26,18 +29,18 @@ export class Outbox {
   }
 
   get isEmpty(): boolean {
-    return this.effects.length === 0;
+    return this.effects === undefined;
   }
 
   emit(effect: Effect): void {
     // Most drains have one effect, and a push to an empty array makes room for 17.
-    if (this.effects.length === 0) this.effects = [effect];
+    if (this.effects === undefined) this.effects = [effect];
     else this.effects.push(effect);
   }
 
   /** Only the latest hard state of a drain is written. It replaces the others, and every message waits for it. */
   persistHardState(hardState: HardState): void {
-    this.effects = this.effects.filter(({ kind }) => kind !== 'persist-hard-state');
+    this.effects = this.effects?.filter(({ kind }) => kind !== 'persist-hard-state');
     this.emit({ kind: 'persist-hard-state', hardState });
   }
 
@@ -80,9 +83,9 @@ export class Outbox {
     this.waiting = still;
   }
 
-  drain(): Effect[] {
-    const effects = this.effects;
-    this.effects = [];
+  drain(): readonly Effect[] {
+    const { effects = NO_EFFECTS } = this;
+    this.effects = undefined;
     this.appending = undefined;
     return effects;
   }

@@ -33,8 +33,8 @@ export class RaftLog {
   private readonly index: LogIndex;
   /** Up to here the index knows the log, and the log has not been truncated since. */
   private handedOver: Position;
-  /** The entries after `handedOver`. */
-  private recent: Stretch[] = [];
+  /** The entries after `handedOver`, if there are any. */
+  private recent: Stretch[] | undefined;
 
   constructor(recovered: RecoveredLog, index: LogIndex) {
     this.base = recovered.base;
@@ -69,7 +69,9 @@ export class RaftLog {
     invariant(isSamePosition(entry.prev, this.lastPosition), 'an entry begins where the log ends');
     this.terms.append(entry.end, entry.term);
     const bytes = bytesOf(entry);
-    this.recent.push({ end: entry.end, bytes });
+    const stretch = { end: entry.end, bytes };
+    if (this.recent === undefined) this.recent = [stretch];
+    else this.recent.push(stretch);
     if (entry.kind === 'configuration') {
       this.configurations.append({ position: entry.end, configuration: entry.configuration });
     }
@@ -79,7 +81,7 @@ export class RaftLog {
   truncate(to: Position): void {
     this.terms.truncate(to);
     this.configurations.truncate(to);
-    this.recent = this.recent.filter((entry) => isAtOrBefore(entry.end, to));
+    this.recent = this.recent?.filter((entry) => isAtOrBefore(entry.end, to));
     this.handedOver = earlier(this.handedOver, to);
   }
 
@@ -88,7 +90,7 @@ export class RaftLog {
     this.base = base;
     this.terms = new TermRuns(base, []);
     this.configurations = new ConfigurationHistory(base, []);
-    this.recent = [];
+    this.recent = undefined;
     this.handedOver = base.position;
   }
 
@@ -99,8 +101,8 @@ export class RaftLog {
 
   /** The host has taken the effects: its index knows everything from here on. */
   handOver(): void {
-    if (this.recent.length > 0) this.recent = [];
-    this.handedOver = this.lastPosition;
+    this.recent = undefined;
+    if (this.handedOver !== this.lastPosition) this.handedOver = this.lastPosition;
   }
 
   /** False if the storage has not been told of this position yet, so a report from the storage cannot be about it. */
@@ -133,7 +135,7 @@ export class RaftLog {
       invariant(isBefore(from, end), 'a stretch has at least one entry');
       if (isBefore(end, this.handedOver)) return { end, bytes };
     }
-    for (const entry of this.recent) {
+    for (const entry of this.recent ?? []) {
       if (isAtOrBefore(entry.end, end)) continue;
       if (bytes > 0 && bytes + entry.bytes > bytesMax) break;
       end = entry.end;
@@ -144,7 +146,7 @@ export class RaftLog {
 
   private boundaryAtOrBefore(position: Position): Position {
     if (isBefore(position, this.handedOver)) return this.index.boundaryAtOrBefore(position);
-    const entry = this.recent.findLast(({ end }) => isAtOrBefore(end, position));
+    const entry = this.recent?.findLast(({ end }) => isAtOrBefore(end, position));
     return entry?.end ?? this.handedOver;
   }
 }

@@ -287,7 +287,7 @@ export class Raft {
    * Returns the effects of all steps since the last drain. Replication and ReadIndex rounds are planned here, so that
    * everything that arrived in one turn of the host shares a message.
    */
-  drain(): Effect[] {
+  drain(): readonly Effect[] {
     concludeChange(this.state);
     replicate(this.state);
     startReadRound(this.state);

@@ -2,6 +2,7 @@
  * Encodes entries as the chunks of one write: seal, entries, seal, entries, ... (docs/formats/segment.md). Runs are
  * small, because a reader has to begin at a seal and would otherwise read much that it does not want.
  */
+import { smallBytes } from '../base/small-bytes.ts';
 import type { Term } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { earlier, isBefore, type Position } from '../model/position.ts';
@@ -52,7 +53,7 @@ export function encodeRuns(entries: readonly LogEntry[], context: RunContext): E
   let filePosition = context.filePosition;
   let prevTerm = context.prevTerm;
   for (let first = 0; first < entries.length;) {
-    const sealAt = chunks.push(new Uint8Array(SEAL_BYTES)) - 1;
+    const sealAt = chunks.push(smallBytes(SEAL_BYTES)) - 1;
     const prev = entries[first]!.prev;
     let next = first;
     let entriesBytes = 0;

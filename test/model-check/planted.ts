@@ -187,7 +187,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     what: 'a configuration is in force when it is committed, not when it is in the log (6)',
     world: 'shrinking',
     file: 'configuration-history.ts',
-    search: 'return this.items[this.items.length - 1]!.configuration;',
+    search: 'return this.last;',
     replace: 'return this.items[0]!.configuration;',
     breaks: 'the latest configuration in the log is in force',
     faults: ['two-majorities'],
