@@ -25,6 +25,8 @@ export interface BatchBuilderOptions {
   readonly kind?: keyof typeof KIND_BITS;
   /** The expected size of the first batch. Later ones start with the size of the previous one. */
   readonly capacityBytes?: number;
+  /** Gives a buffer of at least this size, whatever it has in it. */
+  readonly allocate?: (bytes: number) => Uint8Array;
 }
 
 export interface NewRecord {
@@ -51,7 +53,7 @@ const encoder = new TextEncoder();
 
 export class BatchBuilder {
   private readonly options: BatchBuilderOptions;
-  private buffer = NO_BYTES;
+  private buffer: Uint8Array = NO_BYTES;
   /** The size of the next buffer, which is made for its first record: most builders build one batch. */
   private capacityBytes: number;
   private at = BATCH_HEADER_BYTES;
@@ -187,7 +189,8 @@ export class BatchBuilder {
   private reserve(more: number): void {
     const needed = this.at + more;
     if (needed <= this.buffer.length) return;
-    const grown = new Uint8Array(Math.max(needed, this.buffer.length * 2, this.capacityBytes));
+    const bytes = Math.max(needed, this.buffer.length * 2, this.capacityBytes);
+    const grown = this.options.allocate?.(bytes) ?? new Uint8Array(bytes);
     grown.set(this.buffer.subarray(0, this.at));
     this.buffer = grown;
   }

@@ -5,6 +5,7 @@ import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 import { OutboxBatch, type SendOptions } from './outbox-batch.ts';
 import type { PartOwner } from './part.ts';
+import type { SpareBuffers } from './spare-buffers.ts';
 
 export interface BatchQueueOptions {
   readonly clock: Clock;
@@ -12,6 +13,7 @@ export interface BatchQueueOptions {
   readonly batchBytes: number;
   /** How many batches of this partition have no answer yet. */
   readonly inFlight: () => number;
+  readonly spares?: SpareBuffers;
 }
 
 const CAPACITY_BYTES_MIN = 1024;
@@ -78,7 +80,10 @@ export class BatchQueue {
 
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
-    this.lastBytes = batch?.sizeBytes ?? 0;
+    const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
+    // One of the first few that is full says nothing about the larger ones behind it.
+    const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
+    if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;
     return batch;
   }
@@ -113,7 +118,7 @@ export class BatchQueue {
    * begins with room for what is there.
    */
   private open(options: SendOptions, records: readonly NewRecord[], first: number): OutboxBatch {
-    const { clock, lingerMs, inFlight } = this.options;
+    const { clock, lingerMs, inFlight, spares } = this.options;
     const isFirst = lingerMs === 0 && inFlight() + this.batches.length < FIRST_BATCHES;
     const bytesMax = Math.min(this.batchBytesMax, isFirst ? FIRST_BATCH_BYTES : Infinity);
     let bytes = 0;
@@ -127,6 +132,7 @@ export class BatchQueue {
       openedAt: clock.monotonic(),
       bytesMax,
       capacityBytes,
+      spares,
     });
     this.batches.push(batch);
     return batch;

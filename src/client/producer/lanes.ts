@@ -1,6 +1,7 @@
 /** The lanes of one producer, one for each partition that it writes to, and the producer id that they share. */
 import type { ProducerIdentity } from '../../broker/api.ts';
 import { type LaneOptions, PartitionLane } from './partition-lane.ts';
+import { SpareBuffers } from './spare-buffers.ts';
 
 /** Without `identify`, the lanes ask a broker for their producer id. */
 export type LanesOptions = Omit<LaneOptions, 'identify'> & Partial<Pick<LaneOptions, 'identify'>>;
@@ -11,7 +12,8 @@ export class Lanes {
   private identity: Promise<ProducerIdentity> | undefined;
 
   constructor(options: LanesOptions) {
-    this.options = { identify: (spentId) => this.identify(spentId), ...options };
+    const spares = new SpareBuffers();
+    this.options = { identify: (spentId) => this.identify(spentId), spares, ...options };
   }
 
   to(topic: string, partition: number): PartitionLane {

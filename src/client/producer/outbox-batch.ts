@@ -10,6 +10,7 @@ import type { BatchProducer } from '../../record/batch-header.ts';
 import type { CompressionTypes } from '../constants.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, Part, PartOwner } from './part.ts';
+import type { SpareBuffers } from './spare-buffers.ts';
 
 /** What all records of a batch have in common. */
 export interface SendOptions {
@@ -49,6 +50,9 @@ export class OutboxBatch {
   isRefused = false;
   private builder: BatchBuilder | undefined;
   private count = 0;
+  private readonly spares: SpareBuffers | undefined;
+  /** The latest one from the spares. */
+  private buffer: Uint8Array | undefined;
 
   constructor(
     options: SendOptions,
@@ -56,16 +60,23 @@ export class OutboxBatch {
       openedAt,
       bytesMax,
       capacityBytes,
+      spares,
     }: Pick<OutboxBatch, 'openedAt' | 'bytesMax'> & {
       readonly capacityBytes: number;
+      readonly spares?: SpareBuffers | undefined;
     },
   ) {
     this.options = options;
     this.openedAt = openedAt;
     this.timedFrom = openedAt;
     this.bytesMax = bytesMax;
+    // The buffer of a batch that is compressed is garbage long before the answer.
+    this.spares = options.compression === 0 ? spares : undefined;
+    const allocate = (bytes: number): Uint8Array =>
+      (this.buffer = this.spares?.take(bytes)) ?? new Uint8Array(bytes);
+    const plain = { capacityBytes, allocate };
     this.builder = new BatchBuilder(
-      options.transaction ? { capacityBytes, kind: 'transactional' } : { capacityBytes },
+      options.transaction ? { ...plain, kind: 'transactional' } : plain,
     );
   }
 
@@ -130,5 +141,9 @@ export class OutboxBatch {
 
   settle(outcome: Outcome): void {
     for (const part of this.parts) part.owner.settle(part, outcome);
+    // A broker has answered, so it has read all bytes. But an attempt that failed may still wait in another socket.
+    if (outcome.kind !== 'written' || this.failedAttempts > 0 || this.buffer === undefined) return;
+    this.spares?.giveBack(this.buffer);
+    this.buffer = undefined;
   }
 }

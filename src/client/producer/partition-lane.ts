@@ -30,6 +30,7 @@ import { BatchQueue } from './batch-queue.ts';
 import type { OutboxBatch, SendOptions } from './outbox-batch.ts';
 import type { Outcome, PartOwner } from './part.ts';
 import { Sequencer } from './sequencer.ts';
+import type { SpareBuffers } from './spare-buffers.ts';
 import { splitBatch } from './split-batch.ts';
 import * as verdict from './verdict.ts';
 
@@ -39,7 +40,7 @@ export interface LaneObserver {
   left(partition: number, batch: OutboxBatch): void;
   /** An attempt at a batch failed; others may follow. */
   failed(error: Error): void;
-  /** Called before the owners of its records hear of it. */
+  /** Called before the owners of its records hear of it. Afterwards its bytes may be those of another batch. */
   settled(settled: SettledBatch): void;
 }
 
@@ -67,6 +68,7 @@ export interface LaneOptions {
   /** Looks the topic up again, and creates it if that is allowed. */
   readonly refreshTopic: (topic: string) => Promise<unknown>;
   readonly observer?: LaneObserver;
+  readonly spares?: SpareBuffers;
 }
 
 /**

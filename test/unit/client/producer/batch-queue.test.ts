@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { BatchQueue } from '../../../../src/client/producer/batch-queue.ts';
 import { Delivery } from '../../../../src/client/producer/delivery.ts';
+import { SpareBuffers } from '../../../../src/client/producer/spare-buffers.ts';
 
 const KIB = 1024;
 const SHAPE = { acks: -1, timeoutMs: 1000, compression: 0, isIdempotent: true } as const;
@@ -12,10 +13,12 @@ function makeQueue(inFlight = 0): { queue: BatchQueue; add: (count: number) => v
   const queue = new BatchQueue(0, {
     ...{ clock, lingerMs: 0, batchBytes: 256 * KIB },
     inFlight: () => inFlight,
+    spares: new SpareBuffers(),
   });
   const record = { key: null, value: new Uint8Array(KIB), timestampMs: 1 };
   const add = (count: number): void => {
     const delivery = new Delivery({ topic: 'a', bytes: 0, isTraced: false }, OWNER);
+    delivery.promise.catch(() => undefined);
     queue.add(
       Array.from({ length: count }, () => record),
       SHAPE,
@@ -42,4 +45,32 @@ test('only the first batches are small', () => {
   };
   expect(sizes(0).slice(0, 4)).toEqual([1, 1, 1, 4]);
   expect(sizes(3)[0]).toBe(4);
+});
+
+test.each([
+  ['written at the first attempt', 'written', 0, true],
+  ['written at the second attempt', 'written', 1, false],
+  ['given up', 'failed', 0, false],
+] as const)('whether a buffer serves again: its batch was %s', (_, kind, failures, isReused) => {
+  const { queue, add } = makeQueue();
+  add(60);
+  const first = queue.shift()!;
+  const { buffer } = first.finish();
+  first.failedAttempts = failures;
+  first.settle(kind === 'failed' ? { kind, error: new Error('no') } : { kind, receipt: undefined });
+  add(40);
+  const next = queue.shift()!.finish();
+  expect(next.buffer === buffer).toBe(isReused);
+  const fresh = makeQueue();
+  fresh.add(40);
+  expect(next).toEqual(fresh.queue.shift()!.finish());
+});
+
+test('a small batch takes no large buffer, and no buffer serves two', () => {
+  const spares = new SpareBuffers();
+  const large = new Uint8Array(1024 * KIB);
+  spares.giveBack(large);
+  expect(spares.take(100 * KIB).length).toBe(100 * KIB);
+  expect(spares.take(600 * KIB) === large).toBe(true);
+  expect(spares.take(600 * KIB) === large).toBe(false);
 });
