@@ -18,8 +18,6 @@ export interface Costs {
   readonly hopUs: number;
   /** To hand an operation to the threads for files, and to hear of its end. */
   readonly fileUs: number;
-  /** Not the thread's time: how long a small write takes with its sync. */
-  readonly syncUs: number;
 }
 
 const KIB = 1024;
@@ -28,25 +26,19 @@ const ROUND_MS = 100;
 const FRAMES = 32;
 
 export async function measureCosts(): Promise<Costs> {
-  return { ...(await socketCosts()), hopUs: await hopCost(), ...(await fileCosts()) };
+  return { ...(await socketCosts()), hopUs: await hopCost(), fileUs: await fileCost() };
 }
 
-/** Microseconds of one call: the time that passes, and the part in which this thread works. */
-async function timeOf(call: () => Promise<void>): Promise<{ passes: number; works: number }> {
-  const rounds: { passes: number; works: number }[] = [];
+/** Microseconds of this thread for one call. */
+async function timeOf(call: () => Promise<void>): Promise<number> {
+  const rounds: number[] = [];
   while (rounds.length < ROUNDS) {
-    const [startMs, before] = [performance.now(), schedulerMs()];
+    const [startMs, { ran }] = [performance.now(), schedulerMs()];
     let calls = 0;
     for (; performance.now() - startMs < ROUND_MS; calls += 1) await call();
-    const { ran, waited } = schedulerMs();
-    const passedMs = performance.now() - startMs - (waited - before.waited);
-    rounds.push({ passes: (1000 * passedMs) / calls, works: (1000 * (ran - before.ran)) / calls });
+    rounds.push((1000 * (schedulerMs().ran - ran)) / calls);
   }
-  return {
-    // Other programs may use the disk.
-    passes: Math.min(...rounds.map(({ passes }) => passes)),
-    works: median(rounds.map(({ works }) => works)),
-  };
+  return median(rounds);
 }
 
 async function socketCosts(): Promise<Pick<Costs, 'socketUs' | 'frameUs' | 'kibUs'>> {
@@ -67,7 +59,7 @@ async function socketCosts(): Promise<Pick<Costs, 'socketUs' | 'frameUs' | 'kibU
       [left, done] = [frames, resolve];
       for (let n = 0; n < frames; n += 1) connection.send([frame]);
     };
-    return (await timeOf(() => new Promise(send))).works / 2;
+    return (await timeOf(() => new Promise(send))) / 2;
   };
   const large = await eachSide(FRAMES, 16 * KIB);
   const many = await eachSide(FRAMES, 64);
@@ -87,20 +79,20 @@ async function hopCost(): Promise<number> {
     done = resolve;
     port1.postMessage(buffer, [buffer]);
   };
-  const { works } = await timeOf(() => new Promise(send));
+  const us = await timeOf(() => new Promise(send));
   port1.close();
-  return works / 2;
+  return us / 2;
 }
 
-async function fileCosts(): Promise<Pick<Costs, 'fileUs' | 'syncUs'>> {
+async function fileCost(): Promise<number> {
   const { NodeDisk } = await fromBuild<typeof import('../../src/nodejs/disk.ts')>('nodejs/disk.js');
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-costs-'));
   try {
-    const file = await new NodeDisk().open(join(directory, 'file'), 'write-through');
+    const file = await new NodeDisk().open(join(directory, 'file'), 'write');
     const chunks = [new Uint8Array(4 * KIB)];
-    const { works, passes } = await timeOf(() => file.write(0, chunks));
+    const us = await timeOf(() => file.write(0, chunks));
     await file.close();
-    return { fileUs: works, syncUs: passes };
+    return us;
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,7 +1,10 @@
-/** A thread's way to a simulated disk that takes any number of bytes and operations at once. Each operation takes as long as a small sync. */
+/** A thread's way to a simulated disk that takes any number of bytes and operations at once. */
 import type { Disk, DiskFile } from '../../src/platform/disk.ts';
 import type { Core, Cores } from './cores.ts';
 import type { Costs } from './costs.ts';
+
+/** As a small sync on an SSD. */
+const OPERATION_MS = 0.25;
 
 interface Modules {
   readonly cores: Cores;
@@ -16,7 +19,7 @@ export function timedDisk(disk: Disk, { cores, core, costs, drops }: Modules): D
   const later = <T>(operation: () => Promise<T> | T): Promise<T> =>
     new Promise((resolve, reject) => {
       core.charge(costs.fileUs);
-      cores.after(costs.syncUs / 1000, () => {
+      cores.after(OPERATION_MS, () => {
         Promise.resolve(operation()).then(
           (result) => core.post(() => resolve(result)),
           (error: unknown) => core.post(() => reject(error)),
