@@ -14,11 +14,10 @@ test.skipIf(!existsSync('/proc/thread-self/schedstat'))('each thread has its cor
   cores.simulation = new Simulation({ seed: 1, settle: cores.timed(settledTurns(settle)) });
   const [main, shard] = [new Core(cores), new Core(cores)];
   const begun: Record<string, number> = {};
-  const work = (core: typeof main, name: string, hours: number) => async (): Promise<void> => {
+  const work = (core: typeof main, name: string, hours: number) => (): void => {
     begun[name] = Math.round(core.clock.monotonic() / HOUR_MS);
     // What a promise sets off belongs to the callback.
-    await Promise.resolve();
-    core.charge(1000 * hours * HOUR_MS);
+    void Promise.resolve().then(() => core.charge(1000 * hours * HOUR_MS));
   };
   main.atEndOfTurn(work(main, 'end of the turn', 1));
   main.post(work(main, 'first', 2));
