@@ -51,6 +51,7 @@ import { untilTaken } from './operations/until-taken.ts';
 import type { RecentTraffic } from './traffic/recent-traffic.ts';
 import type { BrokerShards } from './shards/broker-shards.ts';
 import { ShardedReplicas } from './shards/sharded-replicas.ts';
+import { boundUnawaited } from './shards/unawaited-batches.ts';
 import type { ShareRouter } from './share/share-router.ts';
 import type { TopicSettings } from './metadata/topic-settings.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
@@ -156,7 +157,7 @@ export class Broker implements LocalBroker {
 
   /** Handles a request that another broker forwarded. It must run on a replica here and is never forwarded again. */
   readonly forwarded: ForwardedOperations = {
-    produce: (request) => this.own.produce(request),
+    produce: boundUnawaited((request) => this.own.produce(request)),
     fetch: (request) => this.own.fetch(request),
     listOffsets: (request) => this.own.listOffsets(request),
     describeReplica: (tp) => this.own.describeReplica(tp),

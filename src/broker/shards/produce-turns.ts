@@ -1,7 +1,7 @@
 /**
  * Lets a shard check batches for only a part of each turn. The main thread takes requests faster than a shard can decompress
  * them, and ticks and Raft messages that waited behind all of them would cause elections. So these overtake the batches that
- * wait here, as they would overtake those in a socket. The doors bound how many wait.
+ * wait here, as they would overtake those in a socket. The doors and unawaited-batches.ts bound how many wait.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Channel } from '../../platform/threads.ts';

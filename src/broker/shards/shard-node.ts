@@ -5,6 +5,7 @@
 import { withoutMuchElse } from '../../base/without-much-else.ts';
 import { Line, type Remote } from '../../host/shards/line.ts';
 import { ThreadShard } from '../../host/shards/thread-shard.ts';
+import { BrokerError } from '../../model/errors.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ReplicaWatcher } from '../../partition/replica-options.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -150,7 +151,8 @@ class ShardNode {
       describeReplica: (tp) => own.describeReplica(tp),
     };
     return {
-      ...replicaCalls(own, new ProduceTurns(clock, this.modules.channel)),
+      ...produceCalls(own, new ProduceTurns(clock, this.modules.channel), metadata),
+      ...replicaCalls(own),
       ...shareCalls(led),
       ...readerParts({ clock, replicaOf: (read) => own.leaderOf(read) }, (reader) =>
         main.tell('readerNews', reader),
@@ -181,21 +183,33 @@ function count(sums: [number, number], bytes: number, records: number): void {
   sums[1] += records;
 }
 
-function replicaCalls(
+function produceCalls(
   own: ShardReplicas,
   turns: ProduceTurns,
-): ReplicaCalls & Pick<CallsToNode, 'producePlain'> {
+  metadata: MetadataPartition,
+): Pick<CallsToNode, 'produce' | 'producePlain'> {
+  const idOf = (topic: string) => metadata.image.topic(topic)?.topicId;
+  const produce: CallsToNode['produce'] = (request, receivedMs) => {
+    const topicId = idOf(request.topic);
+    return turns.run(() => {
+      // Changes of the metadata overtake a batch that waits.
+      if (idOf(request.topic) === topicId) return own.produce(request, receivedMs);
+      const sentence = `Topic "${request.topic}" was deleted while the batch waited.`;
+      return Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER', sentence));
+    });
+  };
   return {
     producePlain: (topic, partition, acks, timeoutMs, records) =>
-      turns
-        .run(() =>
-          own.produce({ topic, partition, acks, timeoutMs, records: withoutMuchElse(records) }),
-        )
-        .then(packReceipt),
-    produce: (request, receivedMs) =>
-      turns.run(() =>
-        own.produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),
+      produce({ topic, partition, acks, timeoutMs, records: withoutMuchElse(records) }).then(
+        packReceipt,
       ),
+    produce: (request, receivedMs) =>
+      produce({ ...request, records: withoutMuchElse(request.records) }, receivedMs),
+  };
+}
+
+function replicaCalls(own: ShardReplicas): Omit<ReplicaCalls, 'produce'> {
+  return {
     fetch: (request) => own.fetch(request),
     fetchKnown: (request) => own.fetchKnown(request),
     listOffsets: (request) => own.listOffsets(request),
