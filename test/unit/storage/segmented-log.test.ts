@@ -6,6 +6,7 @@ import { offset } from '../../../src/model/ids.ts';
 import { isBefore, ORIGIN, position } from '../../../src/model/position.ts';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
+import { CacheBudget } from '../../../src/storage/cache-budget.ts';
 import { endOffsetOf } from '../../../src/storage/find-timestamp.ts';
 import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
 import { Reserve } from '../../../src/storage/reserve.ts';
@@ -147,6 +148,19 @@ describe('the newest entries', () => {
     }
     return neededDisk;
   }
+
+  it('leave the memory once they are written, if the budget asked for them too early', async () => {
+    const cacheBudget = new CacheBudget(1);
+    const { log, recorder, maker } = await open(new SimDisk(), { cacheBudget });
+    log.append(maker.batches(1));
+    // Work between them keeps the second batch out of the first write.
+    const stored = log.storeCheckpoint(new Uint8Array(1));
+    log.append(maker.batches(1));
+    await stored;
+    expect(cacheBudget.bytes).toBeGreaterThan(1);
+    await recorder.synced();
+    expect(cacheBudget.bytes).toBe(0);
+  });
 
   for (const [reader, read] of Object.entries({ follower: lastEntry, consumer: lastBatch })) {
     it(`leave the memory at once while nobody reads, and stay when a ${reader} comes`, async () => {
