@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { builtCommand } from '../support/built-command.ts';
-import { freePorts, HOST, isFree } from '../support/free-ports.ts';
+import { claim, freePorts, HOST } from '../support/free-ports.ts';
 
 /** From the ports for HTTP to those for peers and for Kafka clients. */
 const PORT_DISTANCES = [0, 1000, 1011];
@@ -70,8 +70,8 @@ async function freeRange(): Promise<number> {
     const [first = 0] = await freePorts(1);
     const ports = Array.from({ length: BROKERS }, (_, i) => first + i);
     const all = PORT_DISTANCES.flatMap((distance) => ports.map((port) => port + distance));
-    const free = await Promise.all(all.map(isFree));
-    if (free.every(Boolean)) return first;
+    const claimed = await Promise.all(all.filter((port) => port !== first).map(claim));
+    if (claimed.every(Boolean)) return first;
   }
 }
 

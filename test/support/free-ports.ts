@@ -1,21 +1,45 @@
+/**
+ * Ports for the servers that tests start. Between the choice of a port and its use, and while a killed broker is down, nothing
+ * listens on it. So the process also binds the UDP port of that number until it ends, and other tests leave the number alone.
+ */
+import { createSocket, type Socket } from 'node:dgram';
 import { createServer } from 'node:net';
 
 export const HOST = '127.0.0.1';
 /** Below the ports that the kernel gives to outgoing connections. */
 const PORTS = { first: 21_000, last: 27_999 };
 
-/** That nobody listens on now, all different. Another program may still take one before it is used. */
+/** All different, and claimed for this process. */
 export async function freePorts(count: number): Promise<number[]> {
-  const found = new Set<number>();
-  while (found.size < count) {
-    const span = PORTS.last - PORTS.first + 1;
+  const span = PORTS.last - PORTS.first + 1;
+  const found: number[] = [];
+  for (let tries = 0; found.length < count; tries += 1) {
+    if (tries === span) throw new Error(`Only ${found.length} of ${count} ports are free.`);
     const port = PORTS.first + Math.floor(Math.random() * span);
-    if (await isFree(port)) found.add(port);
+    if (await claim(port)) found.push(port);
   }
-  return [...found];
+  return found;
 }
 
-export function isFree(port: number): Promise<boolean> {
+/** False if a test has claimed the port, or if a program listens on it. */
+export async function claim(port: number): Promise<boolean> {
+  // The claim comes first: the check listens for a moment, which would fail the owner's server.
+  const socket = await bindUdp(port);
+  if (socket === undefined) return false;
+  if (await canListen(port)) return true;
+  socket.close();
+  return false;
+}
+
+function bindUdp(port: number): Promise<Socket | undefined> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    socket.once('error', () => socket.close(() => resolve(undefined)));
+    socket.bind({ port, address: HOST, exclusive: true }, () => resolve(socket));
+  });
+}
+
+function canListen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));

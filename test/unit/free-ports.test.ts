@@ -1,0 +1,32 @@
+/** Goal: tests that run at the same time never get the same port. Method: two callers take so many that chance would repeat one. */
+import { execFile } from 'node:child_process';
+import { createServer, type AddressInfo } from 'node:net';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { claim, freePorts, HOST } from '../support/free-ports.ts';
+
+/** Two random choices of this size have about six ports in common. */
+const COUNT = 200;
+
+async function portsOfAnotherProcess(): Promise<number[]> {
+  const module = JSON.stringify(new URL('../support/free-ports.ts', import.meta.url).href);
+  const code = `const { freePorts } = await import(${module}); console.log(JSON.stringify(await freePorts(${COUNT})));`;
+  const args = ['--import', 'tsx', '--input-type=module', '--eval', code];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  return JSON.parse(stdout) as number[];
+}
+
+test('nobody else gets a port that this process has, although nothing listens on it yet', async () => {
+  const mine = await freePorts(COUNT);
+  const later = [...(await freePorts(COUNT)), ...(await portsOfAnotherProcess())];
+  expect(later).toHaveLength(2 * COUNT);
+  expect(later.filter((port) => mine.includes(port))).toEqual([]);
+});
+
+test('a port on which another program listens cannot be claimed', async () => {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
+  const isClaimed = await claim((server.address() as AddressInfo).port);
+  server.close();
+  expect(isClaimed).toBe(false);
+});
