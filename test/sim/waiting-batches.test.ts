@@ -1,6 +1,7 @@
-// Goal: batches that wait for a full shard stay within a bound, and reach only the topic that they were sent to.
+// Goal: batches that wait for a full shard stay within a bound and their time-out, and reach only the topic that they were sent to.
 // Method: whole brokers in virtual time, whose shards check no batch until the test lets them.
 import { afterEach, expect, test, vi } from 'vitest';
+import { PartitionService } from '../../src/broker/replicas/partition-service.ts';
 import { ProduceTurns } from '../../src/broker/shards/produce-turns.ts';
 import { batchOf, inWorld, pause, readAll } from '../support/sim-broker.ts';
 
@@ -65,4 +66,41 @@ test('forwarded batches with acks 0 do not pile up without a bound', () =>
     await send();
     await pause(simulation, 1000);
     expect(await readAll(cluster.broker(1), TP.topic, 0)).toHaveLength(1);
+  }));
+
+test.each([
+  { acks: -1, timeoutMs: 2000, waitMs: 2500, isWritten: false },
+  { acks: 1, timeoutMs: 2000, waitMs: 2500, isWritten: false },
+  { acks: -1, timeoutMs: 2000, waitMs: 1500, isWritten: true },
+  { acks: 1, timeoutMs: 0, waitMs: 200, isWritten: true },
+  { acks: 0, timeoutMs: 2000, waitMs: 2500, isWritten: true },
+] as const)('a batch is dropped only if its producer waits no more: %o', (one) =>
+  inWorld({ brokers: 3, settings: { threads: 2 } }, async ({ cluster, simulation }) => {
+    const { acks, timeoutMs, waitMs, isWritten } = one;
+    await cluster.broker(1).createTopic({ name: TP.topic, placed: [[1, 2, 3]] });
+    await pause(simulation, 1000);
+    const { release } = holdBatches();
+    const outcome = cluster
+      .broker(2)
+      .produce({ ...TP, acks, timeoutMs, records: batchOf('late') })
+      .catch((error: unknown) => error);
+    await pause(simulation, waitMs);
+    release();
+    await pause(simulation, 1000);
+    expect(await readAll(cluster.broker(1), TP.topic, 0)).toHaveLength(isWritten ? 1 : 0);
+    if (!isWritten) expect(await outcome).toMatchObject({ errorName: 'REQUEST_TIMED_OUT' });
+  }),
+);
+
+test('a batch that has waited has only the rest of its time for the commit', () =>
+  inWorld({ brokers: 1, settings: { threads: 2 } }, async ({ cluster, simulation }) => {
+    await cluster.broker(1).createTopic({ name: TP.topic, placed: [[1]] });
+    await pause(simulation, 1000);
+    const produce = vi.spyOn(PartitionService.prototype, 'produce');
+    const { release } = holdBatches();
+    const receipt = cluster.broker(1).produce({ ...TP, acks: -1, records: batchOf('late') });
+    await pause(simulation, 20_000);
+    release();
+    await receipt;
+    expect(produce.mock.lastCall![2].timeoutMs / 1000).toBeCloseTo(10, 0);
   }));

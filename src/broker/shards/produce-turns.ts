@@ -1,13 +1,31 @@
 /**
  * Lets a shard check batches for only a part of each turn. The main thread takes requests faster than a shard can decompress
  * them, and ticks and Raft messages that waited behind all of them would cause elections. So these overtake the batches that
- * wait here, as they would overtake those in a socket. The doors and unawaited-batches.ts bound how many wait.
+ * wait here, as they would overtake those in a socket. The doors and unawaited-batches.ts bound how many wait, and
+ * `afterWaiting` drops those that a door has given up.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Channel } from '../../platform/threads.ts';
+import type { ProduceRequest } from '../api.ts';
 
 /** Well below a tick. */
 const TURN_MS_MAX = 4;
+/** With acks 1 a client may name a time-out of 0, and still expects its batch to be written. */
+const PATIENCE_MS_MIN = 1000;
+
+/**
+ * The request with the time that is left, or undefined if it is too late. Its producer then sends the batch again, and a shard
+ * that checked every copy would fall further and further behind. With acks 0 nobody sends it again.
+ */
+export function afterWaiting(
+  request: ProduceRequest,
+  waitedMs: number,
+): ProduceRequest | undefined {
+  const { acks, timeoutMs } = request;
+  if (waitedMs === 0 || acks === 0) return request;
+  if (waitedMs >= Math.max(timeoutMs, PATIENCE_MS_MIN)) return undefined;
+  return { ...request, timeoutMs: Math.max(timeoutMs - waitedMs, 0) };
+}
 
 export class ProduceTurns {
   private readonly clock: Pick<Clock, 'monotonic'>;

@@ -41,7 +41,7 @@ import type {
   Tidings,
 } from './calls.ts';
 import { packReceipt } from './plain-produce.ts';
-import { ProduceTurns } from './produce-turns.ts';
+import { afterWaiting, ProduceTurns } from './produce-turns.ts';
 import { readerParts } from './reader-parts.ts';
 import { ShardMeter } from './relayed-meter.ts';
 import { questionNamed } from './shard-questions.ts';
@@ -151,7 +151,7 @@ class ShardNode {
       describeReplica: (tp) => own.describeReplica(tp),
     };
     return {
-      ...produceCalls(own, new ProduceTurns(clock, this.modules.channel), metadata),
+      ...produceCalls(own, metadata, this.modules),
       ...replicaCalls(own),
       ...shareCalls(led),
       ...readerParts({ clock, replicaOf: (read) => own.leaderOf(read) }, (reader) =>
@@ -185,17 +185,25 @@ function count(sums: [number, number], bytes: number, records: number): void {
 
 function produceCalls(
   own: ShardReplicas,
-  turns: ProduceTurns,
   metadata: MetadataPartition,
+  { clock, channel }: ShardNodeModules,
 ): Pick<CallsToNode, 'produce' | 'producePlain'> {
+  const turns = new ProduceTurns(clock, channel);
   const idOf = (topic: string) => metadata.image.topic(topic)?.topicId;
   const produce: CallsToNode['produce'] = (request, receivedMs) => {
     const topicId = idOf(request.topic);
+    const sinceMs = clock.monotonic();
     return turns.run(() => {
       // Changes of the metadata overtake a batch that waits.
-      if (idOf(request.topic) === topicId) return own.produce(request, receivedMs);
-      const sentence = `Topic "${request.topic}" was deleted while the batch waited.`;
-      return Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER', sentence));
+      if (idOf(request.topic) !== topicId) {
+        const sentence = `Topic "${request.topic}" was deleted while the batch waited.`;
+        return Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER', sentence));
+      }
+      const rest = afterWaiting(request, Math.floor(clock.monotonic() - sinceMs));
+      if (rest !== undefined) return own.produce(rest, receivedMs);
+      const sentence =
+        'The time-out passed while the batch waited for a busy thread of the leader.';
+      return Promise.reject(new BrokerError('REQUEST_TIMED_OUT', sentence));
     });
   };
   return {
