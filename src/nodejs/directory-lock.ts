@@ -25,11 +25,16 @@ const OPEN_FOR_NOBODY_ELSE = 0x1000_0000;
 /** Called when another process may have the lock now. Nothing that it protects may be written any more. */
 export type LockLost = (reason: string) => void;
 
+export interface DirectoryLock extends DiskLock {
+  /** Call this right before each write. Throws if the lock is lost. A lock that cannot be lost does not have it. */
+  readonly confirm?: () => void;
+}
+
 export function lockDirectory(
   path: string,
   platform = process.platform,
   lost?: LockLost,
-): Promise<DiskLock> {
+): Promise<DirectoryLock> {
   if (platform === 'win32') return lockByOpenFile(path);
   return lockByAnnouncement(path, processesOf(platform), { lost });
 }
@@ -38,7 +43,7 @@ export async function lockByAnnouncement(
   path: string,
   processes: Processes,
   { lost, ...times }: { readonly lost?: LockLost | undefined } & SignTimes = {},
-): Promise<DiskLock> {
+): Promise<DirectoryLock> {
   const start = (await processes.startOf(process.pid)) ?? UNKNOWN;
   // An older version treats an unknown process as the holder, and would not understand another start.
   const [named, written] = processes.isStartInName ? [start, ''] : [UNKNOWN, start];
@@ -48,9 +53,11 @@ export async function lockByAnnouncement(
     await asDiskFault(path, writeFile(`${path}/${own}`, written, { flag: 'wx' }));
   };
   let isHeld = false;
+  let isLost = false;
   const whenGone = async (wasStopped: boolean): Promise<void> => {
     if (!isHeld || (!wasStopped && (await canStay(path, own, announce)))) return;
     sign.end();
+    isLost = true;
     lost?.(`another process has taken the lock ${path}`);
   };
   await announce();
@@ -66,6 +73,10 @@ export async function lockByAnnouncement(
     throw error;
   }
   return {
+    confirm: () => {
+      sign.catchUp();
+      if (isLost) throw new DiskFault('locked', path, 'another process has taken the lock');
+    },
     release: () => {
       isHeld = false;
       sign.end();

@@ -16,12 +16,17 @@ const DIRECTORY_MODE = 0o750;
 /** The real disk. File data goes through plain descriptors, the hot path; directories through fs/promises. */
 export class NodeDisk implements Disk {
   private readonly platform: NodeJS.Platform;
+  private confirmLock: (() => void) | undefined;
+  private readonly beforeChange = (): void => this.confirmLock?.();
 
-  constructor(platform = process.platform) {
+  /** `confirmLock` runs right before each change. It is for a thread whose lock another thread holds. */
+  constructor(platform = process.platform, confirmLock?: () => void) {
     this.platform = platform;
+    this.confirmLock = confirmLock;
   }
 
   async makeDirectory(path: string): Promise<void> {
+    this.beforeChange();
     await asDiskFault(path, makeDirectories(path));
   }
 
@@ -43,24 +48,28 @@ export class NodeDisk implements Disk {
     const flags = mode === 'read' ? O_RDONLY : O_RDWR | O_CREAT | (isSyncedBySystem ? O_DSYNC : 0);
     const syncs = isSyncedBySystem ? 'by-system' : isThrough ? 'after-write' : 'when-told';
     return new Promise((resolve, reject) => {
+      if (mode !== 'read') this.beforeChange();
       open(path, flags, FILE_MODE, (error, descriptor) => {
         if (error) reject(diskFaultOf(error, path));
-        else resolve(new NodeFile(descriptor, path, syncs));
+        else resolve(new NodeFile(descriptor, path, syncs, this.beforeChange));
       });
     });
   }
 
   async rename(from: string, to: string): Promise<void> {
+    this.beforeChange();
     await asDiskFault(from, rename(from, to));
     if (this.platform === 'win32') await syncRenamed(to);
   }
 
-  remove(path: string): Promise<void> {
-    return asDiskFault(path, unlink(path));
+  async remove(path: string): Promise<void> {
+    this.beforeChange();
+    await asDiskFault(path, unlink(path));
   }
 
-  removeDirectory(path: string): Promise<void> {
-    return asDiskFault(path, rmdir(path));
+  async removeDirectory(path: string): Promise<void> {
+    this.beforeChange();
+    await asDiskFault(path, rmdir(path));
   }
 
   /** Windows syncs nothing that is not open for writing, and no directory can be: there a file is synced with its name. */
@@ -81,8 +90,11 @@ export class NodeDisk implements Disk {
     return freeBytes(path);
   }
 
-  lock(path: string, lost?: LockLost): Promise<DiskLock> {
-    return lockDirectory(path, this.platform, lost);
+  /** With `lost`, this disk begins no change once the lock is lost. */
+  async lock(path: string, lost?: LockLost): Promise<DiskLock> {
+    const lock = await lockDirectory(path, this.platform, lost);
+    if (lost !== undefined) this.confirmLock = lock.confirm;
+    return lock;
   }
 }
 

@@ -20,8 +20,16 @@ export class NodeFile implements DiskFile {
   private readonly descriptor: number;
   private readonly path: string;
   private readonly syncs: FileSyncs;
+  private readonly beforeChange: (() => void) | undefined;
 
-  constructor(descriptor: number, path: string, syncs: FileSyncs = 'when-told') {
+  /** `beforeChange` may throw to prevent the change. */
+  constructor(
+    descriptor: number,
+    path: string,
+    syncs: FileSyncs = 'when-told',
+    beforeChange?: () => void,
+  ) {
+    this.beforeChange = beforeChange;
     this.descriptor = descriptor;
     this.path = path;
     this.syncs = syncs;
@@ -52,7 +60,10 @@ export class NodeFile implements DiskFile {
   }
 
   truncate(size: number): Promise<void> {
-    return this.use(() => this.call<void>((done) => ftruncate(this.descriptor, size, done)));
+    return this.use(() => {
+      this.beforeChange?.();
+      return this.call<void>((done) => ftruncate(this.descriptor, size, done));
+    });
   }
 
   close(): Promise<void> {
@@ -86,6 +97,7 @@ export class NodeFile implements DiskFile {
     let at = position;
     while (rest.length > 0) {
       const some = rest.length > WRITE_CHUNKS_MAX ? rest.slice(0, WRITE_CHUNKS_MAX) : rest;
+      this.beforeChange?.();
       const taken = await this.call<number>((done) => writev(this.descriptor, some, at, done));
       if (taken === 0) throw new DiskFault('io', this.path, 'a write took no bytes');
       at += taken;

@@ -26,7 +26,7 @@ export function givePulse(): { readonly pulse: Pulse; readonly end: () => void }
   return { pulse, end: () => clearInterval(timer) };
 }
 
-/** In another thread. Returns what each of its timers has to call first. */
+/** In another thread. Returns what each of its timers and each change of the disk has to call first. */
 export function followPulse(pulse: Pulse): () => void {
   const wait = (): void => {
     for (;;) {

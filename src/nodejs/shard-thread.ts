@@ -47,5 +47,5 @@ runShardNode({
   channel: channelOf(parentPort!),
   clock: new BrokerClock(),
   random: new NodeRandom(),
-  disk: new NodeDisk(),
+  disk: new NodeDisk(process.platform, waitForMain),
 });

@@ -56,6 +56,11 @@ export class SignOfLife {
     clearInterval(this.timer);
   }
 
+  /** After a pause, other timers and callbacks may run before the next sign is due. This gives it now. */
+  catchUp(): void {
+    if (!this.hasEnded && this.wasStopped(performance.now())) this.beat();
+  }
+
   /** Gives false when the file is gone. */
   async give(): Promise<boolean> {
     try {
@@ -99,9 +104,13 @@ export class SignOfLife {
     return left;
   }
 
+  private wasStopped(nowMs: number): boolean {
+    return nowMs - this.lastMs > (ROUNDS - 1) * this.beatMs;
+  }
+
   private beat(): void {
     const nowMs = performance.now();
-    const wasStopped = nowMs - this.lastMs > (ROUNDS - 1) * this.beatMs;
+    const wasStopped = this.wasStopped(nowMs);
     this.lastMs = nowMs;
     if (wasStopped && !existsSync(this.path)) {
       void this.whenGone(true);
