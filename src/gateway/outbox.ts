@@ -29,7 +29,10 @@ const PROGRESS_BYTES_MIN = 64 * 1024;
  */
 const PUSH_PATIENCE = 4;
 
-type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'>;
+type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'> & {
+  /** So many frames wait that more would congest it, however few bytes they have. */
+  readonly isBackedUp?: boolean;
+};
 
 export class Outbox {
   private readonly connection: OutgoingConnection;
@@ -67,7 +70,8 @@ export class Outbox {
 
   /** Whether there is room for pushed records, in addition to so many bytes that will come soon. */
   hasRoomBeside(bytes: number): boolean {
-    return !this.congested && this.unsentBytes + bytes < this.limits.pushBytesMax;
+    if (this.congested || this.connection.isBackedUp === true) return false;
+    return this.unsentBytes + bytes < this.limits.pushBytesMax;
   }
 
   /** Something waits for room: from now on a client that makes none is stalled. */

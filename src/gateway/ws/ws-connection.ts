@@ -21,6 +21,12 @@ const KIB = 1024;
 const HIGH_MARK_BYTES = 8 * 1024 * KIB;
 const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 /**
+ * The same marks for the number of frames that wait. A small frame and its header are cut from blocks of 8 KiB that all
+ * connections share, and a receipt of 20 bytes keeps its whole block alive.
+ */
+const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / (8 * KIB);
+const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
+/**
  * Below this a batch is copied into its frame. One of 16 KiB, which many subscribers get, took about a quarter less CPU as
  * a fragment of its own, in a trial on a noisy machine.
  */
@@ -50,6 +56,8 @@ export class WsConnection implements Connection {
   writes = 0;
   /** `receivedBytes` when the last whole message was there. What came since then is a part of the next. */
   wholeBytes = 0;
+  private sends = 0;
+  private sendsOfEarlierTurns = 0;
   private receivedBefore = 0;
   private isCorked = false;
   private isCongested = false;
@@ -76,6 +84,15 @@ export class WsConnection implements Connection {
 
   get bufferedBytes(): number {
     return this.socket.bufferedAmount;
+  }
+
+  get isBackedUp(): boolean {
+    return this.waitingFrames > LOW_MARK_FRAMES;
+  }
+
+  /** Without those of this turn: they share their blocks, and the client has had no chance to read them. */
+  private get waitingFrames(): number {
+    return this.sendsOfEarlierTurns - this.writes;
   }
 
   /** Parts of messages included, and what `takenBytes` and `givenBytes` count, too. */
@@ -132,7 +149,10 @@ export class WsConnection implements Connection {
     for (const [at, fragment] of fragments.entries()) {
       this.socket.send(fragment, { binary: true, fin: at === last }, this.written);
     }
-    if (this.bufferedBytes > HIGH_MARK_BYTES) this.isCongested = true;
+    this.sends += fragments.length;
+    if (this.bufferedBytes > HIGH_MARK_BYTES || this.waitingFrames > HIGH_MARK_FRAMES) {
+      this.isCongested = true;
+    }
     return !this.isCongested;
   }
 
@@ -169,7 +189,8 @@ export class WsConnection implements Connection {
   private afterWrite(): void {
     this.writes += 1;
     if (!this.isClosing) this.handlers?.written?.();
-    if (!this.isCongested || this.isClosing || this.bufferedBytes > LOW_MARK_BYTES) return;
+    if (!this.isCongested || this.isClosing) return;
+    if (this.bufferedBytes > LOW_MARK_BYTES || this.isBackedUp) return;
     this.isCongested = false;
     this.handlers?.drained?.();
   }
@@ -184,6 +205,7 @@ export class WsConnection implements Connection {
   private uncork(): void {
     if (!this.isCorked) return;
     this.isCorked = false;
+    this.sendsOfEarlierTurns = this.sends;
     this.stream.uncork();
   }
 }

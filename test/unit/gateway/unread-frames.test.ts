@@ -1,0 +1,89 @@
+// Goal: a client that reads nothing cannot keep much more memory alive than its limit says, however small its answers are.
+// Method: a real WebSocket on a stream that writes only when the test lets it. Others use Node's pool between two answers.
+import type { IncomingMessage } from 'node:http';
+import { Duplex } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, test, vi } from 'vitest';
+import { WebSocketServer, type WebSocket } from 'ws';
+import { Outbox } from '../../../src/gateway/outbox.ts';
+import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
+import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
+import { encodeResponse } from '../../../src/protocol/client-frame.ts';
+import { ManualClock } from './recording-connection.ts';
+
+const MIB = 1024 * 1024;
+const HEADERS = {
+  upgrade: 'websocket',
+  'sec-websocket-version': '13',
+  'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==',
+};
+
+class Line extends Duplex {
+  /** The memory that unwritten chunks refer to. */
+  readonly blocks = new Set<ArrayBufferLike>();
+  private isOpen = false;
+  private goOn: (() => void) | undefined;
+
+  override write(chunk: unknown, ...rest: unknown[]): boolean {
+    if (chunk instanceof Uint8Array) this.blocks.add(chunk.buffer);
+    return super.write(chunk, ...(rest as []));
+  }
+
+  override _read(): void {}
+
+  override _write(_chunk: unknown, _encoding: unknown, done: () => void): void {
+    if (this.isOpen) done();
+    else this.goOn = done;
+  }
+
+  open(): void {
+    this.isOpen = true;
+    this.goOn?.();
+  }
+}
+
+async function connect() {
+  const line = new Line();
+  const request = { method: 'GET', headers: HEADERS } as unknown as IncomingMessage;
+  const socket = await new Promise<WebSocket>((resolve) =>
+    new WebSocketServer({ noServer: true }).handleUpgrade(request, line, Buffer.alloc(0), resolve),
+  );
+  const connection = new WsConnection(socket, line, { host: '', port: 0 });
+  const owner = { giveUp: () => expect.unreachable(), tookToSend: () => {} };
+  const outbox = new Outbox(connection, new ManualClock(), SESSION_LIMITS, owner);
+  connection.handle({ frame: () => {}, closed: () => {}, drained: () => outbox.drained() });
+  const answer = (): void => void outbox.send(encodeResponse(1, { produce: { baseOffset: 7 } }));
+  const answerWhile = async (mayGoOn: () => boolean): Promise<void> => {
+    for (let sent = 0; sent < 5000 && mayGoOn(); sent += 1) {
+      answer();
+      for (let other = 0; other < 3; other += 1) Buffer.allocUnsafe(3000);
+      await nextTurn();
+    }
+  };
+  return { line, outbox, answer, answerWhile };
+}
+
+test('small answers congest a connection before they keep much memory alive', async () => {
+  const { line, outbox, answerWhile } = await connect();
+  await answerWhile(() => !outbox.isCongested);
+  const keptBytes = [...line.blocks].reduce((sum, block) => sum + block.byteLength, 0);
+  expect(keptBytes / MIB).toBeLessThan(17);
+  line.open();
+  await vi.waitFor(() => expect(outbox.hasRoomBeside(0)).toBe(true), 30_000);
+});
+
+test('subscriptions stop before that, so their reader keeps the longer patience', async () => {
+  const { outbox, answerWhile } = await connect();
+  await answerWhile(() => outbox.hasRoomBeside(0));
+  expect([outbox.hasRoomBeside(0), outbox.isCongested]).toEqual([false, false]);
+});
+
+test('many answers in one turn do not hold up a client that reads', async () => {
+  const { line, outbox, answer } = await connect();
+  line.open();
+  for (let turn = 0; turn < 2; turn += 1) {
+    for (let sent = 0; sent < 3000; sent += 1) answer();
+    expect(outbox.hasRoomBeside(0)).toBe(true);
+    await nextTurn();
+  }
+});
