@@ -164,21 +164,22 @@ export class Delivery {
     for (const one of acknowledgements) {
       const { firstOffset, lastOffset, types } = one;
       const { nextOffset } = this;
-      if (lastOffset >= nextOffset) throw notHeld(Math.max(firstOffset, nextOffset), undefined);
+      if (lastOffset >= nextOffset)
+        throw notHeld(Math.max(firstOffset, nextOffset), whyNotHeld(undefined));
       for (const offset of this.offsetsIn(one)) {
         const type = types[types.length === 1 ? 0 : offset - firstOffset]!;
         const entry = this.entries.get(offset);
-        if (entry?.lease?.holder.memberId === memberId) steps.push([offset, entry, type, one]);
-        else if (entry !== undefined || type !== 'gap') throw notHeld(offset, entry);
+        if (entry?.lease?.holder.memberId !== memberId) {
+          if (entry !== undefined || type !== 'gap') throw notHeld(offset, whyNotHeld(entry));
+        } else if (!isFromLaterFetch(entry.lease, one)) steps.push([offset, entry, type, one]);
+        else if (!one.isUnstarted) throw notHeld(offset, 'that attempt has ended');
       }
     }
-    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted, upToFetch }] of steps) {
+    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted }] of steps) {
       if (type === 'renew') this.wakeAt(entry, nowMs + entry.lease!.lockMs);
       else if (type === 'gap') this.finish(offset);
-      else if (type === 'release' && isUnstarted) {
-        if ((entry.lease!.fetchNumber ?? 0) <= (upToFetch ?? Infinity))
-          this.unacquire(offset, entry);
-      } else if (type === 'accept') {
+      else if (type === 'release' && isUnstarted) this.unacquire(offset, entry);
+      else if (type === 'accept') {
         this.finish(offset);
         this.ended('accepted');
       } else {
@@ -304,12 +305,16 @@ export class Delivery {
   }
 }
 
-function notHeld(offset: number, entry: Entry | undefined): BrokerError {
-  const why = entry?.lease
-    ? 'another member holds it'
-    : entry
-      ? 'its lock has ended'
-      : 'it is finished, or was never acquired';
+function isFromLaterFetch({ fetchNumber = 0 }: Lease, { upToFetch }: Acknowledgement): boolean {
+  return upToFetch !== undefined && fetchNumber > upToFetch;
+}
+
+function whyNotHeld(entry: Entry | undefined): string {
+  if (entry === undefined) return 'it is finished, or was never acquired';
+  return entry.lease ? 'another member holds it' : 'its lock has ended';
+}
+
+function notHeld(offset: number, why: string): BrokerError {
   return new BrokerError(
     'INVALID_RECORD_STATE',
     `The member does not hold the record at offset ${offset}: ${why}.`,

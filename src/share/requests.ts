@@ -245,7 +245,10 @@ export interface Acknowledgement extends OffsetRange {
   readonly afterMs?: number | undefined;
   /** With `release`: no handler has seen the records, so that was no attempt. Older brokers count it. */
   readonly isUnstarted?: boolean | undefined;
-  /** With `isUnstarted`: records from a later fetch stay with the member. A request may be late, and they may be at work by then. */
+  /**
+   * Records from a later fetch stay with the member: a request may be late or repeated, and they may be at work by then. With
+   * `isUnstarted` they are left out, and otherwise the request is refused. Older brokers heed it only with `isUnstarted`.
+   */
   readonly upToFetch?: number | undefined;
   /** With `release` or `reject`: for operators, and for the dead letter. */
   readonly reason?: string | undefined;

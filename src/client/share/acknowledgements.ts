@@ -21,13 +21,14 @@ export interface Verdict {
   readonly afterMs?: number | undefined;
   readonly reason?: string | undefined;
   readonly isUnstarted?: boolean;
-  readonly upToFetch?: number;
 }
 
 export interface Entry {
   readonly partition: SharedPartition;
   readonly offset: number;
   readonly verdict: Verdict;
+  /** The last fetch that brought the record, if the verdict must not reach a later attempt. */
+  readonly upToFetch: number | undefined;
   /** When the lock ends, by the monotonic clock. */
   readonly untilMs: number;
   readonly done: (isStored: boolean) => void;
@@ -188,11 +189,17 @@ export function keyOf({ topic, topicId, partition }: SharedPartition): string {
 
 /** Neighbours with the same verdict are one range. */
 function rangesOf(entries: readonly Entry[]): Acknowledgement[] {
-  const ranges: { firstOffset: number; lastOffset: number; verdict: Verdict }[] = [];
-  for (const { offset, verdict } of entries) {
+  const ranges: {
+    firstOffset: number;
+    lastOffset: number;
+    verdict: Verdict;
+    upToFetch: number | undefined;
+  }[] = [];
+  for (const { offset, verdict, upToFetch } of entries) {
     const last = ranges.at(-1);
-    if (last?.verdict === verdict && last.lastOffset === offset - 1) last.lastOffset = offset;
-    else ranges.push({ firstOffset: offset, lastOffset: offset, verdict });
+    const isAlike = last?.verdict === verdict && last.upToFetch === upToFetch;
+    if (isAlike && last.lastOffset === offset - 1) last.lastOffset = offset;
+    else ranges.push({ firstOffset: offset, lastOffset: offset, verdict, upToFetch });
   }
   return ranges.map(({ verdict: { type, ...details }, ...range }) => {
     return { ...range, types: [type], ...details };

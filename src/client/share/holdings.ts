@@ -1,11 +1,11 @@
 /** The records that a worker has acquired over one connection. Their locks end with it, so they are acknowledged over it too. */
 import { BrokerError, ERRORS } from '../../model/errors.ts';
-import type { FetchedPartition, FetchResponse, SharedPartition } from '../../share/requests.ts';
+import type { FetchedPartition, FetchResponse } from '../../share/requests.ts';
 import { typeOf } from '../consumer/error-type.ts';
 import { reasonOf } from '../consumer/failed-handler.ts';
 import { KafkaJSError } from '../errors.ts';
 import type { FlotillaConnection } from '../open-connection.ts';
-import { Acknowledgements, keyOf, type Verdict } from './acknowledgements.ts';
+import { Acknowledgements, type Entry, keyOf, type Verdict } from './acknowledgements.ts';
 import { acquiredIn } from './acquired.ts';
 import { askShare } from './ask.ts';
 import type { MemberContext } from './context.ts';
@@ -28,6 +28,12 @@ export interface Fetched {
   readonly refusal: BrokerError | undefined;
 }
 
+interface Held {
+  readonly delivery: Delivery;
+  /** The last fetch that brought the record. */
+  fetchNumber: number;
+}
+
 export class Holdings {
   readonly connection: FlotillaConnection;
   /** The answer to the last fetch is still on its way, or came after the stop. The caller of `fetch` keeps this. */
@@ -41,9 +47,7 @@ export class Holdings {
    */
   private readonly returns: Acknowledgements;
   /** Those without a verdict, by partition and offset. */
-  private readonly held = new Map<string, Delivery>();
-  /** What unstarted records go back with. It names the last fetch that was answered. */
-  private unstarted: Verdict | undefined;
+  private readonly held = new Map<string, Held>();
   private isClosed = false;
 
   /** `changed`: an acknowledgement has its outcome, or the connection has ended. */
@@ -84,8 +88,8 @@ export class Holdings {
     );
     const untilMs = platform.clock.monotonic() + lockMs;
     const deliveries: Delivery[] = [];
-    for (const fetched of partitions) await this.receive(fetched, untilMs, deliveries);
-    this.unstarted = { type: 'release', isUnstarted: true, upToFetch: fetchNumber };
+    for (const fetched of partitions)
+      await this.receive(fetched, { untilMs, fetchNumber }, deliveries);
     const problems = partitions.flatMap(({ error }) => error ?? []);
     const problem = problems.find(({ name }) => !ERRORS[name].retriable) ?? problems[0];
     // The broker may allow less than was asked for.
@@ -137,7 +141,7 @@ export class Holdings {
 
   private async receive(
     fetched: FetchedPartition,
-    untilMs: number,
+    { untilMs, fetchNumber }: { readonly untilMs: number; readonly fetchNumber: number },
     deliveries: Delivery[],
   ): Promise<void> {
     const { context } = this;
@@ -147,15 +151,22 @@ export class Holdings {
     if (this.isClosed) return;
     for (const { offset, attempt, message, error } of records) {
       const key = `${keyOf(place)}/${offset}`;
-      // A new leader has forgotten the lock. The handler that is at work may use the new one.
-      if (this.held.has(key)) continue;
+      const held = this.held.get(key);
+      if (held !== undefined) {
+        // A new leader has forgotten the lock. The handler that is at work may use the new one.
+        held.fetchNumber = fetchNumber;
+        continue;
+      }
       const acknowledge = (verdict: Verdict): Promise<boolean> => {
+        // A job that is done is done, whichever attempt the leader counts by now.
+        const isFailure = verdict.type === 'release' || verdict.type === 'reject';
+        const upToFetch = isFailure ? (this.held.get(key)?.fetchNumber ?? fetchNumber) : undefined;
         this.held.delete(key);
-        return this.acknowledge(place, offset, verdict, untilMs);
+        return this.acknowledge({ partition: place, offset, verdict, upToFetch, untilMs });
       };
       if (message !== undefined) {
         const delivery = new Delivery(context, { topic, partition, attempt, message, acknowledge });
-        this.held.set(key, delivery);
+        this.held.set(key, { delivery, fetchNumber });
         deliveries.push(delivery);
       } else if (error === undefined) void acknowledge(GAP);
       else {
@@ -166,19 +177,20 @@ export class Holdings {
     }
   }
 
-  private acknowledge(
-    partition: SharedPartition,
-    offset: number,
-    verdict: Verdict,
-    untilMs: number,
-  ): Promise<boolean> {
+  private acknowledge({
+    partition,
+    offset,
+    verdict,
+    upToFetch,
+    untilMs,
+  }: Omit<Entry, 'done'>): Promise<boolean> {
     return new Promise((resolve) => {
       const done = (isStored: boolean): void => {
         resolve(isStored);
         this.changed();
       };
-      const entry = { partition, offset, verdict, untilMs, done };
-      if (verdict.isUnstarted) this.returns.add({ ...entry, verdict: this.unstarted ?? verdict });
+      const entry = { partition, offset, verdict, upToFetch, untilMs, done };
+      if (verdict.isUnstarted) this.returns.add(entry);
       else this.acknowledgements.add(entry);
     });
   }
@@ -186,7 +198,7 @@ export class Holdings {
   private close(why: Error): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    for (const delivery of this.held.values()) delivery.abort(why);
+    for (const { delivery } of this.held.values()) delivery.abort(why);
     this.held.clear();
     this.acknowledgements.close();
     this.returns.close();

@@ -114,6 +114,19 @@ it('starts no second handler for a record that a new leader delivers again', asy
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
+it('releases such a record under the fetch that brought it last', async () => {
+  acquire(0, 0);
+  acquire(0, 0, batchOf(1), 2);
+  const named: (number | undefined)[] = [];
+  refuse = (ranges) => void named.push(ranges[0]!.upToFetch);
+  await running(async (job) => {
+    await new Promise<void>((done) => world.sim.after(1000, done));
+    await job.retry();
+  });
+  await world.until(() => stored.length === 1);
+  expect(named).toEqual([2]);
+});
+
 it('reports a refused fetch, and goes on when it is allowed again', async () => {
   fetches.push(new BrokerError('TOPIC_AUTHORIZATION_FAILED'));
   acquire(0, 0);
