@@ -1,5 +1,5 @@
 // Goal: the client and the brokers work at the same time, and a trickle of records still shares batches.
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BatchQueue } from '../../../../src/client/producer/batch-queue.ts';
 import { Delivery } from '../../../../src/client/producer/delivery.ts';
 import { SpareBuffers } from '../../../../src/client/producer/spare-buffers.ts';
@@ -8,11 +8,11 @@ const KIB = 1024;
 const SHAPE = { acks: -1, timeoutMs: 1000, compression: 0, isIdempotent: true } as const;
 const OWNER = { ended: () => undefined };
 
-function makeQueue(inFlight = 0): { queue: BatchQueue; add: (count: number) => void } {
+function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number) => void } {
   const clock = { now: () => 0, monotonic: () => 0, setTimer: () => ({ cancel: () => undefined }) };
   const queue = new BatchQueue(0, {
     ...{ clock, lingerMs: 0, batchBytes: 256 * KIB },
-    inFlight: () => inFlight,
+    inFlight,
     spares: new SpareBuffers(),
   });
   const record = { key: null, value: new Uint8Array(KIB), timestampMs: 1 };
@@ -29,7 +29,7 @@ function makeQueue(inFlight = 0): { queue: BatchQueue; add: (count: number) => v
 }
 
 test('a batch waits for the answer to the one before, unless it is worth a request', () => {
-  const { queue, add } = makeQueue(1);
+  const { queue, add } = makeQueue(() => 1);
   add(8);
   expect(queue.waitMs(true)).toBe(0);
   expect(queue.waitMs(false)).toBeUndefined();
@@ -39,7 +39,7 @@ test('a batch waits for the answer to the one before, unless it is worth a reque
 
 test('only the first batches are small', () => {
   const sizes = (inFlight: number): number[] => {
-    const { queue, add } = makeQueue(inFlight);
+    const { queue, add } = makeQueue(() => inFlight);
     add(1000);
     return queue.takeAll().map((batch) => Math.round(batch.sizeBytes / (64 * KIB)));
   };
@@ -64,6 +64,37 @@ test.each([
   const fresh = makeQueue();
   fresh.add(40);
   expect(next).toEqual(fresh.queue.shift()!.finish());
+});
+
+test('a batch that fills record by record begins with room for as much as the one before', () => {
+  const take = vi.spyOn(SpareBuffers.prototype, 'take');
+  onTestFinished(() => take.mockRestore());
+  const buffersFor = ({ queue, add }: ReturnType<typeof makeQueue>, count: number): number => {
+    take.mockClear();
+    for (let added = 0; added < count; added += 1) add(1);
+    queue.shift();
+    return take.mock.calls.length;
+  };
+  const lane = makeQueue(() => 3);
+  expect(buffersFor(lane, 100)).toBeGreaterThan(1);
+  expect(buffersFor(lane, 90)).toBe(1);
+  // After a small batch the guess is small again.
+  buffersFor(lane, 2);
+  buffersFor(lane, 1);
+  expect(take.mock.calls[0]![0]).toBeLessThan(4 * KIB);
+});
+
+test('a first batch that was cut short does not lower that guess', () => {
+  let inFlight = 3;
+  const { queue, add } = makeQueue(() => inFlight);
+  add(200);
+  queue.shift();
+  inFlight = 0;
+  add(60);
+  queue.shift();
+  inFlight = 3;
+  add(1);
+  expect(queue.shift()!.finish().buffer.byteLength).toBe(256 * KIB);
 });
 
 test('a small batch takes no large buffer, and no buffer serves two', () => {
