@@ -4,11 +4,13 @@
  * 60 MB of them. A look through the new objects costs a small part of that, and this asks for one in time.
  */
 import { getHeapStatistics } from 'node:v8';
-import { garbageCollector } from './garbage-collector.ts';
+import { garbageCollector, watchMarking } from './garbage-collector.ts';
 
 export interface YoungBatchesModules {
   /** Batches and frames in memory, in use or not. */
   readonly heldBytes: () => number;
+  /** V8 has begun to collect the whole heap, in small steps. */
+  readonly isMarking: () => boolean;
   readonly collectYoung: () => void;
 }
 
@@ -36,7 +38,9 @@ export class YoungBatches {
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    if (heldBytes - this.least >= COLLECT_BYTES) {
+    // Node 24 would do the rest of the marking in one pause. It would also miss the shapes of short-lived objects, such as
+    // cursors, and throw away all compiled code that uses them.
+    if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();
       this.least = heldBytes;
     }
@@ -52,6 +56,7 @@ export class YoungBatches {
 export function freeBatchesYoung(): void {
   const batches = new YoungBatches({
     heldBytes: () => getHeapStatistics().external_memory,
+    isMarking: watchMarking(),
     collectYoung: () => garbageCollector()({ type: 'minor' }),
   });
   const look = (): void => void setTimeout(look, batches.look()).unref();

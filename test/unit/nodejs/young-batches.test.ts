@@ -8,11 +8,15 @@ import { YoungBatches } from '../../../src/nodejs/young-batches.ts';
 const MIB = 1024 * 1024;
 const MODULE = new URL('../../../src/nodejs/young-batches.ts', import.meta.url).href;
 
-function look(heldMib: readonly number[]): { collected: number[]; waitsMs: number[] } {
+function look(
+  heldMib: readonly number[],
+  markingAt: readonly number[] = [],
+): { collected: number[]; waitsMs: number[] } {
   const collected: number[] = [];
   const waitsMs: number[] = [];
   const batches = new YoungBatches({
     heldBytes: () => heldMib[waitsMs.length]! * MIB,
+    isMarking: () => markingAt.includes(waitsMs.length),
     collectYoung: () => collected.push(waitsMs.length),
   });
   while (waitsMs.length < heldMib.length) waitsMs.push(batches.look());
@@ -25,6 +29,10 @@ test('collects when enough has come since the least was held', () => {
 
 test('does not collect again and again what is in use', () => {
   expect(look([100, 100, 105, 100, 110]).collected).toEqual([0]);
+});
+
+test('waits while V8 marks the whole heap', () => {
+  expect(look([1, 17, 25, 33], [1, 2]).collected).toEqual([3]);
 });
 
 test('looks often under load, and seldom after it', () => {
@@ -57,4 +65,34 @@ test('600 batches of 1 MiB cause a young collection for about every 16, and hard
   const [young, full] = stdout.split(' ').map(Number);
   expect(young).toBeGreaterThanOrEqual(30);
   expect(full).toBeLessThanOrEqual(3);
+});
+
+/** Batches that stay make V8 mark the heap. It has so many objects that this takes more than a turn. */
+test('knows when V8 begins and ends to mark the whole heap', async () => {
+  const program = `
+    import { setImmediate as turn } from 'node:timers/promises';
+    import { garbageCollector, watchMarking } from '${new URL('garbage-collector.ts', MODULE).href}';
+    globalThis.kept = Array.from({ length: 1_000_000 }, (_, n) => ({ n }));
+    garbageCollector()();
+    const isMarking = watchMarking();
+    const said = [isMarking()];
+    for (let n = 0; n < 4000 && !isMarking(); n += 1) {
+      kept[n % 200] = Buffer.allocUnsafeSlow(${MIB});
+      await turn();
+    }
+    said.push(isMarking());
+    kept.length = 0;
+    garbageCollector()();
+    await turn();
+    console.log(JSON.stringify([...said, isMarking()]));`;
+  const args = [
+    '--single-threaded-gc',
+    '--import',
+    'tsx',
+    '--input-type=module',
+    '--eval',
+    program,
+  ];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  expect(JSON.parse(stdout)).toEqual([false, true, false]);
 });
