@@ -52,7 +52,8 @@ export class LogView {
 
   /** Both are boundaries of the log, or lie inside a gap. */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
-    this.recent.noteRead();
+    // A follower that keeps up gets its entries before the files have them, and needs no cache.
+    if (isBefore(from, this.files.end)) this.recent.noteRead();
     const { start } = this.recent;
     if (isAtOrBefore(start, from)) return this.recent.between(from, upTo);
     const recent = isBefore(start, upTo) ? this.recent.between(start, upTo) : [];

@@ -57,7 +57,7 @@ export class RecentEntries {
     this.unreadBytes = 0;
   }
 
-  /** Whether somebody is likely to come for the newest `cacheBytes`. On a follower nobody does. */
+  /** Whether somebody is likely to come for the newest `cacheBytes`. On a follower nobody does, nor on a leader without consumers. */
   hasReader(cacheBytes: number): boolean {
     return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);
   }

@@ -162,7 +162,24 @@ describe('the newest entries', () => {
     expect(cacheBudget.bytes).toBe(0);
   });
 
-  for (const [reader, read] of Object.entries({ follower: lastEntry, consumer: lastBatch })) {
+  it('leave the memory at once while followers get them before the files do', async () => {
+    const cacheBudget = new CacheBudget(1_000_000);
+    const { log, recorder, maker } = await open(new SimDisk(), {
+      tailCacheBytes: 2000,
+      cacheBudget,
+    });
+    for (let count = 0; count < 8; count += 1) {
+      log.append(maker.batches(1, { valueBytes: 500 }));
+      expect(lastEntry(log)).toHaveLength(1);
+      await recorder.synced();
+    }
+    expect(cacheBudget.bytes).toBe(0);
+  });
+
+  for (const [reader, read] of Object.entries({
+    'slow follower': lastEntry,
+    consumer: lastBatch,
+  })) {
     it(`leave the memory at once while nobody reads, and stay when a ${reader} comes`, async () => {
       const opened = await open(new SimDisk(), { tailCacheBytes: 2000 });
       const onlyTheFirst = [true, ...Array.from({ length: 7 }, () => false)];
