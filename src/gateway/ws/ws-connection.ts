@@ -58,6 +58,7 @@ export class WsConnection implements Connection {
   wholeBytes = 0;
   private sends = 0;
   private sendsOfEarlierTurns = 0;
+  private sendsWhileBackedUp = 0;
   private receivedBefore = 0;
   private isCorked = false;
   private isCongested = false;
@@ -88,6 +89,14 @@ export class WsConnection implements Connection {
 
   get isBackedUp(): boolean {
     return this.waitingFrames > LOW_MARK_FRAMES;
+  }
+
+  /** Thousands of subscriptions may push in one turn, before `isBackedUp` stops them. Answers keep their room beside those. */
+  private get hasTooManyFrames(): boolean {
+    return (
+      this.waitingFrames > HIGH_MARK_FRAMES &&
+      this.sendsWhileBackedUp > HIGH_MARK_FRAMES - LOW_MARK_FRAMES
+    );
   }
 
   /** Without those of this turn: they share their blocks, and the client has had no chance to read them. */
@@ -150,9 +159,8 @@ export class WsConnection implements Connection {
       this.socket.send(fragment, { binary: true, fin: at === last }, this.written);
     }
     this.sends += fragments.length;
-    if (this.bufferedBytes > HIGH_MARK_BYTES || this.waitingFrames > HIGH_MARK_FRAMES) {
-      this.isCongested = true;
-    }
+    this.sendsWhileBackedUp = this.isBackedUp ? this.sendsWhileBackedUp + fragments.length : 0;
+    if (this.bufferedBytes > HIGH_MARK_BYTES || this.hasTooManyFrames) this.isCongested = true;
     return !this.isCongested;
   }
 

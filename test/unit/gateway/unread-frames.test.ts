@@ -78,6 +78,16 @@ test('subscriptions stop before that, so their reader keeps the longer patience'
   expect([outbox.hasRoomBeside(0), outbox.isCongested]).toEqual([false, false]);
 });
 
+test('thousands of subscriptions that push in one turn leave room for answers', async () => {
+  const { outbox, answer } = await connect();
+  for (let pushed = 0; pushed < 3000 && outbox.hasRoomBeside(0); pushed += 1) answer();
+  await nextTurn();
+  for (let sent = 0; sent < 512; sent += 1) answer();
+  expect([outbox.hasRoomBeside(0), outbox.isCongested]).toEqual([false, false]);
+  answer();
+  expect(outbox.isCongested).toBe(true);
+});
+
 test('many answers in one turn do not hold up a client that reads', async () => {
   const { line, outbox, answer } = await connect();
   line.open();
