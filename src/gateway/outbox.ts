@@ -22,7 +22,7 @@ interface OutboxOwner {
 }
 
 /** On the slowest lines this takes ten seconds. */
-const PROGRESS_BYTES_MIN = 64 * 1024;
+export const PROGRESS_BYTES_MIN = 64 * 1024;
 /**
  * While there is only no room for what subscriptions have to send, so many times as long: the kernel and proxies may hold some
  * megabytes, and take nothing more before a good part of them is read.

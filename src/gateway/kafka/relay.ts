@@ -5,6 +5,7 @@
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Tunnel } from '../../host/tunnel.ts';
 import { CLOSE } from '../close-codes.ts';
+import { PROGRESS_BYTES_MIN } from '../outbox.ts';
 import type { SessionConnection } from '../session-connection.ts';
 
 export interface RelayOptions {
@@ -74,10 +75,20 @@ export class Relay {
     });
   }
 
+  /** As in an outbox, a client that reads slowly is not given up. */
   private watchStall(): void {
-    this.stall ??= this.clock.setTimer(this.stallMsMax, () =>
-      this.end(`slow reader: too little data read for ${this.stallMsMax} ms`, CLOSE.tryAgainLater),
-    );
+    if (this.stall !== undefined) return;
+    const before = this.takenBytes;
+    this.stall = this.clock.setTimer(this.stallMsMax, () => {
+      this.stall = undefined;
+      if (this.takenBytes - before >= PROGRESS_BYTES_MIN) return this.watchStall();
+      this.end(`slow reader: too little data read for ${this.stallMsMax} ms`, CLOSE.tryAgainLater);
+    });
+  }
+
+  /** Only differences count. While the tunnel is paused, the buffer shrinks by what the client takes. */
+  private get takenBytes(): number {
+    return this.client.takenBytes ?? -this.client.bufferedBytes;
   }
 
   private stopStallWatch(): void {

@@ -199,6 +199,22 @@ test('a client that reads nothing for too long is given up, and its tunnel with 
   expect(world.far.closes).toHaveLength(1);
 });
 
+test('a client that reads slowly keeps its tunnel until it stops reading', async () => {
+  const world = new World();
+  const { connection } = await world.passedOn();
+  connection.hasRoom = false;
+  connection.takenBytes = 0;
+  world.far.deliver(Buffer.of(0, 1));
+  for (let round = 0; round < 3; round += 1) {
+    connection.takenBytes += 64 * 1024;
+    world.clock.pass(STALL_MS);
+  }
+  expect(connection.closes).toEqual([]);
+  connection.takenBytes += 1000;
+  world.clock.pass(STALL_MS);
+  expect(connection.closes[0]?.code).toBe(1013);
+});
+
 test('the other broker’s reason and code reach the client; a lost one is 1013', async () => {
   const world = new World();
   const told = await world.passedOn();
