@@ -3,8 +3,9 @@
  * into its buffer; a client that reads nothing for too long, or leaves too much unread, is given up. One that reads
  * slowly, and on and on, is not.
  */
-import type { Clock, Timer } from '../platform/clock.ts';
+import type { Clock } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
+import { SlowReaderWatch } from './slow-reader-watch.ts';
 
 export interface OutboxLimits {
   /** Buffered and held answers together; a reader that leaves more unread is closed. */
@@ -21,8 +22,6 @@ interface OutboxOwner {
   tookToSend(seconds: number): void;
 }
 
-/** On the slowest lines this takes ten seconds. */
-export const PROGRESS_BYTES_MIN = 64 * 1024;
 /**
  * While there is only no room for what subscriptions have to send, so many times as long: the kernel and proxies may hold some
  * megabytes, and take nothing more before a good part of them is read.
@@ -44,7 +43,7 @@ export class Outbox {
   private heldBytes = 0;
   private passedBytes = 0;
   private congested = false;
-  private stallTimer: Timer | undefined;
+  private readonly stall: SlowReaderWatch;
   /** When the first frame was passed on that the network has not taken yet. */
   private sendingSinceMs: number | undefined;
 
@@ -58,6 +57,10 @@ export class Outbox {
     this.clock = clock;
     this.limits = limits;
     this.owner = owner;
+    this.stall = new SlowReaderWatch(clock, {
+      takenBytes: () => connection.takenBytes ?? this.passedBytes - connection.bufferedBytes,
+      giveUp: (reason) => owner.giveUp(reason),
+    });
   }
 
   get isCongested(): boolean {
@@ -85,7 +88,7 @@ export class Outbox {
       this.owner.tookToSend((this.clock.monotonic() - this.sendingSinceMs) / 1000);
       this.sendingSinceMs = undefined;
     }
-    if (this.stallTimer !== undefined && this.hasRoomBeside(0)) this.stopStallWatch();
+    if (this.stall.isRunning && this.hasRoomBeside(0)) this.stall.stop();
   }
 
   /** Returns the bytes of the frame. */
@@ -105,7 +108,7 @@ export class Outbox {
 
   drained(): void {
     this.congested = false;
-    this.stopStallWatch();
+    this.stall.stop();
     const frames = this.frames;
     let sent = 0;
     while (sent < frames.length && !this.congested) {
@@ -118,7 +121,7 @@ export class Outbox {
   }
 
   stop(): void {
-    this.stopStallWatch();
+    this.stall.stop();
     this.frames = [];
     this.heldBytes = 0;
   }
@@ -128,29 +131,12 @@ export class Outbox {
     this.passedBytes += bytesOf(chunks);
     if (this.connection.send(chunks)) return;
     this.congested = true;
-    this.stopStallWatch();
+    this.stall.stop();
     this.watchStall();
   }
 
   private watchStall(): void {
-    if (this.stallTimer !== undefined) return;
-    const stallMsMax = this.limits.stallMsMax * (this.congested ? 1 : PUSH_PATIENCE);
-    const before = this.takenBytes;
-    this.stallTimer = this.clock.setTimer(stallMsMax, () => {
-      this.stallTimer = undefined;
-      if (this.takenBytes - before >= PROGRESS_BYTES_MIN) return this.watchStall();
-      this.owner.giveUp(`slow reader: too little data read for ${stallMsMax} ms`);
-    });
-  }
-
-  private get takenBytes(): number {
-    const { takenBytes = this.passedBytes - this.connection.bufferedBytes } = this.connection;
-    return takenBytes;
-  }
-
-  private stopStallWatch(): void {
-    this.stallTimer?.cancel();
-    this.stallTimer = undefined;
+    this.stall.start(this.limits.stallMsMax * (this.congested ? 1 : PUSH_PATIENCE));
   }
 }
 

@@ -2,11 +2,11 @@
  * Connects a client to another broker, for which its requests are meant. Bytes pass unchanged in both directions. If
  * one side does not read, only the other side waits, and not for ever.
  */
-import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
 import type { Tunnel } from '../../host/tunnel.ts';
 import { CLOSE } from '../close-codes.ts';
-import { PROGRESS_BYTES_MIN } from '../outbox.ts';
 import type { SessionConnection } from '../session-connection.ts';
+import { SlowReaderWatch } from '../slow-reader-watch.ts';
 
 export interface RelayOptions {
   readonly stallMsMax: number;
@@ -18,9 +18,8 @@ export interface RelayOptions {
 export class Relay {
   private readonly client: SessionConnection;
   private readonly tunnel: Tunnel;
-  private readonly clock: Clock;
   private readonly stallMsMax: number;
-  private stall: Timer | undefined;
+  private readonly stall: SlowReaderWatch;
 
   constructor(
     client: SessionConnection,
@@ -29,7 +28,11 @@ export class Relay {
   ) {
     this.client = client;
     this.tunnel = tunnel;
-    this.clock = clock;
+    this.stall = new SlowReaderWatch(clock, {
+      // While the tunnel is paused, the buffer shrinks by what the client takes.
+      takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
+      giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
+    });
     this.stallMsMax = stallMsMax;
     this.join();
     client.pause();
@@ -56,11 +59,11 @@ export class Relay {
         if (!tunnel.send([message])) client.pause();
       },
       drained: () => {
-        this.stopStallWatch();
+        this.stall.stop();
         tunnel.resume();
       },
       closed: (reason) => {
-        this.stopStallWatch();
+        this.stall.stop();
         tunnel.close(reason);
       },
     });
@@ -68,36 +71,15 @@ export class Relay {
       frame: (bytes) => {
         if (client.send([bytes])) return;
         tunnel.pause();
-        this.watchStall();
+        this.stall.start(this.stallMsMax);
       },
       drained: () => client.resume(),
       closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
     });
   }
 
-  /** As in an outbox, a client that reads slowly is not given up. */
-  private watchStall(): void {
-    if (this.stall !== undefined) return;
-    const before = this.takenBytes;
-    this.stall = this.clock.setTimer(this.stallMsMax, () => {
-      this.stall = undefined;
-      if (this.takenBytes - before >= PROGRESS_BYTES_MIN) return this.watchStall();
-      this.end(`slow reader: too little data read for ${this.stallMsMax} ms`, CLOSE.tryAgainLater);
-    });
-  }
-
-  /** Only differences count. While the tunnel is paused, the buffer shrinks by what the client takes. */
-  private get takenBytes(): number {
-    return this.client.takenBytes ?? -this.client.bufferedBytes;
-  }
-
-  private stopStallWatch(): void {
-    this.stall?.cancel();
-    this.stall = undefined;
-  }
-
   private end(reason: string, code: number): void {
-    this.stopStallWatch();
+    this.stall.stop();
     this.client.close(reason, code);
     this.tunnel.close(reason, code);
   }
