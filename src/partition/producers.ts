@@ -109,7 +109,10 @@ export class Producers {
     else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
     if (append.isRenumbered === true) return undefined;
     if (append.reusesSequences === true && this.repeatsAborted(sequence)) return undefined;
-    return this.judge(sequence, append.hasPast);
+    const earlier = this.judge(sequence, append.hasPast);
+    // Acknowledging the batch as a retry would confirm records that no reader gets.
+    if (earlier !== undefined && this.mayBeAborted(earlier, append)) throw abortedBefore(sequence);
+    return earlier;
   }
 
   private refuseWithinTransaction({ producerId }: Sequence): void {
@@ -121,13 +124,22 @@ export class Producers {
   }
 
   /**
-   * kafkajs uses the numbers of a failed send again in its next transaction. If the first batch was written and aborted, a
-   * receipt for it would lose the records of the second. From any other client, such a batch is a late copy.
+   * Some clients reuse the sequence numbers of a failed send in their next transaction. If the first batch was written and
+   * aborted, the second is not a retry, and has to be appended.
    */
   private repeatsAborted(sequence: Sequence): boolean {
     const { aborted } = this.transactions;
     const earlier = this.table.lastFrom(sequence);
     return earlier !== undefined && aborted.has(sequence.producerId, earlier.baseOffset);
+  }
+
+  /** The list of aborted transactions is bounded, so the outcome of an old transaction may be unknown. */
+  private mayBeAborted({ producerId, baseOffset }: ProducedBatch, append: Append): boolean {
+    const { aborted } = this.transactions;
+    if (aborted.has(producerId, baseOffset)) return true;
+    if (append.transactionalId === undefined) return false;
+    const openFrom = this.transactions.openOf(producerId)?.firstOffset ?? Infinity;
+    return baseOffset < Math.min(openFrom, aborted.forgotten.before);
   }
 
   /**
@@ -334,5 +346,12 @@ function notAdmitted(): BrokerError {
   return new BrokerError(
     'NOT_ENOUGH_REPLICAS',
     'The transaction of this batch has not been confirmed by its coordinator; send the batch again.',
+  );
+}
+
+function abortedBefore({ producerId, baseSequence }: Sequence): BrokerError {
+  return new BrokerError(
+    'TRANSACTION_ABORTABLE',
+    `Producer ${producerId} already used sequence number ${baseSequence} in a transaction that was not committed, or whose outcome is no longer known. The batch was not written.`,
   );
 }

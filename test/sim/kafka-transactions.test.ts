@@ -292,21 +292,39 @@ test('an EndTxn that is late on an old connection does not end the next transact
     expect(await world.committed()).toEqual(['first']);
   }));
 
-test.each([
-  ['is written anew for kafkajs, which uses the numbers of a failed send again', true, ['a']],
-  ['is a late copy from any other client', false, []],
-])('the batch of an aborted transaction within the next one %s', (_, isKafkajs, values) =>
-  withClient(async (_other, world) => {
-    const client = await Client.connect(world, { isKafkajs });
+describe('a batch with the sequence numbers of an aborted one', () => {
+  async function abortOne(client: Client): Promise<Producer> {
     const producer = await client.start('pay');
-    for (const commits of [false, true]) {
+    await client.add(producer);
+    expect(await client.write(producer, 'a', { version: 7 })).toBe('ok');
+    await client.end(producer, false, 1);
+    return producer;
+  }
+
+  test('is written again for kafkajs, which reuses the numbers of a failed send', () =>
+    withClient(async (_other, world) => {
+      const client = await Client.connect(world, { isKafkajs: true });
+      const producer = await abortOne(client);
       await client.add(producer);
       expect(await client.write(producer, 'a', { version: 7 })).toBe('ok');
-      await client.end(producer, commits, 1);
-    }
-    expect(await world.committed()).toEqual(values);
-  }),
-);
+      await client.end(producer, true, 1);
+      expect(await world.committed()).toEqual(['a']);
+    }));
+
+  test('is rejected for any other client, instead of being acknowledged and lost', () =>
+    withClient(async (client, world) => {
+      const producer = await abortOne(client);
+      await client.add(producer);
+      expect(await client.write(producer, 'a', { version: 7 })).toBe('INVALID_TXN_STATE');
+      expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
+      expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
+      // It is no longer the producer's last batch.
+      expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
+      expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
+      await client.end(producer, true, 1);
+      expect(await world.committed()).toEqual(['b']);
+    }));
+});
 
 test("Kafka's tools find an open transaction in a partition, and abort it", () =>
   withClient(async (client) => {
