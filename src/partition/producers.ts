@@ -238,15 +238,16 @@ export class Producers {
     this.checkpointAt = this.table.committedTo;
   }
 
-  /** Retention deletes old segments; the producer state of their batches stays with the base. */
+  /** Deletes expired segments that end at or before `limit`; the producer state of their batches stays with the base. */
   async enforceRetention(
     nowMs: number,
     commitIndex: Position,
     skippedSince?: (dateMs: number) => number,
+    limit: Position = commitIndex,
   ): Promise<void> {
     if (!this.isTrueAt(commitIndex)) return;
     const state = (): Uint8Array => this.encode();
-    await this.modules.log.enforceRetention(nowMs, commitIndex, state, skippedSince);
+    await this.modules.log.enforceRetention(nowMs, limit, state, skippedSince);
   }
 
   /** Does the same for records that a client deleted. */

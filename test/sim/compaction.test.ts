@@ -181,7 +181,7 @@ test('a topic that is no longer compacted keeps what it has from then on', async
     await write(world, { a: '2' });
     await pause(world.simulation, 15_000);
     expect(await recordsOf(replica)).toEqual([['a', '2']]);
-    await broker.alterTopicConfig(TOPIC, { 'cleanup.policy': 'delete' });
+    await broker.alterTopicConfig(TOPIC, { 'cleanup.policy': 'delete', 'retention.ms': '-1' });
     await write(world, { a: '3' });
     await write(world, { a: '4' });
     await pause(world.simulation, 15_000);

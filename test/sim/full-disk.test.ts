@@ -78,6 +78,18 @@ describe('while the disks of all brokers are full', () => {
     });
   });
 
+  test.each([
+    ['has expired', 1000],
+    ['expires soon', 40_000],
+  ])('writes resume without waiting for the periodic check if the data %s', async (_, ms) => {
+    await inWorld({ ...options, settings: {} }, async ({ simulation, cluster }) => {
+      await fillUp(simulation, cluster);
+      await writeUntilRefused(cluster);
+      await cluster.broker(2).alterTopicConfig(TOPIC, { 'retention.ms': String(ms) });
+      expect(await secondsUntilWritten(simulation, cluster)).toBeLessThan(10 + ms / 1000);
+    });
+  });
+
   test('a deleted topic makes room, and writes to others go on', async () => {
     await inWorld(options, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ ...SHAPE, name: 'other' });

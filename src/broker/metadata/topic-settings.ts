@@ -48,6 +48,11 @@ export class TopicSettings {
     return this.of(topicId).log;
   }
 
+  /** Undefined if the topic was deleted. */
+  retention(topicId: Uuid): LogSettings | undefined {
+    return this.metadata.image.topicById(topicId) && this.logSettings(topicId);
+  }
+
   /** Undefined if the topic keeps old records of its keys. */
   compaction(topicId: Uuid): CompactionSettings | undefined {
     const { image } = this.metadata;

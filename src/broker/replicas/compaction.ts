@@ -34,12 +34,17 @@ export interface CompactionModules {
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
   readonly skippedTime: Pick<SkippedTime, 'since'>;
+  /** Resolves when this broker has all metadata that was committed before the call. */
+  readonly metadataCaughtUp: () => Promise<void>;
   /** Undefined if the topic is not compacted, or may not be yet. */
   readonly settingsOf: (replica: Replica) => CompactionSettings | undefined;
 }
 
 /** As many pauses as when nothing is due. */
 const FAILURE_PAUSES = 20;
+
+const UNCONFIRMED =
+  "it cannot confirm the topic's config with the controller; compaction resumes when it can";
 
 /** What is remembered of a replica between two looks. Monotonic times. */
 interface Known {
@@ -106,7 +111,7 @@ export class Compaction {
     return found;
   }
 
-  private lookAt(replica: Replica): Candidate | undefined {
+  private lookAt(replica: Replica, committed = replica.commitIndex): Candidate | undefined {
     const { clock, settingsOf, skippedTime } = this.modules;
     const settings = settingsOf(replica);
     if (settings === undefined || replica.faultReason !== undefined) {
@@ -118,7 +123,7 @@ export class Compaction {
     const wanted = known.isHalfDone ? { ...settings, minCleanableDirtyRatio: 0 } : settings;
     const need = needOf(replica.log.rewriter, wanted, {
       nowMs: clock.now() - skippedTime.since(0),
-      committed: replica.commitIndex,
+      committed,
       firstOpenOffset: replica.producers?.firstUndecidedOffset,
       cleanEverywhere: replica.compaction.cleanEverywhere.offset,
       idleMs: nowMs - known.sinceMs,
@@ -145,15 +150,23 @@ export class Compaction {
     return known;
   }
 
-  private async compact(candidate: Candidate): Promise<void> {
+  private async compact({ replica, need }: Candidate): Promise<void> {
     const { clock, logger } = this.modules;
-    const { replica } = candidate;
     const known = this.known.get(replica)!;
     // Reads that the last change of the files disturbed get their turn, and so do the other logs.
     let pauseMs = this.options.swapIntervalMs;
     try {
-      await this.passOver(candidate);
-      known.obstacle = undefined;
+      if (need.needsOpen) await replica.log.rewriter.closeOpen();
+      // A broker can follow a partition while it is cut off from the controller, so the topic's config may be outdated here. The
+      // confirmation covers only the records that were committed before it: the config may change again right afterwards.
+      const committed = replica.commitIndex;
+      if (await this.confirmMetadata()) {
+        await this.passOver(this.lookAt(replica, committed));
+        known.obstacle = undefined;
+      } else {
+        known.obstacle = UNCONFIRMED;
+        pauseMs = this.options.backoffMs;
+      }
     } catch (error) {
       if (this.goesOn(replica) && !isGone(error)) {
         const reason = error instanceof Error ? error.message : String(error);
@@ -166,12 +179,18 @@ export class Compaction {
     known.pausesUntilMs = clock.monotonic() + pauseMs;
   }
 
-  private async passOver({ replica, settings, need }: Candidate): Promise<void> {
+  private confirmMetadata(): Promise<boolean> {
+    return this.modules.metadataCaughtUp().then(
+      () => true,
+      () => false,
+    );
+  }
+
+  private async passOver(candidate: Candidate | undefined): Promise<void> {
+    if (candidate === undefined || !candidate.need.isDue || candidate.need.needsOpen) return;
+    const { replica, settings, need: ready } = candidate;
     const { clock, logger, random, skippedTime } = this.modules;
     const { rewriter } = replica.log;
-    if (need.needsOpen) await rewriter.closeOpen();
-    const ready = need.needsOpen ? this.lookAt(replica)?.need : need;
-    if (ready === undefined || !ready.isDue || ready.needsOpen) return;
     const options = {
       memoryBytes: this.options.memoryBytes,
       swapIntervalMs: this.options.swapIntervalMs,

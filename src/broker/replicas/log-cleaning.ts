@@ -1,6 +1,7 @@
 /** Retention and compaction for the replicas of one shard, with the settings of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Shard } from '../../host/shard.ts';
+import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { Compaction, type CompactionModules } from './compaction.ts';
 import { Retention } from './retention.ts';
@@ -11,7 +12,10 @@ export interface LogCleaningOptions {
   readonly threads: number;
 }
 
-export interface LogCleaningModules extends Omit<CompactionModules, 'replicas' | 'settingsOf'> {
+export interface LogCleaningModules extends Omit<
+  CompactionModules,
+  'replicas' | 'settingsOf' | 'metadataCaughtUp'
+> {
   readonly host: Shard;
   readonly settings: TopicSettings;
 }
@@ -29,8 +33,18 @@ export class LogCleaning {
     modules: LogCleaningModules,
   ) {
     const { host, settings } = modules;
-    const own = { ...modules, replicas: () => host.allReplicas() };
-    this.retention = new Retention(config.logRetentionCheckIntervalMs, own);
+    const own = {
+      ...modules,
+      replicas: () => host.allReplicas(),
+      metadataCaughtUp: () => host.placement.caughtUp(),
+    };
+    const isOpen = ({ key, producers }: Replica): boolean =>
+      producers !== undefined && host.replica(key)?.producers === producers;
+    this.retention = new Retention(config.logRetentionCheckIntervalMs, {
+      ...own,
+      settingsOf: (replica) =>
+        isOpen(replica) ? settings.retention(replica.options.id.topicId) : undefined,
+    });
     this.compaction = new Compaction(
       {
         backoffMs: config.logCleanerBackoffMs,
@@ -43,10 +57,10 @@ export class LogCleaning {
       },
       {
         ...own,
-        settingsOf: ({ key, options, producers }) => {
-          const isOpen = producers !== undefined && host.replica(key)?.producers === producers;
-          return isOpen && host.hasGaps ? settings.compaction(options.id.topicId) : undefined;
-        },
+        settingsOf: (replica) =>
+          isOpen(replica) && host.hasGaps
+            ? settings.compaction(replica.options.id.topicId)
+            : undefined,
       },
     );
   }

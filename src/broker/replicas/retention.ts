@@ -1,7 +1,11 @@
-/** Deletes old records of all replicas of this broker, as often as the settings say. */
+/**
+ * Deletes expired segments from the replicas of one shard. A check runs at every interval, and also right after the retention
+ * of a topic changes and while the disk is full, because an operator is waiting for the space then.
+ */
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
+import type { LogSettings } from '../../storage/log.ts';
 import type { SkippedTime } from './skipped-time.ts';
 
 export interface RetentionModules {
@@ -9,23 +13,34 @@ export interface RetentionModules {
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
   readonly skippedTime: Pick<SkippedTime, 'since'>;
+  /** Resolves when this broker has all metadata that was committed before the call. */
+  readonly metadataCaughtUp: () => Promise<void>;
+  /** Undefined if the replica is closed, or retention does not apply to it. */
+  readonly settingsOf: (replica: Replica) => LogSettings | undefined;
 }
+
+const POLL_MS = 1000;
 
 export class Retention {
   private readonly intervalMs: number;
   private readonly modules: RetentionModules;
+  private readonly lastSettings = new WeakMap<Replica, LogSettings>();
+  /** Monotonic. */
+  private dueAtMs: number;
+  private isPostponed = false;
   private timer: Timer | undefined;
   private stopped = false;
 
   constructor(intervalMs: number, modules: RetentionModules) {
     this.intervalMs = intervalMs;
     this.modules = modules;
+    this.dueAtMs = modules.clock.monotonic() + intervalMs;
   }
 
   start(): void {
     if (this.stopped) return;
-    this.timer = this.modules.clock.setTimer(this.intervalMs, () => {
-      void this.enforce().finally(() => this.start());
+    this.timer = this.modules.clock.setTimer(Math.min(POLL_MS, this.intervalMs), () => {
+      void this.poll().finally(() => this.start());
     });
   }
 
@@ -34,17 +49,66 @@ export class Retention {
     this.timer?.cancel();
   }
 
-  private async enforce(): Promise<void> {
-    const { clock, logger, replicas, skippedTime } = this.modules;
+  private async poll(): Promise<void> {
+    const { clock, replicas, settingsOf } = this.modules;
+    const limited: Replica[] = [];
+    let isDue = this.isPostponed || clock.monotonic() >= this.dueAtMs;
+    for (const replica of replicas()) {
+      const settings = settingsOf(replica);
+      if (settings === undefined) continue;
+      const before = this.lastSettings.get(replica) ?? settings;
+      this.lastSettings.set(replica, settings);
+      if (settings.retentionMs < 0 && settings.retentionBytes < 0) continue;
+      limited.push(replica);
+      isDue ||=
+        before.retentionMs !== settings.retentionMs ||
+        before.retentionBytes !== settings.retentionBytes ||
+        replica.log.obstacle !== undefined;
+    }
+    if (!isDue) return;
+    if (limited.length > 0) await this.enforce(limited);
+    else this.isPostponed = false;
+    this.dueAtMs = clock.monotonic() + this.intervalMs;
+  }
+
+  /**
+   * A broker can follow a partition while it is cut off from the controller, so its topic configs may be outdated. The
+   * confirmation covers only what was committed and expired before it: the config may change again right afterwards.
+   */
+  private async enforce(replicas: readonly Replica[]): Promise<void> {
+    const { clock, logger, settingsOf, skippedTime } = this.modules;
     const nowMs = clock.now();
-    for (const { producers, commitIndex, options } of replicas()) {
+    const limits = new Map(replicas.map((replica) => [replica, replica.commitIndex]));
+    if (!(await this.confirmMetadata())) return;
+    for (const [replica, limit] of limits) {
       if (this.stopped) return;
+      const settings = settingsOf(replica);
+      if (settings === undefined) continue;
+      // The assignment passes new settings to the log too, but it may still be busy with other replicas.
+      replica.log.configure(settings);
       try {
-        await producers?.enforceRetention(nowMs, commitIndex, skippedTime.since);
+        const { producers, commitIndex } = replica;
+        await producers?.enforceRetention(nowMs, commitIndex, skippedTime.since, limit);
       } catch (error) {
-        // The log has failed and said so itself; the others are still to be looked at.
-        logger.warn('retention-failed', { partition: options.name, reason: String(error) });
+        // The log reports its own failure; the other replicas must still be checked.
+        logger.warn('retention-failed', { partition: replica.options.name, reason: String(error) });
       }
     }
+  }
+
+  private async confirmMetadata(): Promise<boolean> {
+    try {
+      await this.modules.metadataCaughtUp();
+      this.isPostponed = false;
+    } catch (error) {
+      if (!this.isPostponed && !this.stopped) {
+        this.modules.logger.warn('retention-postponed', {
+          reason: String(error),
+          consequence: 'no segment is deleted until the controller confirms the topic configs',
+        });
+      }
+      this.isPostponed = true;
+    }
+    return !this.isPostponed;
   }
 }

@@ -1,0 +1,122 @@
+// Goal: a broker deletes and compacts records only under a topic config that the controller has confirmed as current.
+// Method: whole simulated brokers. One follower of the partition cannot reach the controller while the config changes.
+import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/model/ids.ts';
+import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
+import { hostOf } from '../../src/sim/cluster.ts';
+import {
+  inWorld,
+  keyedBatchOf,
+  leaderOf,
+  pause,
+  readAll,
+  type World,
+} from '../support/sim-broker.ts';
+
+const TOPIC = 'events';
+const PARTITION = { topic: TOPIC, partition: 0 };
+const SETTINGS = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.backoff.ms': 500 };
+const RECORDS = 50;
+/** By then the journal has moved the records into segments. */
+const SETTLED_MS = 15_000;
+
+type Configs = Readonly<Record<string, string>>;
+
+/** Creates the topic, and cuts the link between the controller and one follower. */
+async function isolateFollower({ cluster, simulation }: World, configs: Configs) {
+  const { leader: controller } = await cluster
+    .broker(1)
+    .describePartition({ topic: METADATA_TOPIC, partition: 0 });
+  const [leader, stale] = cluster.ids.filter((id) => id !== controller) as [number, number];
+  await cluster.broker(leader).createTopic({
+    name: TOPIC,
+    placed: [[leader, stale, controller!]],
+    configs: { 'segment.bytes': '2048', ...configs },
+  });
+  await pause(simulation, 500);
+  simulation.network.partition(hostOf(controller!), hostOf(stale));
+  return { leader, stale };
+}
+
+async function write({ cluster }: World, broker: number, keyOf: (n: number) => string) {
+  for (let n = 0; n < RECORDS; n += 1) {
+    const records = keyedBatchOf([keyOf(n), `${n} ${'x'.repeat(200)}`]);
+    await cluster.broker(broker).produce({ ...PARTITION, acks: -1, timeoutMs: 5000, records });
+  }
+}
+
+async function readFromNewLeader({ cluster, simulation }: World, id: number): Promise<string[]> {
+  simulation.network.heal();
+  await pause(simulation, 5000);
+  const broker = cluster.broker(id);
+  await broker.transferLeadership(PARTITION, nodeId(id));
+  expect(await leaderOf(broker, TOPIC)).toBe(id);
+  const { offset } = await broker.listOffsets({ ...PARTITION, at: { kind: 'earliest' } });
+  return readAll(broker, TOPIC, 0, offset);
+}
+
+describe.each([1, 2])('a broker with %i threads that cannot reach the controller', (threads) => {
+  const options = { brokers: 3, settings: { ...SETTINGS, threads } };
+  const sameKey = (): string => 'key';
+
+  test.each<[string, Configs, Configs, (n: number) => string]>([
+    [
+      'compaction is turned off',
+      { 'cleanup.policy': 'compact' },
+      { 'cleanup.policy': 'delete', 'retention.ms': '-1' },
+      sameKey,
+    ],
+    [
+      'min.compaction.lag.ms is raised',
+      { 'cleanup.policy': 'compact' },
+      { 'min.compaction.lag.ms': String(Number.MAX_SAFE_INTEGER) },
+      sameKey,
+    ],
+    [
+      'retention is turned off',
+      { 'retention.ms': '1000' },
+      { 'cleanup.policy': 'compact' },
+      String,
+    ],
+    [
+      'retention.bytes is raised',
+      { 'retention.ms': '-1', 'retention.bytes': '2048' },
+      { 'retention.bytes': '1000000' },
+      String,
+    ],
+  ])('keeps the records that are written after %s', async (_, before, change, keyOf) => {
+    await inWorld(options, async (world) => {
+      const { leader, stale } = await isolateFollower(world, before);
+      await world.cluster.broker(leader).alterTopicConfig(TOPIC, change);
+      await write(world, leader, keyOf);
+      await pause(world.simulation, SETTLED_MS);
+      expect(await readFromNewLeader(world, stale)).toHaveLength(RECORDS);
+    });
+  });
+
+  test('reports why it does not compact, and compacts once the link is back', async () => {
+    await inWorld(options, async (world) => {
+      const { leader, stale } = await isolateFollower(world, { 'cleanup.policy': 'compact' });
+      await write(world, leader, sameKey);
+      await pause(world.simulation, SETTLED_MS);
+      const { reasons } = await world.cluster.broker(leader).clusterHealth();
+      expect(reasons.join('\n')).toContain(
+        `Broker ${stale} cannot compact ${TOPIC}/0: it cannot confirm the topic's config with the controller`,
+      );
+      world.simulation.network.heal();
+      await pause(world.simulation, 10_000);
+      expect((await readFromNewLeader(world, stale)).length).toBeLessThan(RECORDS / 2);
+    });
+  });
+});
+
+test('a shorter retention takes effect as soon as the broker learns of it', async () => {
+  await inWorld({ brokers: 3 }, async (world) => {
+    const { cluster, simulation } = world;
+    const { leader, stale } = await isolateFollower(world, { 'retention.ms': '-1' });
+    await write(world, leader, String);
+    await cluster.broker(leader).alterTopicConfig(TOPIC, { 'retention.ms': '1000' });
+    await pause(simulation, 5000);
+    expect((await readFromNewLeader(world, stale)).length).toBeLessThan(RECORDS / 2);
+  });
+});
