@@ -16,7 +16,7 @@ export type PartitionReplicas = readonly ReplicaId[];
 
 export interface PlacementOptions {
   readonly brokers: readonly ReplicaId[];
-  /** Brokers that do not answer now: taken only where the others do not suffice, and last in the list. */
+  /** Brokers that do not respond now. They get a replica only if the others do not suffice, or for the sake of their rack. */
   readonly unreachable: ReadonlySet<NodeId>;
   readonly rackOf: RackOf;
   /** The partitions that the topic has already, when some are added. */
@@ -154,7 +154,10 @@ function countInRack(partition: readonly Load[], rack: Rack, leaving: Load): num
   return partition.filter((load) => load !== leaving && load.rack === rack).length;
 }
 
-/** The first of `sorted`, and of these first one from each rack, then a second one, and so on. */
+/**
+ * Takes one broker from each rack, then a second one, and so on, in the order of `sorted`. A rack that is down still gets its
+ * replica, because a placement outlasts the outage. Only a minority may be unreachable, so that the partition can elect a leader.
+ */
 function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
   const taken = new Map<Rack, number>();
   const turnOf = new Map<Load, number>();
@@ -163,12 +166,10 @@ function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
     turnOf.set(load, turn);
     taken.set(load.rack, turn + 1);
   }
-  return sorted
-    .toSorted(
-      (a, b) =>
-        Number(a.isUnreachable) - Number(b.isUnreachable) || turnOf.get(a)! - turnOf.get(b)!,
-    )
-    .slice(0, count);
+  const byTurn = sorted.toSorted((a, b) => turnOf.get(a)! - turnOf.get(b)!);
+  const minority = Math.floor((count - 1) / 2);
+  const lastResort = byTurn.filter((load) => load.isUnreachable).slice(minority);
+  return [...byTurn.filter((load) => !lastResort.includes(load)), ...lastResort].slice(0, count);
 }
 
 /**

@@ -63,7 +63,7 @@ function has(replicas: PartitionReplicas, id: NodeId): boolean {
   return replicas.some(({ nodeId }) => nodeId === id);
 }
 
-function placesOf({ topics }: MetadataImage): Place[] {
+export function placesOf({ topics }: MetadataImage): Place[] {
   return topics.flatMap((topic) =>
     targetsOf(topic).map((target, partition) => {
       return { topic: topic.name, partition, replicas: target.map(({ nodeId }) => nodeId) };
@@ -71,7 +71,7 @@ function placesOf({ topics }: MetadataImage): Place[] {
   );
 }
 
-function takersOf(image: MetadataImage, unreachable: ReadonlySet<NodeId>): Takers {
+export function takersOf(image: MetadataImage, unreachable: ReadonlySet<NodeId>): Takers {
   const ids = image.brokers.map(({ nodeId }) => nodeId);
   return {
     ids: ids.filter((id) => image.brokerState(id) === 'active' && !unreachable.has(id)),

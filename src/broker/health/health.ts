@@ -13,6 +13,7 @@ import type { ClusterHealth } from '../api.ts';
 import { clockReasons } from './clock-differences.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 import type { LeaderObstacle, UncompactedPartition } from '../operations/list-loads.ts';
+import { rackReasons } from './rack-reasons.ts';
 import {
   Moves,
   unwellPartitions,
@@ -82,6 +83,7 @@ export async function clusterHealthOf(
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
   reasons.push(...(await stateReasons(others, questions)));
+  reasons.push(...rackReasons(image));
   const copies = await withoutCopies(
     unwell,
     (nodeId) => outOfSync.isExplained(nodeId),

@@ -1,4 +1,4 @@
-/** Says what is wrong about the racks of replicas. It is no reason for `cluster health`: people wait for that between restarts. */
+/** Names the brokers without a rack, and the partitions whose replicas share a rack needlessly. */
 import { crowdedPlaces } from '../../metadata/plan-balance.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { countOf } from '../show.ts';

@@ -204,7 +204,25 @@ describe('placement in racks', () => {
     }
   });
 
-  it('waits for no rack whose brokers are all away', () => {
+  it('gives a rack that is down its replica, and the leadership to a broker that is up', () => {
+    const racks = ['a', 'a', 'b', 'b', 'c', 'c'];
+    const placed = placeReplicas({
+      brokers: [1, 2, 3, 4, 5, 6].map(brokerOf),
+      unreachable: new Set([nodeId(5), nodeId(6)]),
+      rackOf: (id) => racks[id - 1],
+      topic: [],
+      cluster: [],
+      partitionCount: 12,
+      replicationFactor: 3,
+    });
+    for (const replicas of placed) {
+      expect(replicas.map(({ nodeId: id }) => racks[id - 1]).toSorted()).toEqual(['a', 'b', 'c']);
+    }
+    expect(spread(6, replicasOf(placed))).toBe(0);
+    expect(Math.max(...leadersOf(placed))).toBe(4);
+  });
+
+  it('keeps a majority of the replicas on reachable brokers, even if they share a rack', () => {
     const [replicas] = placeReplicas({
       brokers: [1, 2, 3].map(brokerOf),
       unreachable: new Set([nodeId(3)]),
