@@ -453,8 +453,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/replicas/retention.ts',
-        search: 'enforceRetention(nowMs, commitIndex, skippedTime.since);',
-        replace: 'enforceRetention(nowMs, commitIndex);',
+        search: 'enforceRetention(nowMs, commitIndex, skippedTime.since, limit);',
+        replace: 'enforceRetention(nowMs, commitIndex, undefined, limit);',
       },
     ],
     finders: [{ kind: 'tests', file: 'sim/wrong-clock.test.ts', title: 'jumps ahead' }],
