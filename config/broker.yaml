@@ -98,6 +98,10 @@
 # Avro and Protobuf as JSON. The URL may have a user and a password.
 # schema.registry.url:
 
+# A file with a bearer token for the schema registry, used instead of a user and a password. The
+# broker reads it for each request, so you can replace the token without a restart.
+# schema.registry.token.location:
+
 # A path prefix such as /flotilla that a proxy in front of WebSocket and HTTP does not remove.
 # Clients include it in their URLs: wss://example.org/flotilla. Requests without the prefix are
 # served as well.

@@ -299,7 +299,7 @@ async function openDoors(
     authentication,
     readiness: () => node.readiness(),
     metricsText: () => meter.metricsText(),
-    ...(await openRegistry(config, clock)),
+    ...(await openRegistry(config, modules)),
     clock,
     logger,
     meter,
@@ -331,13 +331,13 @@ function advertisedHosts(config: BrokerConfig, voterHost: string): string[] {
 }
 
 async function openRegistry(
-  { schemaRegistryUrl: url }: BrokerConfig,
-  clock: BrokerModules['clock'],
+  { schemaRegistryUrl: url, schemaRegistryTokenLocation: tokenLocation }: BrokerConfig,
+  modules: Pick<BrokerModules, 'clock' | 'logger'>,
 ): Promise<Partial<Pick<HttpDoorOptions, 'schemas'>>> {
   if (url === undefined) return {};
   const { SchemaRegistry } = await import('./nodejs/schema-registry.ts');
-  const registry = new SchemaRegistry(url, clock);
-  return { schemas: (id) => registry.schema(id) };
+  const registry = new SchemaRegistry({ url, tokenLocation }, modules);
+  return { schemas: (query) => registry.schema(query) };
 }
 
 /** Loads what it needs only if there are tokens. */

@@ -138,6 +138,11 @@ export const SETTINGS = {
     default: undefined,
     doc: "A schema registry with Confluent's API. `flotilla consume` and the console then show values in Avro and Protobuf as JSON. The URL may have a user and a password.",
   },
+  'schema.registry.token.location': {
+    schema: text,
+    default: undefined,
+    doc: 'A file with a bearer token for the schema registry, used instead of a user and a password. The broker reads it for each request, so you can replace the token without a restart.',
+  },
   'http.path.prefix': {
     schema: z
       .string()

@@ -1,37 +1,77 @@
-/** From the text of `.proto` files to tables by which values are shown. */
+/** Turns the text of `.proto` files into the tables with which values are decoded. */
 import protobuf from 'protobufjs';
 import type { MessagePlace, ProtobufField, ProtobufSchema } from '../schema/schema.ts';
+import { BUILT_IN_PROTOS } from './built-in-protos.ts';
+import { prepareProto } from './proto-text.ts';
 
 const OPTIONS = { keepCase: true };
 
-/** `references`: the files that `text` imports, and those that these import. Throws an Error for what is no schema. */
-export function protobufSchema(text: string, references: readonly string[]): ProtobufSchema {
-  const all = new protobuf.Root();
-  const imports = [...references, text].flatMap(
-    (file) => protobuf.parse(file, all, OPTIONS).imports ?? [],
-  );
-  for (const name of new Set(imports)) {
-    const common = protobuf.common.get(name);
-    if (common?.nested !== undefined) all.addJSON(common.nested);
-  }
-  // Alone: messages of other files may be in the same package.
-  const own = protobuf.parse(text, new protobuf.Root(), OPTIONS);
-  const top = own.package === undefined ? own.root : own.root.lookup(own.package);
+type Files = ReadonlyMap<string, string>;
+
+/** `references` has the files that `text` imports, directly or not, by name. Throws an Error if the schema is invalid. */
+export function protobufSchema(text: string, references: Files): ProtobufSchema {
+  const root = parseAll(text, references);
   const tables: Tables = { fields: {}, enums: {} };
-  describe(all, tables);
-  return { type: 'PROTOBUF', messages: placesIn(top), ...tables };
+  describe(root, tables);
+  return { type: 'PROTOBUF', messages: topMessages(text, references, new Set()), ...tables };
+}
+
+function parseAll(text: string, references: Files): protobuf.Root {
+  const root = new protobuf.Root();
+  const imported = new Set<string>();
+  const parse = (file: string): void => {
+    const { imports = [], weakImports = [] } = protobuf.parse(
+      prepareProto(file).text,
+      root,
+      OPTIONS,
+    );
+    for (const name of [...imports, ...weakImports]) imported.add(name);
+  };
+  for (const file of [...references.values(), text]) parse(file);
+  // The loop also visits the names that built-in files add to the set.
+  for (const name of imported) {
+    if (references.has(name)) continue;
+    const builtIn = BUILT_IN_PROTOS.get(name);
+    if (builtIn !== undefined) parse(builtIn);
+    else root.addJSON(protobuf.common.get(name)?.nested ?? {});
+  }
+  try {
+    root.resolveAll();
+  } catch {
+    // It has worked out the features of all fields before it fails at an unknown type, which affects only that field.
+  }
+  return root;
+}
+
+/** The messages that indexes refer to. A file that only re-exports another with `import public` stands for that file. */
+function topMessages(source: string, references: Files, visited: Set<string>): MessagePlace[] {
+  const { text, publicImports } = prepareProto(source);
+  // Parsed alone, because other files may add messages to the same package.
+  const own = protobuf.parse(text, new protobuf.Root(), OPTIONS);
+  const messages = placesIn(own.package === undefined ? own.root : own.root.define(own.package));
+  const [name] = publicImports;
+  if (messages.length > 0 || name === undefined || visited.has(name)) return messages;
+  const exported = references.get(name) ?? BUILT_IN_PROTOS.get(name) ?? '';
+  return topMessages(exported, references, visited.add(name));
+}
+
+function placesIn(parent: protobuf.NamespaceBase): MessagePlace[] {
+  return parent.nestedArray
+    .filter((one) => one instanceof protobuf.Type)
+    .map((one) => ({
+      name: one.fullName,
+      messages: placesIn(one),
+      ...(isMapEntry(one) && { isMapEntry: true }),
+    }));
+}
+
+function isMapEntry(type: protobuf.Type): boolean {
+  return type.options?.['map_entry'] === true;
 }
 
 interface Tables {
   readonly fields: Record<string, Record<number, ProtobufField>>;
   readonly enums: Record<string, Record<number, string>>;
-}
-
-function placesIn(parent: protobuf.ReflectionObject | null): MessagePlace[] {
-  if (!(parent instanceof protobuf.Namespace)) return [];
-  return parent.nestedArray
-    .filter((one) => one instanceof protobuf.Type)
-    .map((one) => ({ name: one.fullName, messages: placesIn(one) }));
 }
 
 function describe(parent: protobuf.NamespaceBase, tables: Tables): void {
@@ -46,17 +86,27 @@ function describe(parent: protobuf.NamespaceBase, tables: Tables): void {
 }
 
 function fieldOf(field: protobuf.Field): ProtobufField {
+  // The JSON mapping writes an extension as its full name in brackets.
+  const name = field.declaringField === null ? field.name : `[${field.name.replace(/^\./, '')}]`;
   const type = typeOf(field);
-  if (field instanceof protobuf.MapField) return { name: field.name, type, keyType: field.keyType };
-  return field.repeated ? { name: field.name, type, isRepeated: true } : { name: field.name, type };
+  if (field instanceof protobuf.MapField) return { name, ...type, keyType: field.keyType };
+  const message = field.resolvedType instanceof protobuf.Type ? field.resolvedType : undefined;
+  if (field.repeated) {
+    const { 1: key, 2: value } =
+      message !== undefined && isMapEntry(message) ? message.fieldsById : {};
+    if (key === undefined || value === undefined) return { name, ...type, isRepeated: true };
+    return { name, ...typeOf(value), keyType: typeOf(key).type };
+  }
+  if (field.partOf !== null) return { name, ...type, oneof: field.partOf.name };
+  const isImplicit = !field.hasPresence && message === undefined && type.isUnresolved !== true;
+  return { name, ...type, ...(isImplicit && { isImplicit }) };
 }
 
-/** A message that no file defines is shown as bytes. */
-function typeOf(field: protobuf.Field): string {
-  if (Object.hasOwn(protobuf.types.basic, field.type)) return field.type;
+function typeOf(field: protobuf.Field): Pick<ProtobufField, 'type' | 'isUnresolved'> {
+  if (Object.hasOwn(protobuf.types.basic, field.type)) return { type: field.type };
   try {
-    return field.resolve().resolvedType?.fullName ?? 'bytes';
+    return { type: field.resolve().resolvedType!.fullName };
   } catch {
-    return 'bytes';
+    return { type: 'bytes', isUnresolved: true };
   }
 }

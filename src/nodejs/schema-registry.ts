@@ -1,186 +1,157 @@
 /**
- * Asks a schema registry with Confluent's API for the schemas that clients name by their ids. Only the operator decides which host
- * that is. Schemas never change, so each is asked for once; answers, waiting questions and time are bounded.
+ * Looks up the schemas that clients ask for, with their references. Schemas never change, so each is fetched once. The cache,
+ * the number of concurrent lookups and their duration are bounded.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { AvroType, Schema } from '../schema/schema.ts';
-
-interface Registered {
-  readonly schema: string;
-  readonly schemaType?: string;
-  readonly references?: readonly { readonly subject: string; readonly version: number }[];
-}
+import type { Logger } from '../platform/logger.ts';
+import type { AvroType, Schema, SchemaQuery } from '../schema/schema.ts';
+import { type RegisteredSchema, type RegistryAddress, RegistryClient } from './registry-client.ts';
 
 interface References {
-  /** By their paths; those that others need come first. */
-  readonly found: Map<string, string>;
-  readonly endMs: number;
+  /** The text of each schema by its name. A schema comes after those that it needs. */
+  readonly texts: Map<string, string>;
+  /** Also has the names whose references are still being fetched. */
+  readonly visited: Set<string>;
+  readonly deadlineMs: number;
 }
 
-interface Known {
-  readonly answer: Promise<Schema>;
-  /** A question that failed may be asked again then. */
+interface Cached {
+  readonly schema: Promise<Schema>;
+  /** When a failed lookup may be repeated. */
   untilMs: number;
 }
 
-const ANSWER_MS_MAX = 5000;
-/** After it, no more references are asked for: others wait for their question. */
-const SCHEMA_MS_MAX = 15_000;
-const ANSWER_BYTES_MAX = 1024 * 1024;
+/** After this time no further references are fetched, because other lookups wait for a slot. */
+const LOOKUP_MS_MAX = 15_000;
 const SCHEMAS_MAX = 1000;
 const REFERENCES_MAX = 100;
-const QUESTIONS_MAX = 16;
-const FAILED_MS = 10_000;
+const LOOKUPS_MAX = 16;
+const BACKOFF_MS = 10_000;
+const LOG_INTERVAL_MS = 60_000;
+const CONTEXT = /^:\.[^:]*:/;
 
 export class SchemaRegistry {
-  private readonly url: string;
-  private readonly headers: Record<string, string>;
+  private readonly client: RegistryClient;
   private readonly clock: Clock;
-  private readonly known = new Map<number, Known>();
-  private questions = 0;
+  private readonly logger: Logger;
+  private readonly cache = new Map<string, Cached>();
+  private readonly loggedAtMs = new Map<string, number>();
+  private lookups = 0;
 
-  /** `url` may have a user and a password. */
-  constructor(url: string, clock: Clock) {
-    const { username, password, origin, pathname } = new URL(url);
-    this.url = `${origin}${pathname.replace(/\/$/, '')}`;
-    this.headers = { Accept: 'application/vnd.schemaregistry.v1+json, application/json' };
-    if (username !== '') {
-      const login = `${decoded(username)}:${decoded(password)}`;
-      this.headers['Authorization'] = `Basic ${Buffer.from(login).toString('base64')}`;
-    }
+  constructor(address: RegistryAddress, { clock, logger }: { clock: Clock; logger: Logger }) {
+    this.client = new RegistryClient(address);
     this.clock = clock;
+    this.logger = logger;
   }
 
   /** Rejects with a BrokerError. */
-  schema(id: number): Promise<Schema> {
-    const nowMs = this.clock.monotonic();
-    const found = this.known.get(id);
-    if (found !== undefined && nowMs < found.untilMs) return found.answer;
-    if (this.questions >= QUESTIONS_MAX) {
-      const why = 'The broker asks the schema registry for many schemas already; try again.';
+  schema(query: SchemaQuery): Promise<Schema> {
+    const key = `${query.id} ${query.subject ?? ''}`;
+    const found = this.cache.get(key);
+    if (found !== undefined && this.clock.monotonic() < found.untilMs) return found.schema;
+    if (this.lookups >= LOOKUPS_MAX) {
+      const why = 'The broker is already looking up many schemas in the registry; try again.';
       return Promise.reject(new BrokerError('THROTTLING_QUOTA_EXCEEDED', why));
     }
-    this.questions += 1;
-    const answer = this.find(id).finally(() => {
-      this.questions -= 1;
+    this.lookups += 1;
+    const schema = this.lookUp(query).finally(() => {
+      this.lookups -= 1;
     });
-    const known: Known = { answer, untilMs: Infinity };
-    answer.catch(() => {
-      known.untilMs = this.clock.monotonic() + FAILED_MS;
+    const cached: Cached = { schema, untilMs: Infinity };
+    schema.catch((error: BrokerError) => {
+      cached.untilMs = this.clock.monotonic() + BACKOFF_MS;
+      this.logFailure(query, error);
     });
-    this.known.delete(id);
-    this.known.set(id, known);
-    if (this.known.size > SCHEMAS_MAX) this.known.delete(this.known.keys().next().value!);
-    return answer;
+    this.cache.delete(key);
+    this.cache.set(key, cached);
+    if (this.cache.size > SCHEMAS_MAX) this.cache.delete(this.cache.keys().next().value!);
+    return schema;
   }
 
-  private async find(id: number): Promise<Schema> {
-    const registered = await this.ask(`/schemas/ids/${id}`);
-    const references = new Map<string, string>();
-    const endMs = this.clock.monotonic() + SCHEMA_MS_MAX;
-    await this.addReferences(registered, { found: references, endMs });
+  /** Clients choose the ids, so each kind of error is logged only now and then. */
+  private logFailure({ id }: SchemaQuery, { errorName, message }: BrokerError): void {
+    const nowMs = this.clock.monotonic();
+    if (nowMs - (this.loggedAtMs.get(errorName) ?? -Infinity) < LOG_INTERVAL_MS) return;
+    this.loggedAtMs.set(errorName, nowMs);
+    // An unknown id or an invalid schema is not a problem of the broker or its settings.
+    const level = errorName === 'INVALID_REQUEST' ? 'info' : 'warn';
+    this.logger[level]('schema-lookup-failed', { schemaId: id, reason: message });
+  }
+
+  private async lookUp(query: SchemaQuery): Promise<Schema> {
+    const deadlineMs = this.clock.monotonic() + LOOKUP_MS_MAX;
+    const registered = await this.fetchById(query);
+    if (registered === undefined) throw invalid('The schema registry does not have this schema.');
     const { schema, schemaType = 'AVRO' } = registered;
+    if (schemaType === 'JSON') return { type: 'JSON' };
+    const texts = new Map<string, string>();
+    await this.addReferences(registered, { texts, visited: new Set(), deadlineMs });
     try {
-      if (schemaType === 'JSON') return { type: 'JSON' };
       if (schemaType === 'AVRO') {
-        const texts = [...references.values(), schema];
-        return { type: 'AVRO', schemas: texts.map((text) => JSON.parse(text) as AvroType) };
+        const schemas = [...texts.values(), schema].map((text) => JSON.parse(text) as AvroType);
+        return { type: 'AVRO', schemas };
       }
       if (schemaType === 'PROTOBUF') {
         const { protobufSchema } = await import('./protobuf-schema.ts');
-        return protobufSchema(schema, [...references.values()]);
+        return protobufSchema(schema, texts);
       }
     } catch (error) {
-      throw new BrokerError(
-        'INVALID_REQUEST',
-        `Schema ${id} of the registry cannot be read: ${(error as Error).message}`,
+      throw invalid(
+        `Schema ${query.id} of the registry cannot be read: ${(error as Error).message}.`,
       );
     }
-    throw new BrokerError('INVALID_REQUEST', `Schema ${id} has the unknown type ${schemaType}.`);
+    throw invalid(`Schema ${query.id} has the unknown type ${schemaType}.`);
   }
 
-  private async addReferences(
-    { references = [] }: Registered,
-    all: References,
-    above: readonly string[] = [],
-  ): Promise<void> {
-    const { found, endMs } = all;
-    for (const { subject, version } of references) {
-      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
-      if (found.has(path) || above.includes(path)) continue;
-      if (found.size + above.length >= REFERENCES_MAX) {
-        throw new BrokerError('INVALID_REQUEST', 'The schema has too many references.');
-      }
-      if (this.clock.monotonic() > endMs) {
-        const why = 'The schema registry takes too long for the references of the schema.';
+  private async fetchById({ id, subject }: SchemaQuery): Promise<RegisteredSchema | undefined> {
+    if (typeof id === 'string') return this.client.get(`/schemas/guids/${id}`);
+    const path = `/schemas/ids/${id}`;
+    if (subject === undefined) return this.client.get(path);
+    // With another naming strategy, or in a dead-letter topic, the schema is not registered under the topic's subject.
+    const underSubject = await this.client
+      .get(`${path}?subject=${encodeURIComponent(subject)}`)
+      .catch(unlessDenied);
+    return underSubject ?? this.client.get(path);
+  }
+
+  /** A name that is reached in two versions keeps the first, as in Confluent's clients. */
+  private async addReferences(parent: RegisteredSchema, all: References): Promise<void> {
+    const { texts, visited, deadlineMs } = all;
+    const context = CONTEXT.exec(parent.subject ?? '')?.[0] ?? '';
+    for (const reference of parent.references) {
+      const { version } = reference;
+      const subject = CONTEXT.test(reference.subject)
+        ? reference.subject
+        : context + reference.subject;
+      const name = reference.name ?? subject;
+      if (visited.has(name)) continue;
+      if (visited.size >= REFERENCES_MAX) throw invalid('The schema has too many references.');
+      if (this.clock.monotonic() > deadlineMs) {
+        const why = 'The schema registry takes too long to return the references of the schema.';
         throw new BrokerError('REQUEST_TIMED_OUT', why);
       }
-      const registered = await this.ask(path);
-      await this.addReferences(registered, all, [...above, path]);
-      found.set(path, registered.schema);
+      visited.add(name);
+      // Old records still need the versions that were soft-deleted since.
+      const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
+      const registered = await this.client.get(path);
+      if (registered === undefined) {
+        throw invalid(
+          `The schema refers to version ${version} of ${subject}, which the registry does not have.`,
+        );
+      }
+      await this.addReferences({ ...registered, subject }, all);
+      texts.set(name, registered.schema);
     }
-  }
-
-  private async ask(path: string): Promise<Registered> {
-    const signal = AbortSignal.timeout(ANSWER_MS_MAX);
-    // Another host than the one of the setting is never asked.
-    const options = { headers: this.headers, redirect: 'error', signal } as const;
-    let status: number;
-    let text: string;
-    try {
-      const response = await fetch(`${this.url}${path}`, options);
-      ({ status } = response);
-      text = await bounded(response);
-    } catch (error) {
-      const { message, cause } = error as Error;
-      const why = cause instanceof Error ? cause.message : message;
-      throw new BrokerError('REQUEST_TIMED_OUT', `The schema registry does not answer: ${why}.`);
-    }
-    if (status === 404) {
-      throw new BrokerError('INVALID_REQUEST', 'The schema registry does not have this schema.');
-    }
-    const registered = status === 200 ? registeredIn(text) : undefined;
-    if (registered !== undefined) return registered;
-    throw new BrokerError(
-      'REQUEST_TIMED_OUT',
-      `The schema registry answers with status ${status} and no schema; look at schema.registry.url and the registry's log.`,
-    );
   }
 }
 
-/** A percent sign that begins no code stands for itself. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+/** The broker's account may be allowed to read a schema by its id, but not the subject. */
+function unlessDenied(error: BrokerError): undefined {
+  if (error.errorName !== 'INVALID_CONFIG') throw error;
+  return undefined;
 }
 
-async function bounded({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new Error(`its answer is longer than ${ANSWER_BYTES_MAX}`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
-}
-
-function registeredIn(text: string): Registered | undefined {
-  try {
-    const answer = JSON.parse(text) as Registered | null;
-    if (typeof answer?.schema !== 'string') return undefined;
-    const { schema, schemaType, references } = answer;
-    // Some registries write null for what others leave out.
-    return {
-      schema,
-      ...(typeof schemaType === 'string' && { schemaType }),
-      ...(Array.isArray(references) && { references }),
-    };
-  } catch {
-    return undefined;
-  }
+function invalid(message: string): BrokerError {
+  return new BrokerError('INVALID_REQUEST', message);
 }

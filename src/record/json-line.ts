@@ -4,10 +4,16 @@ import type { RecordView } from './records.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Without the newline. What is not UTF-8 comes as `keyBase64` or `valueBase64` instead. */
+/** The JSON text, in UTF-8, that a schema makes of the key or the value. */
+type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
+
+/**
+ * Without the newline. What is not UTF-8 comes as `keyBase64` or `valueBase64` instead. These fields always hold the original
+ * bytes, so that the line can be imported again; decoded values are added as `keyDecoded` and `valueDecoded`.
+ */
 export function jsonLineOf(
   from: TopicPartition,
-  record: RecordView,
+  record: RecordView & { readonly decoded?: Decoded },
   toBase64: (bytes: Uint8Array) => string,
 ): string {
   const field = (name: string, bytes: Uint8Array | null): Record<string, string | null> => {
@@ -18,7 +24,7 @@ export function jsonLineOf(
       return { [`${name}Base64`]: toBase64(bytes) };
     }
   };
-  return JSON.stringify({
+  const line = JSON.stringify({
     topic: from.topic,
     partition: from.partition,
     offset: record.offset,
@@ -27,4 +33,12 @@ export function jsonLineOf(
     ...field('value', record.value),
     headers: record.headers.map(({ key, value }) => ({ key, ...field('value', value) })),
   });
+  if (record.decoded === undefined) return line;
+  const { key, value } = record.decoded;
+  return `${line.slice(0, -1)}${jsonField('keyDecoded', key)}${jsonField('valueDecoded', value)}}`;
+}
+
+/** Inserts the text unparsed, which keeps large numbers exact. In valid JSON, a line break is always white space. */
+function jsonField(name: string, json: Uint8Array | undefined): string {
+  return json === undefined ? '' : `,"${name}":${decoder.decode(json).replaceAll(/[\r\n]/g, '')}`;
 }

@@ -1,14 +1,14 @@
 /** Shows values of Avro's binary encoding with the schema by which they were written. */
-import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
+import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
+import { shownAvroBytes, shownAvroInteger } from './avro-logical-types.ts';
+import { Bounds } from './bounds.ts';
 import type { AvroComplex, AvroSchema, AvroType } from './schema.ts';
 import {
-  Bounds,
-  hex,
   length,
   lowFirst,
   type Shown,
+  shownDouble,
   shownFloat,
-  shownInteger,
   utf8,
   varint,
   zigzag,
@@ -16,146 +16,181 @@ import {
 
 type Read = (reader: ByteReader, bounds: Bounds) => Shown;
 
-/** Bytes, and digits behind the point: a schema can ask for billions of zeros. */
-const DECIMAL_MAX = 1000;
-
 const known = new WeakMap<AvroSchema, Read>();
 
-/** Throws MalformedBytes for another value, and for a schema that is none. */
-export function readAvro(schema: AvroSchema, reader: ByteReader): Shown {
+/** Throws MalformedBytes if the value does not match the schema, or if the schema is invalid. */
+export function readAvro(schema: AvroSchema, payload: Uint8Array): Shown {
   let read = known.get(schema);
   if (read === undefined) {
     read = readerOf(schema);
     known.set(schema, read);
   }
-  return read(reader, new Bounds(reader));
+  const reader = new ByteReader(payload);
+  const shown = read(reader, new Bounds(payload.length));
+  if (reader.remaining > 0) malformed(`${reader.remaining} bytes follow the end of the value`);
+  return shown;
 }
 
-/** Nobody has checked the schema, and one that makes no sense fails in many ways. */
+/** Nobody has validated the schema, and an invalid one can fail in many ways. */
 function readerOf({ schemas }: AvroSchema): Read {
   try {
+    const root = unwrapped(schemas.at(-1) ?? malformed('it is empty'));
+    // Confluent's serializers write such a value without the length that Avro puts before bytes.
+    if (root.type === 'bytes')
+      return (reader) => shownAvroBytes(reader.bytes(reader.remaining), root);
     const types = new AvroTypes();
-    return schemas.map((one) => types.readerOf(one, '')).at(-1) ?? malformed('it is empty');
+    return schemas.map((one) => types.readerOf(one, '')).at(-1)!;
   } catch (error) {
-    return () => malformed(`the schema cannot be read: ${String(error)}`);
+    return () => malformed(`the schema is invalid: ${(error as Error).message}`);
   }
+}
+
+/** Gives `"int"`, `{"type": "int"}` and `{"type": {"type": "int"}}` one form, whose `type` is a name or a union. */
+function unwrapped(type: AvroType): AvroComplex {
+  if (typeof type === 'string' || Array.isArray(type)) return { type };
+  const complex = type as AvroComplex;
+  return typeof complex.type === 'string' ? complex : unwrapped(complex.type);
 }
 
 const long = (reader: ByteReader): bigint => zigzag(varint(reader));
 const bytes = (reader: ByteReader): Uint8Array => reader.bytes(length(reader, long(reader)));
 
-const PRIMITIVES: ReadonlyMap<unknown, Read> = new Map<string, Read>([
-  ['null', () => null],
-  ['boolean', (reader) => reader.uint8() !== 0],
-  ['int', (reader) => shownInteger(long(reader))],
-  ['long', (reader) => shownInteger(long(reader))],
-  ['float', (reader) => shownFloat(lowFirst(reader, 4).getFloat32(0, true))],
-  ['double', (reader) => shownFloat(lowFirst(reader, 8).getFloat64(0, true))],
-  ['bytes', (reader) => hex(bytes(reader))],
-  ['string', (reader) => utf8(bytes(reader))],
-]);
+interface Named {
+  readonly name: string;
+  readonly isRecord: boolean;
+  /** Set after the type is registered, because a record may contain itself. */
+  read?: Read;
+}
+
+interface Resolved {
+  readonly read: Read;
+  /** The full name, if the type is a record. */
+  readonly recordName?: string | undefined;
+}
 
 class AvroTypes {
-  private readonly named = new Map<string, Read>();
+  private readonly named = new Map<string, Named>();
 
   readerOf(type: AvroType, namespace: string): Read {
-    const read = this.find(type, namespace);
-    return (reader, bounds) => {
-      bounds.count();
-      return read(reader, bounds);
+    return counted(this.resolve(unwrapped(type), namespace).read);
+  }
+
+  private resolve(complex: AvroComplex, namespace: string): Resolved {
+    const { type, items = 'null', values = 'null' } = complex;
+    if (typeof type !== 'string') return { read: this.union(type as AvroType[], namespace) };
+    if (type === 'array') return { read: arrayOf(this.readerOf(items, namespace)) };
+    if (type === 'map') return { read: mapOf(this.readerOf(values, namespace)) };
+    const primitive = primitiveOf(complex);
+    if (primitive !== undefined) return { read: primitive };
+    const named = ['record', 'error', 'enum', 'fixed'].includes(type)
+      ? this.define(complex, namespace)
+      : (this.named.get(fullName(type, namespace)) ?? this.named.get(type));
+    if (named === undefined) return { read: () => malformed(`the schema does not define ${type}`) };
+    return {
+      read: (reader, bounds) => named.read!(reader, bounds),
+      recordName: named.isRecord ? named.name : undefined,
     };
   }
 
-  private find(type: AvroType, namespace: string): Read {
-    if (typeof type === 'string') return PRIMITIVES.get(type) ?? this.reference(type, namespace);
-    if (Array.isArray(type)) return this.union(type as readonly AvroType[], namespace);
-    const complex = type as AvroComplex;
-    switch (complex.type) {
-      case 'array':
-        return this.array(complex, namespace);
-      case 'map':
-        return this.map(complex, namespace);
-      case 'record':
-      case 'error':
-      case 'enum':
-      case 'fixed':
-        return this.define(complex, namespace);
-      case 'bytes':
-        return complex.logicalType === 'decimal'
-          ? (reader) => decimal(bytes(reader), complex)
-          : PRIMITIVES.get('bytes')!;
-      default:
-        return this.find(complex.type, namespace);
-    }
-  }
-
-  /** A record may be part of itself, so it is looked up when a value is read. */
-  private reference(name: string, namespace: string): Read {
-    const names = [fullName(name, namespace), name];
-    return (reader, bounds) => {
-      const read = this.named.get(names[0]!) ?? this.named.get(names[1]!);
-      if (read === undefined) throw new MalformedBytes(`the schema does not define ${name}`);
-      return bounds.inside(() => read(reader, bounds));
-    };
-  }
-
-  private define(complex: AvroComplex, around: string): Read {
+  private define(complex: AvroComplex, around: string): Named {
     const name = fullName(complex.name ?? '', complex.namespace ?? around);
-    const namespace = name.split('.').slice(0, -1).join('.');
-    const read = this.namedReader(complex, namespace);
-    this.named.set(name, read);
-    return read;
+    const named: Named = { name, isRecord: complex.type === 'record' || complex.type === 'error' };
+    this.named.set(name, named);
+    if (named.isRecord) named.read = this.record(complex, name.split('.').slice(0, -1).join('.'));
+    else named.read = complex.type === 'enum' ? enumOf(complex) : fixedOf(complex);
+    return named;
   }
 
-  private namedReader(complex: AvroComplex, namespace: string): Read {
-    const { type, symbols = [], size = 0, fields = [] } = complex;
-    if (type === 'enum') {
-      return (reader) => {
-        const at = Number(long(reader));
-        return symbols[at] ?? malformed(`an enum has no symbol ${at}`);
-      };
-    }
-    if (type === 'fixed') {
-      const isDecimal = complex.logicalType === 'decimal';
-      return (reader) =>
-        isDecimal ? decimal(reader.bytes(size), complex) : hex(reader.bytes(size));
-    }
+  private record({ fields = [] }: AvroComplex, namespace: string): Read {
     const readers = fields.map(
-      (field) => [field.name, this.readerOf(field.type, namespace)] as const,
+      ({ name, type }) => [nameOf(name), this.readerOf(type, namespace)] as const,
     );
     return (reader, bounds) =>
       bounds.inside(() =>
-        Object.fromEntries(readers.map(([name, read]) => [name, read(reader, bounds)])),
+        Object.fromEntries(
+          readers.map(([name, read]) => [bounds.text(name), read(reader, bounds)]),
+        ),
       );
   }
 
+  /** Two records of a union can have the same fields, so each is shown with its name. */
   private union(types: readonly AvroType[], namespace: string): Read {
-    const readers = types.map((type) => this.readerOf(type, namespace));
+    const branches = types.map(unwrapped).map((type) => {
+      if (typeof type.type !== 'string') malformed('a union contains a union');
+      return this.resolve(type, namespace);
+    });
+    const isAmbiguous = branches.filter(({ recordName }) => recordName !== undefined).length > 1;
     return (reader, bounds) => {
       const at = Number(long(reader));
-      return (readers[at] ?? malformed(`a union has no type ${at}`))(reader, bounds);
+      const { read, recordName } = branches[at] ?? malformed(`a union has no type ${at}`);
+      const shown = read(reader, bounds);
+      if (!isAmbiguous || recordName === undefined) return shown;
+      return { '@type': bounds.text(recordName), ...(shown as object) };
     };
   }
+}
 
-  private array({ items = 'null' }: AvroComplex, namespace: string): Read {
-    const read = this.readerOf(items, namespace);
-    return (reader, bounds) =>
-      bounds.inside(() => {
-        const list: Shown[] = [];
-        blocks(reader, () => list.push(read(reader, bounds)));
-        return list;
-      });
-  }
+function counted(read: Read): Read {
+  return (reader, bounds) => {
+    bounds.countPart();
+    const shown = read(reader, bounds);
+    bounds.text(typeof shown === 'string' ? shown : '');
+    return shown;
+  };
+}
 
-  private map({ values = 'null' }: AvroComplex, namespace: string): Read {
-    const read = this.readerOf(values, namespace);
-    return (reader, bounds) =>
-      bounds.inside(() => {
-        const entries: [string, Shown][] = [];
-        blocks(reader, () => entries.push([utf8(bytes(reader)), read(reader, bounds)]));
-        return Object.fromEntries(entries);
-      });
+function primitiveOf(complex: AvroComplex): Read | undefined {
+  switch (complex.type) {
+    case 'null':
+      return () => null;
+    case 'boolean':
+      return (reader) => reader.uint8() !== 0;
+    case 'int':
+    case 'long':
+      return (reader) => shownAvroInteger(long(reader), complex);
+    case 'float':
+      return (reader) => shownFloat(lowFirst(reader, 4).getFloat32(0, true));
+    case 'double':
+      return (reader) => shownDouble(lowFirst(reader, 8).getFloat64(0, true));
+    case 'bytes':
+      return (reader) => shownAvroBytes(bytes(reader), complex);
+    case 'string':
+      return (reader) => utf8(bytes(reader));
+    default:
+      return undefined;
   }
+}
+
+function enumOf({ symbols = [] }: AvroComplex): Read {
+  const names = symbols.map(nameOf);
+  return (reader) => {
+    const at = Number(long(reader));
+    return names[at] ?? malformed(`an enum has no symbol ${at}`);
+  };
+}
+
+function fixedOf(complex: AvroComplex): Read {
+  const { size = 0 } = complex;
+  if (!Number.isInteger(size) || size < 0) malformed('the size of a fixed type is not a length');
+  return (reader) => shownAvroBytes(reader.bytes(size), complex);
+}
+
+function arrayOf(read: Read): Read {
+  return (reader, bounds) =>
+    bounds.inside(() => {
+      const list: Shown[] = [];
+      blocks(reader, () => list.push(read(reader, bounds)));
+      return list;
+    });
+}
+
+function mapOf(read: Read): Read {
+  return (reader, bounds) =>
+    bounds.inside(() => {
+      const entries: [string, Shown][] = [];
+      blocks(reader, () => entries.push([bounds.text(utf8(bytes(reader))), read(reader, bounds)]));
+      return Object.fromEntries(entries);
+    });
 }
 
 /** Items come in blocks; a negative count is followed by the size of the block. */
@@ -166,14 +201,8 @@ function blocks(reader: ByteReader, item: () => void): void {
   }
 }
 
-/** Two's complement, the highest byte first. */
-function decimal(digits: Uint8Array, { scale = 0 }: AvroComplex): string {
-  if (digits.length > DECIMAL_MAX || scale > DECIMAL_MAX) malformed('a decimal is too long');
-  const unsigned = digits.length === 0 ? 0n : BigInt(`0x${hex(digits)}`);
-  const value = BigInt.asIntN(digits.length * 8, unsigned);
-  const text = String(value < 0n ? -value : value).padStart(scale + 1, '0');
-  const whole = text.slice(0, text.length - scale);
-  return `${value < 0n ? '-' : ''}${whole}${scale > 0 ? `.${text.slice(-scale)}` : ''}`;
+function nameOf(name: unknown): string {
+  return typeof name === 'string' ? name : malformed('a name is not a string');
 }
 
 function fullName(name: string, namespace: string): string {

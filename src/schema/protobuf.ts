@@ -1,12 +1,26 @@
-/** Shows messages of Protobuf. Fields that the schema lacks have their numbers as names, and their bytes as they are. */
+/**
+ * Shows a Protobuf message by the JSON mapping, including the defaults of fields without presence. It departs from the mapping
+ * in three ways, to match the schema's text and Avro values: fields keep their names, 64-bit integers are numbers where that is
+ * exact, and bytes are hex. Fields that the schema lacks are shown under their numbers.
+ */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
-import type { MessagePlace, ProtobufField, ProtobufSchema } from './schema.ts';
+import { Bounds } from './bounds.ts';
+import { KNOWN_TYPES } from './protobuf-known-types.ts';
 import {
-  Bounds,
+  FIXED32,
+  FIXED64,
+  GROUP,
+  LENGTH_PREFIXED,
+  VARINT,
+  type WireField,
+  wireFieldsIn,
+} from './protobuf-wire.ts';
+import type { MessageFields, ProtobufField, ProtobufSchema } from './schema.ts';
+import {
   hex,
-  length,
   lowFirst,
   type Shown,
+  shownDouble,
   shownFloat,
   shownInteger,
   utf8,
@@ -14,30 +28,33 @@ import {
   zigzag,
 } from './wire.ts';
 
-/** Throws MalformedBytes for a value of another schema. */
-export function readProtobuf(schema: ProtobufSchema, reader: ByteReader): Shown {
-  const name = messageOf(schema.messages, indexes(reader));
-  return new MessageReader(schema, reader).message(name, reader);
+/**
+ * `candidates` are the messages that the value may be, the likeliest first. If there are several, the result names the one that
+ * fits best in `@type`. Throws MalformedBytes if none fits.
+ */
+export function readProtobuf(
+  schema: ProtobufSchema,
+  candidates: readonly string[],
+  payload: Uint8Array,
+): Shown {
+  let best: { readonly shown: Shown; readonly unknownFields: number } | undefined;
+  let failure: unknown;
+  for (const name of candidates) {
+    const reader = new MessageReader(schema, new Bounds(payload.length));
+    try {
+      const message = reader.message(name, [payload]);
+      if (candidates.length === 1) return message;
+      const { unknownFields } = reader;
+      if (unknownFields >= (best?.unknownFields ?? Infinity)) continue;
+      best = { shown: { '@type': name.slice(1), ...(message as object) }, unknownFields };
+    } catch (error) {
+      if (!(error instanceof MalformedBytes)) throw error;
+      failure ??= error;
+    }
+  }
+  if (best === undefined) throw failure;
+  return best.shown;
 }
-
-/** Which message of the file it is: its place, and within it the places of nested ones. 0 stands for the first. */
-function indexes(reader: ByteReader): readonly number[] {
-  const count = Number(zigzag(varint(reader)));
-  if (count === 0) return [0];
-  if (count < 0 || count > reader.remaining) throw new MalformedBytes('its message is not named');
-  return Array.from({ length: count }, () => Number(zigzag(varint(reader))));
-}
-
-function messageOf(messages: readonly MessagePlace[], [at, ...deeper]: readonly number[]): string {
-  const found = messages[at!];
-  if (found === undefined) throw new MalformedBytes('the schema does not have its message');
-  return deeper.length === 0 ? found.name : messageOf(found.messages, deeper);
-}
-
-const VARINT = 0;
-const FIXED64 = 1;
-const BYTES = 2;
-const FIXED32 = 5;
 
 type ReadScalar = (reader: ByteReader) => Shown;
 const signed = (bits: number): ReadScalar => {
@@ -59,114 +76,169 @@ const SCALARS: Readonly<Record<string, readonly [wireType: number, read: ReadSca
   float: [FIXED32, (reader) => shownFloat(lowFirst(reader, 4).getFloat32(0, true))],
   fixed64: [FIXED64, (reader) => shownInteger(lowFirst(reader, 8).getBigUint64(0, true))],
   sfixed64: [FIXED64, (reader) => shownInteger(lowFirst(reader, 8).getBigInt64(0, true))],
-  double: [FIXED64, (reader) => shownFloat(lowFirst(reader, 8).getFloat64(0, true))],
+  double: [FIXED64, (reader) => shownDouble(lowFirst(reader, 8).getFloat64(0, true))],
 };
 
+const NULL_VALUE = '.google.protobuf.NullValue';
+const NO_BYTES = new Uint8Array(0);
+/** Every scalar type reads this as its default. */
+const ZERO = new Uint8Array(8);
+
 class MessageReader {
+  unknownFields = 0;
   private readonly schema: ProtobufSchema;
   private readonly bounds: Bounds;
 
-  constructor(schema: ProtobufSchema, reader: ByteReader) {
+  constructor(schema: ProtobufSchema, bounds: Bounds) {
     this.schema = schema;
-    this.bounds = new Bounds(reader);
+    this.bounds = bounds;
   }
 
-  message(name: string, reader: ByteReader): Shown {
+  /** A message field that occurs several times has several `parts`, which are merged. */
+  message(name: string, parts: readonly Uint8Array[]): Shown {
     return this.bounds.inside(() => {
       const fields = this.schema.fields[name] ?? {};
-      const found = new Map<string, Shown>();
-      while (reader.remaining > 0) {
-        const tag = Number(varint(reader));
-        const [number, wireType] = [Math.floor(tag / 8), tag % 8];
+      const found = this.fieldsByNumber(parts, fields);
+      const values = new Map<number, Shown>();
+      for (const number of new Set([...numbersWithDefaults(fields), ...found.keys()])) {
         const field = fields[number];
-        if (field === undefined) found.set(String(number), this.unknown(wireType, reader));
-        else this.take(found, field, { wireType, reader });
+        this.bounds.text(field?.name ?? '');
+        if (field === undefined) this.unknownFields += 1;
+        values.set(number, this.field(field, found.get(number) ?? []));
       }
-      return Object.fromEntries(found);
+      const special = KNOWN_TYPES.get(name)?.({
+        value: (number) => values.get(number),
+        bytes: (number) => found.get(number)?.at(-1)?.bytes ?? NO_BYTES,
+        decode: (inner, bytes) =>
+          this.schema.fields[inner] === undefined ? undefined : this.message(inner, [bytes]),
+      });
+      if (special !== undefined) return this.counted(special);
+      const sorted = [...values].toSorted(([a], [b]) => a - b);
+      return Object.fromEntries(
+        sorted.map(([number, value]) => [fields[number]?.name ?? number, value]),
+      );
     });
   }
 
-  private take(
-    found: Map<string, Shown>,
-    field: ProtobufField,
-    { wireType, reader }: { readonly wireType: number; readonly reader: ByteReader },
-  ): void {
-    const { name, isRepeated = false, keyType } = field;
-    if (keyType !== undefined) {
-      // Without a prototype, no key has a meaning of its own.
-      const entries = (found.get(name) ?? Object.create(null)) as Record<string, Shown>;
-      const [key, value] = this.entry(field, keyType, block(reader));
-      entries[key] = value;
-      found.set(name, entries);
-      return;
+  private fieldsByNumber(
+    parts: readonly Uint8Array[],
+    fields: MessageFields,
+  ): Map<number, WireField[]> {
+    const found = new Map<number, WireField[]>();
+    const chosen = new Map<string, number>();
+    for (const one of parts.flatMap((part) => wireFieldsIn(part, this.bounds))) {
+      const { number } = one;
+      const oneof = fields[number]?.oneof;
+      if (oneof !== undefined) {
+        // Setting a field of a oneof clears the field that was set before.
+        const before = chosen.get(oneof);
+        if (before !== undefined && before !== number) found.delete(before);
+        chosen.set(oneof, number);
+      }
+      if (!found.has(number)) found.set(number, []);
+      found.get(number)!.push(one);
     }
-    if (!isRepeated) return void found.set(name, this.value(field.type, wireType, reader));
-    const before = (found.get(name) ?? []) as Shown[];
-    found.set(name, before);
-    const isPacked = wireType === BYTES && this.wireTypeOf(field.type) !== BYTES;
-    if (!isPacked) return void before.push(this.value(field.type, wireType, reader));
-    const packed = block(reader);
-    while (packed.remaining > 0) {
-      before.push(this.value(field.type, this.wireTypeOf(field.type), packed));
-    }
+    return found;
   }
 
-  private entry(
-    { type }: ProtobufField,
-    keyType: string,
-    reader: ByteReader,
-  ): readonly [string, Shown] {
-    let [key, value] = [this.defaultOf(keyType), this.defaultOf(type)];
-    while (reader.remaining > 0) {
-      const tag = Number(varint(reader));
-      if (Math.floor(tag / 8) === 1) key = this.value(keyType, tag % 8, reader);
-      else value = this.value(type, tag % 8, reader);
+  private field(field: ProtobufField | undefined, found: readonly WireField[]): Shown {
+    if (field === undefined) {
+      const values = found.map((one) => this.untyped(one));
+      return values.length === 1 ? values[0]! : values;
     }
+    if (field.keyType !== undefined) {
+      const key = { name: 'key', type: field.keyType };
+      return Object.fromEntries(found.map((one) => this.mapEntry(key, field, one)));
+    }
+    if (field.isRepeated === true) return found.flatMap((one) => this.items(field, one));
+    return this.singular(field, found);
+  }
+
+  private mapEntry(
+    keyField: ProtobufField,
+    valueField: ProtobufField,
+    entry: WireField,
+  ): [string, Shown] {
+    requireWireType('map', entry, LENGTH_PREFIXED);
+    const found = this.fieldsByNumber([entry.bytes], {});
+    const key = this.singular(keyField, found.get(1) ?? []);
+    const value = this.singular(valueField, found.get(2) ?? []);
     return [typeof key === 'string' ? key : JSON.stringify(key), value];
   }
 
-  /** What an entry may leave out. */
-  private defaultOf(type: string): Shown {
-    if (type === 'string' || type === 'bytes') return '';
-    if (type === 'bool') return false;
-    const names = this.schema.enums[type];
-    if (names !== undefined) return names[0] ?? 0;
-    return SCALARS[type] === undefined ? {} : 0;
+  /** One occurrence of a repeated field holds one item, or many packed numbers. */
+  private items(field: ProtobufField, one: WireField): Shown[] {
+    const scalar = this.scalarOf(field.type);
+    if (scalar === undefined || one.wireType !== LENGTH_PREFIXED)
+      return [this.singular(field, [one])];
+    const reader = new ByteReader(one.bytes);
+    const items: Shown[] = [];
+    while (reader.remaining > 0) items.push(this.counted(scalar[1](reader)));
+    return items;
   }
 
-  private wireTypeOf(type: string): number {
-    if (this.schema.enums[type] !== undefined) return VARINT;
-    return SCALARS[type]?.[0] ?? BYTES;
-  }
-
-  private value(type: string, wireType: number, reader: ByteReader): Shown {
-    this.bounds.count();
-    if (wireType !== this.wireTypeOf(type)) {
-      throw new MalformedBytes(`a field of type ${type} has wire type ${wireType}`);
+  /** The last occurrence wins, except that messages are merged. Without any, the field has its default. */
+  private singular({ type, isUnresolved }: ProtobufField, found: readonly WireField[]): Shown {
+    const last = found.at(-1);
+    if (isUnresolved === true && last !== undefined) return this.untyped(last);
+    const scalar = this.scalarOf(type);
+    if (scalar !== undefined) {
+      if (last !== undefined) requireWireType(type, last, scalar[0]);
+      return this.counted(scalar[1](new ByteReader(last?.bytes ?? ZERO)));
     }
-    const scalar = SCALARS[type];
-    if (scalar !== undefined) return scalar[1](reader);
+    if (type === 'string' || type === 'bytes') {
+      if (last !== undefined) requireWireType(type, last, LENGTH_PREFIXED);
+      return this.counted((type === 'string' ? utf8 : hex)(last?.bytes ?? NO_BYTES));
+    }
+    for (const one of found)
+      if (one.wireType !== GROUP) requireWireType(type, one, LENGTH_PREFIXED);
+    return this.message(
+      type,
+      found.map(({ bytes }) => bytes),
+    );
+  }
+
+  /** For numbers, booleans and enums: the types that can be packed. */
+  private scalarOf(type: string): (typeof SCALARS)[string] | undefined {
     const names = this.schema.enums[type];
-    if (names !== undefined) {
+    if (names === undefined) return SCALARS[type];
+    const read: ReadScalar = (reader) => {
       const number = Number(BigInt.asIntN(32, varint(reader)));
-      return names[number] ?? number;
-    }
-    const inside = reader.bytes(length(reader, varint(reader)));
-    if (type === 'string') return utf8(inside);
-    return type === 'bytes' ? hex(inside) : this.message(type, new ByteReader(inside));
+      return type === NULL_VALUE ? null : (names[number] ?? number);
+    };
+    return [VARINT, read];
   }
 
-  private unknown(wireType: number, reader: ByteReader): Shown {
-    this.bounds.count();
-    if (wireType === VARINT) return unsigned(reader);
-    if (wireType === BYTES) return hex(reader.bytes(length(reader, varint(reader))));
-    if (wireType === FIXED32 || wireType === FIXED64) {
-      return hex(reader.bytes(wireType === FIXED32 ? 4 : 8));
-    }
-    throw new MalformedBytes(`there is no wire type ${wireType}`);
+  private untyped({ wireType, bytes }: WireField): Shown {
+    return this.counted(wireType === VARINT ? unsigned(new ByteReader(bytes)) : hex(bytes));
+  }
+
+  private counted(value: Shown): Shown {
+    this.bounds.text(typeof value === 'string' ? value : '');
+    return value;
   }
 }
 
-function block(reader: ByteReader): ByteReader {
-  return new ByteReader(reader.bytes(length(reader, varint(reader))));
+const withDefaults = new WeakMap<MessageFields, readonly number[]>();
+
+/** The fields that are shown even when they are absent. Cached, so that a message costs no time for the others. */
+function numbersWithDefaults(fields: MessageFields): readonly number[] {
+  let numbers = withDefaults.get(fields);
+  if (numbers === undefined) {
+    numbers = Object.entries(fields)
+      .filter(
+        ([, field]) =>
+          field.isImplicit === true || field.isRepeated === true || field.keyType !== undefined,
+      )
+      .map(([number]) => Number(number));
+    withDefaults.set(fields, numbers);
+  }
+  return numbers;
+}
+
+function requireWireType(type: string, { number, wireType }: WireField, expected: number): void {
+  if (wireType === expected) return;
+  throw new MalformedBytes(
+    `field ${number} of type ${type.replace(/^\./, '')} has wire type ${wireType}`,
+  );
 }

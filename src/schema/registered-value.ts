@@ -1,27 +1,40 @@
-/** Keys and values as Confluent's serializers write them: 0, the id of a schema in four bytes, then the data. */
+/** Decodes one key or value that a serializer for a schema registry has written. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { readAvro } from './avro.ts';
+import { GUID_BYTES, NUMBER_ID_BYTES } from './framing.ts';
 import { readProtobuf } from './protobuf.ts';
-import type { Schema } from './schema.ts';
+import { candidateMessages, readIndexes } from './protobuf-indexes.ts';
+import type { Schema, SchemaQuery } from './schema.ts';
+import { uuidText } from './value-text.ts';
 import { utf8 } from './wire.ts';
 
-const HEADER_BYTES = 5;
-
-/** Undefined: it has none. Other bytes may begin so by accident. */
-export function schemaIdOf(bytes: Uint8Array | null): number | undefined {
-  if (bytes === null || bytes.length < HEADER_BYTES || bytes[0] !== 0) return undefined;
+/** `bytes` start with an id, as framing.ts describes it. */
+export function schemaIdOf(bytes: Uint8Array): SchemaQuery['id'] {
+  if (bytes[0] === 1) return uuidText(bytes.subarray(1, GUID_BYTES));
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
 }
 
-/** JSON text. Undefined if the bytes are not what the schema says. */
-export function showRegistered(bytes: Uint8Array, schema: Schema): string | undefined {
+/**
+ * Returns JSON text. `idHeader` holds the schema id if `bytes` do not start with it. Throws MalformedBytes with the reason if
+ * the bytes do not match the schema.
+ */
+export function showRegistered(bytes: Uint8Array, schema: Schema, idHeader?: Uint8Array): string {
+  const prefix = new ByteReader(idHeader ?? bytes);
+  prefix.bytes(idHeader?.[0] === 1 ? GUID_BYTES : NUMBER_ID_BYTES);
+  const payload = (): Uint8Array =>
+    idHeader === undefined ? bytes.subarray(prefix.position) : bytes;
+  if (schema.type === 'JSON') return validJson(utf8(payload()));
+  if (schema.type === 'AVRO') return JSON.stringify(readAvro(schema, payload()));
+  const candidates = candidateMessages(schema, readIndexes(prefix));
+  return JSON.stringify(readProtobuf(schema, candidates, payload()));
+}
+
+/** Returns the text itself, because parsing and writing it again would round large numbers. */
+function validJson(text: string): string {
   try {
-    if (schema.type === 'JSON') return utf8(bytes.subarray(HEADER_BYTES));
-    const reader = new ByteReader(bytes.subarray(HEADER_BYTES));
-    const shown = schema.type === 'AVRO' ? readAvro(schema, reader) : readProtobuf(schema, reader);
-    return reader.remaining === 0 ? JSON.stringify(shown) : undefined;
-  } catch (error) {
-    if (error instanceof MalformedBytes) return undefined;
-    throw error;
+    JSON.parse(text);
+  } catch {
+    throw new MalformedBytes('it is not JSON');
   }
+  return text;
 }

@@ -39,6 +39,8 @@ export interface ProtobufSchema {
 export interface MessagePlace {
   readonly name: string;
   readonly messages: readonly MessagePlace[];
+  /** The entry of a map, where the schema spells it out as a message. It is never the type of a whole value. */
+  readonly isMapEntry?: boolean;
 }
 
 /** By field number. */
@@ -51,4 +53,18 @@ export interface ProtobufField {
   readonly isRepeated?: boolean;
   /** Of a map; `type` is that of its values. */
   readonly keyType?: string;
+  /** The field does not track presence: when it is absent, it has the default value of its type. */
+  readonly isImplicit?: boolean;
+  /** The name of the oneof that the field belongs to. */
+  readonly oneof?: string;
+  /** No file defines the type, which may be a message or an enum. `type` is then `bytes`. */
+  readonly isUnresolved?: boolean;
+}
+
+/** Identifies a schema in the registry. */
+export interface SchemaQuery {
+  /** A number, or a GUID in lower case. */
+  readonly id: number | string;
+  /** `TOPIC-key` or `TOPIC-value`. Each context of a registry has its own numbers, and the subject selects the context. */
+  readonly subject?: string;
 }

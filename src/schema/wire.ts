@@ -5,34 +5,6 @@ import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 export type Shown =
   null | boolean | number | string | readonly Shown[] | { readonly [name: string]: Shown };
 
-/** Parts that take no bytes, as null does. Others take one at least, and records share it with their first field. */
-const EMPTY_MAX = 1000;
-const PARTS_PER_BYTE_MAX = 16;
-const DEPTH_MAX = 100;
-
-/** A few bytes can claim billions of empty items, and endless depth. */
-export class Bounds {
-  private left: number;
-  private depth = 0;
-
-  constructor({ remaining }: ByteReader) {
-    this.left = EMPTY_MAX + PARTS_PER_BYTE_MAX * remaining;
-  }
-
-  count(): void {
-    this.left -= 1;
-    if (this.left < 0) throw new MalformedBytes('it has more parts than its bytes can hold');
-  }
-
-  inside<T>(read: () => T): T {
-    this.depth += 1;
-    if (this.depth > DEPTH_MAX) throw new MalformedBytes(`it is nested ${DEPTH_MAX} levels deep`);
-    const value = read();
-    this.depth -= 1;
-    return value;
-  }
-}
-
 export function varint(reader: ByteReader): bigint {
   let low = 0;
   let scale = 1;
@@ -61,9 +33,21 @@ export function shownInteger(value: bigint): number | string {
   return Number.isSafeInteger(number) ? number : String(value);
 }
 
-/** NaN and the infinities are none of JSON. */
-export function shownFloat(value: number): number | string {
+/** JSON has no numbers for NaN and the infinities. */
+export function shownDouble(value: number): number | string {
   return Number.isFinite(value) ? value : String(value);
+}
+
+/** Nine digits identify every 32-bit float. */
+const FLOAT_DIGITS_MAX = 9;
+
+/** The shortest decimal that rounds to the same 32-bit float: 19.99 instead of 19.989999771118164. */
+export function shownFloat(value: number): number | string {
+  for (let digits = 1; digits <= FLOAT_DIGITS_MAX && Number.isFinite(value); digits += 1) {
+    const rounded = Number(value.toPrecision(digits));
+    if (Math.fround(rounded) === value) return rounded;
+  }
+  return shownDouble(value);
 }
 
 export function lowFirst(reader: ByteReader, length: 4 | 8): DataView {

@@ -1,9 +1,9 @@
-// Goal: `flotilla consume` shows values with a schema, and only the brokers ask the registry. Method: a small registry in this process,
-// and the built command against a test cluster.
+// Goal: `flotilla consume` decodes values with a schema, keeps their bytes in a backup, and says why it cannot decode one. Only
+// the brokers ask the registry. Method: a small registry in this process, and the built command against a test cluster.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, it } from 'vitest';
-import { startCluster } from '../../src/testing/index.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';
 
 const ORDER = {
@@ -14,41 +14,111 @@ const ORDER = {
     { name: 'count', type: 'int' },
   ],
 };
+const GUID = 'abababab-abab-abab-abab-abababababab';
+const ANSWERS: Readonly<Record<string, object | number>> = {
+  '/schemas/ids/6': { schema: '"string"' },
+  '/schemas/ids/7': { schema: JSON.stringify(ORDER) },
+  '/schemas/ids/9': 401,
+  '/schemas/ids/10': { schema: '{}', schemaType: 'JSON' },
+  [`/schemas/guids/${GUID}`]: { schema: JSON.stringify(ORDER) },
+};
+const hex = (text: string): Buffer => Buffer.from(text, 'hex');
+const TEA = hex('00000000070674656106');
+const UNKNOWN = hex('0000000008414141');
+const SHOWN = '{"what":"tea","count":3}';
 
-it('prints values as JSON, and with --raw as they are', async () => {
-  const asked: string[] = [];
-  const registry = createServer(({ url = '' }, response) => {
-    asked.push(url);
-    response.statusCode = url === '/schemas/ids/7' ? 200 : 404;
-    response.end(JSON.stringify({ schema: JSON.stringify(ORDER) }));
-  });
+const asked: string[] = [];
+const registry = createServer(({ url = '' }, response) => {
+  asked.push(url);
+  const answer = ANSWERS[url.split('?')[0]!] ?? 404;
+  response.statusCode = typeof answer === 'number' ? answer : 200;
+  response.end(JSON.stringify(answer));
+});
+let cluster: TestCluster;
+
+beforeAll(async () => {
   await new Promise<void>((resolve) => registry.listen(0, '127.0.0.1', resolve));
   const { port } = registry.address() as AddressInfo;
-  await using cluster = await startCluster({
+  cluster = await startCluster({
     brokers: 1,
-    topics: { orders: 1 },
+    topics: { orders: 1, source: 1, restored: 1, broken: 1 },
     config: { 'schema.registry.url': `http://127.0.0.1:${port}` },
   });
   await using producer = cluster.kafka().producer();
   await producer.connect();
-  const tea = Buffer.from('00000000070674656106', 'hex');
-  const unknown = Buffer.from('0000000008414141', 'hex');
-  const values = [tea, Buffer.from('plain'), unknown, tea];
-  await producer.send({ topic: 'orders', messages: values.map((value) => ({ value })) });
+  const send = (topic: string, values: Buffer[]) =>
+    producer.send({ topic, messages: values.map((value) => ({ value })) });
+  await send('orders', [TEA, Buffer.from('plain'), UNKNOWN, TEA]);
+  const [cut, denied] = [TEA.subarray(0, 7), hex('000000000900')];
+  await send('broken', [UNKNOWN, UNKNOWN, cut, cut, TEA, denied, denied]);
+  const messages = [
+    { key: hex('000000000606616263'), value: hex('000000000706746561d00f') },
+    {
+      key: hex('00000000060261'),
+      value: TEA.subarray(5),
+      headers: { __value_schema_id: hex(`01${'ab'.repeat(16)}`) },
+    },
+    { value: Buffer.concat([hex('000000000a'), Buffer.from('{\n"n": 9007199254740993\n}')]) },
+  ];
+  await producer.send({ topic: 'source', messages });
+});
+afterAll(async () => {
+  await cluster?.[Symbol.asyncDispose]();
+  await new Promise((resolve) => registry.close(resolve));
+});
 
+async function run(args: readonly string[], input?: string) {
   const env = { FLOTILLA_BROKERS: cluster.url };
-  const lines = async (...args: string[]): Promise<string[]> => {
-    const { stdout } = await flotilla(['consume', 'orders', ...args], { env });
-    return stdout.toString('latin1').split('\n').slice(0, -1);
-  };
-  const shown = '{"what":"tea","count":3}';
-  const expected = [shown, 'plain', unknown.toString('latin1'), shown];
+  const result = await flotilla(args, { env, ...(input !== undefined && { input }) });
+  return { ...result, lines: result.stdout.toString('latin1').split('\n').slice(0, -1) };
+}
+
+it('prints values as JSON, and with --raw as they are', async () => {
+  const lines = async (...args: string[]) => (await run(['consume', 'orders', ...args])).lines;
+  const expected = [SHOWN, 'plain', UNKNOWN.toString('latin1'), SHOWN];
   expect(await lines('-e')).toEqual(expected);
   expect(await lines('-g', 'app', '-n', '4')).toEqual(expected);
-  expect((await lines('-e', '--raw'))[0]).toBe(tea.toString('latin1'));
-  expect(asked.toSorted()).toEqual(['/schemas/ids/7', '/schemas/ids/8']);
+  expect((await lines('-e', '--raw'))[0]).toBe(TEA.toString('latin1'));
+  expect(asked.filter((url) => url.includes('/ids/7'))).toEqual([
+    '/schemas/ids/7?subject=orders-value',
+  ]);
 
-  const answer = await fetch(`${cluster.url.replace('ws', 'http')}/v1/schemas/7`);
-  expect(await answer.json()).toEqual({ type: 'AVRO', schemas: [ORDER] });
-  await new Promise((resolve) => registry.close(resolve));
+  const get = (path: string) => fetch(`${cluster.url.replace('ws', 'http')}/v1/schemas/${path}`);
+  expect(await (await get('7')).json()).toEqual({ type: 'AVRO', schemas: [ORDER] });
+  expect((await get('7?subject=:.other:orders-value')).status).toBe(400);
+});
+
+it('restores the original bytes from a backup', async () => {
+  const backup = await run(['consume', 'source', '-e', '--format', 'json']);
+  expect(
+    (await run(['produce', 'restored', '--format', 'json'], backup.stdout.toString())).code,
+  ).toBe(0);
+  const raw = async (topic: string) =>
+    (await run(['consume', topic, '-e', '--raw', '-f', '%k %v %h\\n'])).stdout;
+  expect(await raw('restored')).toEqual(await raw('source'));
+  expect(JSON.parse(backup.lines[0]!)).toMatchObject({
+    keyDecoded: 'abc',
+    valueDecoded: { what: 'tea', count: 1000 },
+  });
+  expect(backup.lines[2]).toContain('"valueDecoded":{"n": 9007199254740993}');
+});
+
+it('prints the original size, and sorts a table by the decoded keys', async () => {
+  const { lines } = await run(['consume', 'source', '--table', '-f', '%k %s %v\\n']);
+  expect(lines).toEqual([`"a" 5 ${SHOWN}`, '"abc" 11 {"what":"tea","count":1000}']);
+});
+
+it('says once for each cause why a value is not decoded', async () => {
+  const { code, lines, stderr } = await run(['consume', 'broken', '-e']);
+  expect([code, lines.length, lines[4]]).toEqual([0, 7, SHOWN]);
+  expect(stderr.split('\n').filter((line) => line.includes('not decoded'))).toEqual([
+    expect.stringMatching(/offset 0 .*schema 8.* does not have this schema/),
+    expect.stringMatching(/offset 2 .*schema 7.* Decoding failed/),
+    expect.stringMatching(/offset 5 .*schema 9.* status 401/),
+  ]);
+});
+
+it('quotes a group id in the command that it suggests', async () => {
+  const { stderr } = await run(['consume', 'orders', '-g', '$(id)', '-o', '5']);
+  expect(stderr).toContain("group seek '$(id)' --to");
 });

@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import { shellWord } from '../../base/shell-word.ts';
 import { parseCount, parsePartition } from '../arguments.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
 import { CliError } from '../cli-error.ts';
@@ -58,7 +59,7 @@ export function registerConsume(program: Command): void {
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
     .option('--table', 'print the last value of each key, sorted by key, and stop')
     .option('--uncommitted', 'also print the records of open and aborted transactions')
-    .option('--raw', 'print keys and values as they are, also those with a schema in the registry')
+    .option('--raw', 'do not decode keys and values with the schema registry')
     .option(
       '-f, --template <format>',
       "template for each record, such as '%p %o %k %v\\n'; also %t topic, %T timestamp, %s size, %h headers, %%",
@@ -111,7 +112,7 @@ async function consumeInGroup(topic: string, groupId: string, options: Options):
       options.shareGroup === undefined
         ? 'With -g, -o must be start or end; it applies only where the group has no committed offset.'
         : 'With --share-group, -o must be start or end; it applies only to a topic that is new to the group.',
-      `move the group with: npx flotilla group seek ${groupId} --to ...`,
+      `move the group with: npx flotilla group seek ${shellWord(groupId)} --to ...`,
     );
   }
   const format = chooseWriter(options);

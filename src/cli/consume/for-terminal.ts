@@ -4,8 +4,13 @@
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
-import type { RecordView } from '../../record/records.ts';
-import { base64Of, writeJsonLine, writeText, type RecordWriter } from './record-format.ts';
+import {
+  base64Of,
+  type ConsumedRecord,
+  writeJsonLine,
+  writeText,
+  type RecordWriter,
+} from './record-format.ts';
 
 const TAB = 9;
 const NEWLINE = 10;
@@ -25,7 +30,7 @@ export function forTerminal(write: RecordWriter): RecordWriter {
 function writeHarmlessJson(
   out: Parameters<RecordWriter>[0],
   from: TopicPartition,
-  record: RecordView,
+  record: ConsumedRecord,
 ): void {
   // JSON itself escapes only those below the space.
   const line = jsonLineOf(from, record, base64Of).replace(
@@ -35,12 +40,14 @@ function writeHarmlessJson(
   writeText(out, `${line}\n`);
 }
 
-function harmless(record: RecordView): RecordView {
+function harmless(record: ConsumedRecord): ConsumedRecord {
   const headers = record.headers.map(({ key, value }) => ({
     key: Buffer.from(shown(Buffer.from(key))!).toString(),
     value: shown(value),
   }));
-  return { ...record, key: shown(record.key), value: shown(record.value), headers };
+  const { key, value } = record.decoded ?? {};
+  const decoded = { ...(key && { key: shown(key)! }), ...(value && { value: shown(value)! }) };
+  return { ...record, key: shown(record.key), value: shown(record.value), headers, decoded };
 }
 
 /** Replaces what a terminal would act on and keeps the length. */

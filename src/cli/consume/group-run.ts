@@ -87,9 +87,9 @@ async function createConsumer({ client, connector, options }: GroupConsumeRun): 
 async function writeBatches(
   consumer: Consumer,
   output: RecordOutput,
-  { client, options, interrupted }: GroupConsumeRun,
+  { client, topic, options, interrupted }: GroupConsumeRun,
 ): Promise<void> {
-  const decode = options.isRaw === true ? same : decodesRecords((call) => client.use(call));
+  const decode = options.isRaw === true ? same : decodesRecords(topic, (call) => client.use(call));
   const stream = consumer.stream();
   for (;;) {
     const next = await orAborted(stream.next(), interrupted);
@@ -98,7 +98,7 @@ async function writeBatches(
     const isWritten = await isFlushed(output, interrupted);
     if (!isWritten || last === undefined) return;
     if (!output.isComplete && !interrupted.aborted) continue;
-    const { topic, partition } = next.value;
+    const { partition } = next.value;
     await consumer.commitOffsets([{ topic, partition, offset: String(last + 1) }]);
     return;
   }
@@ -116,7 +116,7 @@ async function addBatch(
   // Messages have their headers by name, and the order of all of them is lost.
   for (const record of (batch as StreamBatch & KafkaBatch).records()) {
     if (output.isComplete) break;
-    const decoded = decode(record);
+    const decoded = decode(record, batch.partition);
     output.add(batch, decoded instanceof Promise ? await decoded : decoded);
     last = record.offset;
   }

@@ -96,7 +96,7 @@ export class PartitionReader {
         if (output.isComplete || signal.aborted) return await output.flush();
         // The first batch may begin before the wanted offset.
         if (record.offset < from || record.offset >= end) continue;
-        const decoded = decode === undefined ? record : decode(record);
+        const decoded = decode === undefined ? record : decode(record, this.partition.partition);
         const shown = decoded instanceof Promise ? await decoded : decoded;
         // Another partition may have had the last one meanwhile.
         if (output.isComplete) return await output.flush();

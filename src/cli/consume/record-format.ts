@@ -7,14 +7,20 @@ import type { ByteWriter } from '../../base/byte-writer.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/records.ts';
+import type { DecodedParts } from '../../schema/record-decoder.ts';
 
-export type RecordWriter = (out: ByteWriter, from: TopicPartition, record: RecordView) => void;
+/** `key` and `value` are always the original bytes. */
+export interface ConsumedRecord extends RecordView {
+  readonly decoded?: DecodedParts;
+}
+
+export type RecordWriter = (out: ByteWriter, from: TopicPartition, record: ConsumedRecord) => void;
 
 const NEWLINE = 10;
 const encoder = new TextEncoder();
 
 export const writeValueLine: RecordWriter = (out, _from, record) => {
-  if (record.value !== null) out.bytes(record.value);
+  writeBytes(out, record.decoded?.value ?? record.value);
   out.uint8(NEWLINE);
 };
 
@@ -23,8 +29,8 @@ const FIELDS: Readonly<Record<string, RecordWriter>> = {
   p: (out, from) => writeText(out, String(from.partition)),
   o: (out, _from, record) => writeText(out, String(record.offset)),
   T: (out, _from, record) => writeText(out, String(record.timestampMs)),
-  k: (out, _from, record) => writeBytes(out, record.key),
-  v: (out, _from, record) => writeBytes(out, record.value),
+  k: (out, _from, record) => writeBytes(out, record.decoded?.key ?? record.key),
+  v: (out, _from, record) => writeBytes(out, record.decoded?.value ?? record.value),
   s: (out, _from, record) => writeText(out, String(record.value?.length ?? -1)),
   h: writeHeaders,
   '%': (out) => writeText(out, '%'),

@@ -1,7 +1,6 @@
 import { ByteWriter } from '../../base/byte-writer.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import type { RecordView } from '../../record/records.ts';
-import type { RecordWriter } from './record-format.ts';
+import type { ConsumedRecord, RecordWriter } from './record-format.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -36,7 +35,7 @@ export class RecordOutput {
   }
 
   /** True when the chunk is full and wants a `flush`. */
-  add(from: TopicPartition, record: RecordView): boolean {
+  add(from: TopicPartition, record: ConsumedRecord): boolean {
     this.format(this.writer, from, record);
     this.records += 1;
     this.bytes += record.value?.length ?? 0;

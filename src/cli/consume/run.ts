@@ -63,7 +63,7 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const hindered = outageNotice();
   const held = heldNotice();
   const use = <T>(call: (broker: BrokerApi) => Promise<T>): Promise<T> => client.use(call);
-  const decode = options.isRaw === true ? undefined : decodesRecords(use);
+  const decode = options.isRaw === true ? undefined : decodesRecords(topic, use);
   const readers = [...ranges].map(async ([partition, range]) => {
     const reader = new PartitionReader({ topic, partition }, range.start, {
       use,

@@ -24,7 +24,8 @@ export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
   await unlessInterrupted(found, interrupted);
   const { groupId, count: recordsMax = Number.POSITIVE_INFINITY, format } = options;
   const output = new RecordOutput({ recordsMax, format, write: writeOutput });
-  const decode = options.isRaw === true ? undefined : decodesRecords((call) => client.use(call));
+  const decode =
+    options.isRaw === true ? undefined : decodesRecords(topic, (call) => client.use(call));
   const { Kafka } = await import('../../client/node/kafka.ts');
   const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
   // A look at a queue must not change its configs.
@@ -35,7 +36,7 @@ export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
     await worker.subscribe({ topics: [topic], fromBeginning: options.isFromStart });
     for await (const message of worker.messages({ signal: interrupted })) {
       const record = recordOf(message);
-      output.add(message, (await decode?.(record)) ?? record);
+      output.add(message, (await decode?.(record, message.partition)) ?? record);
       if (!(await isFlushed(output, interrupted))) break;
       // Before the acknowledgement, which makes room for the next record.
       const stopped = output.isComplete ? stop() : undefined;

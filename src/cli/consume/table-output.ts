@@ -2,18 +2,18 @@
 import { keyText } from '../../client/read/key-text.ts';
 import { NewestOfKeys } from '../../client/read/newest-of-keys.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import type { RecordView } from '../../record/records.ts';
+import type { ConsumedRecord } from './record-format.ts';
 import { RecordOutput } from './record-output.ts';
 
 interface Last {
   readonly from: TopicPartition;
-  readonly record: RecordView;
+  readonly record: ConsumedRecord;
 }
 
 export class TableOutput extends RecordOutput {
   private readonly last = new NewestOfKeys<Last>();
 
-  override add(from: TopicPartition, record: RecordView): boolean {
+  override add(from: TopicPartition, record: ConsumedRecord): boolean {
     const { key, value, timestampMs } = record;
     if (key === null) return false;
     const { partition } = from;
@@ -23,9 +23,14 @@ export class TableOutput extends RecordOutput {
   }
 
   override async finish(): Promise<void> {
-    for (const key of [...this.last.keys()].toSorted(byText)) {
+    // Keys are told apart by their bytes, as compaction does it, but sorted by the text that is printed.
+    const rows = [...this.last.keys()].map((key) => {
+      const last = this.last.get(key)!;
+      const decoded = last.record.decoded?.key;
+      return { ...last, sortKey: decoded === undefined ? key : keyText(decoded) };
+    });
+    for (const { from, record } of rows.toSorted((a, b) => byText(a.sortKey, b.sortKey))) {
       if (this.isComplete) break;
-      const { from, record } = this.last.get(key)!;
       if (super.add(from, record)) await this.flush();
     }
     await super.finish();
@@ -33,7 +38,7 @@ export class TableOutput extends RecordOutput {
 }
 
 /** The record is a view, which would keep its whole batch. */
-function copyOf({ key, value, headers, ...others }: RecordView): RecordView {
+function copyOf({ key, value, headers, ...others }: ConsumedRecord): ConsumedRecord {
   const copy = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes);
   const copies = headers.map((header) => ({ key: header.key, value: copy(header.value) }));
   return { ...others, key: copy(key), value: copy(value), headers: copies };

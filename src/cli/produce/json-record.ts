@@ -18,10 +18,11 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Some of these are not used here. They tell where the record came from. */
+/** Some of these are ignored: they say where the record came from, or what its bytes mean. */
 const FIELDS: ReadonlySet<string> = new Set([
   ...['topic', 'partition', 'offset', 'timestampMs'],
   ...['key', 'keyBase64', 'value', 'valueBase64', 'headers'],
+  ...['keyDecoded', 'valueDecoded'],
 ]);
 const HEADER_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64']);
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
@@ -31,6 +32,16 @@ export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   const fields = fieldsOf(line);
   checkNames(fields, FIELDS);
   const value = bytesOf(fields, 'value');
+  const key = bytesOf(fields, 'key');
+  for (const [name, bytes] of [
+    ['key', key],
+    ['value', value],
+  ] as const) {
+    if (bytes !== undefined || fields[`${name}Decoded`] === undefined) continue;
+    throw new NoRecord(
+      `"${name}Decoded" cannot be encoded again; it needs the original bytes in "${name}" or "${name}Base64"`,
+    );
+  }
   if (value === undefined) {
     throw new NoRecord(
       'it has no "value" or "valueBase64" (without --format json the whole line is the value)',
@@ -41,7 +52,7 @@ export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   const headers = fields['headers'] ?? undefined;
   if (partition !== undefined && !isWhole(partition, 0)) throw wrong('partition', partition);
   if (!isWhole(timestampMs, -1)) throw wrong('timestampMs', timestampMs);
-  const record = { key: bytesOf(fields, 'key') ?? null, value, timestampMs };
+  const record = { key: key ?? null, value, timestampMs };
   if (headers === undefined) return { record, partition };
   return { record: { ...record, headers: headersOf(headers) }, partition };
 }

@@ -2,6 +2,7 @@
 import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../../record/records.ts';
+import { DECODED_BYTES_MAX } from '../../schema/bounds.ts';
 import { orAborted } from '../interrupt.ts';
 import { type Encoding, recognise } from './input-text.ts';
 import { NoRecord, parseJsonRecord } from './json-record.ts';
@@ -35,6 +36,8 @@ type TakeLine = (bytes: Uint8Array, line: number, nowMs: number) => void;
 const CARRIAGE_RETURN = 13;
 /** JSON needs up to six bytes for one, and some more around each header. */
 const JSON_BYTES_PER_BYTE = 16;
+/** A line can also hold the decoded key and value. */
+const DECODED_FIELDS_BYTES_MAX = 2 * DECODED_BYTES_MAX;
 
 /** Resolves when all that was read is delivered or refused. */
 export async function pump(
@@ -83,7 +86,7 @@ export function lineBytesMaxOf({
   key,
   messageBytesMax,
 }: Pick<PumpOptions, 'format' | 'key' | 'messageBytesMax'>): number {
-  if (format === 'json') return messageBytesMax * JSON_BYTES_PER_BYTE;
+  if (format === 'json') return messageBytesMax * JSON_BYTES_PER_BYTE + DECODED_FIELDS_BYTES_MAX;
   return valueBytesMax(key?.length, messageBytesMax);
 }
 

@@ -121,6 +121,11 @@ function Value({
 }) {
   const content = useMemo(() => contentWithSent(value, sent), [value, sent]);
   const view = useSignal<View>(content.views[0]!);
+  const save = (): void => {
+    // The text and hex views of a decoded value show its original bytes.
+    const isJson = sent === value ? content.views[0] === 'json' : view.value === 'json';
+    saveFile(isJson ? `${name}.json` : name, [new Uint8Array(isJson ? value : sent)]);
+  };
   return (
     <>
       <div class="value-tools">
@@ -140,13 +145,7 @@ function Value({
           {sizeOf(sent.length)}
           {sent !== value && ', read with its schema'}
         </span>
-        <Button
-          onClick={() =>
-            saveFile(content.views[0] === 'json' ? `${name}.json` : name, [new Uint8Array(value)])
-          }
-        >
-          Save
-        </Button>
+        <Button onClick={save}>Save</Button>
       </div>
       <ValueLines content={content} view={view.value} label="Value" />
     </>

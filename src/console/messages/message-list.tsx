@@ -166,7 +166,7 @@ function MessageRows({ row, target, isOpen, isHere }: MessageRowsProps) {
               <span class="fault">{fault}</span>
             )}
           </td>
-          <td class="extra number">{value === null ? '–' : sizeOf(value.length)}</td>
+          <td class="extra number">{value === null ? '–' : sizeOf(row.valueBytes)}</td>
         </tr>
         {isOpen && (
           <tr class="detail">

@@ -6,6 +6,7 @@ import { Failure } from '../components/states.tsx';
 import { textsIn } from '../form-texts.ts';
 import { parameter, setParameter } from '../router.ts';
 import { askSchema } from './ask-schema.ts';
+import { addDecodeNotice, clearDecodeNotices, DecodeNotices } from './decode-notices.tsx';
 import { ExportButton } from './export-button.tsx';
 import { Feed } from './feed.ts';
 import { FilterError } from './filter/filter.ts';
@@ -26,7 +27,7 @@ const END: Place = { kind: 'end' };
 
 export function Messages({ topic, partitionCount, allowed }: ProduceTarget) {
   const feed = useMemo(() => {
-    installSchemas(askSchema);
+    installSchemas({ fetchSchema: askSchema, notify: addDecodeNotice });
     return new Feed(topic, whenConnected);
   }, [topic]);
   const filterError = useSignal<FilterError | undefined>(undefined);
@@ -47,6 +48,7 @@ export function Messages({ topic, partitionCount, allowed }: ProduceTarget) {
       const all = Array.from({ length: partitionCount }, (_, index) => index);
       const partitions = partition === null ? all : all.filter((one) => `${one}` === partition);
       search.value = { filter, place, partitions };
+      clearDecodeNotices();
       void feed.open({ place, partitions, matches: matcherOf(filter) });
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
@@ -107,6 +109,7 @@ export function Messages({ topic, partitionCount, allowed }: ProduceTarget) {
       {search.value !== undefined && (
         <>
           <ReadingState feed={feed} isFiltered={parameter('search') !== undefined} />
+          <DecodeNotices topic={topic} />
           <MessageList feed={feed} target={target} isNewestFirst={isNewestFirst} />
         </>
       )}

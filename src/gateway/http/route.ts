@@ -1,7 +1,7 @@
 /** What a path of HTTP leads to. */
 import type { BrokerApi } from '../../broker/api.ts';
 import type { Access } from '../../broker/guard/access.ts';
-import type { Schema } from '../../schema/schema.ts';
+import type { Schema, SchemaQuery } from '../../schema/schema.ts';
 import type { Way } from '../addresses.ts';
 import type { HttpAnswer } from './answers.ts';
 
@@ -13,7 +13,7 @@ export interface RouteModules {
   readonly readiness: () => readonly string[];
   readonly metricsText: () => Promise<string>;
   /** Asks the schema registry. Undefined if there is none. */
-  readonly schemas?: ((id: number) => Promise<Schema>) | undefined;
+  readonly schemas?: ((query: SchemaQuery) => Promise<Schema>) | undefined;
   /** How the request came in. */
   readonly way: Way;
   /** What stands behind the path and its question mark. */

@@ -16,6 +16,7 @@ import { consoleFile, frontPage } from './front-page.ts';
 import { showTopic, showTopicSummaries } from '../../broker/topic-views.ts';
 import { explain, showGroup } from './groups.ts';
 import type { NamedRoute, Route, RouteModules } from './route.ts';
+import { SCHEMA_ROUTE } from './schema-route.ts';
 import { showTransactions } from './transactions.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
@@ -85,7 +86,6 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
 ]);
 
 const CONSOLE = '/console/';
-const NO_REGISTRY = 'This broker has no schema registry; set schema.registry.url.';
 
 /** For whoever starts brokers and watches them, and the page where somebody logs in. */
 export function isOpenToEverybody(path: string): boolean {
@@ -120,17 +120,7 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
     routeTo: (topic) => async (modules) => json(200, await showTransactions(modules, topic)),
   },
   ...OF_ONE_BROKER,
-  {
-    shown: '/v1/schemas/7',
-    path: /^\/v1\/schemas\/(\d{1,10})$/,
-    routeTo:
-      (id) =>
-      async ({ access, schemas }) => {
-        access.check('read', { kind: 'any-topic' });
-        if (schemas !== undefined) return json(200, await schemas(Number(id)));
-        throw new BrokerError('UNSUPPORTED_VERSION', NO_REGISTRY);
-      },
-  },
+  SCHEMA_ROUTE,
   {
     shown: `${CONSOLE}FILE`,
     path: /^\/console\/([\w.-]{1,100})$/,
@@ -226,6 +216,8 @@ export function findRoute(path: string): Route | undefined {
 export function queryThatCounts(path: string, query: string): string {
   const asked = new URLSearchParams(query);
   if (path === '/v1/topics' && asked.has('summary')) return 'summary';
+  const subject = path.startsWith('/v1/schemas/') ? asked.get('subject') : null;
+  if (subject !== null) return `subject=${encodeURIComponent(subject)}`;
   const at = path.endsWith('/history') ? asked.get('at') : null;
   return at === null ? '' : `at=${encodeURIComponent(at)}`;
 }

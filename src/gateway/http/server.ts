@@ -22,7 +22,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
-import type { Schema } from '../../schema/schema.ts';
+import type { Schema, SchemaQuery } from '../../schema/schema.ts';
 import { KNOWS_NOBODY } from '../knows-nobody.ts';
 import { mayAsk } from '../origin.ts';
 import { RefusalLog } from '../refusal-log.ts';
@@ -82,7 +82,7 @@ export interface HttpDoorOptions {
   readonly readiness: () => readonly string[];
   readonly metricsText: () => Promise<string>;
   /** Asks the schema registry. Undefined if there is none. */
-  readonly schemas?: (id: number) => Promise<Schema>;
+  readonly schemas?: (query: SchemaQuery) => Promise<Schema>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: Meter;

@@ -1,5 +1,6 @@
 // Goal: messages with a schema read like any other, and those that a consumer gave up on find their way back. Method: a small
 // registry in this process, and a real consumer that fails first.
+import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -36,20 +37,26 @@ export const cases: ConsoleCases = (rig) => {
     async () => {
       await using producer = cluster.kafka().producer();
       await producer.connect();
-      await producer.send({ topic: 'avro', messages: [{ value: TEA }, { value: 'plain' }] });
+      const messages = [TEA, 'plain', TEA.subarray(0, 7)].map((value) => ({ value }));
+      await producer.send({ topic: 'avro', messages });
       const page = await rig().open('/topics/avro?search=value.what%20%3D%20tea', {
         url: cluster.url,
       });
-      await page.getByText('1 match in 2 messages, which are all.').waitFor();
+      await page.getByText('1 match in 3 messages, which are all.').waitFor();
       await page.getByText('{"what":"tea"}').waitFor();
       await page.getByRole('button', { name: 'Message 0 of partition 0' }).click();
       await page.getByText('9 B, read with its schema').waitFor();
+      await page.getByText(/offset 2 of partition 0 \(schema 7\) is not decoded/).waitFor();
+      await page.getByRole('button', { name: 'Hex' }).click();
+      const download = page.waitForEvent('download');
+      await page.getByRole('button', { name: 'Save' }).click();
+      expect(await readFile(await (await download).path())).toEqual(TEA);
       await rig().check(page);
       await page.getByRole('button', { name: 'Send again' }).click();
       await page.getByRole('button', { name: 'Write', exact: true }).click();
       await page.getByText('synced to the disks of a majority').waitFor();
       const client = await cluster.client();
-      const last = { topic: 'avro', partition: 0, offset: 2 };
+      const last = { topic: 'avro', partition: 0, offset: 3 };
       const { batches } = await client.fetch({ ...last, bytesMin: 1, bytesMax: 1, waitMsMax: 0 });
       expect(Buffer.from(batches[0]!).includes(TEA)).toBe(true);
     },

@@ -14,7 +14,7 @@ import { kafkaSession, wsSession } from './sessions.ts';
 import { loginHeaders, tokenGrants, wsStranger } from './logins.ts';
 import { kafkaStranger, saslMessages } from './sasl.ts';
 import { logRecovery, peersFile } from './log.ts';
-import { schemaValue } from './schema-values.ts';
+import { schemaText, schemaValue } from './schema-values.ts';
 import { shareRequest, shareResponse, shareSnapshot, shareState } from './shares.ts';
 import { peerFrame, peerHello } from './peer.ts';
 import {
@@ -105,4 +105,5 @@ export const TARGETS: readonly Target[] = [
   messageFilter,
   messageJson,
   schemaValue,
+  schemaText,
 ];

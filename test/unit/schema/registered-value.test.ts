@@ -3,7 +3,8 @@
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
 import { protobufSchema } from '../../../src/nodejs/protobuf-schema.ts';
-import { schemaIdOf, showRegistered } from '../../../src/schema/registered-value.ts';
+import { MalformedBytes } from '../../../src/base/byte-reader.ts';
+import { showRegistered } from '../../../src/schema/registered-value.ts';
 import type { AvroType, Schema } from '../../../src/schema/schema.ts';
 
 const value = (...parts: (string | Uint8Array)[]): Uint8Array =>
@@ -13,8 +14,12 @@ const value = (...parts: (string | Uint8Array)[]): Uint8Array =>
   ]);
 
 function shown(bytes: Uint8Array, schema: Schema): unknown {
-  const json = showRegistered(bytes, schema);
-  return json === undefined ? undefined : JSON.parse(json);
+  try {
+    return JSON.parse(showRegistered(bytes, schema));
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
 }
 
 const avro = (...schemas: AvroType[]): Schema => ({ type: 'AVRO', schemas });
@@ -50,11 +55,11 @@ describe('Avro', () => {
     ['02', avro(suit, 'Suit'), 'SPADES'],
     ['feffffffffffffffff01', avro('long'), '9223372036854775807'],
     ['ffffffffffffffffff01', avro('long'), '-9223372036854775808'],
-    ['0404d2', avro(price), '12.34'],
-    ['02fb', avro(price), '-0.05'],
+    ['020404d2', avro(['null', price]), '12.34'],
+    ['0202fb', avro(['null', price]), '-0.05'],
     ['000000000000f83f', avro('double'), 1.5],
     ['0000c07f', avro('float'), 'NaN'],
-    ['040102', avro('bytes'), '0102'],
+    ['02040102', avro(['null', 'bytes']), '0102'],
     ['0a0b', avro({ type: 'fixed', name: 'two', size: 2 }), '0a0b'],
     ['01', avro('boolean'), true],
   ])('%s', (hex, schema, expected) => {
@@ -63,17 +68,17 @@ describe('Avro', () => {
 
   it('is not shown with bytes too few or too many, or with a schema that is none', () => {
     for (const hex of ['3606666f', '3606666f6f00', '']) {
-      expect(showRegistered(value(hex), avro(test))).toBeUndefined();
+      expect(shown(value(hex), avro(test))).toBeUndefined();
     }
     for (const schema of [avro(), avro('constructor'), avro({ type: 'record' })]) {
-      expect(showRegistered(value('3606'), schema)).toBeUndefined();
+      expect(shown(value('3606'), schema)).toBeUndefined();
     }
   });
 
   it('of a few bytes that claim a billion items, or endless depth, ends soon', () => {
     const nulls = avro({ type: 'array', items: 'null' });
-    expect(showRegistered(value('feffffff0f'), nulls)).toBeUndefined();
-    expect(showRegistered(value('0202'.repeat(10_000)), avro(longs))).toBeUndefined();
+    expect(shown(value('feffffff0f'), nulls)).toBeUndefined();
+    expect(shown(value('0202'.repeat(10_000)), avro(longs))).toBeUndefined();
   });
 });
 
@@ -87,7 +92,7 @@ describe('Protobuf', () => {
       enum State { NEW = 0; PAID = 1; }
       message Line { string what = 1; }
     }`;
-  const schema = protobufSchema(text, [common]);
+  const schema = protobufSchema(text, new Map([['place.proto', common]]));
   const root = new protobuf.Root();
   for (const file of [common, text]) protobuf.parse(file, root, { keepCase: true });
   root.addJSON(protobuf.common.get('google/protobuf/timestamp.proto')!.nested!);
@@ -110,27 +115,31 @@ describe('Protobuf', () => {
 
   it('is shown by the indexes of its message', () => {
     const bytes = encode('shop.Order', order);
-    expect(shown(value('0202', bytes), schema)).toEqual({ ...order, raw: '0102' });
+    expect(shown(value('0202', bytes), schema)).toEqual({
+      ...order,
+      raw: '0102',
+      at: '1970-01-01T00:00:05.000000007Z',
+    });
     expect(shown(value('040200', encode('shop.Order.Line', { what: 'tea' })), schema)).toEqual({
       what: 'tea',
     });
     expect(shown(value('00', encode('shop.Other', { unused: true })), schema)).toEqual({
       unused: true,
     });
-    expect(showRegistered(value('0208', bytes), schema)).toBeUndefined();
+    expect(shown(value('0208', bytes), schema)).toBeUndefined();
   });
 
   it('shows fields that the schema lacks by their numbers, and no cut message as a whole one', () => {
     const bytes = encode('shop.Order', order);
-    expect(shown(value('00', bytes.subarray(0, 0)), schema)).toEqual({});
-    expect(shown(value('00', Buffer.from('1005', 'hex')), schema)).toEqual({ 2: 5 });
+    expect(shown(value('00', bytes.subarray(0, 0)), schema)).toEqual({ unused: false });
+    expect(shown(value('00', Buffer.from('1005', 'hex')), schema)).toEqual({ unused: false, 2: 5 });
     // An entry of a map may leave out what is the default.
-    expect(shown(value('0202', Buffer.from('1a030a0161', 'hex')), schema)).toEqual({
+    expect(shown(value('0202', Buffer.from('1a030a0161', 'hex')), schema)).toMatchObject({
       prices: { a: 0 },
     });
     for (let length = 0; length < bytes.length; length += 1) {
-      expect(showRegistered(value('0202', bytes.subarray(0, length)), schema)).not.toBe(
-        showRegistered(value('0202', bytes), schema),
+      expect(shown(value('0202', bytes.subarray(0, length)), schema)).not.toEqual(
+        shown(value('0202', bytes), schema),
       );
     }
   });
@@ -143,15 +152,15 @@ it.each([
   [{ type: 'record', name: 5, fields: [] }],
   [JSON.parse('{"type":"array","items":'.repeat(20_000) + '"int"' + '}'.repeat(20_000))],
   [{ type: 'bytes', logicalType: 'decimal', scale: 600_000_000 }],
+  [['null', ['int']]],
+  [{ type: 'fixed', name: 'a', size: -1 }],
+  [{ type: 'enum', name: 'a', symbols: [1, {}] }],
 ])('a value stays as it is when its schema makes no sense', (type: unknown) => {
   const schema = { type: 'AVRO', schemas: [type as string] } as const;
-  expect(showRegistered(value('0201'), schema)).toBeUndefined();
+  expect(shown(value('0201'), schema)).toBeUndefined();
 });
 
 it('JSON is what stands behind the id', () => {
   expect(showRegistered(value(Buffer.from('{"a":1}')), { type: 'JSON' })).toBe('{"a":1}');
-  expect(schemaIdOf(value())).toBe(7);
-  for (const bytes of [null, new Uint8Array(4), Buffer.from('{"a":1}')]) {
-    expect(schemaIdOf(bytes)).toBeUndefined();
-  }
+  expect(shown(value(Buffer.from('{"a":')), { type: 'JSON' })).toBeUndefined();
 });

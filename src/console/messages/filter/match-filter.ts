@@ -4,6 +4,8 @@ import { textOfJson, valuesAt } from './json-path.ts';
 
 export interface FilteredRecord extends RecordView {
   readonly partition: number;
+  /** The original bytes, if `value` is decoded with a schema. */
+  readonly sent?: Pick<RecordView, 'value'>;
 }
 
 export type Matches = (record: FilteredRecord) => boolean;
@@ -59,7 +61,7 @@ function testOf({ field, operator, wanted }: Term): Test {
 
 function numberOf(record: FilteredRecord, kind: 'partition' | 'offset' | 'time' | 'size'): number {
   if (kind === 'time') return record.timestampMs;
-  return kind === 'size' ? (record.value?.length ?? 0) : record[kind];
+  return kind === 'size' ? ((record.sent ?? record).value?.length ?? 0) : record[kind];
 }
 
 const WHOLE = /^-?\d{1,40}$/;

@@ -79,9 +79,15 @@ function readerOf({ source, matches, places }: ExportOptions): MergedReader<Line
   return new MergedReader(cursors, 'newer');
 }
 
-/** What is written again must have its own bytes. */
-function asSent(record: ReadRecord): ReadRecord {
-  return { ...record, ...record.sent };
+/** An export can be imported again, so it has the original bytes, and the decoded text only in addition. */
+function asSent(record: ReadRecord): Parameters<typeof jsonLineOf>[1] {
+  const { key, value, sent } = record;
+  if (sent === undefined) return record;
+  const decoded = {
+    ...(key !== sent.key && { key: key! }),
+    ...(value !== sent.value && { value: value! }),
+  };
+  return { ...record, ...sent, decoded };
 }
 
 const CHARACTERS_AT_ONCE = 8192;

@@ -91,7 +91,7 @@ export class LiveTail {
 
   private async look(batch: Uint8Array, partition: number, from: number): Promise<void> {
     const { matches, rowsMax } = this.options;
-    const records = await recordsIn(batch, partition);
+    const records = await recordsIn(batch, { topic: this.options.source.topic, partition });
     const found = records.filter(
       (record) =>
         record.offset >= from &&

@@ -101,7 +101,7 @@ export class PartitionCursor<Item extends Kept> {
   private async readNewer(): Promise<void> {
     const fetched = await this.fetch(this.at);
     for (const batch of fetched.batches) {
-      for (const record of await recordsIn(batch, this.partition)) {
+      for (const record of await this.recordsIn(batch)) {
         if (record.offset < this.at && record.fault === undefined) continue;
         if (this.items.length === this.options.itemsMax) return;
         this.look(record, this.items);
@@ -124,7 +124,7 @@ export class PartitionCursor<Item extends Kept> {
       const { batches } = await this.fetch(next, before);
       for (const batch of batches) {
         bytes += batch.length;
-        for (const record of await recordsIn(batch, this.partition)) {
+        for (const record of await this.recordsIn(batch)) {
           if (record.offset < from || record.offset >= before) continue;
           reachedMs ??= record.timestampMs;
           this.look(record, found);
@@ -144,6 +144,10 @@ export class PartitionCursor<Item extends Kept> {
     if (isLongGap) this.at = await this.skipGap(from);
     this.isAtEnd = this.at <= this.logStart;
     this.adaptStep(before - from, bytes);
+  }
+
+  private recordsIn(batch: Uint8Array): Promise<ReadRecord[]> {
+    return recordsIn(batch, { topic: this.options.source.topic, partition: this.partition });
   }
 
   /** Steps back over what compaction has removed or a transaction aborted, to at most a step behind the last record before `end`. */

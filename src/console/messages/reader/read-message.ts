@@ -15,7 +15,7 @@ export async function readMessage(
       broker.fetch({ ...place, bytesMin: 0, bytesMax: 1, waitMsMax: 0 }),
     );
     for (const batch of batches) {
-      const records = await recordsIn(batch, partition);
+      const records = await recordsIn(batch, { topic, partition });
       const found = records.find(
         (record) => record.offset === offset || record.fault !== undefined,
       );

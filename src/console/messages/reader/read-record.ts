@@ -4,9 +4,10 @@ import { installBrowserCodecs } from '../../../client/browser-codecs.ts';
 import { CompressionCodecs } from '../../../client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../client/constants.ts';
 import type { Bytes } from '../../../client/types/bytes.ts';
+import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, crcIsTrue, startTimestampAt } from '../../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../../record/records.ts';
-import { RegisteredValues, type AskSchema } from './registered.ts';
+import { RegisteredValues, type SchemaAccess } from './registered.ts';
 
 export interface ReadRecord extends RecordView {
   readonly partition: number;
@@ -30,6 +31,8 @@ export interface Row {
   readonly timestampMs: number;
   readonly key: Beginning | null;
   readonly value: Beginning | null;
+  /** The size of the value as it is stored, which differs from the length of its JSON. */
+  readonly valueBytes: number;
   readonly headersCount: number;
   readonly fault?: string;
 }
@@ -44,6 +47,7 @@ export function rowOf({ partition, offset, timestampMs, key, value, ...rest }: R
     timestampMs,
     key: beginningOf(key, KEY_BYTES_MAX),
     value: beginningOf(value, VALUE_BYTES_MAX),
+    valueBytes: (rest.sent?.value ?? value)?.length ?? 0,
     headersCount: rest.headers.length,
     ...(rest.fault === undefined ? {} : { fault: rest.fault }),
   };
@@ -57,17 +61,20 @@ function beginningOf(bytes: Uint8Array | null, bytesMax: number): Beginning | nu
 let registered: RegisteredValues | undefined;
 
 /** For keys and values with a schema. */
-export function installSchemas(ask: AskSchema): void {
-  registered ??= new RegisteredValues(ask);
+export function installSchemas(access: SchemaAccess): void {
+  registered ??= new RegisteredValues(access);
 }
 
 /** The records of one batch. One that cannot be read is a record with a `fault`, so that reading goes on behind it. */
-export async function recordsIn(batch: Uint8Array, partition: number): Promise<ReadRecord[]> {
+export async function recordsIn(
+  batch: Uint8Array,
+  { topic, partition }: TopicPartition,
+): Promise<ReadRecord[]> {
   try {
     const plain = await decompressBatch(batch, (bytes) => bytes as Bytes);
     if (plain === batch && !crcIsTrue(batch)) throw new Error('Its checksum is wrong.');
     const records = Array.from(iterateRecords(plain), (record) => ({ ...record, partition }));
-    return await (registered?.show(records) ?? records);
+    return await (registered?.show(topic, records) ?? records);
   } catch (error) {
     const offset = baseOffsetAt(batch);
     const timestampMs = startTimestampAt(batch);

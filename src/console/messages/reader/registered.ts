@@ -1,76 +1,79 @@
 /**
- * Keys and values with a schema, as JSON: so they are read, searched and previewed like any other. The brokers ask the registry
- * (`schema.registry.url`); what decodes comes with the first record that needs it.
+ * Replaces keys and values that have a schema with their JSON, so that they are shown and searched like any other. The decoders
+ * are loaded when the first record needs them.
  */
-import type { BrokerError } from '../../../model/errors.ts';
-import type { Schema } from '../../../schema/schema.ts';
+import { decodeNotice } from '../../../schema/decode-notice.ts';
+import { type FramedRecord, mayHaveSchema } from '../../../schema/framing.ts';
+import type { RecordDecoder, RecordDecoderOptions } from '../../../schema/record-decoder.ts';
 
-interface WithBytes {
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
+export interface DecodeNotice {
+  readonly topic: string;
+  readonly cause: string;
+  readonly text: string;
 }
 
-/** Rejects if the registry has no such schema, or does not answer. */
-export type AskSchema = (id: number) => Promise<Schema>;
+export interface SchemaAccess {
+  readonly fetchSchema: RecordDecoderOptions['fetchSchema'];
+  /** Called for every key or value that cannot be decoded. */
+  readonly notify: (notice: DecodeNotice) => void;
+}
 
-/** Bytes of something else may look like this many ids; then nobody is asked any more. */
-const IDS_MAX = 1000;
-const HEADER_BYTES = 5;
-/** Whoever does not answer is asked again then. */
-const FAILED_MS = 10_000;
+interface PlacedRecord extends FramedRecord {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+type WithOriginal<Item> = Item & { readonly sent?: Pick<FramedRecord, 'key' | 'value'> };
+
+/** All records of a batch are in memory at once, and each may be far longer as JSON. */
+const BATCH_JSON_BYTES_MAX = 64 << 20;
 
 export class RegisteredValues {
-  private readonly ask: AskSchema;
-  private againAtMs = 0;
-  private readonly schemas = new Map<number, Promise<Schema | undefined>>();
+  private readonly access: SchemaAccess;
+  /** The page shows one topic at a time. */
+  private current: { readonly topic: string; readonly decoder: RecordDecoder } | undefined;
 
-  constructor(ask: AskSchema) {
-    this.ask = ask;
+  constructor(access: SchemaAccess) {
+    this.access = access;
   }
 
-  /** What cannot be decoded stays as it is; of the rest, `sent` has its own bytes. */
-  async show<Item extends WithBytes>(
+  /** A record that cannot be decoded stays as it is. The others keep their original bytes in `sent`. */
+  async show<Item extends PlacedRecord>(
+    topic: string,
     records: readonly Item[],
-  ): Promise<(Item & { readonly sent?: WithBytes })[]> {
-    if (!records.some(({ key, value }) => mayHaveSchema(key) || mayHaveSchema(value)))
-      return [...records];
-    const { schemaIdOf, showRegistered } = await import('../../../schema/registered-value.ts');
-    const shown = async (bytes: Uint8Array | null): Promise<Uint8Array | null> => {
-      const id = schemaIdOf(bytes);
-      const schema = id === undefined ? undefined : await this.schemaAt(id);
-      const json = schema === undefined ? undefined : showRegistered(bytes!, schema);
-      return json === undefined ? bytes : new TextEncoder().encode(json);
-    };
-    const decoded: (Item & { readonly sent?: WithBytes })[] = [];
-    for (const record of records) {
-      const [key, value] = [await shown(record.key), await shown(record.value)];
-      const isSame = key === record.key && value === record.value;
-      const sent = { key: record.key, value: record.value };
-      decoded.push(isSame ? record : { ...record, key, value, sent });
-    }
-    return decoded;
-  }
-
-  private schemaAt(id: number): Promise<Schema | undefined> {
-    const known = this.schemas.get(id);
-    if (known !== undefined) return known;
-    const isAsked = performance.now() >= this.againAtMs && this.schemas.size < IDS_MAX;
-    if (!isAsked) return Promise.resolve(undefined);
-    const asked = this.ask(id).catch((error: unknown) => {
-      const { errorName, retriable } = error as Partial<BrokerError>;
-      // Without a registry, nobody needs to be asked again.
-      if (errorName === 'UNSUPPORTED_VERSION') this.againAtMs = Infinity;
-      if (retriable === true) {
-        this.schemas.delete(id);
-        this.againAtMs = performance.now() + FAILED_MS;
+  ): Promise<WithOriginal<Item>[]> {
+    const shown: WithOriginal<Item>[] = [...records];
+    if (!records.some((one) => mayHaveSchema(one, 'key') || mayHaveSchema(one, 'value')))
+      return shown;
+    const decoder = await this.decoderFor(topic);
+    const { notify } = this.access;
+    let jsonBytes = 0;
+    for (const [at, record] of records.entries()) {
+      if (jsonBytes > BATCH_JSON_BYTES_MAX) {
+        const text = `The batch at offset ${record.offset} of partition ${record.partition} is only partly decoded, because its JSON is too long.`;
+        notify({ topic, cause: 'batch', text });
+        break;
       }
-      return undefined;
-    });
-    this.schemas.set(id, asked);
-    return asked;
+      const { decoded = {}, failures = [] } = (await decoder.decode(record)) ?? {};
+      for (const failure of failures)
+        notify({ topic, cause: failure.cause, text: decodeNotice(record, failure) });
+      if (decoded.key === undefined && decoded.value === undefined) continue;
+      jsonBytes += (decoded.key?.length ?? 0) + (decoded.value?.length ?? 0);
+      shown[at] = { ...record, ...decoded, sent: { key: record.key, value: record.value } };
+    }
+    return shown;
   }
-}
 
-function mayHaveSchema(bytes: Uint8Array | null): boolean {
-  return bytes !== null && bytes.length >= HEADER_BYTES && bytes[0] === 0;
+  private async decoderFor(topic: string): Promise<RecordDecoder> {
+    const module = await import('../../../schema/record-decoder.ts');
+    if (this.current?.topic !== topic) {
+      const options = {
+        topic,
+        fetchSchema: this.access.fetchSchema,
+        monotonicMs: () => performance.now(),
+      };
+      this.current = { topic, decoder: new module.RecordDecoder(options) };
+    }
+    return this.current.decoder;
+  }
 }

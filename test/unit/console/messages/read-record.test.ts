@@ -30,10 +30,10 @@ it.each([GZIP, Snappy, LZ4, ZSTD])('reads compression %i', async (type) => {
   const packed = await compressBatch(type, batch, (bytes) => Buffer.from(bytes));
   expect(packed.length).toBeLessThan(batch.length);
   forget();
-  const [unread] = await recordsIn(packed, 3);
+  const [unread] = await recordsIn(packed, { topic: 't', partition: 3 });
   expect(unread!.fault).toContain('is not available');
   installCodecs();
-  const records = await recordsIn(packed, 3);
+  const records = await recordsIn(packed, { topic: 't', partition: 3 });
   expect(records).toHaveLength(2);
   expect(records[0]).toMatchObject({ partition: 3, offset: 0 });
   expect(new TextDecoder().decode(records[0]!.value)).toBe(value);

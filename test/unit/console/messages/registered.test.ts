@@ -1,34 +1,54 @@
-// Goal: bytes that look like a schema's cost little where there is none. Method: a registry that counts its questions.
+// Goal: the console decodes values, says why when it cannot, and still measures the original bytes. Method: a registry that
+// counts its lookups.
 import { expect, it } from 'vitest';
+import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
+import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
+import { rowOf } from '../../../../src/console/messages/reader/read-record.ts';
 import { RegisteredValues } from '../../../../src/console/messages/reader/registered.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
 
-const TEA = { key: null, value: Uint8Array.from([0, 0, 0, 0, 7, 6, 116, 101, 97]) };
+const TEA = {
+  ...{ partition: 0, offset: 4, timestampMs: 0, headers: [] },
+  ...{ key: null, value: Uint8Array.from([0, 0, 0, 0, 7, 6, 116, 101, 97]) },
+};
 
 function registryWith(answer: ErrorName | 'found') {
-  const asked: number[] = [];
-  const values = new RegisteredValues(async (id) => {
-    asked.push(id);
-    if (answer === 'found') return { type: 'AVRO', schemas: ['string'] };
-    throw new BrokerError(answer);
+  const asked: unknown[] = [];
+  const notices = new Set<string>();
+  const values = new RegisteredValues({
+    fetchSchema: async ({ id }) => {
+      asked.push(id);
+      if (answer === 'found') return { type: 'AVRO', schemas: ['string'] };
+      throw new BrokerError(answer, 'The reason.');
+    },
+    notify: ({ text }) => notices.add(text),
   });
-  return { asked, values };
+  return { asked, notices, values };
 }
 
 it('asks once for a schema, and keeps the bytes as they were sent', async () => {
   const { asked, values } = registryWith('found');
-  const [shown] = await values.show([TEA, TEA]);
-  expect([new TextDecoder().decode(shown!.value), shown!.sent]).toEqual(['"tea"', TEA]);
-  await values.show([TEA, { key: null, value: new Uint8Array([1]) }]);
+  const [shown] = await values.show('t', [TEA, TEA]);
+  expect(new TextDecoder().decode(shown!.value)).toBe('"tea"');
+  expect(shown!.sent).toEqual({ key: null, value: TEA.value });
+  await values.show('t', [TEA, { ...TEA, value: new Uint8Array([1]) }]);
   expect(asked).toEqual([7]);
 });
 
-it.each(['UNSUPPORTED_VERSION', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST'] as const)(
+it('shows and searches the size of the original value', () => {
+  const decoded = { ...TEA, value: new TextEncoder().encode('"tea"'), sent: TEA };
+  expect(matcherOf(parseFilter('size = 9', 0))!(decoded)).toBe(true);
+  expect(rowOf(decoded).valueBytes).toBe(9);
+});
+
+it.each(['UNSUPPORTED_VERSION', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST', 'INVALID_CONFIG'] as const)(
   'shows the bytes after %s, and asks no more for now',
   async (name) => {
-    const { asked, values } = registryWith(name);
-    expect(await values.show([TEA])).toEqual([TEA]);
-    expect(await values.show([TEA])).toEqual([TEA]);
+    const { asked, notices, values } = registryWith(name);
+    expect(await values.show('t', [TEA])).toEqual([TEA]);
+    expect(await values.show('t', [TEA])).toEqual([TEA]);
     expect(asked).toEqual([7]);
+    const notice = 'The value at offset 4 of partition 0 (schema 7) is not decoded. The reason.';
+    expect([...notices]).toEqual(name === 'UNSUPPORTED_VERSION' ? [] : [notice]);
   },
 );

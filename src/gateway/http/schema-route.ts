@@ -1,0 +1,30 @@
+/** `/v1/schemas/ID`: a schema of the registry, for clients that decode keys and values. */
+import { BrokerError } from '../../model/errors.ts';
+import { json } from './answers.ts';
+import type { NamedRoute } from './route.ts';
+
+const NO_REGISTRY = 'This broker has no schema registry; set schema.registry.url.';
+const SUBJECT = /^([\w.-]{1,249})-(?:key|value)$/;
+
+export const SCHEMA_ROUTE: NamedRoute = {
+  shown: '/v1/schemas/7',
+  path: /^\/v1\/schemas\/(\d{1,10}|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})$/,
+  routeTo:
+    (name) =>
+    async ({ access, schemas, query }) => {
+      access.check('read', { kind: 'any-topic' });
+      if (schemas === undefined) throw new BrokerError('UNSUPPORTED_VERSION', NO_REGISTRY);
+      const id = name.includes('-') ? name : Number(name);
+      const subject = new URLSearchParams(query).get('subject');
+      if (subject === null) return json(200, await schemas({ id }));
+      // A subject opens its context of the registry, with the broker's credentials.
+      access.check('read', { kind: 'topic', name: topicOf(subject) });
+      return json(200, await schemas({ id, subject }));
+    },
+};
+
+function topicOf(subject: string): string {
+  const topic = SUBJECT.exec(subject)?.[1];
+  if (topic !== undefined) return topic;
+  throw new BrokerError('INVALID_REQUEST', 'The subject must be TOPIC-key or TOPIC-value.');
+}

@@ -1,0 +1,36 @@
+/** Prepares the text of a `.proto` file for the parser of protobufjs. */
+
+/** A string, a comment, a word, or any other character. */
+const TOKEN = /"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?|\/\/.*|\/\*[^]*?(?:\*\/|$)|\w+|[^]/g;
+
+export interface ProtoText {
+  readonly text: string;
+  /** The parser does not say which imports are public. */
+  readonly publicImports: readonly string[];
+}
+
+/**
+ * Empties the braces of custom options. They can hold any of Protobuf's text format, of which the parser knows only a part, and
+ * they never change how a value is encoded.
+ */
+export function prepareProto(source: string): ProtoText {
+  const publicImports: string[] = [];
+  let text = '';
+  let [beforeLast, last] = ['', ''];
+  let optionDepth = 0;
+  for (const [token] of source.matchAll(TOKEN)) {
+    if (optionDepth > 0) {
+      if (token === '{') optionDepth += 1;
+      if (token === '}') optionDepth -= 1;
+      // Line breaks stay, so that the parser's errors name the right line.
+      if (optionDepth === 0 || token === '\n') text += token;
+      continue;
+    }
+    text += token;
+    if (/^(?:\s|\/[/*])/.test(token)) continue;
+    if (token === '{' && last === '=' && beforeLast !== 'features') optionDepth = 1;
+    if (beforeLast === 'import' && last === 'public') publicImports.push(token.slice(1, -1));
+    [beforeLast, last] = [last, token];
+  }
+  return { text, publicImports };
+}

@@ -1,0 +1,57 @@
+/** Limits the work for one value. A few bytes can claim billions of empty items, endless depth, or a long name for each byte. */
+import { MalformedBytes } from '../base/byte-reader.ts';
+
+/** The longest JSON text of one key or value. */
+export const DECODED_BYTES_MAX = 16 << 20;
+
+/** Parts that take no bytes, such as null. Others take at least one, which a record shares with its first field. */
+const EMPTY_PARTS_MAX = 1000;
+const PARTS_PER_BYTE_MAX = 16;
+/** Field names and defaults come from the schema, so even an empty value can have a long text. */
+const CHARACTERS_BASE = 256 << 10;
+const CHARACTERS_PER_BYTE_MAX = 256;
+/** The quotes, the separator and a short value that accompany each text. */
+const PUNCTUATION = 4;
+const DEPTH_MAX = 256;
+
+export class Bounds {
+  private readonly charactersMax: number;
+  private partsLeft: number;
+  private characters = 0;
+  private depth = 0;
+
+  constructor(valueBytes: number) {
+    this.partsLeft = EMPTY_PARTS_MAX + PARTS_PER_BYTE_MAX * valueBytes;
+    this.charactersMax = Math.min(
+      CHARACTERS_BASE + CHARACTERS_PER_BYTE_MAX * valueBytes,
+      DECODED_BYTES_MAX,
+    );
+  }
+
+  countPart(): void {
+    this.partsLeft -= 1;
+    if (this.partsLeft < 0) throw new MalformedBytes('it has more parts than its bytes can hold');
+  }
+
+  /** Counts a name or a string that becomes part of the JSON, and returns it. */
+  text(text: string): string {
+    this.characters += text.length + PUNCTUATION;
+    if (this.characters > this.charactersMax) throw jsonTooLong(this.charactersMax);
+    return text;
+  }
+
+  inside<T>(read: () => T): T {
+    if (this.depth >= DEPTH_MAX)
+      throw new MalformedBytes(`it is nested more than ${DEPTH_MAX} levels deep`);
+    this.depth += 1;
+    try {
+      return read();
+    } finally {
+      this.depth -= 1;
+    }
+  }
+}
+
+export function jsonTooLong(bytesMax: number): MalformedBytes {
+  return new MalformedBytes(`its JSON would be longer than ${bytesMax} bytes`);
+}

@@ -1,0 +1,48 @@
+/** Finds the message type of a value. Confluent's serializers write its index in the file, then the indexes of nested messages. */
+import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
+import type { MessagePlace, ProtobufSchema } from './schema.ts';
+import { varint, zigzag } from './wire.ts';
+
+/** Each candidate costs one attempt to decode the value. */
+const CANDIDATES_MAX = 8;
+const INDEXES_MAX = 100;
+
+export function readIndexes(reader: ByteReader): readonly number[] {
+  const count = Number(zigzag(varint(reader)));
+  // The first message of the file has this short form.
+  if (count === 0) return [0];
+  if (count < 0 || count > INDEXES_MAX) throw new MalformedBytes('its message indexes are invalid');
+  return Array.from({ length: count }, () => Number(zigzag(varint(reader))));
+}
+
+/**
+ * The full names of the messages that the indexes can mean, the likeliest first. There can be several because each map field
+ * has a hidden nested message for its entries. Java's serializer counts the messages in the text of the schema; serializers
+ * that use protoc's descriptors count the hidden ones too.
+ */
+export function candidateMessages(schema: ProtobufSchema, indexes: readonly number[]): string[] {
+  let candidates: readonly MessagePlace[] = [{ name: '', messages: schema.messages }];
+  for (const index of indexes) {
+    candidates = candidates
+      .flatMap((parent) => nestedAt(parent, index, schema))
+      .slice(0, CANDIDATES_MAX);
+  }
+  if (candidates.length > 0) return candidates.map(({ name }) => name);
+  throw new MalformedBytes(`the schema has no message with the indexes ${indexes.join(', ')}`);
+}
+
+function nestedAt(
+  { name, messages }: MessagePlace,
+  index: number,
+  schema: ProtobufSchema,
+): MessagePlace[] {
+  if (index < 0) return [];
+  const maps = Object.values(schema.fields[name] ?? {}).filter(
+    ({ keyType }) => keyType !== undefined,
+  );
+  const real = messages.filter(({ isMapEntry }) => isMapEntry !== true);
+  // A registry reorders the text, so any number of the entries may have come before the message.
+  const shifted = real.slice(Math.max(0, index - maps.length), index + 1).toReversed();
+  const inText = shifted.filter((message) => message === messages[index]);
+  return [...new Set([...inText, ...shifted])];
+}

@@ -1,0 +1,95 @@
+/** Messages that have a JSON form of their own: Protobuf's well-known types, and Confluent's decimal. */
+import { dateTimeText, decimalText } from './value-text.ts';
+import type { Shown } from './wire.ts';
+
+/** A decoded message. Fields go by number, because the copies of these types that are in use spell the names differently. */
+export interface KnownMessage {
+  readonly value: (number: number) => Shown | undefined;
+  readonly bytes: (number: number) => Uint8Array;
+  /** Decodes another message by its full name. Undefined if the schema does not define it. */
+  readonly decode: (name: string, bytes: Uint8Array) => Shown | undefined;
+}
+
+/** Returns undefined if the value has no such form. It is then shown as an ordinary message. */
+type Show = (message: KnownMessage) => Shown | undefined;
+
+const NANOS_PER_SECOND = 1_000_000_000n;
+const NANO_DIGITS = 9;
+/** The fields of `Value`, of which one is set. */
+const VALUE_KINDS = [1, 2, 3, 4, 5, 6];
+const WRAPPERS = [
+  'Double',
+  'Float',
+  'Int64',
+  'UInt64',
+  'Int32',
+  'UInt32',
+  'Bool',
+  'String',
+  'Bytes',
+];
+
+const firstField: Show = ({ value }) => value(1);
+
+export const KNOWN_TYPES: ReadonlyMap<string, Show> = new Map<string, Show>([
+  ...WRAPPERS.map((name) => [`.google.protobuf.${name}Value`, firstField] as const),
+  ['.google.protobuf.Struct', firstField],
+  ['.google.protobuf.ListValue', firstField],
+  [
+    '.google.protobuf.Value',
+    ({ value }) => VALUE_KINDS.map(value).find((kind) => kind !== undefined) ?? null,
+  ],
+  ['.google.protobuf.Timestamp', timestamp],
+  ['.google.protobuf.Duration', duration],
+  ['.google.protobuf.FieldMask', fieldMask],
+  ['.google.protobuf.Any', any],
+  ['.confluent.type.Decimal', decimal],
+]);
+
+/** Undefined if a schema has redefined the type with other fields, or if the value is far out of range. */
+function nanosOf({ value }: KnownMessage): bigint | undefined {
+  const [seconds, nanos] = [value(1) ?? 0, value(2) ?? 0];
+  if (!Number.isInteger(seconds) || !Number.isInteger(nanos)) return undefined;
+  return BigInt(seconds as number) * NANOS_PER_SECOND + BigInt(nanos as number);
+}
+
+/** The JSON mapping writes 0, 3, 6 or 9 digits after the point. */
+function withShortFraction(text: string): string {
+  return text.replace(/\.0{9}$|(?:000){1,2}$/, '');
+}
+
+function timestamp(message: KnownMessage): Shown | undefined {
+  const nanos = nanosOf(message);
+  const text = nanos === undefined ? undefined : dateTimeText(nanos, NANO_DIGITS);
+  return text === undefined ? undefined : `${withShortFraction(text)}Z`;
+}
+
+function duration(message: KnownMessage): Shown | undefined {
+  const nanos = nanosOf(message);
+  if (nanos === undefined) return undefined;
+  const digits = String(nanos < 0n ? -nanos : nanos).padStart(NANO_DIGITS + 1, '0');
+  const text = `${digits.slice(0, -NANO_DIGITS)}.${digits.slice(-NANO_DIGITS)}`;
+  return `${nanos < 0n ? '-' : ''}${withShortFraction(text)}s`;
+}
+
+function fieldMask({ value }: KnownMessage): Shown | undefined {
+  const paths = value(1);
+  if (!Array.isArray(paths) || paths.some((path) => typeof path !== 'string')) return undefined;
+  return paths.join(',').replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}
+
+function any({ value, bytes, decode }: KnownMessage): Shown | undefined {
+  const url = value(1);
+  if (typeof url !== 'string' || url === '') return undefined;
+  const name = `.${url.slice(url.lastIndexOf('/') + 1)}`;
+  const inner = decode(name, bytes(2));
+  if (inner === undefined) return { '@type': url, value: value(2) ?? '' };
+  return KNOWN_TYPES.has(name)
+    ? { '@type': url, value: inner }
+    : { '@type': url, ...(inner as object) };
+}
+
+function decimal({ value, bytes }: KnownMessage): Shown | undefined {
+  const scale = value(3) ?? 0;
+  return Number.isInteger(scale) ? decimalText(bytes(1), scale as number) : undefined;
+}

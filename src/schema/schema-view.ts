@@ -1,0 +1,29 @@
+/** Gets a schema from a broker, over the connection that is already open. The broker asks the registry. */
+import type { Schema, SchemaQuery } from './schema.ts';
+
+interface Connection {
+  watch(options: {
+    readonly path: string;
+    readonly onView: (view: unknown) => void;
+    readonly onStalled: (error: Error) => void;
+    readonly onEnded: (error: Error) => void;
+  }): { close(): void };
+}
+
+export function fetchSchema(connection: Connection, { id, subject }: SchemaQuery): Promise<Schema> {
+  return new Promise((resolve, reject) => {
+    const watch = connection.watch({
+      // Topic names have no characters that need escaping.
+      path: `/v1/schemas/${id}${subject === undefined ? '' : `?subject=${subject}`}`,
+      onView: (schema) => {
+        watch.close();
+        resolve(schema as Schema);
+      },
+      onStalled: (error) => {
+        watch.close();
+        reject(error);
+      },
+      onEnded: reject,
+    });
+  });
+}

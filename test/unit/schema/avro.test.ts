@@ -1,0 +1,99 @@
+// Goal: an Avro value is shown as its writer meant it. Method: values encoded by hand from the specification.
+import { expect, it } from 'vitest';
+import { showRegistered } from '../../../src/schema/registered-value.ts';
+import type { AvroType } from '../../../src/schema/schema.ts';
+
+function shown(type: AvroType, hex: string): unknown {
+  const bytes = Buffer.from(`0000000007${hex}`, 'hex');
+  return JSON.parse(showRegistered(bytes, { type: 'AVRO', schemas: [type] }));
+}
+
+function long(value: bigint): string {
+  const bytes: number[] = [];
+  let rest = value < 0n ? -2n * value - 1n : 2n * value;
+  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
+  return Buffer.from([...bytes, Number(rest)]).toString('hex');
+}
+
+const record = (name: string, fields: Record<string, AvroType>): AvroType => ({
+  type: 'record',
+  name,
+  fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+});
+
+it.each([
+  ['int', 'date', 20_513n, '2026-03-01'],
+  ['int', 'date', -1n, '1969-12-31'],
+  ['int', 'time-millis', 45_296_007n, '12:34:56.007'],
+  ['long', 'time-micros', 1n, '00:00:00.000001'],
+  ['long', 'timestamp-millis', -1n, '1969-12-31T23:59:59.999Z'],
+  ['long', 'timestamp-micros', 1_772_366_400_000_000n, '2026-03-01T12:00:00.000000Z'],
+  ['long', 'timestamp-nanos', 1_772_366_400_000_000_001n, '2026-03-01T12:00:00.000000001Z'],
+  ['long', 'local-timestamp-millis', 1_772_366_400_000n, '2026-03-01T12:00:00.000'],
+  // A value outside the logical type's range, or a logical type on the wrong type, stays a number.
+  ['long', 'timestamp-millis', 2n ** 63n - 1n, '9223372036854775807'],
+  ['int', 'time-millis', -5n, -5],
+  ['int', 'timestamp-millis', 5n, 5],
+  ['int', 'constructor', 5n, 5],
+])('shows the %s with the logical type %s: %s', (type, logicalType, value, expected) => {
+  expect(shown({ type, logicalType }, long(value))).toBe(expected);
+});
+
+it('shows UUIDs, durations and decimals that carry their scale', () => {
+  const fixed = (size: number, logicalType: string) => ({
+    type: 'fixed',
+    name: 'f',
+    size,
+    logicalType,
+  });
+  expect(shown(fixed(16, 'uuid'), '000102030405060708090a0b0c0d0e0f')).toBe(
+    '00010203-0405-0607-0809-0a0b0c0d0e0f',
+  );
+  expect(shown(fixed(12, 'duration'), '010000000200000003000000')).toEqual({
+    months: 1,
+    days: 2,
+    milliseconds: 3,
+  });
+  expect(shown(['null', { type: 'bytes', logicalType: 'big-decimal' }], '02080404d204')).toBe(
+    '12.34',
+  );
+});
+
+it('shows a float with the digits that were written', () => {
+  expect(shown('float', '85eb9f41')).toBe(19.99);
+  expect(shown('float', 'ffff7f7f')).toBe(3.4028235e38);
+});
+
+it('names the record of a union that has several', () => {
+  const [locked, unlocked] = [
+    record('door.Locked', { id: 'int' }),
+    record('Unlocked', { id: 'int' }),
+  ];
+  expect(shown([locked, unlocked], '000e')).toEqual({ '@type': 'door.Locked', id: 7 });
+  const byName = record('Event', { first: locked, next: ['null', 'door.Locked', unlocked] });
+  expect(shown(byName, '02020e')).toEqual({
+    first: { id: 1 },
+    next: { '@type': 'door.Locked', id: 7 },
+  });
+  expect(shown(['null', locked], '020e')).toEqual({ id: 7 });
+});
+
+it('reads a value whose whole schema is "bytes" without a length', () => {
+  expect(shown('bytes', '046162')).toBe('046162');
+  expect(shown({ type: 'bytes' }, 'ff')).toBe('ff');
+});
+
+it('reads a record that contains itself 100 times', () => {
+  const json = JSON.stringify(
+    shown(record('List', { next: ['null', 'List'] }), `${'02'.repeat(100)}00`),
+  );
+  expect(json.match(/next/g)).toHaveLength(101);
+});
+
+it.each<[string, AvroType]>([
+  ['field name', record('Item', { ['n'.repeat(10_000)]: 'boolean' })],
+  ['enum symbol', { type: 'enum', name: 'Item', symbols: ['n'.repeat(10_000)] }],
+])('rejects a small value that repeats a huge %s', (_what, items) => {
+  const hex = `${long(60_000n)}${'00'.repeat(60_000)}00`;
+  expect(() => shown({ type: 'array', items }, hex)).toThrow(/JSON would be longer than/);
+});
