@@ -1,4 +1,5 @@
 /** The composition root: a broker node on the real disk, clock and network, behind its doors. */
+import { warnOfJoinedSuperUsers } from './config/super-users.ts';
 import type { BrokerConfig } from './config/values.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import { endpointOf, type Endpoint } from './broker/endpoint.ts';
@@ -91,6 +92,7 @@ export async function startBroker(
     }
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
+    warnOfJoinedSuperUsers(config.superUsers, logger);
     await warnOfOpenData(config.dataDir, logger);
     const threads = new NodeThreads((reason) => {
       logger.error('thread-failed', { reason });

@@ -3,20 +3,13 @@
  * (`FLOTILLA_CONFIG_HTTP_PORT=8081`), then the command line. A later layer wins, and each value knows its origin.
  */
 import { isLoopback } from './hosts.ts';
-import {
-  ConfigError,
-  type ConfigLayer,
-  DEFAULT_ORIGIN,
-  nearestHint,
-  oneLine,
-  yamlLayer,
-} from './layers.ts';
+import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
 import { checkListeners } from './listeners.ts';
-import { nearestName } from './nearest-name.ts';
 import { showUrl } from './sasl-settings.ts';
 import { rangeOf, readSetting, showValue } from './setting.ts';
 import { type BrokerConfig, camelCase, configValue } from './values.ts';
 import { type SettingName, SETTING_NAMES, SETTINGS } from './settings.ts';
+import { adviceOn } from './unknown-settings.ts';
 
 export {
   ConfigError,
@@ -44,10 +37,10 @@ export function resolveBrokerConfig(layers: readonly ConfigLayer[]): BrokerConfi
     values.set(name, SETTINGS[name].default);
     origins.set(name, DEFAULT_ORIGIN);
   }
-  for (const { origin, settings } of layers) {
-    for (const [key, raw] of Object.entries(settings)) {
-      const from = typeof origin === 'string' ? origin : origin(key);
-      const name = knownName(key, from);
+  rejectUnknownNames(layers);
+  for (const layer of layers) {
+    for (const [name, raw] of Object.entries(layer.settings) as [SettingName, unknown][]) {
+      const from = originOf(layer, name);
       const read = readSetting(SETTINGS[name].schema, raw);
       if (read.kind === 'fault') {
         const fault = SECRET_URLS.includes(name)
@@ -90,11 +83,21 @@ export function showConfig(config: BrokerConfig): string {
     .join('');
 }
 
-function knownName(key: string, place: string): SettingName {
-  if (Object.hasOwn(SETTINGS, key)) return key as SettingName;
-  throw new ConfigError(
-    `${oneLine(key)} (${place}) is not a setting${nearestHint(nearestName(key, SETTING_NAMES))}.`,
+function originOf({ origin }: ConfigLayer, name: string): string {
+  return typeof origin === 'string' ? origin : origin(name);
+}
+
+function rejectUnknownNames(layers: readonly ConfigLayer[]): void {
+  const unknown = layers.flatMap((layer) =>
+    Object.entries(layer.settings)
+      .filter(([name]) => !Object.hasOwn(SETTINGS, name))
+      .map(([name, value]) => ({
+        name,
+        label: `${oneLine(name)} (${originOf(layer, name)})`,
+        value,
+      })),
   );
+  if (unknown.length > 0) throw new ConfigError(adviceOn(unknown));
 }
 
 /** What no single setting can say. */

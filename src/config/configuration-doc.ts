@@ -5,9 +5,9 @@
 import { rangeOf, type Setting, showValue } from './setting.ts';
 import { SETTING_GROUPS, SETTING_NAMES, SETTINGS } from './settings.ts';
 
-export interface DocumentedTopicSetting extends Setting {
+export interface DocumentedConfig extends Setting {
   readonly fallback?: string;
-  readonly hasEffect: boolean;
+  readonly hasEffect?: boolean;
 }
 
 const GENERATED = 'npx tsx config/tooling/generate-configuration-doc.ts';
@@ -22,19 +22,20 @@ mapping; the error says what to correct. Environment variables override the file
 \`FLOTILLA_CONFIG_HTTP_PORT\`; separate list items with commas), and command-line options override both.
 
 Settings that Kafka has too keep their Kafka names. Kafka's tools write the largest int64, \`9223372036854775807\`, for
-"no limit"; Flotilla accepts it with that meaning.
+"no limit"; Flotilla accepts it with that meaning. If a file has settings that only Kafka knows, or is a
+\`server.properties\`, the error lists each of them with its replacement.
 `;
 
 const TOPIC_INTRODUCTION = `## Topic configs
 
 Set with \`npx flotilla topic create --config name=value\`, \`npx flotilla topic config TOPIC --set name=value\`, or by any
 Kafka admin client; changes apply immediately, without a restart. A config that a topic does not set gets its value from
-the broker setting named as its default. Names that are in neither list are rejected.
+the broker setting named as its default. Every topic config of Apache Kafka 3 and 4 is in one of the two lists below, and
+numbers can have any of Java's formats, such as \`1.0E-4\`. Setting another name is rejected; a Kafka client that
+deletes one gets no error.
 `;
 
-const IGNORED_INTRODUCTION = `### Accepted without effect
-
-Kafka has these configs, and tools copy whole configurations. A broker accepts them and ignores them.
+const IGNORED_INTRODUCTION = `Kafka has these configs, and tools copy whole configurations. A broker accepts them and ignores them.
 `;
 
 const GROUP_INTRODUCTION = `## Group configs
@@ -45,26 +46,35 @@ between the broker's \`min\` and \`max\` settings of the same name. Classic grou
 `;
 
 export function configurationDoc(
-  topicSettings: Readonly<Record<string, DocumentedTopicSetting>>,
-  groupSettings: Readonly<Record<string, Setting>>,
+  topicSettings: Readonly<Record<string, DocumentedConfig>>,
+  groupSettings: Readonly<Record<string, DocumentedConfig>>,
 ): string {
   const broker = SETTING_NAMES.flatMap((name) => [
     ...groupTitle(name).map((title) => `## ${title}\n`),
     describe(name, SETTINGS[name]),
   ]);
-  const rows = Object.entries(topicSettings);
-  const topics = rows.filter(([, row]) => row.hasEffect);
-  const ignored = rows.filter(([, row]) => !row.hasEffect);
   return [
     INTRODUCTION,
     ...broker,
     GROUP_INTRODUCTION,
-    ...Object.entries(groupSettings).map(([name, row]) => describe(name, row)),
+    ...describeAll(groupSettings, 'Group configs without effect'),
     TOPIC_INTRODUCTION,
-    ...topics.map(([name, row]) => describe(name, row)),
+    ...describeAll(topicSettings, 'Accepted without effect'),
+  ].join('\n');
+}
+
+function describeAll(
+  configs: Readonly<Record<string, DocumentedConfig>>,
+  ignoredTitle: string,
+): string[] {
+  const rows = Object.entries(configs);
+  const ignored = rows.filter(([, row]) => row.hasEffect === false);
+  return [
+    ...rows.filter(([, row]) => row.hasEffect !== false).map(([name, row]) => describe(name, row)),
+    `### ${ignoredTitle}\n`,
     IGNORED_INTRODUCTION,
     `${ignored.map(([name, row]) => `- \`${name}\`: ${row.doc}`).join('\n')}\n`,
-  ].join('\n');
+  ];
 }
 
 /** The defaults, each as a comment: a file to start from. */

@@ -8,11 +8,11 @@ import {
   type Scalar,
   type YAMLMap,
 } from 'yaml';
-import { nearestName } from './nearest-name.ts';
 import { kindOf, type SettingKind } from './setting.ts';
 import { SETTING_NAMES, SETTINGS } from './settings.ts';
+import { adviceOn, type UnknownSetting } from './unknown-settings.ts';
 
-/** One sentence for the person who wrote the configuration. */
+/** One line for the person who wrote the configuration. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
@@ -50,16 +50,16 @@ export function defaultsLayer(environment: Environment): ConfigLayer {
 
 function settingsIn(environment: Environment, prefix: string): Record<string, unknown> {
   const settings: Record<string, unknown> = {};
+  const unknown: UnknownSetting[] = [];
+  const nameOf = (setting: string): string => prefix + suffixOf(setting);
   for (const [variable, value] of Object.entries(environment)) {
     if (!variable.startsWith(prefix) || value === undefined) continue;
-    const name = SETTING_NAMES.find((candidate) => prefix + suffixOf(candidate) === variable);
-    if (name === undefined) {
-      const known = SETTING_NAMES.map((candidate) => prefix + suffixOf(candidate));
-      const nearest = nearestName(variable, known);
-      throw new ConfigError(`${variable} does not match any setting${nearestHint(nearest)}.`);
-    }
-    settings[name] = value;
+    const known = SETTING_NAMES.find((candidate) => nameOf(candidate) === variable);
+    const name = variable.slice(prefix.length).toLowerCase().replaceAll('_', '.');
+    if (known === undefined) unknown.push({ name, label: oneLine(variable), value });
+    else settings[known] = value;
   }
+  if (unknown.length > 0) throw new ConfigError(adviceOn(unknown, { nameOf, separator: '=' }));
   return settings;
 }
 
@@ -68,9 +68,12 @@ export function yamlLayer(yamlText: string, file: string): ConfigLayer {
   if (yamlText.length > FILE_CHARACTERS_MAX) {
     throw new ConfigError(`${file} has more than ${FILE_CHARACTERS_MAX} characters.`);
   }
+  // YAML ends a line at a lone carriage return too, but the parser does not.
+  const text = yamlText.replaceAll(/\r\n?/g, '\n');
+  rejectProperties(text, file);
   const lines = new LineCounter();
   try {
-    const document = parseDocument(yamlText, { lineCounter: lines, prettyErrors: false });
+    const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
     const [error] = document.errors;
     if (error !== undefined) {
       const { line } = lines.linePos(error.pos[0]);
@@ -132,10 +135,21 @@ function placesOf(contents: YAMLMap, lines: LineCounter, file: string): Map<stri
   return places;
 }
 
-export function nearestHint(nearest: string | undefined): string {
-  return nearest === undefined
-    ? '; docs/configuration.md lists them all'
-    : `; the nearest name is ${nearest}`;
+const PROPERTY = /^\s*([\w.-]+)\s*=(.*)$/;
+
+/** Kafka's server.properties would only get a syntax error from the YAML parser. */
+function rejectProperties(text: string, file: string): void {
+  const lines = text.split('\n');
+  const first = lines.find((line) => !/^\s*(?:[#!]|$)/.test(line));
+  if (first === undefined || !PROPERTY.test(first)) return;
+  const unknown = lines.flatMap((line, at) => {
+    const [, name, value] = PROPERTY.exec(line) ?? [];
+    const continuesValue = lines[at - 1]?.endsWith('\\') === true;
+    if (name === undefined || continuesValue || Object.hasOwn(SETTINGS, name)) return [];
+    return [{ name, label: `${oneLine(name)} (${file}:${at + 1})`, value }];
+  });
+  const syntax = `${file} is a Java properties file; write "name: value" instead of "name=value".`;
+  throw new ConfigError(`${syntax} ${adviceOn(unknown)}`.trimEnd());
 }
 
 /** What a variable has after its prefix. */

@@ -1,5 +1,6 @@
 /** One setting of a broker or a topic: its zod schema, default and documentation, and how raw input becomes a value. */
 import { z } from 'zod';
+import { javaDouble } from './java-numbers.ts';
 
 export interface Setting {
   readonly schema: z.ZodType;
@@ -69,7 +70,7 @@ function jsonSchema(schema: z.ZodType): PlainSchema {
 function fromText(kind: string | undefined, text: string): unknown {
   const trimmed = text.trim();
   if (kind === 'integer') return /^[+-]?\d{1,19}$/.test(trimmed) ? clamped(Number(trimmed)) : text;
-  if (kind === 'number') return /^[+-]?\d+(\.\d+)?$/.test(trimmed) ? Number(trimmed) : text;
+  if (kind === 'number') return javaDouble(trimmed) ?? text;
   if (kind === 'boolean') {
     if (trimmed.toLowerCase() === 'true') return true;
     return trimmed.toLowerCase() === 'false' ? false : text;
@@ -114,6 +115,12 @@ export type SettingKind = 'integer' | 'number' | 'boolean' | 'array' | 'string';
 export function isInt32(schema: z.ZodType): boolean {
   const { type, maximum = Infinity } = jsonSchema(schema);
   return type === 'integer' && maximum < 2 ** 31;
+}
+
+/** The range of a numeric setting. */
+export function boundsOf(schema: z.ZodType): { minimum: number; maximum: number } {
+  const { minimum = -Infinity, maximum = Infinity } = jsonSchema(schema);
+  return { minimum, maximum };
 }
 
 export function kindOf(schema: z.ZodType): SettingKind {

@@ -100,8 +100,9 @@ export function describeGroupConfigs(
   own: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): GroupConfigEntry[] {
-  return NAMES.map((name) => {
-    const { fallback, doc } = GROUP_SETTINGS[name]!;
+  const names = NAMES.filter((name) => GROUP_SETTINGS[name]!.isUnlisted !== true || own.has(name));
+  return names.map((name) => {
+    const { fallback, doc, hasEffect = true } = GROUP_SETTINGS[name]!;
     const isOfBroker = fallback !== undefined && broker.origins[fallback] !== DEFAULT_ORIGIN;
     const inherited = {
       name: fallback ?? name,
@@ -111,7 +112,7 @@ export function describeGroupConfigs(
     const value = own.get(name);
     const set = value === undefined ? [] : [{ name, value, source: 'group' } as const];
     const synonyms = [...set, inherited];
-    return { ...synonyms[0]!, name, documentation: doc, hasEffect: true, synonyms };
+    return { ...synonyms[0]!, name, documentation: doc, hasEffect, synonyms };
   });
 }
 

@@ -19,6 +19,10 @@ export interface GroupSetting extends Setting {
   readonly fallback?: SettingName;
   /** The settings of the broker with the lowest and the highest value that a group may set. */
   readonly bounds?: readonly [SettingName, SettingName];
+  /** False for a config that is accepted only because Kafka has it. */
+  readonly hasEffect?: boolean;
+  /** Described only where it is set. */
+  readonly isUnlisted?: boolean;
 }
 
 /** `share.x` falls back to `group.share.x`, and lies between `group.share.min.x` and `group.share.max.x`. */
@@ -26,6 +30,18 @@ function bounded(fallback: SettingName, doc: string): GroupSetting {
   const bound = (word: string) => fallback.replace(/^group\.\w+/, `$&.${word}`) as SettingName;
   return { ...SETTINGS[fallback], doc, fallback, bounds: [bound('min'), bound('max')] };
 }
+
+function ignored(schema: z.ZodType, value: unknown, doc: string): GroupSetting {
+  return { schema, default: value, doc, hasEffect: false };
+}
+
+function unlisted(schema: z.ZodType, value: unknown, doc: string): GroupSetting {
+  return { ...ignored(schema, value, doc), isUnlisted: true };
+}
+
+const int32From = (least: number) => z.int().min(least).max(0x7fff_ffff);
+const OFFLOAD = 'The coordinator always computes assignments itself.';
+const STREAMS = 'For the streams group protocol, which is not supported.';
 
 /** ISO 8601, as far as Java's Duration reads it. */
 const BY_DURATION =
@@ -87,7 +103,35 @@ export const GROUP_SETTINGS: Readonly<Record<string, GroupSetting>> = {
     default: false,
     doc: 'Whether a dead letter has the key and the value of its record. Otherwise it only says where the record is.',
   },
+
+  'share.renew.acknowledge.enable': ignored(
+    z.boolean(),
+    true,
+    'Members of a share group can always renew the lock of a record.',
+  ),
+  'share.assignment.interval.ms': ignored(
+    int32From(0),
+    1000,
+    'The assignments of a share group are not delayed.',
+  ),
+  'consumer.assignor.offload.enable': unlisted(z.boolean(), true, OFFLOAD),
+  'share.assignor.offload.enable': unlisted(z.boolean(), true, OFFLOAD),
+  'streams.acceptable.recovery.lag': unlisted(z.int().min(0), 10_000, STREAMS),
+  'streams.assignment.interval.ms': unlisted(int32From(0), 1000, STREAMS),
+  'streams.assignor.name': unlisted(z.string(), undefined, STREAMS),
+  'streams.assignor.offload.enable': unlisted(z.boolean(), true, STREAMS),
+  'streams.heartbeat.interval.ms': unlisted(int32From(1), 5000, STREAMS),
+  'streams.initial.rebalance.delay.ms': unlisted(int32From(0), 3000, STREAMS),
+  'streams.num.standby.replicas': unlisted(int32From(0), 0, STREAMS),
+  'streams.num.warmup.replicas': unlisted(int32From(0), 2, STREAMS),
+  'streams.rack.aware.assignment.tags': unlisted(z.array(z.string()), [], STREAMS),
+  'streams.session.timeout.ms': unlisted(int32From(1), 45_000, STREAMS),
+  'streams.task.offset.interval.ms': unlisted(int32From(1), 60_000, STREAMS),
 };
+
+export function isGroupConfig(name: string): boolean {
+  return Object.hasOwn(GROUP_SETTINGS, name);
+}
 
 export type OffsetReset =
   | { readonly kind: 'latest' }

@@ -3,7 +3,7 @@
  * same meaning. What Kafka has and we do not need is accepted, since tools copy whole configurations, and says so.
  */
 import { z } from 'zod';
-import { batchFrameSetting, DEFAULT_ORIGIN } from '../config/broker-config.ts';
+import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
 import { type BrokerConfig, configValue } from '../config/values.ts';
 import { nearestName } from '../config/nearest-name.ts';
 import { readSetting, type Setting, showValue } from '../config/setting.ts';
@@ -12,13 +12,14 @@ import { BrokerError } from '../model/errors.ts';
 import type { ConfigEntry, ConfigSynonym } from '../model/topics.ts';
 import type { MetadataImage } from './image.ts';
 import type { Topic } from './entities.ts';
+import { storedText } from './stored-config-text.ts';
 
 export interface TopicSetting extends Setting {
   /** The setting of the broker that counts for topics without a value of their own. */
   readonly fallback?: SettingName;
   readonly hasEffect: boolean;
-  /** A sentence for whoever wants what does not exist. */
-  readonly refusal?: string;
+  /** Described only where it is set, as Kafka 4 does not list it. Tools copy all that is described to other clusters. */
+  readonly isUnlisted?: boolean;
 }
 
 function effective(fallback: SettingName, doc: string): TopicSetting {
@@ -27,9 +28,12 @@ function effective(fallback: SettingName, doc: string): TopicSetting {
   return { schema, default: value, ...unit, doc, fallback, hasEffect: true };
 }
 
-function ignored(schema: z.ZodType, value: unknown, doc: string, refusal?: string): TopicSetting {
-  const reason = refusal === undefined ? {} : { refusal };
-  return { schema, default: value, doc, hasEffect: false, ...reason };
+function ignored(schema: z.ZodType, value: unknown, doc: string): TopicSetting {
+  return { schema, default: value, doc, hasEffect: false };
+}
+
+function unlisted(schema: z.ZodType, value: unknown, doc: string): TopicSetting {
+  return { ...ignored(schema, value, doc), isUnlisted: true };
 }
 
 const count = z.int().min(0);
@@ -38,6 +42,8 @@ const DURABILITY =
   'Every record is synced immediately, and acks=all waits for a majority of disks; this setting cannot weaken that.';
 const COMPRESSION = 'The broker does not compress; the producer chooses the level.';
 const TIERS = 'For remote storage, which is not supported.';
+const OLD_FORMATS = 'Kafka 4 has removed it. Records are always stored and served in format 2.';
+const DECOMPRESSED_MAX = 2_147_483_639;
 const THROTTLES =
   'A broker limits all that it copies for moves, whether a replica is listed or not: see `leader.replication.throttled.rate`.';
 
@@ -57,7 +63,7 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
   },
   'max.message.bytes': effective(
     'message.max.bytes',
-    'The largest record batch (after compression). It must be less than `peer.frame.max.bytes` and `socket.request.max.bytes` of the brokers, because a batch travels in one frame. WebSocket clients can send at most `frame.max.bytes`.',
+    'The largest record batch (after compression). A batch travels in one frame, so a higher value than the brokers can carry is lowered to their limit, which the topic then shows: at most 64 MiB, and less than `peer.frame.max.bytes` and `socket.request.max.bytes`. WebSocket clients can send at most `frame.max.bytes`.',
   ),
   'message.timestamp.type': effective(
     'log.message.timestamp.type',
@@ -77,7 +83,7 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
   ),
   'retention.bytes': effective(
     'log.retention.bytes',
-    'The oldest segments of a partition are deleted while it is larger than this. -1 means no limit.',
+    'The oldest segments of a partition are deleted while it is larger than this. Any negative value means no limit, and is stored as -1.',
   ),
   'retention.ms': effective(
     'log.retention.ms',
@@ -85,7 +91,7 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
   ),
   'segment.bytes': effective(
     'log.segment.bytes',
-    'A partition starts a new segment file at this size.',
+    'A partition starts a new segment file at this size. Sizes from 14 to 1023, which Kafka 3 accepts, are raised to 1024.',
   ),
   'segment.ms': effective(
     'log.roll.ms',
@@ -132,15 +138,40 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
   'leader.replication.throttled.replicas': ignored(z.string(), '', THROTTLES),
   'follower.replication.throttled.replicas': ignored(z.string(), '', THROTTLES),
   'remote.storage.enable': ignored(
-    z.enum(['false']),
-    'false',
-    'Remote storage is not supported; only false is accepted.',
-    'Remote storage is not supported; all segments are on the disks of the brokers.',
+    z.boolean(),
+    false,
+    "Remote storage is not supported. All records stay on the brokers' disks until `retention.ms` or `retention.bytes` removes them.",
   ),
   'remote.log.copy.disable': ignored(z.boolean(), false, TIERS),
   'remote.log.delete.on.disable': ignored(z.boolean(), false, TIERS),
   'local.retention.bytes': ignored(z.int().min(-2), -2, TIERS),
   'local.retention.ms': ignored(z.int().min(-2), -2, TIERS),
+  'remote.copy.lag.bytes': ignored(z.int().min(-1), -1, TIERS),
+  'remote.copy.lag.ms': ignored(z.int().min(-1), 0, TIERS),
+  'max.decompressed.message.bytes': ignored(
+    z.int().min(1).max(DECOMPRESSED_MAX),
+    DECOMPRESSED_MAX,
+    'The broker has a fixed limit on how much of a batch it decompresses, and does not reject a record by this size.',
+  ),
+  'internal.segment.bytes': unlisted(
+    count,
+    undefined,
+    "For Kafka's own tests; use `segment.bytes`.",
+  ),
+  'message.downconversion.enable': unlisted(z.boolean(), true, OLD_FORMATS),
+  'message.format.version': unlisted(
+    z
+      .string()
+      .regex(/^\d\.[\w.-]{1,20}$/)
+      .describe('a version such as 3.0-IV1'),
+    '3.0-IV1',
+    OLD_FORMATS,
+  ),
+  'message.timestamp.difference.max.ms': unlisted(
+    count,
+    long,
+    'Kafka 4 has removed it; use `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`.',
+  ),
 };
 
 export const TOPIC_SETTING_NAMES: readonly string[] = Object.keys(TOPIC_SETTINGS);
@@ -204,17 +235,29 @@ export function describeTopicConfig(
   topicName: string,
   brokerConfig: BrokerConfig,
 ): ConfigEntry[] {
-  return describeConfigs(topicOf(image, topicName).configs, brokerConfig);
+  return describeStored(topicOf(image, topicName).configs, brokerConfig);
 }
 
-/** All settings of a topic whose own settings are `configs`. */
+/** All configs of a topic that is created with `requested`, as it will describe them. */
 export function describeConfigs(
+  requested: ReadonlyMap<string, string>,
+  brokerConfig: BrokerConfig,
+): ConfigEntry[] {
+  const stored = [...requested].map(
+    ([name, text]) => [name, storedTextOf(name, text, brokerConfig)] as const,
+  );
+  return describeStored(new Map(stored), brokerConfig);
+}
+
+function describeStored(
   configs: ReadonlyMap<string, string>,
   brokerConfig: BrokerConfig,
 ): ConfigEntry[] {
-  return withoutOwnValues(brokerConfig).map((entry) =>
-    configs.has(entry.name) ? describeEntry(entry.name, configs, brokerConfig) : entry,
-  );
+  return withoutOwnValues(brokerConfig)
+    .filter(({ name }) => TOPIC_SETTINGS[name]!.isUnlisted !== true || configs.has(name))
+    .map((entry) =>
+      configs.has(entry.name) ? describeEntry(entry.name, configs, brokerConfig) : entry,
+    );
 }
 
 const entriesOfBrokers = new WeakMap<BrokerConfig, readonly ConfigEntry[]>();
@@ -236,7 +279,6 @@ function describeEntry(
 ): ConfigEntry {
   const { value, source } = valueOf(name, configs, brokerConfig);
   const { doc, hasEffect } = TOPIC_SETTINGS[name]!;
-  // The text that somebody set comes back as it was set.
   const shown = source === 'topic' ? configs.get(name)! : showValue(value);
   const own = { name, value: shown, source };
   const synonyms = synonymsOf(own, brokerConfig);
@@ -253,36 +295,28 @@ function synonymsOf(own: ConfigSynonym, brokerConfig: BrokerConfig): ConfigSynon
   return [...ofTopic, { name: fallback, value, source }];
 }
 
-/** Throws INVALID_CONFIG for the first name or value that is not possible. Null: back to the default. */
+/**
+ * Throws INVALID_CONFIG for the first invalid name or value. Replaces each value in `configs` with the text to store, which
+ * brokers of every version can read. Null resets a config to its default.
+ */
 export function checkTopicConfigs(
-  configs: ReadonlyMap<string, string | null>,
+  configs: Map<string, string | null>,
   brokerConfig: BrokerConfig,
 ): void {
   for (const [name, value] of configs) {
     const setting = settingOf(name);
     if (setting === undefined) throw unknownName(name);
     if (value === null) continue;
-    const read = readSetting(setting.schema, value);
-    if (read.kind === 'fault') {
-      const { refusal } = setting;
-      throw new BrokerError(
-        'INVALID_CONFIG',
-        `${name} is ${read.fault}.${refusal === undefined ? '' : ` ${refusal}`}`,
-      );
-    }
-    if (name === 'max.message.bytes') checkRoomInFrame(read.value as number, brokerConfig);
+    const stored = storedTextOf(name, value, brokerConfig);
+    const read = readSetting(setting.schema, stored);
+    if (read.kind === 'fault') throw new BrokerError('INVALID_CONFIG', `${name} is ${read.fault}.`);
+    configs.set(name, stored);
   }
 }
 
-/** Holds for the broker's message.max.bytes as well: a frame that is too long ends the connection without an error that says why. */
-function checkRoomInFrame(maxMessageBytes: number, brokerConfig: BrokerConfig): void {
-  const setting = batchFrameSetting(brokerConfig);
-  const frameBytesMax = configValue(brokerConfig, setting) as number;
-  if (maxMessageBytes < frameBytesMax) return;
-  throw new BrokerError(
-    'INVALID_CONFIG',
-    `max.message.bytes is ${maxMessageBytes}; it must be less than ${setting} of the brokers, which is ${frameBytesMax}.`,
-  );
+function storedTextOf(name: string, text: string, broker: BrokerConfig): string {
+  const setting = settingOf(name);
+  return setting === undefined ? text : storedText(name, text, { setting, broker });
 }
 
 function valueOf(
@@ -311,8 +345,12 @@ function topicOf(image: MetadataImage, name: string): Topic {
   return topic;
 }
 
+export function isTopicConfig(name: string): boolean {
+  return Object.hasOwn(TOPIC_SETTINGS, name);
+}
+
 function settingOf(name: string): TopicSetting | undefined {
-  return Object.hasOwn(TOPIC_SETTINGS, name) ? TOPIC_SETTINGS[name] : undefined;
+  return isTopicConfig(name) ? TOPIC_SETTINGS[name] : undefined;
 }
 
 function unknownName(name: string): BrokerError {

@@ -85,7 +85,10 @@ export class RecordDecoder {
   }
 
   /** Undefined if the brokers have no registry. Nothing is meant to be decoded then, so nothing has failed. */
-  private failed(key: string, error: Error & Partial<BrokerError>): Lookup | undefined {
+  private failed(
+    key: string,
+    error: Error & Partial<Pick<BrokerError, 'errorName'>>,
+  ): Lookup | undefined {
     const reason = error.message.slice(0, REASON_CHARACTERS_MAX);
     if (error.errorName === 'UNSUPPORTED_VERSION') {
       this.hasRegistry = false;

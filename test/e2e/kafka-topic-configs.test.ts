@@ -192,13 +192,13 @@ describe('what a topic takes', () => {
   it('max.message.bytes: up to what a frame between brokers takes', async () => {
     const topic = 'large';
     const bytesMax = 64 * 1024 * 1024;
-    const refusal: Outcome = {
-      error: 'INVALID_CONFIG',
-      message: `max.message.bytes is ${bytesMax}; it must be less than peer.frame.max.bytes of the brokers, which is ${bytesMax}.`,
-    };
-    expect(await door.create(topic, { 'max.message.bytes': String(bytesMax) })).toEqual(refusal);
-    await door.create(topic, { 'max.message.bytes': String(bytesMax - 1) });
-    expect(await door.alter(topic, { 'max.message.bytes': String(bytesMax) })).toEqual(refusal);
+    const limitNow = async () =>
+      (await door.describe(topic)).find(({ name }) => name === 'max.message.bytes')!.value;
+    await door.create(topic, { 'max.message.bytes': '104857600' });
+    expect(await limitNow()).toBe(String(bytesMax - 1));
+    await door.alter(topic, { 'max.message.bytes': '1000' });
+    await door.alter(topic, { 'max.message.bytes': String(bytesMax) });
+    expect(await limitNow()).toBe(String(bytesMax - 1));
     expect(await door.write(topic, { bytes: 20_000_000 })).toBe(0);
   });
 
@@ -292,7 +292,7 @@ describe('what a topic takes', () => {
       config.documentation?.startsWith('Accepted without effect. '),
     );
     expect(saidToHaveNone.map(({ name }) => name)).toEqual(
-      TOPIC_SETTING_NAMES.filter((name) => !TOPIC_SETTINGS[name]!.hasEffect),
+      described.map(({ name }) => name).filter((name) => !TOPIC_SETTINGS[name]!.hasEffect),
     );
   });
 
@@ -304,7 +304,22 @@ describe('what a topic takes', () => {
     expect(await door.create('misspelt', { 'retention.sm': '1' })).toEqual(refusal);
     await door.create('spelt');
     expect(await door.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
-    expect(await door.alter('spelt', { 'retention.sm': null })).toEqual(refusal);
+  });
+
+  it('deletes a config that it does not know, as MirrorMaker asks for each default of its source', async () => {
+    await door.create('mirrored');
+    const accepted = { error: 'NONE', message: null };
+    const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
+    expect(await door.alter('mirrored', { ...defaults, 'retention.ms': '2592000000' })).toEqual(
+      accepted,
+    );
+    expect(await door.describe('mirrored')).toContainEqual(
+      expect.objectContaining({ name: 'retention.ms', value: '2592000000' }),
+    );
+    expect(await door.alter('mirrored', { 'added.by.kafka.5': null })).toEqual(accepted);
+    expect((await door.alter('missing', { 'added.by.kafka.5': null })).error).toBe(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    );
   });
 
   const withRange = TOPIC_SETTING_NAMES.filter((name) => !name.endsWith('throttled.replicas'));

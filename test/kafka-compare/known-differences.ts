@@ -26,10 +26,6 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     sentence: 'ApiVersions announces the [requests that Flotilla serves]',
     where: /^ApiVersions .*: (apiKeys|supportedFeatures|finalizedFeatures)/,
   },
-  {
-    sentence: 'Of the topic configs that came with Kafka 4.4, only that for dead letters is there.',
-    where: /configs\.(max\.decompressed|remote\.copy\.lag)/,
-  },
   { sentence: NO_CONFIGS, where: /^DescribeConfigs .*a group: results\.g\.configs/ },
   { sentence: NO_CONFIGS, where: /^ListConfigResources .*: configResources\.1/ },
   {
@@ -58,10 +54,6 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     sentence: 'In CreateTopics, a config without a value stands for the default',
     where: /^(CreateTopics .*a config without a value|ListConfigResources .*null-\d)/,
-  },
-  {
-    sentence: 'A config that does not exist cannot be deleted.',
-    where: /^IncrementalAlterConfigs .*delete an unknown config:/,
   },
   {
     sentence: 'Some malformed batches get another error code',

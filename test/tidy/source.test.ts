@@ -90,8 +90,9 @@ describe('the pure folders', () => {
       ({ path }) => PURE.includes(topFolder(path)) && !PROGRAMS.test(path),
     );
     expect(pure.length).toBeGreaterThan(20);
+    // `process.roles` is the name of a Kafka setting.
     const world =
-      /\bBuffer\b|\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b|\bprocess\.|\bset(?:Timeout|Interval|Immediate)\b|['"]node:/;
+      /\bBuffer\b|\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b|\bprocess\.(?!roles\b)|\bset(?:Timeout|Interval|Immediate)\b|['"]node:/;
     expect(hits(pure, world)).toEqual([]);
   });
 });

@@ -3,6 +3,7 @@ import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../../record/records.ts';
 import { DECODED_BYTES_MAX } from '../../schema/bounds.ts';
+import { CliError } from '../cli-error.ts';
 import { orAborted } from '../interrupt.ts';
 import { type Encoding, recognise } from './input-text.ts';
 import { NoRecord, parseJsonRecord } from './json-record.ts';
@@ -101,8 +102,11 @@ function takeValue({ key }: PumpOptions, producer: LineProducer, report: Produce
 function takeJson(options: PumpOptions, producer: LineProducer, report: ProduceReport): TakeLine {
   const { partitionCount, messageBytesMax, isCompressed } = options;
   const batchBytesMax = isCompressed ? DECOMPRESSED_BYTES_MAX : messageBytesMax;
+  let isFirst = true;
   return (bytes, line, nowMs) => {
     if (isBlank(bytes)) return report.blankLine();
+    if (isFirst) rejectJsonDocument(bytes);
+    isFirst = false;
     try {
       const { record, partition } = parseJsonRecord(bytes, nowMs);
       if (
@@ -123,6 +127,15 @@ function takeJson(options: PumpOptions, producer: LineProducer, report: ProduceR
       report.lineRefused(line, error.message);
     }
   };
+}
+
+/** Otherwise each line would get its own error, and the last element of an array could be sent alone. */
+function rejectJsonDocument(firstLine: Uint8Array): void {
+  if (!/^\s*(?:\[|\{\s*$)/.test(new TextDecoder().decode(firstLine))) return;
+  throw new CliError(
+    'The input is a JSON array or an indented object, but --format json needs one JSON object on each line. Nothing was sent.',
+    "convert it first: jq -c '.[]' for an array, or jq -c . for objects",
+  );
 }
 
 /** Exact where it comes near to `limit`. */

@@ -58,6 +58,8 @@ export const yamlConfig: Target = {
       'allowed.origins: [https://a.example, "https://b.example"]\n',
       'raft.tick.ms: 20\nraft.heartbeat.ms: 0x64\nallow.unauthenticated: true\n',
       '# nothing\n',
+      '# lone returns\rhttp.port: 8080\r',
+      '# Kafka\nlog.retention.hours=168\nlog.dirs=/data\nsasl.jaas.config=a \\\n b=c\n',
     ),
   run: (input) => {
     const config = parseBrokerConfig(decoder.decode(input), 'broker.yaml');
@@ -105,13 +107,19 @@ export const topicConfig: Target = {
       'retention.ms=1000\nsegment.bytes=2000000\nmin.insync.replicas=2',
       'cleanup.policy=delete\nmax.message.bytes=1000\nmessage.timestamp.type=LogAppendTime',
       'retention.bytes=-1\ncompression.type=producer',
+      'min.cleanable.dirty.ratio=1.0E-7\nretention.bytes=-2\nmax.message.bytes=104857600',
+      'min.cleanable.dirty.ratio=0x1.8p-2d\nsegment.bytes=14\nmessage.format.version=3.0-IV1',
     ),
   run: (input) => {
     const changes = lines(input).map((line): [string, string] => {
       const at = line.indexOf('=');
       return [line.slice(0, Math.max(at, 0)), line.slice(at + 1)];
     });
-    checkTopicConfigs(new Map(changes), DEFAULTS);
+    const stored = new Map(changes);
+    checkTopicConfigs(stored, DEFAULTS);
+    const ratio = stored.get('min.cleanable.dirty.ratio')?.trim() ?? '0';
+    if (!/^[+-]?\d+(\.\d+)?$/.test(ratio))
+      throw new Finding('round-trip', `Older brokers cannot read ${ratio}.`);
     return accepted(`${changes.length} ${changes[0]?.[0]}`);
   },
 };

@@ -95,3 +95,8 @@ describe('a line that somebody writes', () => {
     expect(() => parseJsonRecord(line, NOW_MS)).toThrow('--encoding');
   });
 });
+
+it('ignores decoded fields, and never takes them in place of the bytes', () => {
+  expect(parse({ value: 'a', valueDecoded: { n: 1 } }).record.value).toEqual(bytes('a'));
+  expect(() => parse({ value: 'a', keyDecoded: 'k' })).toThrow('"keyDecoded" cannot be encoded');
+});

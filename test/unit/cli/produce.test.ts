@@ -405,3 +405,12 @@ test('input that comes faster than it is delivered is held back; told to end, th
     exitCode: 130,
   });
 });
+
+test.each([
+  ['an array', '\n[\n{"value":"a"},\n{"value":"b"}\n]\n'],
+  ['an indented object', '{\n  "value": "a"\n}\n'],
+])('JSON input that is %s gets one error, and nothing is sent', async (_what, input) => {
+  await expect(produce(new MemoryBroker(), input, { format: 'json' })).rejects.toThrow(
+    'one JSON object on each line',
+  );
+});

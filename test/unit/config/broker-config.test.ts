@@ -108,7 +108,7 @@ describe('a broker configuration is refused', () => {
     ['http.prot: 1', 'http.prot (broker.yaml:1) is not a setting; the nearest name is http.port.'],
     [
       '\nlog.retention.hours: 1',
-      'log.retention.hours (broker.yaml:2) is not a setting; the nearest name is log.retention.ms.',
+      "log.retention.hours (broker.yaml:2) is Kafka's name; use log.retention.ms: 3600000.",
     ],
     [
       'zzzzzzzzzzzzzz: 1',
@@ -181,7 +181,7 @@ describe('a broker configuration is refused', () => {
 
   it('for an unknown variable of the environment', () => {
     expect(() => environmentLayer({ FLOTILLA_CONFIG_HTTP_PROT: '1' })).toThrow(
-      'FLOTILLA_CONFIG_HTTP_PROT does not match any setting; the nearest name is FLOTILLA_CONFIG_HTTP_PORT.',
+      'FLOTILLA_CONFIG_HTTP_PROT is not a setting; the nearest name is FLOTILLA_CONFIG_HTTP_PORT.',
     );
   });
 

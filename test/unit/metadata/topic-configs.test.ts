@@ -5,6 +5,7 @@ import {
   describeTopicConfig,
   effectiveTopicConfig,
   TOPIC_SETTING_NAMES,
+  TOPIC_SETTINGS,
 } from '../../../src/metadata/topic-configs.ts';
 import { configOf, Metadata } from './samples.ts';
 
@@ -52,7 +53,9 @@ describe('the config of a topic', () => {
   it('is described with its source, and the text that somebody set', () => {
     const { image } = topicWith({ 'segment.ms': '9223372036854775807', 'flush.messages': '1' });
     const entries = describeTopicConfig(image, 'demo', BROKER);
-    expect(entries.map((entry) => entry.name)).toEqual(TOPIC_SETTING_NAMES);
+    expect(entries.map((entry) => entry.name)).toEqual(
+      TOPIC_SETTING_NAMES.filter((name) => TOPIC_SETTINGS[name]!.isUnlisted !== true),
+    );
     const entry = (name: string) => entries.find((candidate) => candidate.name === name);
     expect(entry('segment.ms')).toMatchObject({ value: '9223372036854775807', source: 'topic' });
     expect(entry('retention.ms')).toMatchObject({

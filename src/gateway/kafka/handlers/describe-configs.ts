@@ -34,13 +34,13 @@ const TYPES: Readonly<Record<SettingKind, number>> = {
   array: 7,
 };
 const LIST = TYPES.array;
-const [BOOLEAN, INT, SHORT, LONG] = [1, 3, 4, 5];
+const [INT, SHORT, LONG] = [3, 4, 5];
 
 /** Where Kafka has another type than the values that are possible here would need. */
 const TYPES_OF_KAFKA: ReadonlyMap<string, number> = new Map([
-  ['remote.storage.enable', BOOLEAN],
   ['index.interval.bytes', INT],
   ['segment.index.bytes', INT],
+  ['internal.segment.bytes', INT],
   ['offsets.topic.replication.factor', SHORT],
   ['leader.imbalance.check.interval.seconds', LONG],
   ['replica.lag.time.max.ms', LONG],

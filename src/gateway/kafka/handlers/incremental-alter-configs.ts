@@ -1,6 +1,8 @@
 /** IncrementalAlterConfigs, 0 and 1: some configs of a topic or a group, or the throttles of this broker; the others stay as they are. */
 import type { TopicConfigDecision } from '../../../broker/local-api.ts';
 import { changeGroupConfigs } from '../../../broker/operations.ts';
+import { isGroupConfig } from '../../../metadata/group-configs.ts';
+import { isTopicConfig } from '../../../metadata/topic-configs.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { ConfigEntry } from '../../../model/topics.ts';
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';
@@ -42,17 +44,18 @@ export const incrementalAlterConfigs: Handler<'IncrementalAlterConfigs'> = async
         return done;
       }
       if (resourceType === GROUP) {
-        const changes = changesOf(configs, {});
+        const changes = withoutUnknownDeletes(changesOf(configs, {}), isGroupConfig);
         await broker.ask(changeGroupConfigs, { groupId: resourceName, changes, validateOnly });
         return done;
       }
       refuseUnlessTopic(resourceType);
       if (configs.some(({ configOperation: operation }) => operation >= APPEND)) {
-        const decide: TopicConfigDecision = (before) => changesOf(configs, listsIn(before));
+        const decide: TopicConfigDecision = (before) =>
+          withoutUnknownDeletes(changesOf(configs, listsIn(before)), isTopicConfig);
         await changeFromNewest(broker, resourceName, { decide, validateOnly });
         return done;
       }
-      const changes = changesOf(configs, {});
+      const changes = withoutUnknownDeletes(changesOf(configs, {}), isTopicConfig);
       if (validateOnly) broker.own.checkTopicConfig(resourceName, changes);
       else await broker.alterTopicConfig(resourceName, changes);
       return done;
@@ -82,6 +85,16 @@ function changesOf(configs: readonly Change[], before: Lists): Record<string, st
         throw new BrokerError('INVALID_REQUEST', `${name} appears twice in the request.`);
       return [name, changedValue(configOperation, { name, value, before: before[name] })];
     }),
+  );
+}
+
+/** As in Kafka, deleting an unknown config does nothing. MirrorMaker deletes each config that its source has at the default. */
+function withoutUnknownDeletes(
+  changes: Record<string, string | null>,
+  isKnown: (name: string) => boolean,
+): Record<string, string | null> {
+  return Object.fromEntries(
+    Object.entries(changes).filter(([name, value]) => value !== null || isKnown(name)),
   );
 }
 

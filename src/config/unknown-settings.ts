@@ -1,0 +1,64 @@
+/** Says what to do about names that are not settings. Many come from a Kafka broker, and are not typos. */
+import { isKafkaOnly, type Replacement, REPLACEMENTS } from './kafka-settings.ts';
+import { nearestName } from './nearest-name.ts';
+import { SETTING_NAMES } from './settings.ts';
+
+export interface UnknownSetting {
+  /** The dotted name. */
+  readonly name: string;
+  /** How the message refers to it: the name with its place in a file, or an environment variable. */
+  readonly label: string;
+  readonly value: unknown;
+}
+
+/** How the user writes a setting where the unknown ones were found. */
+export interface Notation {
+  readonly nameOf: (setting: string) => string;
+  readonly separator: string;
+}
+
+const YAML: Notation = { nameOf: (setting) => setting, separator: ': ' };
+const LISTED_MAX = 50;
+
+/** One line about all of them. It quotes no values, since these may be passwords. */
+export function adviceOn(unknown: readonly UnknownSetting[], notation = YAML): string {
+  const listed = unknown.slice(0, LISTED_MAX);
+  const kafkaOnly = listed.filter(({ name }) => isKafkaOnly(name));
+  const sentences = listed
+    .filter((one) => !kafkaOnly.includes(one))
+    .map((one) => adviceOnOne(one, notation));
+  const labels = kafkaOnly.map(({ label }) => label).join(', ');
+  if (kafkaOnly.length === 1)
+    sentences.push(`${labels} is a Kafka setting that Flotilla does not have; remove it.`);
+  if (kafkaOnly.length > 1)
+    sentences.push(`${labels} are Kafka settings that Flotilla does not have; remove them.`);
+  if (unknown.length > LISTED_MAX)
+    sentences.push(`Only the first ${LISTED_MAX} unknown names are listed.`);
+  return sentences.join(' ');
+}
+
+function adviceOnOne({ name, label, value }: UnknownSetting, notation: Notation): string {
+  const replacement = REPLACEMENTS.get(name);
+  if (replacement !== undefined)
+    return `${label} is Kafka's name; use ${replacementText(replacement, value, notation)}.`;
+  const nearest = nearestName(name, SETTING_NAMES);
+  const hint =
+    nearest === undefined
+      ? 'docs/configuration.md lists them all'
+      : `the nearest name is ${notation.nameOf(nearest)}`;
+  return `${label} is not a setting; ${hint}.`;
+}
+
+function replacementText(
+  { name, note, unitMs }: Replacement,
+  value: unknown,
+  { nameOf, separator }: Notation,
+): string {
+  if (unitMs === undefined) return note === undefined ? nameOf(name) : `${nameOf(name)}, ${note}`;
+  const count =
+    typeof value === 'string' && /^\s*-?\d{1,10}\s*$/.test(value) ? Number(value) : value;
+  if (typeof count !== 'number' || !Number.isInteger(count))
+    return `${nameOf(name)}, in milliseconds`;
+  // A negative time means no limit, in any unit.
+  return `${nameOf(name)}${separator}${count < 0 ? -1 : count * unitMs}`;
+}

@@ -1,0 +1,62 @@
+// Goal: someone who brings the settings of a Kafka broker learns from one message what to do with each. Method: small files.
+import { expect, it } from 'vitest';
+import { environmentLayer, parseBrokerConfig } from '../../../src/config/broker-config.ts';
+import { warnOfJoinedSuperUsers } from '../../../src/config/super-users.ts';
+import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
+
+const parse = (text: string) => () => parseBrokerConfig(text, 'f');
+
+it.each([
+  ['log.retention.hours: 720', 'use log.retention.ms: 2592000000.'],
+  ['log.retention.hours: -1', 'use log.retention.ms: -1.'],
+  ['log.retention.hours: long', 'use log.retention.ms, in milliseconds.'],
+  ['log.retention.minutes: 2', 'use log.retention.ms: 120000.'],
+  ['log.roll.hours: 1', 'use log.roll.ms: 3600000.'],
+  ['max.connections: 5', 'use connections.max.'],
+  ['ssl.truststore.location: a.jks', 'use ssl.ca.location, with a PEM file.'],
+  ['log.dirs: /data', 'use data.dir, with one directory.'],
+  ['delete.topic.enable: true', 'Flotilla does not have; remove it.'],
+  ['zookeeper.connect: a', 'Flotilla does not have; remove it.'],
+  ['group.share.sesion.timeout.ms: 1', 'the nearest name is group.share.session.timeout.ms.'],
+])('%s gets the advice: %s', (line, advice) => {
+  expect(parse(line)).toThrow(advice);
+});
+
+it('lists all unknown names in one message', () => {
+  expect(
+    parse(
+      'broker.id: 1\nnum.partitions: 2\nnum.io.threads: 8\nhttp.prot: 1\nprocess.roles: broker',
+    ),
+  ).toThrow(
+    "broker.id (f:1) is Kafka's name; use node.id. http.prot (f:4) is not a setting; the nearest name is http.port. num.io.threads (f:3), process.roles (f:5) are Kafka settings that Flotilla does not have; remove them.",
+  );
+});
+
+it('recognizes a server.properties, and quotes none of its secrets', () => {
+  const text =
+    '# Kafka\nnode.id=1\nlog.retention.hours = 168\nsasl.jaas.config=Module required \\\n  password="secret: x";\n';
+  expect(parse(text)).toThrow(
+    /^f is a Java properties file; write "name: value" instead of "name=value"\. log\.retention\.hours \(f:3\).*604800000\. sasl\.jaas\.config \(f:4\) is a Kafka setting that Flotilla does not have; remove it\.$/,
+  );
+});
+
+it('gives the same advice for an environment variable', () => {
+  expect(() => environmentLayer({ FLOTILLA_CONFIG_LOG_RETENTION_HOURS: '1' })).toThrow(
+    'use FLOTILLA_CONFIG_LOG_RETENTION_MS=3600000.',
+  );
+});
+
+it('reads a file whose lines end with a carriage return alone', () => {
+  const config = parse('# ports\rhttp.port: 8081\r')();
+  expect([config.httpPort, config.origins['http.port']]).toEqual([8081, 'f:2']);
+});
+
+it.each([
+  ['User:a,User:b', 1],
+  ['User:a, User:b;User:c', 1],
+  ['User:CN=a,O=b;User:c', 0],
+])('super.users: %s gets %d warnings', (users, count) => {
+  const warnings: unknown[] = [];
+  warnOfJoinedSuperUsers(users, { ...SILENT_LOGGER, warn: (event) => warnings.push(event) });
+  expect(warnings).toHaveLength(count);
+});
