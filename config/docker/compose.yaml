@@ -16,8 +16,8 @@ x-environment: &environment
   # What `cluster health` and the console advise when a broker is down.
   FLOTILLA_CONFIG_RESTART_COMMAND: docker compose --file config/docker/compose.yaml start broker-{id}
 
+# No image name: Compose builds the services at the same time, and can fail if they all produce the same name.
 x-broker: &broker
-  image: flotilla
   build:
     context: ../..
     dockerfile: config/docker/Dockerfile

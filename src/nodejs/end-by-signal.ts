@@ -2,7 +2,7 @@
  * `process.exit` waits for the thread pool, and so for a write that nobody reads. A signal with its default action does not
  * wait. The kernel ignores such signals for the first process of a container, which has to abort.
  */
-export function endBySignal(signal: 'SIGINT' | 'SIGTERM' = 'SIGINT'): void {
+export function endBySignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGKILL' = 'SIGINT'): void {
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
   if (process.pid === 1) process.abort();

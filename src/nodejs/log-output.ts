@@ -43,11 +43,13 @@ export class LogOutput {
   }
 
   /** For the end of the process: writes what it can, and returns soon. */
-  finish(): void {
+  finish(exitCode: number): void {
     const giveUpMs = performance.now() + LAST_LINES_MS_MAX;
     // It is not known how much of this the system has taken, but the process ends only with it.
     if (this.handedOverMs !== undefined) {
-      if (performance.now() - this.handedOverMs > LAST_LINES_MS_MAX) endBySignal('SIGTERM');
+      // Supervisors such as systemd treat SIGTERM as a clean stop, and would not restart a broker that has crashed.
+      const signal = exitCode === 0 ? 'SIGTERM' : 'SIGKILL';
+      if (performance.now() - this.handedOverMs > LAST_LINES_MS_MAX) endBySignal(signal);
       this.rest = NOTHING;
     }
     do {
@@ -104,8 +106,8 @@ const outputs = new Set<LogOutput>();
 /** One listener for all of them: Node warns of more than ten. */
 function finishAtExit(output: LogOutput): void {
   if (outputs.size === 0) {
-    process.on('exit', () => {
-      for (const one of outputs) one.finish();
+    process.on('exit', (exitCode) => {
+      for (const one of outputs) one.finish(exitCode);
     });
   }
   outputs.add(output);

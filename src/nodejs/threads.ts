@@ -4,9 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { Worker, type MessagePort } from 'node:worker_threads';
 import type { Channel, Thread, Threads } from '../platform/threads.ts';
 import { givePulse, type Pulse } from './main-pulse.ts';
-
-/** As in the main thread (young-space.ts): V8 makes two halves of a third each. */
-const YOUNG_MB = 12;
+import { youngSpaceOfThreads } from './young-space.ts';
 
 /** What a worker is started with. */
 export interface ShardThreadData {
@@ -63,7 +61,7 @@ export function channelOf(port: Worker | MessagePort): Channel {
 /** The script lies beside this one: in `dist/`, in the bundled command, and among the sources, where it needs tsx. */
 function startWorker(workerData: ShardThreadData): Worker {
   const { url } = import.meta;
-  const options = { workerData, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB } };
+  const options = { workerData, resourceLimits: youngSpaceOfThreads() };
   if (!url.endsWith('.ts')) return new Worker(new URL('shard-thread.js', url), options);
   const [tsx, script] = [
     // `require` would resolve the name `tsx/esm/api` to a CommonJS file that does not work here.

@@ -99,3 +99,8 @@ it('the systemd unit shows settings that are accepted', () => {
     port: config.peerPort,
   });
 });
+
+// Compose builds the services at the same time, and fails if two of them produce the same image name.
+it('no service of the compose file names its image', () => {
+  for (const service of Object.values(readServices())) expect(service).not.toHaveProperty('image');
+});

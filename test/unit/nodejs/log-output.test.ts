@@ -1,13 +1,15 @@
 // The last lines of a log reach a reader that is there. Method: a process that writes more than a pipe holds, and exits.
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
 const run = promisify(execFile);
+const MODULE = new URL('../../../src/nodejs/log-output.ts', import.meta.url).href;
 const LINES = 4000;
 
 const SCRIPT = `
-  import { LogOutput } from '${new URL('../../../src/nodejs/log-output.ts', import.meta.url).href}';
+  import { LogOutput } from '${MODULE}';
   const output = new LogOutput(1);
   for (let i = 0; i < ${LINES}; i += 1) output.write(String(i).padEnd(99) + '\\n');
   // By now a part of them is written.
@@ -24,4 +26,26 @@ it('a process that exits leaves no line out, and cuts none', async () => {
   const { stdout } = await run('sh', ['-c', command], { env, maxBuffer: 1e7 });
   const expected = Array.from({ length: LINES }, (_, i) => String(i));
   expect(stdout.split('\n').map((line) => line.trim())).toEqual([...expected, 'last', '']);
+});
+
+// systemd treats SIGTERM as a clean stop, and does not restart the service.
+it.each([
+  ['process.exit(0)', 'SIGTERM'],
+  ['process.exit(1)', 'SIGKILL'],
+  ['throw new Error()', 'SIGKILL'],
+])('after %s, a process whose log is stuck ends by %s', async (end, expected) => {
+  const script = `
+    import { LogOutput } from '${MODULE}';
+    new LogOutput(1).write('x'.repeat(8_000_000));
+    setImmediate(() => {
+      // The write seems to have been stuck for a minute.
+      const laterMs = performance.now() + 60_000;
+      performance.now = () => laterMs;
+      ${end};
+    });`;
+  const args = ['--import', 'tsx', '--input-type=module', '-e', script];
+  // Standard output is a socket, as it is with journald, and nobody reads it.
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+  const [, signal] = await once(child, 'exit');
+  expect(signal).toBe(expected);
 });
