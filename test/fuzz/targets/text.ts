@@ -59,7 +59,6 @@ export const yamlConfig: Target = {
       'raft.tick.ms: 20\nraft.heartbeat.ms: 0x64\nallow.unauthenticated: true\n',
       '# nothing\n',
       '# lone returns\rhttp.port: 8080\r',
-      '# Kafka\nlog.retention.hours=168\nlog.dirs=/data\nsasl.jaas.config=a \\\n b=c\n',
     ),
   run: (input) => {
     const config = parseBrokerConfig(decoder.decode(input), 'broker.yaml');

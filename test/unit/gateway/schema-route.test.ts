@@ -1,0 +1,27 @@
+// Goal: a client reaches a context of the registry only through a topic that it may read. Method: the route with a fake registry.
+import { expect, it } from 'vitest';
+import type { RouteModules } from '../../../src/gateway/http/route.ts';
+import { findRoute, queryThatCounts } from '../../../src/gateway/http/routes.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
+
+function get(query: string) {
+  const check = (_operation: string, { name = 'own' }: { name?: string }): void => {
+    if (name !== 'own') throw new BrokerError('TOPIC_AUTHORIZATION_FAILED');
+  };
+  const modules = { access: { check }, schemas: async (asked: object) => asked, query };
+  return findRoute('/v1/schemas/7')!(modules as unknown as RouteModules);
+}
+
+it('passes on only the subjects of readable topics', async () => {
+  expect(await get('subject=own-key')).toMatchObject({ body: '{"id":7,"subject":"own-key"}\n' });
+  await expect(get('subject=other-value')).rejects.toMatchObject({
+    errorName: 'TOPIC_AUTHORIZATION_FAILED',
+  });
+  await expect(get('subject=:.eu:own-value')).rejects.toMatchObject({
+    errorName: 'INVALID_REQUEST',
+  });
+});
+
+it('keeps the views of different subjects apart', () => {
+  expect(queryThatCounts('/v1/schemas/7', 'x=1&subject=own-key')).toBe('subject=own-key');
+});
