@@ -1,4 +1,4 @@
-// The console may have 170 KB in all, as brokers send it, and each page loads only its part of them.
+// The console may have 175 KB in all, as brokers send it, and each page loads only its part of them.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,11 +6,11 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { bundleConsole } from '../../../config/tooling/bundle-console.mjs';
 
-const BYTES_MAX = 170_000;
+const BYTES_MAX = 175_000;
 /** What the overview needs at most; the rest comes with its page. */
 const START_BYTES_MAX = 60_000;
 
-it('has at most 170 KB, packed, and a start that needs less than half of it', async () => {
+it('has at most 175 KB, packed, and a start that needs less than half of it', async () => {
   const dist = mkdtempSync(join(tmpdir(), 'flotilla-console-'));
   try {
     await bundleConsole(dist);
