@@ -25,6 +25,7 @@ import { KafkaWebSocketClients } from './gateway/kafka/web-socket-clients.ts';
 import type { NodeId } from './model/ids.ts';
 import type { Authentication } from './model/authentication.ts';
 import { authenticates, isEncrypted } from './model/security-protocol.ts';
+import { installBackgroundCodecs } from './nodejs/background-codecs.ts';
 import { NodeClock } from './nodejs/clock.ts';
 import { isOpenToAll, OPEN_TO_ALL } from './nodejs/data-directory.ts';
 import { NodeDisk } from './nodejs/disk.ts';
@@ -78,6 +79,7 @@ export async function startBroker(
 ): Promise<RunningBroker> {
   const root = createLogger({ level: config.logLevel, pretty: process.stdout.isTTY });
   await installNatives(root);
+  installBackgroundCodecs();
   const disk = new NodeDisk();
   const lock = await lockData(disk, config.dataDir, (reason) => {
     root.error('data-directory-taken', { reason });

@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { runShardNode } from '../broker/shards/shard-node.ts';
 import type { Timer } from '../platform/clock.ts';
 import { SILENT_LOGGER } from '../platform/logger.ts';
+import { installBackgroundCodecs } from './background-codecs.ts';
 import { NodeClock } from './clock.ts';
 import { NodeDisk } from './disk.ts';
 import { followPulse } from './main-pulse.ts';
@@ -41,6 +42,7 @@ try {
 // If it is missing, the main thread has said so.
 await useNativeCrc32c(SILENT_LOGGER);
 installRecordCodecs();
+installBackgroundCodecs();
 returnMemoryWhenIdle();
 freeBatchesYoung();
 runShardNode({

@@ -7,7 +7,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { isSamePosition, later, showPosition, type Position } from '../model/position.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
-import type { Log, LogDamage } from '../storage/log.ts';
+import type { Log, LogDamage, Stretch } from '../storage/log.ts';
 import { GatheredEntries } from './gathered-entries.ts';
 
 /** Asks the other replicas for what is missing. Rejects when they do not have all of it now. */
@@ -102,7 +102,7 @@ export class Mending {
   }
 
   private async mendFrom(from: Position): Promise<void> {
-    const { log, restoring, rewriting, gatherElsewhere } = this.modules;
+    const { log } = this.modules;
     for (let last: Position | undefined; ;) {
       const stretch = await log.mender.firstUnreadable(from);
       if (stretch === undefined) return;
@@ -110,15 +110,21 @@ export class Mending {
         throw new Error('the disk does not keep what is written there');
       }
       last = stretch.from;
-      const gathered = new GatheredEntries(stretch);
-      gathered.add(await log.mender.readableOf(stretch));
-      await restoring(stretch.from);
-      await gatherElsewhere(gathered);
-      await rewriting?.(gathered.all ?? []);
-      // A pass of compaction may have ended meanwhile.
-      await restoring(stretch.from);
-      await log.mender.mend(gathered.all ?? []);
+      await log.mender.mend(await this.fetch(stretch), (other) => this.fetch(other));
     }
+  }
+
+  private async fetch(stretch: Stretch): Promise<readonly LogEntry[]> {
+    const { log, restoring, rewriting, gatherElsewhere } = this.modules;
+    const gathered = new GatheredEntries(stretch);
+    gathered.add(await log.mender.readableOf(stretch));
+    await restoring(stretch.from);
+    await gatherElsewhere(gathered);
+    const entries = gathered.all ?? [];
+    await rewriting?.(entries);
+    // A pass of compaction may have ended meanwhile.
+    await restoring(stretch.from);
+    return entries;
   }
 
   private tryAgainLater(): void {

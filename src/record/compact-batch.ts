@@ -2,13 +2,15 @@
  * What compaction leaves of a batch: the newest record of each key, and deletions (records without a value) until their time is
  * over. The batch keeps its place, its producer and its codec.
  *
- * A deletion has to stay for a while, so that readers learn of it. The first pass that keeps one sets bit 6 of the attributes
- * and writes the end of that time into baseTimestamp, as Kafka does. So all timestamp deltas change with it.
+ * A tombstone has to stay for a while, so that consumers learn of it. That time starts only when no replica can serve an older
+ * value of its key any more. The next pass then sets bit 6 of the attributes and writes the end of that time, the delete horizon,
+ * into baseTimestamp, as Kafka does. So all timestamp deltas change with it.
  *
  * A pass removes the records of aborted transactions, and makes plain batches of the others. So nothing below the clean end of
  * a replica depends on a marker, and markers can go as soon as that holds for every replica and no stored table needs them.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
+import { openRecordsInBackground, RECORDS_PER_STEP, type Pause } from './background-records.ts';
 import {
   attributesAt,
   baseOffsetAt,
@@ -23,10 +25,8 @@ import {
   recordsCountAt,
   writeLeftBatch,
 } from './batch-header.ts';
-import { compressAgain, TooManyBytes } from './compression.ts';
+import { compressAgainInBackground, TooManyBytes } from './compression.ts';
 import type { RecordCursor } from './record-cursor.ts';
-import { READ_BYTES_MAX } from './read-allowance.ts';
-import { openRecords } from './records.ts';
 import { isInTransaction, isTransactionMarker } from './transaction-marker.ts';
 
 /** With its sign, a delta has to be a safe integer. */
@@ -39,7 +39,7 @@ export interface CompactionRules {
   readonly newestOf: (bytes: Uint8Array, keyStart: number, keyEnd: number) => number | undefined;
   /** Deletions whose time ends before may go. */
   readonly nowMs: number;
-  /** When the time ends of deletions that this pass is the first to keep. */
+  /** The delete horizon for tombstones that get theirs in this pass. */
   readonly newHorizonMs: number;
   /** No replica has an older record of a key that was deleted below this offset. */
   readonly cleanEverywhere: number;
@@ -51,6 +51,7 @@ export interface CompactionRules {
   readonly isMarkerNeeded?: (producerId: number, baseOffset: number) => boolean;
   /** A batch that grows may have so many bytes. */
   readonly batchBytesMax: number;
+  readonly pause: Pause;
 }
 
 export interface LeftBatch {
@@ -58,12 +59,14 @@ export interface LeftBatch {
   readonly bytes: Uint8Array | undefined;
   /** When the last of its deletions may go. */
   readonly horizonMs?: number;
+  /** It has tombstones that get their delete horizon once `cleanEverywhere` has passed the batch. */
+  readonly awaitsHorizon?: true;
   /** Older records are still in it, since the batch would be too large without them. */
   readonly isUnclean?: true;
 }
 
 /** `batch` is whole and sound. What cannot be decoded stays, since no reader can take a value from it. */
-export function leftOfBatch(batch: Uint8Array, rules: CompactionRules): LeftBatch {
+export async function leftOfBatch(batch: Uint8Array, rules: CompactionRules): Promise<LeftBatch> {
   const baseOffset = baseOffsetAt(batch);
   if (baseOffset >= rules.before) return { bytes: batch };
   if (isTransactionMarker(batch)) {
@@ -81,9 +84,9 @@ function headerOf(batch: Uint8Array): Uint8Array {
   return outsideTransaction(writeLeftBatch(batch, new Uint8Array(), left));
 }
 
-function leftOfPlain(batch: Uint8Array, rules: CompactionRules): LeftBatch {
+async function leftOfPlain(batch: Uint8Array, rules: CompactionRules): Promise<LeftBatch> {
   try {
-    return new BatchRest(batch, rules).left();
+    return await new BatchRest(batch, await openRecordsInBackground(batch), rules).left();
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
     return error instanceof TooManyBytes ? { bytes: batch, isUnclean: true } : { bytes: batch };
@@ -95,7 +98,7 @@ class BatchRest {
   private readonly rules: CompactionRules;
   private readonly cursor: RecordCursor;
   private readonly baseOffset: number;
-  /** Undefined if no pass has kept a deletion of this batch so far. */
+  /** Undefined if no pass has set one yet. */
   private readonly horizonMs: number | undefined;
   private readonly starts: number[] = [];
   private readonly ends: number[] = [];
@@ -103,19 +106,20 @@ class BatchRest {
   private minTimestamp = Infinity;
   private maxTimestamp = NONE;
 
-  constructor(batch: Uint8Array, rules: CompactionRules) {
+  constructor(batch: Uint8Array, cursor: RecordCursor, rules: CompactionRules) {
     this.batch = batch;
     this.rules = rules;
     this.baseOffset = baseOffsetAt(batch);
     const isMarked = (attributesAt(batch) & DELETE_HORIZON_BIT) !== 0;
     this.horizonMs = isMarked ? baseTimestampAt(batch) : undefined;
-    this.cursor = openRecords(batch, READ_BYTES_MAX);
+    this.cursor = cursor;
   }
 
-  left(): LeftBatch {
+  async left(): Promise<LeftBatch> {
     const { batch, rules, cursor, starts } = this;
     const baseTimestamp = baseTimestampAt(batch);
-    while (cursor.next()) {
+    for (let count = 1; cursor.next(); count += 1) {
+      if (count % RECORDS_PER_STEP === 0) await rules.pause();
       if (!this.stays()) continue;
       starts.push(cursor.recordStart);
       this.ends.push(cursor.recordEnd);
@@ -124,14 +128,12 @@ class BatchRest {
       this.maxTimestamp = Math.max(this.maxTimestamp, timestamp);
     }
     if (starts.length === 0) return this.withoutRecords();
-    const isWhole = this.baseOffset + lastOffsetDeltaAt(batch) < rules.before;
-    const horizonMs =
-      this.hasDeletion && isWhole ? (this.horizonMs ?? this.newHorizon()) : undefined;
+    const deletions = this.deletions();
+    const { horizonMs } = deletions;
     const isMarkedNow = horizonMs !== undefined && this.horizonMs === undefined;
-    const deletions = horizonMs === undefined ? {} : { horizonMs };
     const areAll = starts.length === recordsCountAt(batch);
     if (areAll && !isMarkedNow) return { bytes: batch, ...deletions };
-    const bytes = this.written(isMarkedNow ? horizonMs : undefined);
+    const bytes = await this.written(isMarkedNow ? horizonMs : undefined);
     const isTooLarge = bytes.length > Math.max(batch.length, rules.batchBytesMax);
     if (!isTooLarge) return { bytes, ...deletions };
     // Without its mark a deletion stays for ever, which harms nobody.
@@ -153,6 +155,16 @@ class BatchRest {
     return true;
   }
 
+  private deletions(): Pick<LeftBatch, 'horizonMs' | 'awaitsHorizon'> {
+    const { batch, rules } = this;
+    const lastOffset = this.baseOffset + lastOffsetDeltaAt(batch);
+    if (!this.hasDeletion || lastOffset >= rules.before) return {};
+    if (this.horizonMs !== undefined) return { horizonMs: this.horizonMs };
+    const horizonMs = this.newHorizon();
+    if (horizonMs === undefined) return {};
+    return lastOffset < rules.cleanEverywhere ? { horizonMs } : { awaitsHorizon: true };
+  }
+
   /** Undefined if a timestamp is too far from it for an exact delta. Then the deletions stay without a mark. */
   private newHorizon(): number | undefined {
     const { newHorizonMs } = this.rules;
@@ -161,20 +173,20 @@ class BatchRest {
   }
 
   /** The header says what the producer has written: a retry is still known by it. */
-  private withoutRecords(): LeftBatch {
+  private async withoutRecords(): Promise<LeftBatch> {
     const { batch, baseOffset } = this;
     if (!this.rules.isRemembered(baseOffset)) return { bytes: undefined };
     if (recordsCountAt(batch) === 0) return { bytes: batch };
-    return { bytes: this.written(undefined) };
+    return { bytes: await this.written(undefined) };
   }
 
-  private written(horizonMs: number | undefined): Uint8Array {
+  private async written(horizonMs: number | undefined): Promise<Uint8Array> {
     const { batch, starts, ends, cursor } = this;
     const hasAppendTime = (attributesAt(batch) & LOG_APPEND_TIME_BIT) !== 0;
     const shiftMs = horizonMs === undefined ? 0 : baseTimestampAt(batch) - horizonMs;
-    const records = joinRecords(cursor.bytes, { starts, ends, shiftMs });
+    const records = await joinRecords(cursor.bytes, { starts, ends, shiftMs }, this.rules.pause);
     const compression = attributesAt(batch) & 7;
-    const packed = compressAgain(compression, records);
+    const packed = await compressAgainInBackground(compression, records);
     return writeLeftBatch(batch, packed.bytes, {
       compression: packed.compression,
       recordsCount: starts.length,
@@ -194,12 +206,17 @@ interface Kept {
 /** Two varints can grow: the length of a record, and its timestamp delta. */
 const GROWTH_BYTES_MAX = 16;
 
-function joinRecords(bytes: Uint8Array, { starts, ends, shiftMs }: Kept): Uint8Array {
+async function joinRecords(
+  bytes: Uint8Array,
+  { starts, ends, shiftMs }: Kept,
+  pause: Pause,
+): Promise<Uint8Array> {
   let size = 0;
   for (let i = 0; i < starts.length; i += 1) size += ends[i]! - starts[i]! + GROWTH_BYTES_MAX;
   const joined = new Uint8Array(size);
   let at = 0;
   for (let i = 0; i < starts.length; i += 1) {
+    if ((i + 1) % RECORDS_PER_STEP === 0) await pause();
     if (shiftMs === 0) {
       joined.set(bytes.subarray(starts[i], ends[i]), at);
       at += ends[i]! - starts[i]!;

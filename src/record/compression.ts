@@ -27,17 +27,35 @@ export interface Codec {
   readonly decompress: Decompress;
 }
 
+/** The same codec, running on another thread. */
+export interface BackgroundCodec {
+  readonly compress: (bytes: Uint8Array) => Promise<Uint8Array>;
+  readonly decompress: (bytes: Uint8Array, bytesMax: number) => Promise<Uint8Array>;
+}
+
 /** The batch is sound, but its codec is not installed in this process. */
 export class CodecMissing extends Error {
   override readonly name = 'CodecMissing';
 }
 
+interface Packed {
+  readonly bytes: Uint8Array;
+  readonly compression: number;
+}
+
 const GZIP = 1;
 const codecs = new Map<number, Codec>();
+const backgroundCodecs = new Map<number, BackgroundCodec>();
+/** Below this size, handing the bytes to another thread costs more than the work. */
+const BACKGROUND_BYTES_MIN = 4096;
 
 /** Called by the composition root, once a codec. */
 export function installCodec(id: CompressionId, codec: Codec): void {
   codecs.set(id, codec);
+}
+
+export function installBackgroundCodec(id: CompressionId, codec: BackgroundCodec): void {
+  backgroundCodecs.set(id, codec);
 }
 
 export function compressionName(id: number): CompressionName | undefined {
@@ -54,15 +72,27 @@ export function compressRecords(id: CompressionId, bytes: Uint8Array): Uint8Arra
  * In the codec that the records had. Where that one cannot be written, gzip takes its place: every client reads it. Plain if that is
  * no longer.
  */
-export function compressAgain(
-  id: number,
-  records: Uint8Array,
-): { readonly bytes: Uint8Array; readonly compression: number } {
-  const plain = { bytes: records, compression: 0 };
-  if (id === 0 || records.length === 0) return plain;
-  const written = codecs.get(id)?.compress === undefined ? GZIP : (id as CompressionId);
-  const bytes = compressRecords(written, records);
-  return bytes.length < records.length ? { bytes, compression: written } : plain;
+export function compressAgain(id: number, records: Uint8Array): Packed {
+  if (id === 0 || records.length === 0) return { bytes: records, compression: 0 };
+  return smallerOf(records, compressRecords(writableFor(id), records), writableFor(id));
+}
+
+/** Like `compressAgain`, but on another thread where the codec can. */
+export async function compressAgainInBackground(id: number, records: Uint8Array): Promise<Packed> {
+  const codec = id === 0 ? undefined : backgroundCodecs.get(writableFor(id));
+  if (codec === undefined || records.length < BACKGROUND_BYTES_MIN)
+    return compressAgain(id, records);
+  return smallerOf(records, await codec.compress(records), writableFor(id));
+}
+
+function writableFor(id: number): CompressionId {
+  return codecs.get(id)?.compress === undefined ? GZIP : (id as CompressionId);
+}
+
+function smallerOf(records: Uint8Array, bytes: Uint8Array, compression: number): Packed {
+  return bytes.length < records.length
+    ? { bytes, compression }
+    : { bytes: records, compression: 0 };
 }
 
 /** Throws CodecMissing, MalformedBytes for what the codec cannot read, or TooManyBytes for what grows past `bytesMax`. */
@@ -72,13 +102,34 @@ export function decompressRecords(id: number, bytes: Uint8Array, bytesMax: numbe
   try {
     records = codec.decompress(bytes, bytesMax);
   } catch (error) {
-    if (error instanceof TooManyBytes) throw error;
-    throw new MalformedBytes(`${compressionName(id)} cannot decompress the records`, {
-      cause: error,
-    });
+    throw asMalformed(id, error);
   }
+  return within(bytesMax, records);
+}
+
+/** Like `decompressRecords`, but on another thread where the codec can. */
+export async function decompressInBackground(
+  id: number,
+  bytes: Uint8Array,
+  bytesMax: number,
+): Promise<Uint8Array> {
+  const codec = backgroundCodecs.get(id);
+  if (codec === undefined || bytes.length < BACKGROUND_BYTES_MIN)
+    return decompressRecords(id, bytes, bytesMax);
+  const records = await codec.decompress(bytes, bytesMax).catch((error: unknown) => {
+    throw asMalformed(id, error);
+  });
+  return within(bytesMax, records);
+}
+
+function within(bytesMax: number, records: Uint8Array): Uint8Array {
   if (records.length > bytesMax) throw new TooManyBytes(bytesMax);
   return records;
+}
+
+function asMalformed(id: number, cause: unknown): MalformedBytes {
+  if (cause instanceof TooManyBytes) return cause;
+  return new MalformedBytes(`${compressionName(id)} cannot decompress the records`, { cause });
 }
 
 function installedCodec(id: number): Codec {

@@ -1,7 +1,6 @@
 /** The keys of the records of a batch, where they lie in its plain bytes. */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { READ_BYTES_MAX } from './read-allowance.ts';
-import { openRecords } from './records.ts';
+import { openRecordsInBackground, RECORDS_PER_STEP, type Pause } from './background-records.ts';
 
 export interface KeyPlace {
   readonly keyStart: number;
@@ -13,22 +12,28 @@ export interface KeyPlace {
  * Visits every record with a key, until `visit` returns false; then returns the offset delta of that record. A batch that cannot be
  * decoded to its end has no keys.
  */
-export function findKey(
+export async function findKey(
   batch: Uint8Array,
   visit: (bytes: Uint8Array, key: KeyPlace) => boolean,
-): number | undefined {
+  pause: Pause,
+): Promise<number | undefined> {
   const keys: KeyPlace[] = [];
   let bytes: Uint8Array;
   try {
-    const cursor = openRecords(batch, READ_BYTES_MAX);
-    while (cursor.next()) {
+    const cursor = await openRecordsInBackground(batch);
+    for (let count = 1; cursor.next(); count += 1) {
       const { keyStart, keyLength, offsetDelta } = cursor;
       if (keyLength >= 0) keys.push({ keyStart, keyEnd: keyStart + keyLength, offsetDelta });
+      if (count % RECORDS_PER_STEP === 0) await pause();
     }
     bytes = cursor.bytes;
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
     return undefined;
   }
-  return keys.find((key) => !visit(bytes, key))?.offsetDelta;
+  for (let i = 0; i < keys.length; i += 1) {
+    if (!visit(bytes, keys[i]!)) return keys[i]!.offsetDelta;
+    if ((i + 1) % RECORDS_PER_STEP === 0) await pause();
+  }
+  return undefined;
 }

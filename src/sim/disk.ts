@@ -34,9 +34,13 @@ export interface SimDiskOptions {
 export class SimDisk implements Disk {
   /** Files that are made from now on can lose a synced write (FileNode.staleSector). */
   keepsStaleSectors = false;
+  /** Windows cannot rename a file over one that is open. */
+  rejectsRenameOverOpenFile = false;
   private root = new DirectoryNode();
   private syncs = 0;
   private readonly locks = new Set<string>();
+  /** The node behind each open file. */
+  private readonly openFiles = new Map<SimFile, TreeNode>();
   private readonly listeners = new Set<(record: OperationRecord) => void>();
   private readonly random: SimRandom;
   /** A stream of its own, so that looking at crash images does not change the run. */
@@ -71,6 +75,11 @@ export class SimDisk implements Disk {
     this.room.free = isFull ? 0 : Number.POSITIVE_INFINITY;
   }
 
+  /** From now on, only so many more bytes fit on the disk. */
+  limitFreeBytes(bytes: number): void {
+    this.room.free = bytes;
+  }
+
   makeDirectory(path: string): Promise<void> {
     return this.change('makeDirectory', path, () => {
       let directory = this.root;
@@ -98,7 +107,7 @@ export class SimDisk implements Disk {
       if (node === undefined && mode === 'read') throw notFound(path);
       node ??= this.addTo(directory, name, new FileNode(this), path);
       if (node.kind !== 'file') throw new DiskFault('io', path, `${path} is a directory`);
-      return new SimFile({
+      const file: SimFile = new SimFile({
         engine: this.engine,
         node,
         path,
@@ -106,7 +115,10 @@ export class SimDisk implements Disk {
         isWriteThrough: mode === 'write-through',
         random: this.random,
         room: this.room,
+        closed: () => this.openFiles.delete(file),
       });
+      this.openFiles.set(file, node);
+      return file;
     };
     return this.engine.run({ operation: 'open', path, isChange, effect });
   }
@@ -121,6 +133,9 @@ export class SimDisk implements Disk {
       const replaced = directory.get(name);
       if (replaced !== undefined && (replaced.kind !== node.kind || isFilledDirectory(replaced))) {
         throw new DiskFault('io', to, `${to} cannot be replaced`);
+      }
+      if (this.rejectsRenameOverOpenFile && [...this.openFiles.values()].includes(replaced!)) {
+        throw new DiskFault('not-permitted', to, `${to} is open`);
       }
       if (replaced !== undefined && replaced !== node) this.giveBack(replaced);
       directory.rename(was, name);
@@ -187,6 +202,7 @@ export class SimDisk implements Disk {
     this.engine.kill();
     this.syncs += 1;
     this.locks.clear();
+    this.openFiles.clear();
     if (kind === 'power') {
       this.root.powerCut({ data: 'torn', entries: 'mixed', sectorBytes: 512, ...cut }, this.random);
     }

@@ -16,6 +16,7 @@ export interface SimFileOptions {
   readonly isWriteThrough: boolean;
   readonly random: SimRandom;
   readonly room: DiskRoom;
+  readonly closed: () => void;
 }
 
 export class SimFile implements DiskFile {
@@ -97,10 +98,10 @@ export class SimFile implements DiskFile {
 
   async close(): Promise<void> {
     if (this.isClosed) return;
-    const { engine, path } = this.options;
+    const { engine, path, closed } = this.options;
     this.isClosed = true;
     await Promise.allSettled(this.underWay);
-    await engine.run({ operation: 'close', path, isChange: false, effect: () => {} }, this.life);
+    await engine.run({ operation: 'close', path, isChange: false, effect: closed }, this.life);
   }
 
   private change(

@@ -11,9 +11,14 @@ export interface FlushObserver {
   observe(durationMs: number): void;
 }
 
+/** Background work still makes progress while producers keep the queue full. */
+const OVERTAKES_MAX = 16;
+
 export class FlushScheduler {
   private running = 0;
   private readonly waiting: (() => void)[] = [];
+  private readonly waitingInBackground: (() => void)[] = [];
+  private overtakes = 0;
 
   private readonly concurrencyMax: number;
   private readonly observer: FlushObserver | undefined;
@@ -24,20 +29,13 @@ export class FlushScheduler {
     this.observer = observer;
   }
 
-  async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.running >= this.concurrencyMax) {
-      // The task that ends hands over its place, so `running` does not change.
-      await new Promise<void>((resolve) => this.waiting.push(resolve));
-    } else {
-      this.running += 1;
-    }
-    try {
-      return await this.runAtOnce(task);
-    } finally {
-      const next = this.waiting.shift();
-      if (next === undefined) this.running -= 1;
-      else next();
-    }
+  run<T>(task: () => Promise<T>): Promise<T> {
+    return this.withPlace(this.waiting, () => this.runAtOnce(task));
+  }
+
+  /** For syncs that no client waits for. They let the others go first, and the observer does not hear of them. */
+  runInBackground<T>(task: () => Promise<T>): Promise<T> {
+    return this.withPlace(this.waitingInBackground, task);
   }
 
   /** Without a place in the queue: for the one file that all partitions wait for. */
@@ -50,5 +48,31 @@ export class FlushScheduler {
         this.observer.observe(this.observer.clock.monotonic() - startedMs);
       }
     }
+  }
+
+  private async withPlace<T>(queue: (() => void)[], task: () => Promise<T>): Promise<T> {
+    if (this.running >= this.concurrencyMax) {
+      // The task that ends hands over its place, so `running` does not change.
+      await new Promise<void>((resolve) => queue.push(resolve));
+    } else {
+      this.running += 1;
+    }
+    try {
+      return await task();
+    } finally {
+      const next = this.takeNext();
+      if (next === undefined) this.running -= 1;
+      else next();
+    }
+  }
+
+  private takeNext(): (() => void) | undefined {
+    if (this.waitingInBackground.length === 0) return this.waiting.shift();
+    if (this.waiting.length > 0 && this.overtakes < OVERTAKES_MAX) {
+      this.overtakes += 1;
+      return this.waiting.shift();
+    }
+    this.overtakes = 0;
+    return this.waitingInBackground.shift();
   }
 }

@@ -58,7 +58,9 @@ export class LogReader {
         while (isBefore(at, upTo)) {
           const segment = this.segmentBehind(at);
           const start = at;
-          await this.walk(segment, segment.floor(at).filePosition, {}, (run) => {
+          // Reading ahead would waste I/O, and would fail on a bad sector that the caller does not need.
+          const reading = { fileBytes: segment.ceiling(upTo) };
+          await this.walk(segment, segment.floor(at).filePosition, reading, (run) => {
             for (const entry of this.open(run)) {
               if (isAtOrBefore(entry.end, at)) continue;
               const part = partOf(entry, at, upTo);
@@ -129,7 +131,7 @@ export class LogReader {
   private async walk(
     segment: Segment,
     filePosition: number,
-    reading: Pick<RunSource, 'firstReadBytes' | 'isEnough'>,
+    reading: Partial<Pick<RunSource, 'fileBytes' | 'firstReadBytes' | 'isEnough'>>,
     visit: (run: SealedRun) => boolean,
   ): Promise<void> {
     const path = this.files.pathOf(segment);
@@ -180,18 +182,22 @@ export class LogReader {
 
   /** Repeats a read if the files have changed in the meantime. `reached` says how far a read came. */
   private async undisturbed<T>(read: () => Promise<T>, reached: () => Position): Promise<T> {
+    const { gate } = this.files;
     for (let attempt = 1; ; attempt += 1) {
-      await this.files.settled();
-      const { generation } = this.files;
-      try {
-        const found = await read();
-        if (this.files.generation === generation) return found;
-      } catch (error) {
-        const isDisturbed =
-          this.files.generation !== generation &&
-          (error instanceof LogDamage || error instanceof DiskFault);
-        if (!isDisturbed) throw damageAt(reached(), error);
-      }
+      const found = await gate.read(async () => {
+        const { generation } = gate;
+        try {
+          const result = await read();
+          return gate.generation === generation ? result : undefined;
+        } catch (error) {
+          const isDisturbed =
+            gate.generation !== generation &&
+            (error instanceof LogDamage || error instanceof DiskFault);
+          if (!isDisturbed) throw damageAt(reached(), error);
+          return undefined;
+        }
+      });
+      if (found !== undefined) return found;
       if (attempt === ATTEMPTS) {
         throw new LogDamage('what was read was cut off or dropped meanwhile', 'gone');
       }

@@ -24,7 +24,7 @@ export class LogView {
     this.recent = recent;
     this.files = files;
     this.reader = reader;
-    this.shared = new SharedReads(files, cacheBudget);
+    this.shared = new SharedReads(files.gate, cacheBudget);
   }
 
   /** May lie below the base; undefined if nothing that is known does not lie behind `position`. */

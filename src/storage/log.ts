@@ -149,18 +149,24 @@ export interface Mender {
   /** Reads a part and leaves out damaged entries. */
   readableOf(stretch: Stretch): Promise<readonly LogEntry[]>;
   /**
-   * Writes such a part again. `entries` are all of its entries, as this or other replicas have them. Rejects with LogDamage if they are
+   * Writes such a part again. `entries` are all of its entries, as this or other replicas have them. If their length differs,
+   * the whole segment is rewritten, and `fetch` supplies its other unreadable parts. Rejects with LogDamage if the entries are
    * not what this log had, and with a DiskFault if the disk does not take them there.
    */
-  mend(entries: readonly LogEntry[]): Promise<void>;
+  mend(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void>;
 }
 
+/** Returns all entries of a part of the log, as this or other replicas have them. */
+export type FetchEntries = (stretch: Stretch) => Promise<readonly LogEntry[]>;
+
 /** Returns what compaction leaves of a batch: the same bytes, fewer records in its place, or nothing. */
-export type KeptOf = (batch: Uint8Array) => Uint8Array | undefined;
+export type KeptOf = (
+  batch: Uint8Array,
+) => Uint8Array | undefined | Promise<Uint8Array | undefined>;
 
 /**
- * Called with the bytes that were read since the last call. Resolves when the copy may go on, with false if it is to end. The log
- * waits for that when it closes.
+ * Called with the bytes that were read and written since the last call. Resolves when the copy may go on, with false if it is
+ * to end. The log waits for that when it closes.
  */
 export type CopyPace = (bytes: number) => Promise<boolean>;
 
@@ -180,8 +186,9 @@ export interface Compacted {
   readonly cleanEnd: Offset;
   /** When the last pass ended. Wall clock; 0: never. */
   readonly lastPassMs: number;
-  /** The last deletion that a pass has kept: its offset, and when the last of them may go. -1: there is none. */
+  /** The offset of the last tombstone that a pass has kept. -1: there is none. */
   readonly lastDeletion: number;
+  /** When the tombstones need another pass, to set their delete horizon or to remove them. */
   readonly horizonMs: number;
 }
 
@@ -190,10 +197,7 @@ export interface Compacted {
  * when no older version can come to read the log, here or on another replica.
  */
 export interface Rewriter {
-  /**
-   * The next closed segments from `from` on that fit into one, all committed. Undefined if there is none. The end is where
-   * to go on.
-   */
+  /** The closed segments from `from` on that are committed. Undefined if there is none. */
   next(from: Position, committed: Position): Stretch | undefined;
   /** Those that are no longer written. */
   readonly closed: readonly SegmentView[];
@@ -205,11 +209,19 @@ export interface Rewriter {
   /** Resolves when it is durable. */
   setCompacted(compacted: Compacted): Promise<void>;
   /**
-   * Replaces the segments of such a stretch by one with what `keptOf` leaves. Resolves with false if they changed meanwhile:
-   * then nothing has happened. Rejects with LogDamage if they cannot be read, and with a DiskFault if the disk is full. Reads
-   * of the log that are under way begin again, a few times at most, so wait a second before the next call.
+   * Reads the next few batches of closed segments that have offsets from `from` on, at most up to `to`. Continue at `next`.
+   * Unlike `readBatches`, this does not make the log cache entries for a consumer.
    */
-  rewrite(stretch: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<boolean>;
+  scan(
+    from: Offset,
+    to: Position,
+  ): Promise<{ readonly batches: readonly Uint8Array[]; readonly next: Offset }>;
+  /**
+   * Replaces the first segments of such a stretch by one with what `keptOf` leaves: as many as fit. Resolves with the end of
+   * the last of them, or with undefined if they changed meanwhile: then nothing has happened. Rejects with LogDamage if they
+   * cannot be read, and with a DiskFault if the disk has too little space.
+   */
+  rewrite(stretch: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<Position | undefined>;
 }
 
 /** Kafka's names: segment.bytes, segment.ms, retention.ms, retention.bytes (-1: without limit). */

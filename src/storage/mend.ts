@@ -5,6 +5,7 @@
  */
 import type { LogEntry } from '../model/log-entry.ts';
 import {
+  earlier,
   isAtOrBefore,
   isBefore,
   isSamePosition,
@@ -14,13 +15,16 @@ import {
 } from '../model/position.ts';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { plainBytes } from './framed-file.ts';
-import { LogDamage, type Mender, type Stretch } from './log.ts';
+import type { LogReader } from './log-reader.ts';
+import { LogDamage, type FetchEntries, type Mender, type Stretch } from './log.ts';
 import type { ReadHandles } from './read-handles.ts';
 import { encodeRuns, entryBytes, RUN_BYTES_MAX } from './run-writer.ts';
 import { sealAt } from './scan-segment.ts';
 import { SEAL_BYTES } from './seal.ts';
 import { entryIsIntact, openRun, READ_BYTES, walkRuns } from './sealed-run.ts';
 import type { SegmentFiles, StretchPlace } from './segment-files.ts';
+import { COPY_BYTES, type SegmentRewriter } from './segment-rewriter.ts';
+import type { Segment } from './segment.ts';
 
 export interface MendingModules {
   readonly files: SegmentFiles;
@@ -28,8 +32,8 @@ export interface MendingModules {
   readonly identity: Uint8Array;
   /** Runs a step when nothing else changes the files. */
   readonly inTurn: (step: () => Promise<void>) => Promise<void>;
-  /** Writes the closed segment anew in which these entries lie. */
-  readonly replace: (entries: readonly LogEntry[]) => Promise<boolean>;
+  readonly reader: LogReader;
+  readonly rewriter: Pick<SegmentRewriter, 'replace'>;
 }
 
 /** Compaction has left more of them here than on the other replica, or fewer. */
@@ -71,17 +75,53 @@ export class LogMender implements Mender {
     );
   }
 
-  async mend(entries: readonly LogEntry[]): Promise<void> {
+  async mend(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void> {
     // A fault of this step is none of the log, which only goes on without the part.
     let fault: unknown;
-    const { files, inTurn, replace } = this.modules;
+    const { files, inTurn, rewriter } = this.modules;
     await inTurn(async () => {
       fault = await this.write(entries);
       // Only then is it closed, whichever segment it is.
       if (fault === OTHER_LENGTH) await files.roll();
     });
-    if (fault === OTHER_LENGTH) await replace(entries);
-    else if (fault !== undefined) throw fault;
+    if (fault === undefined) return;
+    if (fault !== OTHER_LENGTH) throw fault;
+    const { prev: start } = entries[0]!;
+    await rewriter.replace(start, async (from) => {
+      if (isSamePosition(from, start)) return entries;
+      const reached = files.reach(from, COPY_BYTES);
+      const to = isBefore(from, start) ? earlier(reached, start) : reached;
+      return this.readOrFetch({ from, to }, fetch);
+    });
+  }
+
+  /**
+   * Returns the first entries of `wanted`. One bad block can span several stretches, and the copy of a segment has to get
+   * past all of them. Only the unreadable ones are fetched, since the other replicas may have lost or deleted the rest.
+   */
+  private async readOrFetch(wanted: Stretch, fetch: FetchEntries): Promise<readonly LogEntry[]> {
+    const { reader } = this.modules;
+    const { from } = wanted;
+    if (isAtOrBefore(wanted.to, from))
+      throw new LogDamage('the log was reset during a repair', 'gone');
+    try {
+      return await reader.entries(from, wanted.to);
+    } catch (error) {
+      if (!(error instanceof LogDamage) || error.kind === 'gone') throw error;
+    }
+    let to = from;
+    while (isBefore(to, wanted.to)) {
+      const place = this.stretchAt(to);
+      if (place === undefined) throw new LogDamage('the log was reset during a repair', 'gone');
+      if (await this.isReadable(place)) {
+        if (isBefore(from, to)) break;
+        return reader.entries(from, earlier(place.to, wanted.to));
+      }
+      to = earlier(place.to, wanted.to);
+    }
+    const fetched = await fetch({ from, to });
+    if (!this.hasJust(fetched, { from, to })) throw otherEntries({ from, to });
+    return fetched;
   }
 
   private async write(entries: readonly LogEntry[]): Promise<unknown> {
@@ -94,8 +134,7 @@ export class LogMender implements Mender {
       const bytes = this.encode(entries, place);
       return bytes === undefined ? OTHER_LENGTH : files.writeAgain(place, bytes);
     }
-    const range = `${showPosition(place.from)} to ${showPosition(place.to)}`;
-    return new LogDamage(`another replica has other entries from ${range}`);
+    return otherEntries(place);
   }
 
   /** A term and a position name one entry, on whatever replica. */
@@ -131,10 +170,8 @@ export class LogMender implements Mender {
 
   /** With zeros for the blocks that the disk does not give. */
   private async whatIsLeftOf({ segment, filePosition, bytes }: StretchPlace): Promise<Uint8Array> {
-    const { files, handles } = this.modules;
-    const path = files.pathOf(segment);
     const read = (at: number, length: number): Promise<Uint8Array | undefined> =>
-      handles.use(path, (file) => file.read(filePosition + at, length)).catch(unreadable);
+      this.withFile(segment, (file) => file.read(filePosition + at, length)).catch(unreadable);
     const whole = await read(0, bytes);
     if (whole !== undefined) return plainBytes(whole);
     const left = new Uint8Array(bytes);
@@ -146,13 +183,17 @@ export class LogMender implements Mender {
   }
 
   private async isReadable(place: StretchPlace): Promise<boolean> {
-    const { files, handles } = this.modules;
     try {
-      return await handles.use(files.pathOf(place.segment), (file) => this.isSound(file, place));
+      return await this.withFile(place.segment, (file) => this.isSound(file, place));
     } catch (error) {
       if (error instanceof DiskFault && error.kind !== 'too-many-files') return false;
       throw error;
     }
+  }
+
+  private withFile<T>(segment: Segment, use: (file: DiskFile) => Promise<T>): Promise<T> {
+    const { files, handles } = this.modules;
+    return files.gate.read(() => handles.use(files.pathOf(segment), use));
   }
 
   private async isSound(
@@ -191,7 +232,8 @@ export class LogMender implements Mender {
         identity: this.modules.identity,
         filePosition: place.filePosition + at,
         prevTerm: this.modules.files.termAt(prev)!,
-        synced: place.from,
+        // As in a copy, each seal vouches for the runs before it, in case these are the last of the log.
+        synced: prev,
         writtenMs: place.segment.createdMs,
       });
       for (const chunk of chunks) {
@@ -202,6 +244,11 @@ export class LogMender implements Mender {
     }
     return at === place.bytes && first === entries.length ? bytes : undefined;
   }
+}
+
+function otherEntries({ from, to }: Stretch): LogDamage {
+  const range = `${showPosition(from)} to ${showPosition(to)}`;
+  return new LogDamage(`another replica has other entries from ${range}`);
 }
 
 function unreadable(error: unknown): undefined {

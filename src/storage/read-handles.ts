@@ -16,6 +16,9 @@ export class ReadHandles {
   /** The file that was used longest ago is first. */
   private readonly handles = new Map<string, Handle>();
 
+  /** Files that are being closed because of the bound. */
+  private readonly evicted = new Map<Promise<void>, string>();
+
   private readonly disk: Disk;
   private readonly filesMax: number;
 
@@ -46,12 +49,14 @@ export class ReadHandles {
     }
   }
 
-  /** The next use opens the file again. */
+  /** The next use opens the file again. Unless it is in use, the file is closed when this resolves. */
   async forgetFile(path: string): Promise<void> {
     const handle = this.handles.get(path);
-    if (handle === undefined) return;
-    this.forget(path, handle);
-    await closeIdle(handle);
+    if (handle !== undefined) {
+      this.forget(path, handle);
+      await closeIdle(handle);
+    }
+    for (const [closing, evictedPath] of this.evicted) if (evictedPath === path) await closing;
   }
 
   async forgetDirectory(directory: string): Promise<void> {
@@ -70,7 +75,10 @@ export class ReadHandles {
       if (this.handles.size <= this.filesMax) return;
       if (handle.users > 0) continue;
       this.forget(path, handle);
-      await closeIdle(handle);
+      const closing = closeIdle(handle);
+      this.evicted.set(closing, path);
+      await closing;
+      this.evicted.delete(closing);
     }
   }
 }

@@ -9,6 +9,7 @@
  * way of a new file. The reason: if the sync of that write had failed, the kernel would take its pages for clean, and
  * another sync would report success without writing them.
  */
+import { position, type Position } from '../model/position.ts';
 import type { Disk } from '../platform/disk.ts';
 import {
   finishReset,
@@ -67,7 +68,11 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   }
   const start = await loadLogStart(options, names);
   const cleanStop = names.includes(CLEAN_STOP) ? await loadCleanStop(options) : undefined;
-  const chain = new SegmentChain({ options, names: new Set(names), start, cleanStop, newest });
+  const stored = names.includes(COMPACTED) ? await loadCompacted(options) : NOT_COMPACTED;
+  const chain = new SegmentChain({
+    ...{ options, names: new Set(names), start, cleanStop, newest },
+    compactedTo: passedWithin(stored, start),
+  });
   for (const [i, name] of segmentNames.entries()) {
     await chain.add(name, i === segmentNames.length - 1);
   }
@@ -81,8 +86,24 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   for (const leftover of chain.leftovers) await clearAway(options, leftover);
   await reopen(options, names, segments);
   const checkpoint = names.includes(PRODUCER_STATE) ? await loadCheckpoint(options) : undefined;
-  const compacted = names.includes(COMPACTED) ? await loadCompacted(options) : NOT_COMPACTED;
+  const end = segments.at(-1)?.end ?? start.base.position;
+  const isBeyondLog = end.nextOffset < passedWithin(stored, start).nextOffset;
+  const compacted = isBeyondLog ? await discardCompacted(options) : stored;
   return { start, checkpoint, compacted, segments, outline, newest: naming };
+}
+
+/** A pass that finds nothing above the log start records the log start, which only the journal may have reached. */
+function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
+  return position(passedTo > logStartOffset ? passedTo : 0, 0);
+}
+
+/** An earlier version may have cut the log below it. The records that take those offsets are not compacted yet. */
+async function discardCompacted({ disk, directory, logger }: RecoveryOptions): Promise<Compacted> {
+  const path = `${directory}/${COMPACTED}`;
+  logger.warn('log-compacted-unreadable', { path, reason: 'it belongs to a longer log' });
+  await disk.remove(path);
+  await disk.syncDirectory(directory);
+  return NOT_COMPACTED;
 }
 
 /** What cannot be read is kept for people: nothing vouches for it, but nothing proves that it was torn either. */

@@ -55,7 +55,8 @@ export class Room {
   private readonly path: string;
   private lack: string | undefined;
   private isGivenUp = false;
-  private wake: (() => void) | undefined;
+  /** A write and a swap can wait at the same time. */
+  private readonly sleepers = new Set<() => void>();
   private readonly onLacking: (() => void) | undefined;
   private readonly reserve: RoomForRemedies | undefined;
 
@@ -133,7 +134,7 @@ export class Room {
   /** Lets a waiting step try once more. If there is still no room, the step fails. */
   giveUp(): void {
     this.isGivenUp = true;
-    this.wake?.();
+    for (const wake of this.sleepers) wake();
   }
 
   private lacking({ message }: DiskFault): void {
@@ -151,12 +152,13 @@ export class Room {
   private pause(): Promise<void> {
     if (this.isGivenUp) return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = this.clock.setTimer(RETRY_MS, () => this.wake?.());
-      this.wake = () => {
-        this.wake = undefined;
+      const timer = this.clock.setTimer(RETRY_MS, () => wake());
+      const wake = (): void => {
+        this.sleepers.delete(wake);
         timer.cancel();
         resolve();
       };
+      this.sleepers.add(wake);
     });
   }
 }

@@ -48,6 +48,8 @@ interface FoundDirectory {
   readonly cleanStop: CleanStop | undefined;
   /** A segment whose first write was durable. Later ones may follow. */
   readonly newest: string | undefined;
+  /** Compaction has been over everything before it, so that was durable. */
+  readonly compactedTo: Position;
 }
 
 export interface Leftover {
@@ -70,6 +72,7 @@ export class SegmentChain {
   private readonly start: LogStart;
   private readonly cleanStop: CleanStop | undefined;
   private readonly newest: string | undefined;
+  private readonly compactedTo: Position;
 
   constructor(found: FoundDirectory) {
     this.options = found.options;
@@ -77,6 +80,7 @@ export class SegmentChain {
     this.start = found.start;
     this.cleanStop = found.cleanStop;
     this.newest = found.newest;
+    this.compactedTo = found.compactedTo;
     this.outline = new LogOutline(found.start.base);
   }
 
@@ -177,6 +181,7 @@ export class SegmentChain {
     const behind = await highestMarkBehind(source, filePosition + 1);
     let mark = behind === undefined ? scan.mark : later(scan.mark, behind);
     if (this.cleanStop !== undefined) mark = later(mark, this.cleanStop.end);
+    mark = later(mark, this.compactedTo);
     const tornBytes = source.fileBytes - filePosition;
     if (isLast && tornBytes <= TORN_BYTES_MAX) {
       const isJournaled = this.options.journaled?.continues(endOf(scan.summary), mark) === true;

@@ -1,7 +1,7 @@
 /**
  * The segment files of one log, and all changes of them. This is the log as the *disk* has it, which is behind the log
- * in memory. Calls come one at a time, in the order of the log's changes (segmented-log.ts). After a rejection, the
- * files may differ from what this object says.
+ * in memory. Calls come one at a time, in the order of the log's changes (segmented-log.ts). Only compaction may run
+ * beside an append, under `lock`. After a rejection, the files may differ from what this object says.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Term } from '../model/ids.ts';
@@ -38,12 +38,21 @@ import {
   type LogStart,
 } from './log-files.ts';
 import type { JournalMember } from './journal/journal-member.ts';
+import { LayoutLock } from './layout-lock.ts';
 import type { Compacted, LogSettings, Stretch } from './log.ts';
 import type { NewestSegment } from './newest-segment.ts';
+import { ReadGate } from './read-gate.ts';
 import type { ReadHandles } from './read-handles.ts';
 import { lacksRoom, type Room } from './room.ts';
 import { SEAL_BYTES } from './seal.ts';
-import { dropSwap, encodeSwap, finishSwap, type NewSegment } from './segment-swap.ts';
+import {
+  dropSwap,
+  encodeSwap,
+  installNewSegment,
+  removeReplacedSegments,
+  type NewSegment,
+  type SwapSource,
+} from './segment-swap.ts';
 import { Segment } from './segment.ts';
 import { LogOutline } from './log-outline.ts';
 
@@ -75,12 +84,12 @@ export interface StretchPlace extends Stretch {
 export class SegmentFiles {
   /** Oldest first. The last one is written, unless it was closed for good. */
   segments: Segment[];
-  /** Counts the changes that may have removed bytes while they were being read. */
-  generation = 0;
+  readonly gate = new ReadGate();
+  /** `cut` and `startOver` take it themselves. The callers of all other changes but appends must hold it. */
+  readonly lock = new LayoutLock();
 
   /** Begins with the first segment, which may start below the base. */
   private outline: LogOutline;
-  private changing: Promise<void> | undefined;
   private base: Position;
   /** The file of the last segment, open for writing. */
   private file: DiskFile | undefined;
@@ -110,11 +119,6 @@ export class SegmentFiles {
     this.newest = recovered.newest;
     this.options = options;
     this.modules = modules;
-  }
-
-  /** Resolves when no change is removing bytes that may be being read. Reads that began earlier are repeated. */
-  async settled(): Promise<void> {
-    while (this.changing !== undefined) await this.changing.catch(() => undefined);
   }
 
   /** Those that are no longer written. */
@@ -223,7 +227,7 @@ export class SegmentFiles {
    * deletion is durable before the next one. So a crash leaves the start of the log, with everything up to `to`.
    */
   cut(to: Position): Promise<void> {
-    return this.excludingReaders(() => this.cutNow(to));
+    return this.lock.run(() => this.gate.interrupt(() => this.cutNow(to)));
   }
 
   private async cutNow(to: Position): Promise<void> {
@@ -282,7 +286,7 @@ export class SegmentFiles {
 
   /** Stores the intent first. */
   startOver(start: LogStart): Promise<void> {
-    return this.excludingReaders(() => this.startOverNow(start));
+    return this.lock.run(() => this.gate.interrupt(() => this.startOverNow(start)));
   }
 
   private async startOverNow(start: LogStart): Promise<void> {
@@ -333,7 +337,7 @@ export class SegmentFiles {
   async writeAgain({ segment, filePosition }: StretchPlace, bytes: Uint8Array): Promise<unknown> {
     const { disk, handles, room } = this.modules;
     let fault: unknown;
-    await this.excludingReaders(async () => {
+    await this.gate.interrupt(async () => {
       try {
         await this.stopCleanly();
         fault = await overwrite(disk, this.pathOf(segment), filePosition, bytes);
@@ -346,6 +350,13 @@ export class SegmentFiles {
       await room.find(() => this.withdrawCleanStop(), { isRemedy: true });
     });
     return fault;
+  }
+
+  /** Whether an append may use one of these segments: it continues after the last one, and renames the marker of the newest. */
+  concernsAppends(sources: readonly SwapSource[]): boolean {
+    return sources.some(
+      ({ segment }) => segment === this.segments.at(-1) || this.newest?.mayName(segment.name),
+    );
   }
 
   /** Returns false if other segments are there by now. If the disk is full, rejects and has changed nothing. */
@@ -370,12 +381,13 @@ export class SegmentFiles {
       }
       throw error;
     }
-    await this.excludingReaders(async () => {
-      await room.find(() => finishSwap(remedies, directory, swap), { isRemedy: true });
-      // Not before: a read under way could open the old file again, and the new one has its name.
+    const asRemedy = { isRemedy: true };
+    await this.gate.afterReads(async () => {
       for (const source of sources) await handles.forgetFile(this.pathOf(source.segment));
+      await room.find(() => installNewSegment(remedies, directory, swap), asRemedy);
       this.segments.splice(at, sources.length, segment);
     });
+    await room.find(() => removeReplacedSegments(remedies, directory, swap), asRemedy);
     await this.writeIndexFiles(segment);
     return true;
   }
@@ -394,17 +406,6 @@ export class SegmentFiles {
     this.file = undefined;
     this.isNameNew = false;
     await file?.close();
-  }
-
-  private async excludingReaders(change: () => Promise<void>): Promise<void> {
-    this.generation += 1;
-    this.changing = change();
-    try {
-      await this.changing;
-    } finally {
-      this.changing = undefined;
-      this.generation += 1;
-    }
   }
 
   private segmentToWrite(): Segment {
@@ -471,7 +472,7 @@ export class SegmentFiles {
   /** The segment is off the list already, so no new read finds it. */
   private async removeSegment(segment: Segment): Promise<void> {
     const { disk, handles } = this.modules;
-    this.generation += 1;
+    this.gate.generation += 1;
     // The open file belongs to the last segment: to this one, if no later segment is left.
     if (this.segments.every((other) => isBefore(other.start, segment.start)))
       await this.closeFile();

@@ -1,23 +1,14 @@
 /**
- * Writes closed segments anew, without the batches that the caller does not want. Gaps take their place, and segments that
- * fit together become one. Everything is copied beside the log, which goes on meanwhile. Only the swap at the end has its turn
- * among the changes of the files (segment-swap.ts).
+ * Rewrites closed segments without the batches that the caller does not want. Gaps take their place, and segments whose
+ * remains fit together are merged. The copy is written beside the log, and then swapped in (segment-swap.ts). Appends
+ * continue throughout.
  */
-import { crc32c } from '../base/crc32c.ts';
 import { invariant } from '../base/invariant.ts';
-import { joinGaps } from '../model/gap.ts';
+import type { Offset } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
-import {
-  earlier,
-  isAtOrBefore,
-  isBefore,
-  isSamePosition,
-  type Position,
-} from '../model/position.ts';
-import { DiskFault, type Disk, type DiskFile } from '../platform/disk.ts';
+import { earlier, isAtOrBefore, isBefore, position, type Position } from '../model/position.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../record/batch-header.ts';
 import { entryBytesOf } from './change-queue.ts';
-import { removeIfThere } from './framed-file.ts';
 import type { LogReader } from './log-reader.ts';
 import {
   LogDamage,
@@ -25,54 +16,46 @@ import {
   type Compacted,
   type CopyPace,
   type KeptOf,
+  type LogSettings,
   type Rewriter,
   type SegmentView,
   type Stretch,
 } from './log.ts';
-import type { Room } from './room.ts';
-import { encodeRuns, RUN_BYTES_MAX } from './run-writer.ts';
-import type { SegmentFiles } from './segment-files.ts';
-import { newSegmentPath, type NewSegment, type SwapSource } from './segment-swap.ts';
-import { Segment } from './segment.ts';
+import { SegmentCopy, type SegmentCopyModules } from './segment-copy.ts';
+import { mayMerge } from './segment-merging.ts';
+import type { NewSegment, SwapSource } from './segment-swap.ts';
+import type { Segment } from './segment.ts';
 
-export interface RewritingModules {
-  readonly disk: Disk;
-  readonly files: SegmentFiles;
+type Step = () => Promise<void>;
+
+export interface RewritingModules extends SegmentCopyModules {
   readonly reader: LogReader;
-  readonly room: Room;
-  readonly directory: string;
-  readonly identity: Uint8Array;
-  readonly indexIntervalBytes: number;
   /** Then it has snapshots, and its log no gaps. */
   readonly hasStateMachine?: boolean;
-  readonly segmentBytes: () => number;
+  readonly settings: () => LogSettings;
   /** Everything up to there is durable. */
   readonly synced: () => Position;
   /** Runs a step when nothing else changes the files. */
-  readonly inTurn: (step: () => Promise<void>) => Promise<void>;
+  readonly inTurn: (step: Step) => Promise<void>;
+  /** Runs a step when nothing but appends changes the files. */
+  readonly besideAppends: (step: Step) => Promise<void>;
   /** Runs a step when everything before it is in the files. */
-  readonly inOrder: (step: () => Promise<void>) => Promise<void>;
+  readonly inOrder: (step: Step) => Promise<void>;
   /** The files have lost entries up to there that the log may still have in memory. */
   readonly swapped: (end: Position) => void;
   readonly compacted: Compacted;
 }
 
-interface Change {
-  /** Default: everything is kept. */
-  readonly keptOf?: KeptOf;
-  readonly pace?: CopyPace;
-  /** These stand in their place, which is not read. It begins and ends where the index knows a boundary. */
-  readonly replaced?: readonly LogEntry[];
-}
+/** Returns at least one entry, beginning at `from`. */
+export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
 
-const keepAll: KeptOf = (batch) => batch;
+/** Verifying a read of this size does not block the thread for long. */
+export const COPY_BYTES = 64 * 1024;
+/** A truncation or retention waits while a swap deletes its sources. */
+const SOURCES_MAX = 64;
 
-/** A read of so much blocks nobody for long. */
-const COPY_BYTES = 64 * 1024;
-/** One large sync at the end would hold up those of producers. */
-const SYNC_BYTES = 4 * 1024 * 1024;
-/** Twice the usual reserve (reserve.ts). */
-const SPARE_BYTES = 32 * 1024 * 1024;
+/** Ends a copy because the log is closing, or because the caller wants it to. */
+class Cancelled extends Error {}
 
 export class SegmentRewriter implements Rewriter {
   private running: Promise<unknown> | undefined;
@@ -104,11 +87,12 @@ export class SegmentRewriter implements Rewriter {
   }
 
   async setCompacted(compacted: Compacted): Promise<void> {
-    const { inTurn, files } = this.modules;
+    const { besideAppends, files } = this.modules;
     const before = this.progress;
     this.progress = compacted;
     try {
-      await inTurn(() => files.storeCompacted(compacted));
+      // The latest value, in case a reset or another call has come while this one waited.
+      await besideAppends(() => files.storeCompacted(this.progress));
     } catch (error) {
       if (this.progress === compacted) this.progress = before;
       throw error;
@@ -121,28 +105,62 @@ export class SegmentRewriter implements Rewriter {
   }
 
   next(from: Position, committed: Position): Stretch | undefined {
-    if (this.modules.hasStateMachine === true) return undefined;
-    const found = this.closedFrom(from, earlier(committed, this.modules.synced()));
+    const { files, hasStateMachine, synced } = this.modules;
+    if (hasStateMachine === true) return undefined;
+    const limit = earlier(committed, synced());
+    const found = files.closed.filter(({ end }) => isBefore(from, end) && isAtOrBefore(end, limit));
     const last = found.at(-1);
     return last && { from: found[0]!.start, to: last.end };
   }
 
-  rewrite(stretch: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<boolean> {
-    return this.alone(() => this.rewriteNow(stretch, { keptOf, ...(pace && { pace }) }));
+  async scan(from: Offset, to: Position): Promise<{ batches: Uint8Array[]; next: Offset }> {
+    const { files, reader } = this.modules;
+    const wanted = position(from, 0);
+    const segment = files.segments.find(({ end }) => from < end.nextOffset);
+    if (segment === undefined || from < segment.start.nextOffset) {
+      throw new LogDamage(`offset ${from} is no longer in the log`, 'gone');
+    }
+    const start = segment.floor(wanted);
+    const upTo = earlier(segment.reach(wanted, start.filePosition, COPY_BYTES).position, to);
+    const batches = (await reader.entries(start.position, upTo)).flatMap((entry) =>
+      entry.kind === 'batch' && from < entry.end.nextOffset ? [entry.bytes] : [],
+    );
+    return { batches, next: upTo.nextOffset };
   }
 
-  /** Writes the closed segment anew in which these entries lie, with them in place of what cannot be read there. */
-  replace(entries: readonly LogEntry[]): Promise<boolean> {
-    const [first] = entries;
-    return this.alone(async () => {
-      const { closed } = this.modules.files;
-      const segment = first && closed.find(({ end }) => isBefore(first.prev, end));
-      if (segment === undefined) return false;
-      return this.rewriteNow({ from: segment.start, to: segment.end }, { replaced: entries });
+  rewrite({ from, to }: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<Position | undefined> {
+    return this.alone(() => {
+      const candidates = this.modules.files.closed
+        .filter(({ start, end }) => isAtOrBefore(from, start) && isAtOrBefore(end, to))
+        .slice(0, SOURCES_MAX)
+        .map(sourceOf);
+      return this.replaceWith(candidates[0], (copy) =>
+        this.compact(copy, candidates, keptOf, pace),
+      );
     });
   }
 
-  private async alone(step: () => Promise<boolean>): Promise<boolean> {
+  /** Rewrites the closed segment that has the entry after `at`, with the entries that `entriesFrom` returns. */
+  async replace(at: Position, entriesFrom: EntriesFrom): Promise<void> {
+    await this.alone(async () => {
+      const segment = this.modules.files.closed.find(({ end }) => isBefore(at, end));
+      if (segment === undefined) return;
+      const source = sourceOf(segment);
+      await this.replaceWith(source, async (copy) => {
+        const whole = { from: segment.start, to: source.end };
+        await this.forEach(whole, (entry) => copy.add(entry), entriesFrom);
+        return [source];
+      });
+    });
+  }
+
+  /** Resolves when nothing is written any more. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.running?.catch(() => undefined);
+  }
+
+  private async alone<T>(step: () => Promise<T>): Promise<T> {
     while (this.running !== undefined) await this.running.catch(() => undefined);
     const running = step();
     this.running = running;
@@ -153,168 +171,117 @@ export class SegmentRewriter implements Rewriter {
     }
   }
 
-  /** Resolves when nothing is written any more. */
-  async stop(): Promise<void> {
-    this.isStopped = true;
-    await this.running?.catch(() => undefined);
-  }
-
-  /** As many as fit into one file, but at least one. */
-  private closedFrom(from: Position, limit: Position): Segment[] {
-    const { files, segmentBytes } = this.modules;
-    const found: Segment[] = [];
-    let bytes = 0;
-    for (const segment of files.closed) {
-      if (isAtOrBefore(segment.end, from)) continue;
-      bytes += segment.bytes;
-      const fits = found.length === 0 || bytes <= segmentBytes();
-      if (!fits || isBefore(limit, segment.end)) break;
-      found.push(segment);
-    }
-    return found;
-  }
-
-  private async rewriteNow({ from, to }: Stretch, change: Change): Promise<boolean> {
-    const { disk, files, room, directory, inTurn, swapped } = this.modules;
-    const sources = files.closed
-      .filter((segment) => isAtOrBefore(from, segment.start) && isAtOrBefore(segment.end, to))
-      .map((segment) => ({ segment, end: segment.end, bytes: segment.bytes }));
-    if (this.isStopped || sources.length === 0) return false;
-    if (room.isForRemedies || room.isLacking) throw fullDisk(directory);
-    if (change.keptOf !== undefined) await this.requireRoom(sources);
-    const path = newSegmentPath(directory, sources[0]!.segment.name);
+  /** `fill` returns the segments that it has covered. If it leaves the copy empty, they stay as they are. */
+  private async replaceWith(
+    first: SwapSource | undefined,
+    fill: (copy: SegmentCopy) => Promise<readonly SwapSource[]>,
+  ): Promise<Position | undefined> {
+    if (this.isStopped || first === undefined) return undefined;
+    const copy = new SegmentCopy(first.segment, this.modules);
     let isSwapped = false;
     try {
-      const copy = await this.copy(path, sources, change);
-      if (copy === undefined) return false;
-      if (copy === 'same') return true;
-      await inTurn(async () => {
-        isSwapped = !this.isStopped && (await files.swap(copy));
-        if (isSwapped) swapped(to);
-      });
+      const sources = await fill(copy);
+      const isUnchanged = copy.bytes === 0;
+      if (!isUnchanged) isSwapped = await this.swap(await copy.finish(sources));
+      return isUnchanged || isSwapped ? sources.at(-1)!.end : undefined;
     } catch (error) {
-      // Retention or a reset took them away while they were read.
-      if (error instanceof LogDamage && error.kind === 'gone') return false;
+      // Retention or a reset may have deleted the sources while they were being read.
+      const isGone = error instanceof LogDamage && error.kind === 'gone';
+      if (isGone || error instanceof Cancelled) return undefined;
       throw error;
     } finally {
-      // Also after a fault. What cannot be removed now goes at the next start.
-      if (!isSwapped) await removeIfThere(disk, path).catch(() => undefined);
+      if (!isSwapped) await copy.discard();
     }
-    return isSwapped;
   }
 
-  /** The copy is to leave room for the records of clients, or all of them would wait. */
-  private async requireRoom(sources: readonly SwapSource[]): Promise<void> {
-    const { disk, directory } = this.modules;
-    const free = await disk.freeBytes(directory);
-    const bytes = sources.reduce((sum, source) => sum + source.bytes, 0);
-    if (free !== undefined && free < bytes + SPARE_BYTES) throw fullDisk(directory);
-  }
-
-  /** Durable, with its name, when it resolves. Undefined if the log is closing; 'same' if nothing is removed or joined. */
-  private async copy(
-    path: string,
-    sources: readonly SwapSource[],
-    { keptOf = keepAll, pace, replaced = [] }: Change,
-  ): Promise<NewSegment | 'same' | undefined> {
-    const { disk, files, directory, reader } = this.modules;
-    const first = sources[0]!.segment;
-    const file = await disk.open(path, 'write');
-    try {
-      await file.truncate(0);
-      const segment = new Segment(first.start, this.modules.indexIntervalBytes);
-      segment.createdMs = first.createdMs;
-      const copy = new SegmentCopy(file, segment, this.modules);
-      const { end } = sources.at(-1)!;
-      let isSame = sources.length === 1 && replaced.length === 0;
-      const from = replaced[0]?.prev ?? end;
-      for (let at = first.start; isBefore(at, end);) {
-        if (this.isStopped) return undefined;
-        const isReplaced = isSamePosition(at, from);
-        const next = earlier(files.reach(at, COPY_BYTES), isBefore(at, from) ? from : end);
-        const upTo = isReplaced ? replaced.at(-1)!.end : next;
-        for (const entry of isReplaced ? replaced : await reader.entries(at, upTo)) {
-          const left = leftOf(entry, keptOf);
-          isSame &&= left === entry;
-          await copy.add(left);
-          // After each: a small batch may have many records.
-          if ((await pace?.(entryBytesOf(entry))) === false) return undefined;
-        }
-        at = upTo;
+  /** Writes nothing until a batch changes or a second segment joins: most segments of a large log stay as they are. */
+  private async compact(
+    copy: SegmentCopy,
+    candidates: readonly SwapSource[],
+    keptOf: KeptOf,
+    pace: CopyPace = () => Promise.resolve(true),
+  ): Promise<readonly SwapSource[]> {
+    const first = candidates[0]!.segment;
+    let isCopying = false as boolean;
+    const spend = async (bytes: number): Promise<void> => {
+      if (!(await pace(bytes))) throw new Cancelled();
+    };
+    const startCopying = async (unchangedTo: Position): Promise<void> => {
+      isCopying = true;
+      await this.forEach({ from: first.start, to: unchangedTo }, async (entry) => {
+        await copy.add(entry);
+        await spend(2 * entryBytesOf(entry));
+      });
+    };
+    const sources: SwapSource[] = [];
+    for (const source of candidates) {
+      const { segment: next, end } = source;
+      if (next !== first) {
+        const pendingBytes = isCopying ? 0 : first.bytes;
+        const merge = { first, next, copyBytes: copy.bytes + pendingBytes };
+        if (!mayMerge(merge, this.modules.settings())) break;
+        // If the next segment might not fit on the disk, free the space of the earlier ones first.
+        if (!(await copy.hasRoomFor(pendingBytes + next.bytes))) break;
+        if (!isCopying) await startCopying(next.start);
       }
-      if (isSame) return 'same';
-      await copy.flush();
-      await file.sync();
-      await disk.syncDirectory(directory);
-      return { segment, crc: copy.crc, sources };
-    } finally {
-      await file.close();
+      await this.forEach({ from: next.start, to: end }, async (entry) => {
+        const left = entry.kind === 'batch' ? leftOf(entry, await keptOf(entry.bytes)) : entry;
+        if (left !== entry && !isCopying) await startCopying(entry.prev);
+        if (isCopying) await copy.add(left);
+        await spend(entryBytesOf(entry) + (isCopying ? entryBytesOf(left) : 0));
+      });
+      sources.push(source);
     }
+    return sources;
+  }
+
+  private async forEach(
+    { from, to }: Stretch,
+    visit: (entry: LogEntry) => Promise<void>,
+    entriesFrom: EntriesFrom = (at) => this.read(at, to),
+  ): Promise<void> {
+    for (let at = from; isBefore(at, to);) {
+      if (this.isStopped) throw new Cancelled();
+      for (const entry of await entriesFrom(at)) {
+        await visit(entry);
+        at = entry.end;
+      }
+    }
+  }
+
+  private async read(from: Position, to: Position): Promise<readonly LogEntry[]> {
+    const { files, reader } = this.modules;
+    const upTo = earlier(files.reach(from, COPY_BYTES), to);
+    if (isAtOrBefore(upTo, from)) throw new LogDamage('the log was reset during a copy', 'gone');
+    return reader.entries(from, upTo);
+  }
+
+  private async swap(copy: NewSegment): Promise<boolean> {
+    const { files, inTurn, besideAppends, swapped } = this.modules;
+    const holdsAppends = files.concernsAppends(copy.sources);
+    let isSwapped = false;
+    await (holdsAppends ? inTurn : besideAppends)(async () => {
+      // A truncation may have made one of the sources the last segment while this step waited.
+      if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
+      isSwapped = await files.swap(copy);
+      if (isSwapped) swapped(copy.segment.end);
+    });
+    return isSwapped;
   }
 }
 
-/** The runs of a new segment, each no longer than usual. */
-class SegmentCopy {
-  crc = 0;
-  private entries: LogEntry[] = [];
-  private bytes = 0;
-  private unsyncedBytes = 0;
-  private readonly file: DiskFile;
-  private readonly segment: Segment;
-  private readonly modules: Pick<RewritingModules, 'files' | 'identity'>;
-
-  constructor(
-    file: DiskFile,
-    segment: Segment,
-    modules: Pick<RewritingModules, 'files' | 'identity'>,
-  ) {
-    this.file = file;
-    this.segment = segment;
-    this.modules = modules;
-  }
-
-  async add(entry: LogEntry): Promise<void> {
-    const bytes = entryBytesOf(entry);
-    const joins = entry.kind === 'gap' && this.entries.at(-1)?.kind === 'gap';
-    if (!joins && this.bytes + bytes > RUN_BYTES_MAX) await this.flush();
-    joinGaps(this.entries, entry);
-    if (!joins) this.bytes += bytes;
-  }
-
-  /** Each seal vouches for all that comes before its run, as that was durable long ago. */
-  async flush(): Promise<void> {
-    const { entries, segment } = this;
-    const [first] = entries;
-    if (first === undefined) return;
-    const encoded = encodeRuns(entries, {
-      identity: this.modules.identity,
-      filePosition: segment.bytes,
-      prevTerm: this.modules.files.termAt(first.prev)!,
-      synced: first.prev,
-      writtenMs: segment.createdMs,
-    });
-    await this.file.write(segment.bytes, encoded.chunks);
-    this.unsyncedBytes += encoded.bytes;
-    if (this.unsyncedBytes >= SYNC_BYTES) {
-      await this.file.sync();
-      this.unsyncedBytes = 0;
-    }
-    for (const chunk of encoded.chunks) this.crc = crc32c(chunk, this.crc);
-    for (const run of encoded.runs) segment.addRun(run);
-    segment.bytes += encoded.bytes;
-    segment.end = entries.at(-1)!.end;
-    this.entries = [];
-    this.bytes = 0;
-  }
+function sourceOf(segment: Segment): SwapSource {
+  return { segment, end: segment.end, bytes: segment.bytes };
 }
 
 function viewOf({ start, end, bytes, createdMs, maxTimestampMs }: Segment): SegmentView {
   return { from: start, to: end, bytes, createdMs, maxTimestampMs };
 }
 
-function leftOf(entry: LogEntry, keptOf: KeptOf): LogEntry {
-  if (entry.kind !== 'batch') return entry;
-  const bytes = keptOf(entry.bytes);
+function leftOf(
+  entry: Extract<LogEntry, { kind: 'batch' }>,
+  bytes: Uint8Array | undefined,
+): LogEntry {
   if (bytes === entry.bytes) return entry;
   const { prev, end, term } = entry;
   if (bytes === undefined) return { kind: 'gap', prev, end, term };
@@ -324,8 +291,4 @@ function leftOf(entry: LogEntry, keptOf: KeptOf): LogEntry {
     leaderEpochAt(bytes) === leaderEpochAt(entry.bytes);
   invariant(isInPlace, 'what is left of a batch keeps its offsets and its epoch');
   return { ...entry, bytes };
-}
-
-function fullDisk(directory: string): DiskFault {
-  return new DiskFault('no-space', directory, 'what room there is on the disk is needed elsewhere');
 }

@@ -1,7 +1,7 @@
 /**
  * The intent `swap` (byte table in docs/formats/files.md): one new segment takes the place of several that follow each other.
  * The new file is durable beside them before the intent is. So after a crash at any point, recovery can finish the change;
- * the log uses the same function.
+ * the log takes the same steps.
  */
 import { ByteWriter } from '../base/byte-writer.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
@@ -81,15 +81,32 @@ function nameIn(text: string, before: string): string {
  * Runs when the intent is durable; may run again. The intent goes last, and for good before anything else changes: an old one
  * that came back would delete later segments.
  */
-export async function finishSwap(
+async function finishSwap(disk: Disk, directory: string, swap: SegmentSwap): Promise<void> {
+  await installNewSegment(disk, directory, swap);
+  await removeReplacedSegments(disk, directory, swap);
+}
+
+/** The first half of `finishSwap`. The file that it replaces must be closed, or Windows rejects the rename. */
+export async function installNewSegment(
   disk: Disk,
   directory: string,
-  { name, others }: SegmentSwap,
+  { name }: SegmentSwap,
 ): Promise<void> {
   // An old index must not be taken for one of a new file that happens to be as long.
-  for (const old of [name, ...others]) await removeIndexFiles(disk, directory, old);
+  await removeIndexFiles(disk, directory, name);
   await renameIfThere(disk, newSegmentPath(directory, name), logPath(directory, name));
-  for (const old of others) await removeIfThere(disk, logPath(directory, old));
+}
+
+/** The second half of `finishSwap`. */
+export async function removeReplacedSegments(
+  disk: Disk,
+  directory: string,
+  { others }: SegmentSwap,
+): Promise<void> {
+  for (const old of others) {
+    await removeIndexFiles(disk, directory, old);
+    await removeIfThere(disk, logPath(directory, old));
+  }
   await disk.syncDirectory(directory);
   await dropSwap(disk, directory);
 }

@@ -74,6 +74,13 @@ export class Segment {
     return { position: this.end, filePosition: this.bytes };
   }
 
+  /** The place in the file of the first known boundary at or after `position`. No entry before it extends beyond that. */
+  ceiling(position: Position): number {
+    const found = this.index.floor(position.nextOffset);
+    const isExact = found >= 0 && isAtOrBefore(position, this.known(found).position);
+    return this.index.filePositions[isExact ? found : found + 1] ?? this.bytes;
+  }
+
   private known(i: number): KnownBoundary {
     return {
       position: { nextOffset: this.index.offsets[i] as Offset, ordinal: 0 },

@@ -113,19 +113,18 @@ export class SegmentedLog implements Log {
     this.view = new LogView(this.recent, this.files, { ...options, reader });
     this.synced = this.last;
     const inTurn = (step: () => Promise<void>): Promise<void> =>
-      this.work(() => this.room.unlessLacking(step), BEFORE_OTHERS);
-    const modules = { ...options, files: this.files, handles, identity, inTurn, room: this.room };
-    const replace = (entries: readonly LogEntry[]): Promise<boolean> =>
-      this.rewriter.replace(entries);
-    this.mender = new LogMender({ ...modules, replace });
+      this.changeLayout(() => this.room.unlessLacking(step), BEFORE_OTHERS);
+    const modules = { ...options, files: this.files, handles, identity, inTurn, reader };
     this.rewriter = new SegmentRewriter({
-      ...{ ...modules, reader, indexIntervalBytes },
-      segmentBytes: () => this.settings.segmentBytes,
+      ...{ ...modules, indexIntervalBytes },
+      settings: () => this.settings,
       synced: () => this.synced,
       swapped: (end) => this.recent.dropThrough(end),
+      besideAppends: (step) => this.besideAppends(step),
       inOrder: (step) => this.work(() => this.room.unlessLacking(step)),
       compacted: recovered.compacted,
     });
+    this.mender = new LogMender({ ...modules, rewriter: this.rewriter });
     this.writer = this.makeWriter();
     this.recovered = {
       base: this.start.base,
@@ -319,7 +318,7 @@ export class SegmentedLog implements Log {
     skippedSince?: (dateMs: number) => number,
   ): Promise<void> {
     if (this.options.hasStateMachine === true) return;
-    await this.work(async () => {
+    await this.changeLayout(async () => {
       const { segments } = this.files;
       const { settings } = this;
       const limit = earlier(committed, this.synced);
@@ -335,7 +334,7 @@ export class SegmentedLog implements Log {
     stateAtBase: () => Uint8Array,
   ): Promise<void> {
     if (this.options.hasStateMachine === true) return;
-    await this.work(async () => {
+    await this.changeLayout(async () => {
       const limit = earlier(committed, this.synced);
       const startOffset = before < limit.nextOffset ? before : limit.nextOffset;
       if (startOffset <= this.logStartOffset) return;
@@ -356,7 +355,7 @@ export class SegmentedLog implements Log {
       invariant(isAtOrBefore(base.position, this.synced), 'only what is durable is compacted');
       await this.moveBase(base, state);
     };
-    await unless(lacksRoom, () => this.work(compact), this.options, 'log-not-compacted');
+    await unless(lacksRoom, () => this.changeLayout(compact), this.options, 'log-not-compacted');
   }
 
   configurationAt(position: Position): Configuration {
@@ -383,6 +382,21 @@ export class SegmentedLog implements Log {
       this.queue.work({ run, mayOvertake, done: resolve, failed: reject });
       this.carryOut();
     });
+  }
+
+  private changeLayout(change: () => Promise<void>, order = IN_ITS_TURN): Promise<void> {
+    return this.work(() => this.files.lock.run(change), order);
+  }
+
+  /** Bypasses the queue, so that appends do not wait for the change. */
+  private async besideAppends(change: () => Promise<void>): Promise<void> {
+    try {
+      await this.files.lock.run(async () => (this.isShut ? undefined : change()));
+    } catch (error) {
+      // The log may only fail between two writes, so the error goes through the queue.
+      if (!lacksRoom(error)) await this.work(() => Promise.reject(error), BEFORE_OTHERS);
+      throw error;
+    }
   }
 
   /** The start of the log without its first segments. */
@@ -527,6 +541,7 @@ export class SegmentedLog implements Log {
     await this.rewriter.stop();
     if (this.isBusy) await new Promise<void>((idle) => (this.onIdle = idle));
     await this.writer.rest();
+    await this.files.lock.released();
     try {
       if (this.failure === undefined && !isDoomed) {
         const step = (): Promise<void> => this.writer.settle().then(() => this.files.stopCleanly());

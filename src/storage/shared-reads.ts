@@ -5,8 +5,8 @@
 import type { Offset } from '../model/ids.ts';
 import { baseOffsetAt } from '../record/batch-header.ts';
 import type { CacheBudget, CacheMember } from './cache-budget.ts';
+import type { ReadGate } from './read-gate.ts';
 import type { BatchRange } from './recent-entries.ts';
-import type { SegmentFiles } from './segment-files.ts';
 
 /** How many places are remembered to notice a second consumer, and how many reads later it counts as gone. */
 const PLACES_MAX = 64;
@@ -30,10 +30,10 @@ export class SharedReads {
   private keptBytes = 0;
   private readonly cached: CacheMember = { release: () => this.release() };
 
-  private readonly files: Pick<SegmentFiles, 'generation'>;
+  private readonly files: Pick<ReadGate, 'generation'>;
   private readonly budget: CacheBudget | undefined;
 
-  constructor(files: Pick<SegmentFiles, 'generation'>, budget?: CacheBudget) {
+  constructor(files: Pick<ReadGate, 'generation'>, budget?: CacheBudget) {
     this.files = files;
     this.budget = budget;
   }

@@ -71,6 +71,12 @@ export const COMPACTION_MUTANTS: Mutants = {
         search: 'if (isOver && offset < rules.cleanEverywhere) return false;',
         replace: 'if (isOver) return false;',
       },
+      {
+        file: 'record/compact-batch.ts',
+        search:
+          'return lastOffset < rules.cleanEverywhere ? { horizonMs } : { awaitsHorizon: true };',
+        replace: 'return { horizonMs };',
+      },
     ],
     finders: [tests('sim/tombstones.test.ts', 'a follower that was away')],
   },

@@ -3,64 +3,20 @@
 import { expect, test } from 'vitest';
 import { SipHash } from '../../src/base/sip-hash.ts';
 import { offset } from '../../src/model/ids.ts';
-import { partitionKey } from '../../src/model/topic-partition.ts';
 import { CompactionPass } from '../../src/partition/compaction/compaction-pass.ts';
 import { CopyRate } from '../../src/partition/compaction/copy-rate.ts';
-import type { Replica } from '../../src/partition/replica.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import { iterateRecords } from '../../src/record/records.ts';
-import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
-import { inWorld, pause, type World } from '../support/sim-broker.ts';
-
-const TOPIC = 'table';
-const SETTINGS = { 'log.cleaner.backoff.ms': 1000 };
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-
-type Table = Readonly<Record<string, string | null>>;
-
-async function begin(
-  { cluster }: World,
-  brokers: readonly number[],
-  configs: Readonly<Record<string, string>> = {},
-): Promise<(id: number) => Replica> {
-  const { topicId } = await cluster.broker(1).createTopic({
-    ...{ name: TOPIC, placed: [brokers] },
-    configs: { 'cleanup.policy': 'compact', 'segment.bytes': '4096', ...configs },
-  });
-  return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
-}
-
-/** One batch. */
-async function write({ cluster }: World, table: Table): Promise<void> {
-  const encoder = new TextEncoder();
-  const builder = new BatchBuilder();
-  for (const [key, value] of Object.entries(table)) {
-    builder.append({
-      key: encoder.encode(key),
-      value: value === null ? null : encoder.encode(value),
-      timestampMs: 1000,
-    });
-  }
-  const request = { topic: TOPIC, partition: 0, acks: -1, timeoutMs: 5000 } as const;
-  await cluster.broker(1).produce({ ...request, records: builder.finish() });
-}
-
-/** As a reader finds them. */
-async function recordsOf({ log, highWatermark }: Replica): Promise<[string, string | null][]> {
-  const decoder = new TextDecoder();
-  const records: [string, string | null][] = [];
-  for (let at = log.logStartOffset; at < highWatermark;) {
-    const batches = await log.readBatches(at, highWatermark, 1 << 20);
-    if (batches.length === 0) break;
-    for (const { key, value } of batches.flatMap((batch) => [...iterateRecords(batch)])) {
-      records.push([decoder.decode(key), value === null ? null : decoder.decode(value)]);
-    }
-    at = endOffsetOf(batches.at(-1)!);
-  }
-  return records;
-}
+import {
+  begin,
+  HOUR_MS,
+  MINUTE_MS,
+  recordsOf,
+  SETTINGS,
+  TOPIC,
+  write,
+} from '../support/compacted-topic.ts';
+import { inWorld, pause } from '../support/sim-broker.ts';
 
 test('an idle topic ends up with one record of each key', async () => {
   const options = { brokers: 1, settings: SETTINGS, virtualMsMax: 10 * MINUTE_MS };
@@ -101,6 +57,43 @@ test('a deletion goes after its time, also when nobody writes any more', async (
   });
 });
 
+test('delete.retention.ms counts from when no replica has the old value any more', async () => {
+  const configs = { 'segment.ms': '1000', 'delete.retention.ms': '20000' };
+  await inWorld({ brokers: 3, settings: SETTINGS, virtualMsMax: HOUR_MS }, async (world) => {
+    const { cluster, simulation } = world;
+    const replica = await begin(world, [1, 2, 3], configs);
+    await write(world, { ann: 'secret' });
+    await pause(simulation, 3000);
+    await cluster.stopBroker(3);
+    await write(world, { ann: null });
+    await pause(simulation, 30_000);
+    // Broker 3 returns with the old value. A consumer that reads it there must still find the tombstone later.
+    await cluster.startBroker(3);
+    await pause(simulation, 19_000);
+    for (const id of [1, 2, 3]) expect(await recordsOf(replica(id))).toEqual([['ann', null]]);
+    await pause(simulation, MINUTE_MS);
+    for (const id of [1, 2, 3]) expect(await recordsOf(replica(id))).toEqual([]);
+  });
+});
+
+test('a tombstone stays while an older value is stuck in a batch that cannot be rewritten', async () => {
+  const configs = { 'segment.ms': '1000', 'delete.retention.ms': '0', 'max.message.bytes': '1400' };
+  await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: HOUR_MS }, async (world) => {
+    const replica = (await begin(world, [1], configs))(1);
+    // A delete horizon makes the timestamp delta of every record longer, and the batch too large.
+    const tombstones = Array.from({ length: 110 }, (_, n) => [`k${n}`, null] as const);
+    await write(world, { a: 'old', ...Object.fromEntries(tombstones) });
+    await pause(world.simulation, 30_000);
+    await write(world, { a: null });
+    for (let pass = 0; pass < 4; pass += 1) {
+      await write(world, { other: 'x'.repeat(1000) });
+      await write(world, { other: 'x'.repeat(1000) });
+      await pause(world.simulation, 15_000);
+      expect(new Map(await recordsOf(replica)).get('a')).not.toBe('old');
+    }
+  });
+});
+
 test('a deletion that is to stay for ever does', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: HOUR_MS }, async (world) => {
     const configs = { 'segment.ms': '1000', 'delete.retention.ms': '9223372036854775807' };
@@ -128,7 +121,7 @@ test('more keys than fit into memory take several passes', async () => {
     }
     await pause(world.simulation, MINUTE_MS);
     expect(await recordsOf(replica)).toEqual(keys.map((key) => [key, 'new'.padEnd(50, 'x')]));
-    // Readers begin again with each change of the files.
+    // The other logs get their turn between two passes.
     const pauses = swaps.slice(1).map((atMs, i) => atMs - swaps[i]!);
     expect(pauses.length).toBeGreaterThan(3);
     expect(Math.min(...pauses)).toBeGreaterThan(900);
@@ -176,7 +169,9 @@ test('records that are deleted during a pass end it, and nothing is wrong', asyn
 test('a topic that is no longer compacted keeps what it has from then on', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: 20 * MINUTE_MS }, async (world) => {
     const broker = world.cluster.broker(1);
-    const replica = (await begin(world, [1], { 'segment.ms': '1000' }))(1);
+    const replica = (
+      await begin(world, [1], { 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' })
+    )(1);
     await write(world, { a: '1' });
     await write(world, { a: '2' });
     await pause(world.simulation, 15_000);
@@ -200,10 +195,7 @@ test('a pass during which old records come back does not make the log clean', as
     for (let n = 0; n < 20; n += 1) await write(world, { a: 'x'.repeat(500) });
     await replica.log.rewriter.closeOpen();
     const clock = simulation.clock(hostOf(1));
-    const options = {
-      ...{ memoryBytes: 1 << 20, batchBytesMax: 1 << 20, swapIntervalMs: 0 },
-      deleteRetentionMs: 0,
-    };
+    const options = { memoryBytes: 1 << 20, batchBytesMax: 1 << 20, deleteRetentionMs: 0 };
     const modules = {
       clock,
       hash: new SipHash(new Uint8Array(16)),

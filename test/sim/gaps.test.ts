@@ -9,6 +9,7 @@ import type { Replica } from '../../src/partition/replica.ts';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
 import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
 import type { KeptOf } from '../../src/storage/log.ts';
+import { compactWith } from '../support/compaction.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'table';
@@ -35,15 +36,6 @@ async function write({ cluster }: World, count: number, by = 1): Promise<void> {
     await cluster
       .broker(by)
       .produce({ topic: TOPIC, partition: 0, acks: -1, records, timeoutMs: 5000 });
-  }
-}
-
-async function compact({ log, commitIndex }: Replica, keptOf: KeptOf): Promise<void> {
-  for (let from = ORIGIN; ;) {
-    const stretch = log.rewriter.next(from, commitIndex);
-    if (stretch === undefined) return;
-    expect(await log.rewriter.rewrite(stretch, keptOf)).toBe(true);
-    from = stretch.to;
   }
 }
 
@@ -87,8 +79,8 @@ test('a replica that was away gets what is left, and others with other gaps foll
     await write(world, 20);
     await cluster.stopBroker(3);
     await write(world, 60);
-    await compact(replica(1), every(4));
-    await compact(replica(2), every(6));
+    await compactWith(replica(1), every(4));
+    await compactWith(replica(2), every(6));
     await cluster.startBroker(3);
     await caughtUp(world, replica, [1, 2, 3]);
     expect(await gapsOf(replica(3))).toBeGreaterThan(5);
@@ -105,7 +97,7 @@ test('a new replica copies a log with gaps, and leads', async () => {
     const { cluster, simulation } = world;
     const replica = await begin(world);
     await write(world, 80);
-    for (const id of [1, 2, 3]) await compact(replica(id), every(id * 2));
+    for (const id of [1, 2, 3]) await compactWith(replica(id), every(id * 2));
     await cluster.broker(1).ask(movePartitions, {
       moves: [{ topic: TOPIC, partition: 0, replicas: [4, 2, 3] }],
       reason: 'test',

@@ -7,7 +7,8 @@ export async function compactWith({ log, commitIndex }: Replica, keptOf: KeptOf)
   for (let from = ORIGIN; ;) {
     const stretch = log.rewriter.next(from, commitIndex);
     if (stretch === undefined) return;
-    if (!(await log.rewriter.rewrite(stretch, keptOf))) throw new Error('the log has changed');
-    from = stretch.to;
+    const end = await log.rewriter.rewrite(stretch, keptOf);
+    if (end === undefined) throw new Error('the log has changed');
+    from = end;
   }
 }

@@ -25,7 +25,7 @@ import type { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
-import type { KeptOf, LogSettings, Stretch } from '../../src/storage/log.ts';
+import type { LogSettings, Stretch } from '../../src/storage/log.ts';
 import { newLogStart } from '../../src/storage/log-files.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { configurationOf, EntryMaker, GROUP, SETTINGS, SILENT } from './log-entries.ts';
@@ -61,6 +61,9 @@ const MAY_BE_OLDER = '/data/older';
 const JOURNAL_FILE_BYTES = 1500;
 /** The journal's timer does not fire: new files alone move entries to the log. */
 const JOURNAL_CLOCK = { ...FAKE_CLOCK, setTimer: () => ({ cancel: () => undefined }) };
+
+/** A `KeptOf` that the model can call too. */
+export type KeptAtOnce = (batch: Uint8Array) => Uint8Array | undefined;
 
 export interface OpenOptions {
   readonly id?: PartitionId;
@@ -237,11 +240,16 @@ export class LogRig {
     this.maker.backTo(to);
   }
 
-  /** Everything is synced. Until it is done, the disk may have either log. */
-  async rewrite(stretch: Stretch, keptOf: KeptOf): Promise<void> {
-    const content = rewritten(this.content, stretch, keptOf);
-    this.history.push(content);
-    if (await this.log.rewriter.rewrite(stretch, keptOf)) this.remember(content);
+  /** Everything is synced. Until it is done, the disk may have the old log, or any number of segments rewritten. */
+  async rewrite(stretch: Stretch, keptOf: KeptAtOnce): Promise<void> {
+    const { rewriter } = this.log;
+    const before = this.content;
+    const upTo = (to: Position): LogContent => rewritten(before, { ...stretch, to }, keptOf);
+    for (const { to } of rewriter.closed) {
+      if (isBefore(stretch.from, to) && isAtOrBefore(to, stretch.to)) this.history.push(upTo(to));
+    }
+    const end = await rewriter.rewrite(stretch, keptOf);
+    if (end !== undefined) this.remember(upTo(end));
   }
 
   reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void {
@@ -296,7 +304,7 @@ function entriesBehind(entries: readonly LogEntry[], at: Position): LogEntry[] {
   return entries.flatMap((entry) => partOf(entry, at, entry.end) ?? []);
 }
 
-function rewritten(content: LogContent, { from, to }: Stretch, keptOf: KeptOf): LogContent {
+function rewritten(content: LogContent, { from, to }: Stretch, keptOf: KeptAtOnce): LogContent {
   const copied: LogEntry[] = [];
   const isInside = ({ prev, end }: LogEntry): boolean =>
     isAtOrBefore(from, prev) && isAtOrBefore(end, to);

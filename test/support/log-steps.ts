@@ -10,9 +10,8 @@ import {
 } from '../../src/model/position.ts';
 import { partOf } from '../../src/model/gap.ts';
 import { baseOffsetAt, replaceRecords } from '../../src/record/batch-header.ts';
-import type { KeptOf } from '../../src/storage/log.ts';
 import { configurationOf } from './log-entries.ts';
-import { SMALL, type LogRig } from './log-rig.ts';
+import { SMALL, type LogRig, type KeptAtOnce } from './log-rig.ts';
 
 export type Step =
   | { kind: 'append'; batches: number; records: number; valueBytes: number }
@@ -108,7 +107,7 @@ export async function carryOut(world: LogWorld, one: Step): Promise<void> {
 }
 
 /** Keeps a third of the batches, removes another, and takes the records out of the others. */
-export function keepSome(salt: number): KeptOf {
+export function keepSome(salt: number): KeptAtOnce {
   return (batch) => {
     const drawn = ((baseOffsetAt(batch) + 1) * (2 * salt + 1)) % 3;
     if (drawn === 0) return undefined;

@@ -43,7 +43,8 @@ export class MemoryLog implements Log {
   /** Nor segments. */
   readonly rewriter = {
     next: () => undefined,
-    rewrite: () => Promise.resolve(false),
+    scan: () => Promise.reject(new Error('it has no closed segments')),
+    rewrite: () => Promise.resolve(undefined),
     closed: [],
     open: undefined,
     closeOpen: () => Promise.resolve(),

@@ -82,6 +82,8 @@ export class Table {
     const pass = (id: number) => compact(this.replica(id)!, simulation.clock(`broker-${id}`));
     await Promise.all(ids.map(pass));
     await pause(simulation, AGREED_MS);
+    // One pass sets the delete horizons, and the next one removes the tombstones.
+    await Promise.all(ids.map(pass));
     await Promise.all(ids.map(pass));
   }
 
@@ -157,10 +159,7 @@ async function newestOf({ log, highWatermark }: Replica): Promise<Map<string, st
 async function compact(replica: Replica, clock: Clock): Promise<void> {
   const { log } = replica;
   await log.rewriter.closeOpen();
-  const options = {
-    ...{ memoryBytes: 1 << 20, deleteRetentionMs: 0, batchBytesMax: 1 << 20 },
-    swapIntervalMs: 50,
-  };
+  const options = { memoryBytes: 1 << 20, deleteRetentionMs: 0, batchBytesMax: 1 << 20 };
   const hash = new SipHash(new Uint8Array(SIP_KEY_BYTES));
   const rate = new CopyRate(Infinity, clock);
   const modules = { clock, hash, rate, goesOn: () => true };

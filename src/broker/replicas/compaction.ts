@@ -1,6 +1,6 @@
 /**
- * Compacts the logs of this broker, one at a time: of those that are due, the one of which the largest part is new. A log that
- * cannot be compacted says why, and the others do not wait for it.
+ * Compacts the logs of this broker, one at a time and in rounds: each log that is due gets one pass, the dirtiest first. A log
+ * that cannot be compacted says why, and the others do not wait for it.
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import type { Position } from '../../model/position.ts';
@@ -24,7 +24,7 @@ export interface CompactionOptions {
   readonly backoffMs: number;
   readonly memoryBytes: number;
   readonly bytesPerSecond: number;
-  /** The least time between two swaps of one log. */
+  /** The least time between two passes over one log. */
   readonly swapIntervalMs: number;
 }
 
@@ -91,24 +91,21 @@ export class Compaction {
   }
 
   private async compactAll(): Promise<void> {
-    while (!this.stopped) {
-      const dirtiest = this.dirtiest();
-      if (dirtiest === undefined) return;
-      await this.compact(dirtiest);
+    for (let round = this.dueLogs(); round.length > 0; round = this.dueLogs()) {
+      for (const { replica } of round) {
+        if (this.stopped) return;
+        // The earlier passes of this round may have taken long.
+        const candidate = this.lookAt(replica);
+        if (candidate?.need.isDue === true) await this.compact(candidate);
+      }
     }
   }
 
-  /** Looks at all logs, and tells each how dirty it is. */
-  private dirtiest(): Candidate | undefined {
-    let found: Candidate | undefined;
-    for (const replica of this.modules.replicas()) {
-      const candidate = this.lookAt(replica);
-      if (candidate === undefined || !candidate.need.isDue) continue;
-      if (found === undefined || candidate.need.dirtyRatio > found.need.dirtyRatio) {
-        found = candidate;
-      }
-    }
-    return found;
+  /** Looks at all logs, and tells each how dirty it is. The dirtiest comes first. */
+  private dueLogs(): Candidate[] {
+    return Array.from(this.modules.replicas(), (replica) => this.lookAt(replica))
+      .flatMap((candidate) => (candidate?.need.isDue === true ? [candidate] : []))
+      .sort((a, b) => b.need.dirtyRatio - a.need.dirtyRatio);
   }
 
   private lookAt(replica: Replica, committed = replica.commitIndex): Candidate | undefined {
@@ -121,7 +118,10 @@ export class Compaction {
     const nowMs = clock.monotonic();
     const known = this.watch(replica, nowMs);
     const wanted = known.isHalfDone ? { ...settings, minCleanableDirtyRatio: 0 } : settings;
-    const need = needOf(replica.log.rewriter, wanted, {
+    const { closed, open, compacted } = replica.log.rewriter;
+    // The active segment cannot be closed while a write waits for space, but compacting the others may free some.
+    const segments = { closed, open: replica.log.isWaiting ? undefined : open, compacted };
+    const need = needOf(segments, wanted, {
       nowMs: clock.now() - skippedTime.since(0),
       committed,
       firstOpenOffset: replica.producers?.firstUndecidedOffset,
@@ -153,7 +153,6 @@ export class Compaction {
   private async compact({ replica, need }: Candidate): Promise<void> {
     const { clock, logger } = this.modules;
     const known = this.known.get(replica)!;
-    // Reads that the last change of the files disturbed get their turn, and so do the other logs.
     let pauseMs = this.options.swapIntervalMs;
     try {
       if (need.needsOpen) await replica.log.rewriter.closeOpen();
@@ -173,10 +172,16 @@ export class Compaction {
         known.obstacle = reason;
         pauseMs = FAILURE_PAUSES * this.options.backoffMs;
         logger.warn('log-not-compacted', { partition: replica.options.name, reason });
-        if (error instanceof LogDamage) void replica.mending.found(error);
+        if (error instanceof LogDamage) void this.resumeAfterRepair(replica, error);
       }
     }
     known.pausesUntilMs = clock.monotonic() + pauseMs;
+  }
+
+  private async resumeAfterRepair(replica: Replica, damage: LogDamage): Promise<void> {
+    if (!(await replica.mending.found(damage))) return;
+    const { clock } = this.modules;
+    this.known.get(replica)!.pausesUntilMs = clock.monotonic() + this.options.backoffMs;
   }
 
   private confirmMetadata(): Promise<boolean> {
@@ -193,7 +198,6 @@ export class Compaction {
     const { rewriter } = replica.log;
     const options = {
       memoryBytes: this.options.memoryBytes,
-      swapIntervalMs: this.options.swapIntervalMs,
       deleteRetentionMs: settings.deleteRetentionMs,
       batchBytesMax: settings.maxMessageBytes,
     };

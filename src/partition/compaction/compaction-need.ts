@@ -52,22 +52,24 @@ export function needOf(
   const mayClose = open !== undefined && isRipe(open) && isLeft(open, settings, question);
   const all = mayClose ? [...closed, open] : closed;
   const firstUnripe = all.findIndex((segment) => !isRipe(segment));
-  const segments = firstUnripe === -1 ? all : all.slice(0, firstUnripe);
+  const ripe = firstUnripe === -1 ? all : all.slice(0, firstUnripe);
 
-  const dirty = segments.filter(({ to }) => to.nextOffset > passedTo);
+  const dirty = ripe.filter(({ to }) => to.nextOffset > passedTo);
   const dirtyBytes = sum(dirty, (segment) => dirtyBytesOf(segment, passedTo));
-  const bytes = sum(segments, (segment) => segment.bytes);
+  const bytes = sum(ripe, (segment) => segment.bytes);
   const dirtyRatio = bytes === 0 ? 0 : dirtyBytes / bytes;
   const oldestMs = dirty[0]?.createdMs;
   const isTooOld = oldestMs !== undefined && nowMs - oldestMs > settings.maxCompactionLagMs;
   // One pass for all deletions that are left, when nothing else is a reason for one.
   const areDeletionsOver =
     lastDeletion >= 0 &&
-    lastDeletion < Math.min(cleanEverywhere, segments.at(-1)?.to.nextOffset ?? 0) &&
+    lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&
     nowMs >= horizonMs;
-  const isDue =
-    segments.length > 0 &&
-    (dirtyRatio > settings.minCleanableDirtyRatio || isTooOld || areDeletionsOver);
+  const isDirty = dirtyRatio > settings.minCleanableDirtyRatio || isTooOld;
+  // A pass for tombstones leaves new segments alone, or their tombstones would make the next pass due.
+  const isForDeletions = areDeletionsOver && !isDirty;
+  const segments = isForDeletions ? ripe.filter(({ from }) => from.nextOffset < passedTo) : ripe;
+  const isDue = segments.length > 0 && (isDirty || areDeletionsOver);
 
   const dirtyClosed = closed.filter(({ to }) => to.nextOffset > passedTo);
   const oldestDirtyMs = dirtyClosed[0]?.createdMs;

@@ -5,14 +5,15 @@
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 import { offset } from '../../model/ids.ts';
-import { isBefore, ORIGIN, type Position } from '../../model/position.ts';
+import { earlier, isBefore, ORIGIN, type Position } from '../../model/position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 import { leftOfBatch, type CompactionRules } from '../../record/compact-batch.ts';
-import { findKey } from '../../record/keys.ts';
+import { findKey, type KeyPlace } from '../../record/keys.ts';
 import { isTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/find-timestamp.ts';
 import type { Compacted, SegmentView } from '../../storage/log.ts';
+import { lacksRoom } from '../../storage/room.ts';
 import type { Replica } from '../replica.ts';
 import { abortedAmong } from '../transactions/outcomes.ts';
 import type { CopyRate } from './copy-rate.ts';
@@ -23,8 +24,6 @@ export interface PassOptions {
   readonly memoryBytes: number;
   readonly deleteRetentionMs: number;
   readonly batchBytesMax: number;
-  /** Reads of a log that began before a swap begin again, a few times at most. */
-  readonly swapIntervalMs: number;
 }
 
 export interface PassModules {
@@ -37,7 +36,11 @@ export interface PassModules {
   readonly goesOn: () => boolean;
 }
 
-const READ_BYTES = 64 * 1024;
+/**
+ * Tombstones that lack a delete horizon wait this share of `delete.retention.ms` for a regular pass, before they get a pass
+ * of their own. Otherwise every pass over a busy log would be followed by another.
+ */
+const HORIZON_DELAY = 0.1;
 /** Some 20 MB. A pass that finds more ends there, as when its map is full. */
 const ABORTED_BATCHES_MAX = 500_000;
 
@@ -77,7 +80,7 @@ export class CompactionPass {
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
-    const before = await this.findNewest(newest, from, end.nextOffset);
+    const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
     const isMarkerNeeded = await this.replica.producers!.neededMarkers(this.replica.commitIndex);
     const { clock, skippedSince = () => 0 } = this.modules;
@@ -89,6 +92,7 @@ export class CompactionPass {
       nowMs: nowMs - skippedSince(0),
       newHorizonMs: nowMs + deleteRetentionMs,
       cleanEverywhere: this.replica.compaction.cleanEverywhere.offset,
+      pause: () => this.pause(0),
       isRemembered: (baseOffset) => remembered.has(baseOffset),
       isAborted: (baseOffset) => this.aborted.has(baseOffset) || baseOffset < this.deletedBefore,
     });
@@ -98,7 +102,10 @@ export class CompactionPass {
       passedTo: offset(before),
       cleanEnd: offset(Math.min(before, left.uncleanFrom, wasClean ? before : cleanEnd)),
       lastPassMs: Math.floor(clock.now()),
-      ...{ lastDeletion: left.lastDeletion, horizonMs: left.horizonMs },
+      lastDeletion: left.lastDeletion,
+      horizonMs: left.awaitsHorizon
+        ? nowMs + Math.floor(HORIZON_DELAY * deleteRetentionMs)
+        : left.horizonMs,
     });
     this.replica.compaction.cleanEnd = log.rewriter.compacted.cleanEnd;
     return true;
@@ -112,15 +119,14 @@ export class CompactionPass {
   private async findNewest(
     newest: NewestOffsets,
     from: number,
-    to: number,
+    to: Position,
   ): Promise<number | undefined> {
     const { log } = this.replica;
     this.deletedBefore = log.logStartOffset;
-    for (let at = offset(from); at < to;) {
+    for (let at = offset(from); at < to.nextOffset;) {
       const { cleanEnd } = this.replica.compaction;
-      const batches = await log.readBatches(at, offset(to), READ_BYTES);
-      // A gap up to the end.
-      if (batches.length === 0) break;
+      const { batches, next } = await log.rewriter.scan(at, to);
+      at = next;
       const aborted = await abortedAmong(this.replica, batches, cleanEnd);
       for (const batch of batches) {
         const baseOffset = baseOffsetAt(batch);
@@ -128,42 +134,58 @@ export class CompactionPass {
         if (this.aborted.size >= ABORTED_BATCHES_MAX) return baseOffset;
         if (aborted.has(batch)) this.aborted.add(baseOffset);
         else if (!isTransactionMarker(batch)) {
-          const fullAt = findKey(batch, (plain, { keyStart, keyEnd, offsetDelta }) => {
+          const remember = (
+            plain: Uint8Array,
+            { keyStart, keyEnd, offsetDelta }: KeyPlace,
+          ): boolean => {
             const place = baseOffset + offsetDelta;
             return place < from || newest.set(plain, keyStart, keyEnd, place);
-          });
+          };
+          const fullAt = await findKey(batch, remember, () => this.pause(0));
           if (fullAt !== undefined) return baseOffset + fullAt;
         }
-        at = endOffsetOf(batch);
         if (!(await this.pause(batch.length))) return undefined;
       }
     }
-    return Math.max(from, to);
+    return Math.max(from, to.nextOffset);
   }
 
   private async copy(end: Position, rules: CompactionRules): Promise<Left | undefined> {
     const { rewriter } = this.replica.log;
-    const left: Left = { uncleanFrom: Infinity, lastDeletion: -1, horizonMs: 0 };
-    const keptOf = (batch: Uint8Array): Uint8Array | undefined => {
-      const { bytes, horizonMs, isUnclean } = leftOfBatch(batch, rules);
+    const left: Left = {
+      uncleanFrom: Infinity,
+      lastDeletion: -1,
+      horizonMs: 0,
+      awaitsHorizon: false,
+    };
+    const keptOf = async (batch: Uint8Array): Promise<Uint8Array | undefined> => {
+      const { bytes, horizonMs, awaitsHorizon, isUnclean } = await leftOfBatch(batch, rules);
       if (isUnclean) left.uncleanFrom = Math.min(left.uncleanFrom, baseOffsetAt(batch));
-      if (horizonMs !== undefined) {
-        left.lastDeletion = endOffsetOf(batch) - 1;
-        left.horizonMs = Math.max(left.horizonMs, horizonMs);
-      }
+      if (horizonMs !== undefined || awaitsHorizon) left.lastDeletion = endOffsetOf(batch) - 1;
+      if (awaitsHorizon) left.awaitsHorizon = true;
+      left.horizonMs = Math.max(left.horizonMs, horizonMs ?? 0);
       return bytes;
     };
-    for (let from = ORIGIN; ;) {
-      if (from.nextOffset >= rules.before || !isBefore(from, end)) return left;
-      const stretch = rewriter.next(from, end);
+    // Segments from `rules.before` on stay as they are.
+    const last = rewriter.closed.find(({ to }) => to.nextOffset >= rules.before)?.to ?? end;
+    const limit = earlier(last, end);
+    let noRoom: unknown;
+    let from: Position | undefined = ORIGIN;
+    while (isBefore(from, limit)) {
+      const stretch = rewriter.next(from, limit);
       if (stretch === undefined) return undefined;
-      const isDone = await rewriter.rewrite(stretch, keptOf, (bytes) => this.pause(2 * bytes));
-      if (!isDone || !this.isUndisturbed) return undefined;
-      from = stretch.to;
-      if (isBefore(from, end)) {
-        await this.modules.rate.rest(this.options.swapIntervalMs, () => this.isUndisturbed);
+      try {
+        from = await rewriter.rewrite(stretch, keptOf, (bytes) => this.pause(bytes));
+      } catch (error) {
+        if (!lacksRoom(error)) throw error;
+        // Less may remain of later segments, and the space that they free helps the next pass.
+        noRoom = error;
+        from = rewriter.closed.find(({ to }) => isBefore(stretch.from, to))?.to;
       }
+      if (from === undefined || !this.isUndisturbed) return undefined;
     }
+    if (noRoom !== undefined) throw noRoom;
+    return left;
   }
 
   private async pause(bytes: number): Promise<boolean> {
@@ -178,4 +200,5 @@ interface Left {
   uncleanFrom: number;
   lastDeletion: number;
   horizonMs: number;
+  awaitsHorizon: boolean;
 }

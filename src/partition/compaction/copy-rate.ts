@@ -1,12 +1,14 @@
 /**
- * Slows down what a broker does in the background. It has one thread, so it rests after every few milliseconds of work, for as
- * long as it has worked, and it reads and writes no more bytes in a second than it may.
+ * Throttles compaction. It shares its thread with client requests, so it works in short slices and rests at least as long as it
+ * has worked. It also reads and writes no more bytes per second than it may.
  */
 import type { Clock } from '../../platform/clock.ts';
 
-/** Requests of clients wait for so long. */
-const WORK_MS = 3;
-/** Whoever wants the work to end waits for so long. */
+/** A request needs several turns of the event loop, and can wait for one slice in each. */
+const WORK_MS = 0.5;
+/** A timer takes at least this long. */
+const REST_MS_MIN = 1;
+/** A pass that is cancelled notices it within this time. */
 const REST_MS_MAX = 100;
 
 export class CopyRate {
@@ -27,18 +29,13 @@ export class CopyRate {
     const nowMs = this.clock.monotonic();
     this.dueMs = Math.max(this.dueMs, nowMs) + (1000 * bytes) / this.bytesPerSecond;
     const workedMs = nowMs - this.restedMs;
-    const owedMs = workedMs < WORK_MS ? 0 : Math.min(workedMs, REST_MS_MAX);
-    await this.rest(Math.max(owedMs, this.dueMs - nowMs), goesOn);
-  }
-
-  async rest(ms: number, goesOn: () => boolean): Promise<void> {
-    const endMs = this.clock.monotonic() + ms;
-    while (goesOn()) {
-      const leftMs = Math.min(endMs - this.clock.monotonic(), REST_MS_MAX);
-      // A timer takes a millisecond at least.
-      if (leftMs < 1) return;
-      await new Promise<void>((resolve) => this.clock.setTimer(leftMs, resolve));
+    const owedMs = workedMs < WORK_MS ? 0 : Math.min(Math.max(workedMs, REST_MS_MIN), REST_MS_MAX);
+    const restMs = Math.max(owedMs, this.dueMs - nowMs);
+    for (let leftMs = restMs; leftMs >= REST_MS_MIN && goesOn();) {
+      const delayMs = Math.min(leftMs, REST_MS_MAX);
+      await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
       this.restedMs = this.clock.monotonic();
+      leftMs = nowMs + restMs - this.restedMs;
     }
   }
 }

@@ -3,7 +3,7 @@
  * of their records. So followers join, fall behind, truncate and lead with logs that have different gaps.
  */
 import type { Broker } from '../../broker/broker.ts';
-import { ORIGIN, type Position } from '../../model/position.ts';
+import { isBefore, ORIGIN, type Position } from '../../model/position.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { DiskFault } from '../../platform/disk.ts';
@@ -117,8 +117,11 @@ async function compact({ log, raft }: Replica, random: SimRandom): Promise<void>
   for (let stretches = random.integer(1, 4); stretches > 0; stretches -= 1) {
     const stretch = log.rewriter.next(from, committed);
     if (stretch === undefined) return;
-    if (random.chance(0.7)) await log.rewriter.rewrite(stretch, withoutOld(newest, random));
-    from = stretch.to;
+    const end = random.chance(0.7)
+      ? await log.rewriter.rewrite(stretch, withoutOld(newest, random))
+      : log.rewriter.closed.find(({ to }) => isBefore(stretch.from, to))?.to;
+    if (end === undefined) return;
+    from = end;
   }
 }
 

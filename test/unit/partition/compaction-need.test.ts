@@ -31,3 +31,17 @@ it('goes over a log for its deletions only if it comes as far as the last of the
   expect(isDue(0)).toBe(true);
   expect(isDue(3000)).toBe(false);
 });
+
+it('leaves new segments out of a pass that is due only for its tombstones', () => {
+  const closed = [0, 10, 20].map((from) => segment(from, from + 10, NOW_MS - 5000));
+  const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
+  const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
+  const question = {
+    nowMs: NOW_MS,
+    committed: position(30, 0),
+    cleanEverywhere: offset(20),
+    idleMs: 0,
+  };
+  const need = needOf({ closed, open: undefined, compacted }, SETTINGS, question);
+  expect(need).toMatchObject({ isDue: true, segments: closed.slice(0, 2) });
+});

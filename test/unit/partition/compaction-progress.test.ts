@@ -13,6 +13,8 @@ const COMPACTED = {
 
 it('stores that the clean end went back, also when the disk was full at first', async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
+  rig.append(rig.maker.batches(20, { records: 1 }));
+  await rig.recorder.synced();
   await rig.log.rewriter.setCompacted(COMPACTED);
   const progress = new CompactionProgress();
   const setBack = (): Promise<void> => progress.setBack(rig.log.rewriter, offset(5));

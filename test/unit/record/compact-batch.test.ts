@@ -2,6 +2,7 @@
 // Method: any records against a plain list of what must be left, and the cases where others lost data.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { installBackgroundCodecs } from '../../../src/nodejs/background-codecs.ts';
 import { installRecordCodecs } from '../../../src/nodejs/record-codecs.ts';
 import {
   attributesAt,
@@ -38,7 +39,8 @@ function rules(
     newestOf: (bytes, start, end) => newest[textOf(bytes.subarray(start, end))!],
     nowMs: T + DAY_MS,
     newHorizonMs: T + 2 * DAY_MS,
-    cleanEverywhere: 0,
+    cleanEverywhere: 10_000,
+    pause: () => Promise.resolve(),
     isRemembered: () => false,
     batchBytesMax: 1 << 20,
     ...others,
@@ -65,13 +67,13 @@ function shown(bytes: Uint8Array | undefined): unknown[] {
   ]);
 }
 
-it('keeps exactly the newest record of each key, with all that it says', () => {
-  fc.assert(
-    fc.property(
+it('keeps exactly the newest record of each key, with all that it says', async () => {
+  await fc.assert(
+    fc.asyncProperty(
       fc.array(anyRecord, { minLength: 1, maxLength: 20 }),
       fc.array(fc.boolean(), { minLength: 20, maxLength: 20 }),
       fc.constantFrom(undefined, 1 as const, 2 as const, 3 as const),
-      (records, isOld, compression) => {
+      async (records, isOld, compression) => {
         const bytes = batchOf(records, compression === undefined ? {} : { compression });
         stampBatch(bytes, BASE, 3);
         const whole = [...iterateRecords(bytes)];
@@ -81,7 +83,7 @@ it('keeps exactly the newest record of each key, with all that it says', () => {
           at = whole.findIndex(({ key }, i) => i > at && key !== null);
           return isOld[at] ? 5000 : BASE + at;
         };
-        const { bytes: left } = leftOfBatch(bytes, rules({}, { newestOf }));
+        const { bytes: left } = await leftOfBatch(bytes, rules({}, { newestOf }));
         if (kept.length === 0) {
           expect(left).toBeUndefined();
           return;
@@ -96,17 +98,26 @@ it('keeps exactly the newest record of each key, with all that it says', () => {
   );
 });
 
-it('returns the same bytes if nothing changes, and looks at nothing beyond the range', () => {
+it('returns the same bytes if nothing changes, and looks at nothing beyond the range', async () => {
   const bytes = batch(record('a', '1'), record('b', '2'));
-  expect(leftOfBatch(bytes, rules({ a: BASE })).bytes).toBe(bytes);
-  expect(leftOfBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE })).bytes).toBe(bytes);
-  const { bytes: left } = leftOfBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE + 1 }));
+  expect((await leftOfBatch(bytes, rules({ a: BASE }))).bytes).toBe(bytes);
+  expect((await leftOfBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE }))).bytes).toBe(
+    bytes,
+  );
+  const { bytes: left } = await leftOfBatch(
+    bytes,
+    rules({ a: 5000, b: 5000 }, { before: BASE + 1 }),
+  );
   expect(shown(left)).toEqual([[BASE + 1, 'b', '2', 0]]);
 });
 
-it('keeps a deletion until its time is over, and no replica has an older record', () => {
+it('keeps a deletion until its time is over, and no replica has an older record', async () => {
   const bytes = batch(record('a', null, T + 5), record('b', '2', T + 9));
-  const first = leftOfBatch(bytes, rules({}));
+  expect(await leftOfBatch(bytes, rules({}, { cleanEverywhere: BASE + 1 }))).toEqual({
+    bytes,
+    awaitsHorizon: true,
+  });
+  const first = await leftOfBatch(bytes, rules({}));
   const horizonMs = T + 2 * DAY_MS;
   expect(first.horizonMs).toBe(horizonMs);
   expect([attributesAt(first.bytes!) & 0x40, baseTimestampAt(first.bytes!)]).toEqual([
@@ -121,56 +132,86 @@ it('keeps a deletion until its time is over, and no replica has an older record'
   expect(shown(first.bytes)).toEqual(whole);
   const later = { nowMs: horizonMs, cleanEverywhere: BASE };
   expect(
-    leftOfBatch(first.bytes!, rules({}, { ...later, nowMs: horizonMs - 1, cleanEverywhere: 9000 }))
-      .bytes,
+    (
+      await leftOfBatch(
+        first.bytes!,
+        rules({}, { ...later, nowMs: horizonMs - 1, cleanEverywhere: 9000 }),
+      )
+    ).bytes,
   ).toBe(first.bytes);
-  expect(leftOfBatch(first.bytes!, rules({}, later))).toEqual({ bytes: first.bytes, horizonMs });
-  const last = leftOfBatch(first.bytes!, rules({}, { ...later, cleanEverywhere: BASE + 1 }));
+  expect(await leftOfBatch(first.bytes!, rules({}, later))).toEqual({
+    bytes: first.bytes,
+    horizonMs,
+  });
+  const last = await leftOfBatch(first.bytes!, rules({}, { ...later, cleanEverywhere: BASE + 1 }));
   expect(shown(last.bytes)).toEqual([whole[1]]);
   expect(last.horizonMs).toBeUndefined();
 });
 
-it('does not mark a deletion that is to stay for ever, or whose time is absurd', () => {
+it('does not mark a deletion that is to stay for ever, or whose time is absurd', async () => {
   const bytes = batch(record('a', null), record('b', '2'));
   const forEver = { newHorizonMs: T + Number.MAX_SAFE_INTEGER };
-  expect(leftOfBatch(bytes, rules({}, forEver))).toEqual({ bytes });
-  const { bytes: left } = leftOfBatch(bytes, rules({ b: 5000 }, forEver));
+  expect(await leftOfBatch(bytes, rules({}, forEver))).toEqual({ bytes });
+  const { bytes: left } = await leftOfBatch(bytes, rules({ b: 5000 }, forEver));
   expect(shown(left)).toEqual([[BASE, 'a', null, 0]]);
   const late = batch(record('a', null, Number.MAX_SAFE_INTEGER - 1));
-  expect(leftOfBatch(late, rules({}))).toEqual({ bytes: late });
+  expect(await leftOfBatch(late, rules({}))).toEqual({ bytes: late });
 });
 
-it('keeps the header of a batch by which a retry of its producer is known', () => {
+it('keeps the header of a batch by which a retry of its producer is known', async () => {
   const bytes = batch(record('a', '1'), record('a', '2'));
   const isRemembered = (offset: number): boolean => offset === BASE;
-  const { bytes: left } = leftOfBatch(bytes, rules({ a: 5000 }, { isRemembered }));
+  const { bytes: left } = await leftOfBatch(bytes, rules({ a: 5000 }, { isRemembered }));
   expect(left).toHaveLength(BATCH_HEADER_BYTES);
   const fields = [baseOffsetAt, lastOffsetDeltaAt, recordsCountAt, producerIdAt, baseSequenceAt];
   expect(fields.map((read) => read(left!))).toEqual([BASE, 1, 0, 7, 30]);
   expect(crcIsTrue(left!)).toBe(true);
-  expect(leftOfBatch(left!, rules({}, { isRemembered })).bytes).toBe(left);
-  expect(leftOfBatch(left!, rules({})).bytes).toBeUndefined();
+  expect((await leftOfBatch(left!, rules({}, { isRemembered }))).bytes).toBe(left);
+  expect((await leftOfBatch(left!, rules({}))).bytes).toBeUndefined();
 });
 
-it('drops records without a key, which were there before the topic was compacted', () => {
-  const { bytes } = leftOfBatch(batch(record(null, '1'), record('', '2')), rules({}));
+it('drops records without a key, which were there before the topic was compacted', async () => {
+  const { bytes } = await leftOfBatch(batch(record(null, '1'), record('', '2')), rules({}));
   expect(shown(bytes)).toEqual([[BASE + 1, '', '2', 0]]);
 });
 
-it('keeps the time that a leader gave', () => {
+it('keeps the time that a leader gave', async () => {
   const bytes = batch(record('a', '1', T), record('b', null, T));
   stampLogAppendTime(bytes, T + 77);
-  const { bytes: left } = leftOfBatch(bytes, rules({ a: 5000 }));
+  const { bytes: left } = await leftOfBatch(bytes, rules({ a: 5000 }));
   expect(shown(left)).toEqual([[BASE + 1, 'b', null, 77]]);
 });
 
-it('leaves a batch as it is that nobody can read, or that would outgrow its bound', () => {
+it('leaves a batch as it is that nobody can read, or that would outgrow its bound', async () => {
   const bytes = batch(record('a', '1'), record('b', null));
   const broken = bytes.slice();
   broken[22] = 1;
-  expect(leftOfBatch(broken, rules({ a: 5000 }))).toEqual({ bytes: broken });
+  expect(await leftOfBatch(broken, rules({ a: 5000 }))).toEqual({ bytes: broken });
   const long = 'a rather long value '.repeat(200);
   const packed = batchOf([record('a', '1'), record('b', long)], { compression: 1 });
   packed[22] = 4;
-  expect(leftOfBatch(packed, rules({ a: 5000 }, { batchBytesMax: 10 })).bytes).toBe(packed);
+  expect((await leftOfBatch(packed, rules({ a: 5000 }, { batchBytesMax: 10 }))).bytes).toBe(packed);
+});
+
+it('pauses at least every 100 records of a large batch', async () => {
+  const records = Array.from({ length: 1000 }, (_, n) => record(`k${n}`, 'value'));
+  const steps = [0];
+  const newestOf = (): undefined => void (steps[steps.length - 1]! += 1);
+  const pause = async (): Promise<number> => steps.push(0);
+  await leftOfBatch(batch(...records), rules({}, { newestOf, pause }));
+  expect(Math.max(...steps)).toBe(100);
+});
+
+it('leaves the same records when gzip runs on another thread', async () => {
+  installBackgroundCodecs();
+  const records = Array.from({ length: 3000 }, (_, n) => record(`k${n}`, String(Math.sin(n))));
+  const bytes = batchOf(records, { compression: 1 });
+  stampBatch(bytes, BASE, 3);
+  const left = await leftOfBatch(bytes, rules({ k0: 5000 }));
+  expect(attributesAt(left.bytes!) & 7).toBe(1);
+  expect(shown(left.bytes)).toEqual(shown(bytes).slice(1));
+  const broken = bytes.slice().fill(0, 100, 200);
+  expect(await leftOfBatch(broken, rules({ k0: 5000 }))).toEqual({ bytes: broken });
+  const bomb = batchOf([record('a', 'x'.repeat(17 << 20))], { compression: 1 });
+  expect((await leftOfBatch(bomb, rules({}))).isUnclean).toBe(true);
 });

@@ -3,22 +3,36 @@ import { expect, it } from 'vitest';
 import { findKey } from '../../../src/record/keys.ts';
 import { batchOf, bytesOf, T, textOf } from './samples.ts';
 
-function keysOf(batch: Uint8Array, last?: string): [string[], number | undefined] {
+async function keysOf(batch: Uint8Array, last?: string): Promise<[string[], number | undefined]> {
   const keys: string[] = [];
-  const found = findKey(batch, (bytes, { keyStart, keyEnd }) => {
-    keys.push(textOf(bytes.subarray(keyStart, keyEnd))!);
-    return keys.at(-1) !== last;
-  });
+  const found = await findKey(
+    batch,
+    (bytes, { keyStart, keyEnd }) => {
+      keys.push(textOf(bytes.subarray(keyStart, keyEnd))!);
+      return keys.at(-1) !== last;
+    },
+    () => Promise.resolve(),
+  );
   return [keys, found];
 }
 
-it('finds the keys of a batch, and none if readers cannot get to its end', () => {
+it('finds the keys of a batch, and none if readers cannot get to its end', async () => {
   const value = bytesOf('value');
   const records = ['a', null, 'b', 'c'].map((key) => {
     return { key: key === null ? null : bytesOf(key), value, timestampMs: T };
   });
   const batch = batchOf(records);
-  expect(keysOf(batch)).toEqual([['a', 'b', 'c'], undefined]);
-  expect(keysOf(batch, 'b')).toEqual([['a', 'b'], 2]);
-  expect(keysOf(batch.subarray(0, -1))).toEqual([[], undefined]);
+  expect(await keysOf(batch)).toEqual([['a', 'b', 'c'], undefined]);
+  expect(await keysOf(batch, 'b')).toEqual([['a', 'b'], 2]);
+  expect(await keysOf(batch.subarray(0, -1))).toEqual([[], undefined]);
+});
+
+it('pauses at least every 100 keys of a large batch', async () => {
+  const record = { key: bytesOf('key'), value: null, timestampMs: T };
+  const steps = [0];
+  const visit = (): boolean => (steps[steps.length - 1]! += 1) > 0;
+  await findKey(batchOf(Array.from({ length: 1000 }, () => record)), visit, async () =>
+    steps.push(0),
+  );
+  expect(Math.max(...steps)).toBe(100);
 });

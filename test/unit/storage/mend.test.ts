@@ -5,12 +5,13 @@ import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { ORIGIN } from '../../../src/model/position.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { LogDamage } from '../../../src/storage/log.ts';
+import { LogDamage, type FetchEntries } from '../../../src/storage/log.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
 import { LogRecorder } from '../../support/log-recorder.ts';
 import { DIRECTORY, LogRig, openLog, turnsOfTimers } from '../../support/log-rig.ts';
 
 const FIRST = `${DIRECTORY}/00000000000000000000.log`;
+const noOtherPart: FetchEntries = () => Promise.reject(new Error('only one part is damaged'));
 
 /** Markers and batches of several sizes and terms, in writes of several entries, in more than one segment. */
 async function writtenLog(): Promise<LogRig> {
@@ -34,7 +35,8 @@ async function mendAll(log: SegmentedLog, other: SegmentedLog): Promise<number> 
   for (let count = 0; ; count += 1) {
     const stretch = await log.mender.firstUnreadable(ORIGIN);
     if (stretch === undefined) return count;
-    await log.mender.mend(await other.readEntries(stretch.from, stretch.to));
+    const fetch: FetchEntries = async ({ from, to }) => other.readEntries(from, to);
+    await log.mender.mend(await fetch(stretch), fetch);
   }
 }
 
@@ -55,17 +57,16 @@ describe('a part that cannot be read', () => {
     }
   });
 
-  test('is written again from a replica with other gaps, and so in another length', async () => {
+  test('is repaired from a replica with other gaps, also if its segment has a second bad part', async () => {
     const rig = await writtenLog();
     const other = await openLog(rig.disk.clone('process'), { tailCacheBytes: 0 });
     const { lastPosition: end } = other;
     for (let from = ORIGIN; ;) {
       const stretch = other.rewriter.next(from, end);
       if (stretch === undefined) break;
-      await other.rewriter.rewrite(stretch, (batch) =>
+      from = (await other.rewriter.rewrite(stretch, (batch) =>
         baseOffsetAt(batch) % 2 ? batch : undefined,
-      );
-      from = stretch.to;
+      ))!;
     }
     const left = (await readAll(other)).filter(({ kind }) => kind !== 'gap');
     const { size } = rig.disk.fileAt(FIRST)!;
@@ -75,7 +76,8 @@ describe('a part that cannot be read', () => {
       const log = await openLog(disk, { tailCacheBytes: 0 });
       const recorder = new LogRecorder(log);
       disk.corrupt(FIRST, at, 0xff);
-      expect(await mendAll(log, other)).toBe(1);
+      disk.corrupt(FIRST, (at + 500) % size, 0xff);
+      expect(await mendAll(log, other)).toBeGreaterThan(0);
       expect(recorder.failures).toEqual([]);
       const mended = await readAll(log);
       expect(mended).toEqual(expect.arrayContaining(left));
@@ -150,7 +152,7 @@ describe('a part that cannot be read', () => {
       const { from, to } = (await log.mender.firstUnreadable(ORIGIN))!;
       const entries = await rig.log.readEntries(from, to);
       disk.failNext(operation, DIRECTORY, 'no-space', nth);
-      await log.mender.mend(entries).catch(() => undefined);
+      await log.mender.mend(entries, noOtherPart).catch(() => undefined);
       log.append(rig.maker.batches(1));
       await recorder.synced();
       const after = await openLog(disk.clone(crash));
@@ -169,10 +171,10 @@ describe('a part that cannot be read', () => {
     disk.isFull = true;
     log.append(rig.maker.batches(1));
     await turnsOfTimers(2);
-    await expect(log.mender.mend(entries)).rejects.toThrow('a write waits for room');
+    await expect(log.mender.mend(entries, noOtherPart)).rejects.toThrow('a write waits for room');
     disk.isFull = false;
     await recorder.synced();
-    await log.mender.mend(entries);
+    await log.mender.mend(entries, noOtherPart);
     expect(await log.mender.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
@@ -204,10 +206,10 @@ describe('a part that cannot be read', () => {
     const { from, to } = (await log.mender.firstUnreadable(ORIGIN))!;
     const entries = await rig.log.readEntries(from, to);
     const strange = entries.map((entry) => ({ ...entry, term: (entry.term + 1) as never }));
-    await expect(log.mender.mend(strange)).rejects.toThrow('other entries');
-    await expect(log.mender.mend(entries.slice(1))).resolves.toBeUndefined();
+    await expect(log.mender.mend(strange, noOtherPart)).rejects.toThrow('other entries');
+    await expect(log.mender.mend(entries.slice(1), noOtherPart)).resolves.toBeUndefined();
     expect(await log.mender.firstUnreadable(ORIGIN)).toEqual({ from, to });
-    await log.mender.mend(entries);
+    await log.mender.mend(entries, noOtherPart);
     log.append(rig.maker.batches(1));
     await log.close();
     expect((await openLog(disk)).lastPosition).toEqual(rig.maker.position);

@@ -6,12 +6,19 @@ import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { ORIGIN, position, type Position } from '../../../src/model/position.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import type { KeptOf, Stretch } from '../../../src/storage/log.ts';
-import { checkRecovered, DIRECTORY, LogRig, openLog, SMALL } from '../../support/log-rig.ts';
+import type { Stretch } from '../../../src/storage/log.ts';
+import {
+  checkRecovered,
+  DIRECTORY,
+  LogRig,
+  openLog,
+  SMALL,
+  type KeptAtOnce,
+} from '../../support/log-rig.ts';
 import { keepSome } from '../../support/log-steps.ts';
 
-const nothing: KeptOf = () => undefined;
-const everything: KeptOf = (batch) => batch;
+const nothing: KeptAtOnce = () => undefined;
+const everything: KeptAtOnce = (batch) => batch;
 /** Room for all closed segments in one. */
 const LARGE = { ...SMALL, segmentBytes: 100_000 };
 
@@ -120,7 +127,7 @@ describe('a rewrite of closed segments', () => {
     expect(await allOf(rig)).toEqual(rig.now.entries);
   });
 
-  it('begins reads again that are under way', async () => {
+  it('gives a read in progress either the old entries or the new ones', async () => {
     const rig = await filled();
     const { entries } = rig.now;
     const reading = allOf(rig);
@@ -133,7 +140,7 @@ describe('a rewrite of closed segments', () => {
     const stretch = stretchOf(rig);
     const rewriting = rig.log.rewriter.rewrite(stretch, nothing);
     await rig.log.deleteBefore(offset(9), rig.log.lastPosition, () => new Uint8Array());
-    expect(await rewriting).toBe(false);
+    expect(await rewriting).toBeUndefined();
     expect(await allOf(rig)).toEqual(rig.now.entries);
     expect((await files(rig)).some((name) => /\.new|swap/.test(name))).toBe(false);
   });
@@ -150,9 +157,9 @@ describe('a rewrite of closed segments', () => {
       });
       rig.log.configure(SMALL);
       const stretch = rig.log.rewriter.next(ORIGIN, rig.log.lastPosition)!;
-      const isDone = await rig.log.rewriter.rewrite(stretch, everything);
+      const end = await rig.log.rewriter.rewrite(stretch, everything);
       isOver = turns < turn;
-      expect(isDone || !isOver).toBe(true);
+      expect(end !== undefined || !isOver).toBe(true);
       await rig.log.close();
       expect(rig.recorder.failures).toEqual([]);
     }
@@ -194,7 +201,7 @@ describe('a rewrite of closed segments', () => {
         turns += 1;
         if (turns === turn) void log.mender.firstUnreadable(ORIGIN);
       });
-      expect(await log.rewriter.rewrite(stretch, nothing)).toBe(true);
+      expect(await log.rewriter.rewrite(stretch, nothing)).toEqual(stretch.to);
       isOver = turns < turn;
       expect(await log.readEntries(ORIGIN, log.lastPosition)).toEqual(rig.now.entries);
       await log.close();
@@ -205,7 +212,7 @@ describe('a rewrite of closed segments', () => {
     const rig = await filled();
     const rewriting = rig.log.rewriter.rewrite(stretchOf(rig), nothing);
     await rig.log.close();
-    expect(await rewriting).toBe(false);
+    expect(await rewriting).toBeUndefined();
     expect((await files(rig)).some((name) => /\.new|swap/.test(name))).toBe(false);
     await rig.reopen();
   });
@@ -225,46 +232,42 @@ describe('a rewrite of closed segments', () => {
     await rig.rewrite(stretch, nothing);
   });
 
-  it('leaves room for the records of clients', async () => {
-    class SmallDisk extends SimDisk {
-      free = Infinity;
-
-      override freeBytes(): Promise<number> {
-        return Promise.resolve(this.free);
-      }
-    }
-    const disk = new SmallDisk({ seed: 3 });
-    const rig = await filled({ disk });
+  it('uses at most half of the free space, however large its sources are', async () => {
+    const rig = await filled();
     const stretch = stretchOf(rig);
-    disk.free = 32 * 1024 * 1024;
-    await expect(rig.log.rewriter.rewrite(stretch, nothing)).rejects.toMatchObject({
-      kind: 'no-space',
-    });
+    const [first] = rig.log.rewriter.closed;
+    const butFirst: KeptAtOnce = (batch) => (baseOffsetAt(batch) === 0 ? undefined : batch);
+    rig.disk.limitFreeBytes(first!.bytes);
+    await expect(rig.log.rewriter.rewrite(stretch, butFirst)).rejects.toThrow('too little free');
     expect(await allOf(rig)).toEqual(rig.now.entries);
-    disk.free += 100_000;
-    await rig.rewrite(stretch, nothing);
+    expect(await rig.log.rewriter.rewrite(stretch, nothing)).toEqual(first!.to);
   });
 
   it('refuses a batch that would lie elsewhere', async () => {
     const rig = await filled();
     const [first] = rig.now.entries;
-    const other: KeptOf = () => (first?.kind === 'batch' ? first.bytes : undefined);
+    const other: KeptAtOnce = () => (first?.kind === 'batch' ? first.bytes : undefined);
     await expect(rig.log.rewriter.rewrite(stretchOf(rig), other)).rejects.toThrow(
       'keeps its offsets',
     );
     expect(await allOf(rig)).toEqual(rig.now.entries);
   });
 
-  it('takes no segment that is written, or not committed, or too large together with others', async () => {
-    const rig = await filled();
-    const { rewriter } = rig.log;
-    rig.log.configure(SMALL);
-    const first = rewriter.next(ORIGIN, rig.log.lastPosition)!;
-    expect(first.from).toEqual(ORIGIN);
-    expect(rewriter.next(ORIGIN, position(first.to.nextOffset - 1, 0))).toBeUndefined();
-    const second = rewriter.next(first.to, rig.log.lastPosition)!;
-    expect(second.from).toEqual(first.to);
-    expect(stretchOf(rig).to.nextOffset).toBeLessThan(rig.log.lastPosition.nextOffset);
+  it('takes no segment that is written or not committed', async () => {
+    const { log } = await filled();
+    const { closed, open } = log.rewriter;
+    expect(log.rewriter.next(ORIGIN, log.lastPosition)).toEqual({ from: ORIGIN, to: open!.from });
+    expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
+  });
+
+  it('merges as many segments as their remains allow', async () => {
+    const { log } = await filled();
+    const { rewriter } = log;
+    const stretch = rewriter.next(ORIGIN, log.lastPosition)!;
+    expect(await rewriter.rewrite(stretch, everything)).toEqual(rewriter.closed[0]!.to);
+    expect(rewriter.closed.length).toBeGreaterThan(3);
+    expect(await rewriter.rewrite(stretch, nothing)).toEqual(stretch.to);
+    expect(rewriter.closed).toHaveLength(1);
   });
 
   it('writes nothing in place of a single segment that stays as it is', async () => {
@@ -275,7 +278,7 @@ describe('a rewrite of closed segments', () => {
     rig.disk.onOperation(({ operation, path }) => {
       if (operation === 'rename') renames.push(path);
     });
-    expect(await rig.log.rewriter.rewrite(first, everything)).toBe(true);
+    expect(await rig.log.rewriter.rewrite(first, everything)).toBeDefined();
     expect(renames).toEqual([]);
     expect((await files(rig)).some((name) => name.endsWith('.new'))).toBe(false);
   });

@@ -1,0 +1,54 @@
+/** Keeps the reads of a log's files apart from the changes that remove bytes from them. One change runs at a time. */
+
+export class ReadGate {
+  /** Differs before and after a read if bytes may have been removed while it ran. */
+  generation = 0;
+  private changing: Promise<void> | undefined;
+  private reads = 0;
+  private onLastRead: (() => void) | undefined;
+
+  /** Starts `read` when no change is running. */
+  async read<T>(read: () => Promise<T>): Promise<T> {
+    while (this.changing !== undefined) await this.changing.catch(() => undefined);
+    this.reads += 1;
+    try {
+      return await read();
+    } finally {
+      this.reads -= 1;
+      if (this.reads === 0) this.onLastRead?.();
+    }
+  }
+
+  /** Runs `change` at once. The reads in progress have to start over. */
+  interrupt(change: () => Promise<void>): Promise<void> {
+    return this.keepClosed(this.invalidating(change));
+  }
+
+  /** Lets the reads in progress finish first, so that none starts over and none has a file open. */
+  afterReads(change: () => Promise<void>): Promise<void> {
+    return this.keepClosed(this.drained().then(() => this.invalidating(change)));
+  }
+
+  private async drained(): Promise<void> {
+    if (this.reads > 0) await new Promise<void>((resolve) => (this.onLastRead = resolve));
+    this.onLastRead = undefined;
+  }
+
+  private async invalidating(change: () => Promise<void>): Promise<void> {
+    this.generation += 1;
+    try {
+      await change();
+    } finally {
+      this.generation += 1;
+    }
+  }
+
+  private async keepClosed(changing: Promise<void>): Promise<void> {
+    this.changing = changing;
+    try {
+      await changing;
+    } finally {
+      this.changing = undefined;
+    }
+  }
+}

@@ -1,0 +1,16 @@
+// Goal: the syncs of producers go before those of compaction, which still makes progress.
+import { expect, it } from 'vitest';
+import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
+
+it.each([
+  [3, 3],
+  [100, 17],
+])('of %i syncs that clients wait for, %i go before a background sync', async (count, before) => {
+  const flush = new FlushScheduler(1);
+  const order: string[] = [];
+  const sync = (): Promise<number> => flush.run(async () => order.push('client'));
+  const first = sync();
+  const background = flush.runInBackground(async () => order.push('background'));
+  await Promise.all([first, background, ...Array.from({ length: count - 1 }, sync)]);
+  expect(order.indexOf('background')).toBe(before);
+});

@@ -1,0 +1,148 @@
+// Goal: a rewrite does no more I/O than it needs, delays neither appends nor reads, and leaves a segment whose damage is detected.
+// Method: logs on a simulated disk that counts reads and can hold up renames.
+import { describe, expect, it } from 'vitest';
+import { offset } from '../../../src/model/ids.ts';
+import { ORIGIN, type Position } from '../../../src/model/position.ts';
+import type { DiskFile, OpenMode } from '../../../src/platform/disk.ts';
+import { baseOffsetAt } from '../../../src/record/batch-header.ts';
+import { SimDisk } from '../../../src/sim/disk.ts';
+import { LogDamage, NOT_COMPACTED, type KeptOf } from '../../../src/storage/log.ts';
+import { DIRECTORY, LogRig, openLog, SMALL, turnsOfTimers } from '../../support/log-rig.ts';
+
+const FIRST = `${DIRECTORY}/00000000000000000000.log`;
+const everything: KeptOf = (batch) => batch;
+const everyOther: KeptOf = (batch) => (baseOffsetAt(batch) % 2 === 1 ? batch : undefined);
+
+class WatchedDisk extends SimDisk {
+  readBytes = 0;
+  beforeRead: (() => Promise<void>) | undefined;
+  beforeRename: ((to: string) => Promise<void>) | undefined;
+
+  override async open(path: string, mode: OpenMode): Promise<DiskFile> {
+    const file = await super.open(path, mode);
+    const read = file.read.bind(file);
+    file.read = async (position, length) => {
+      this.readBytes += length;
+      await this.beforeRead?.();
+      return read(position, length);
+    };
+    return file;
+  }
+
+  override async rename(from: string, to: string): Promise<void> {
+    await this.beforeRename?.(to);
+    return super.rename(from, to);
+  }
+}
+
+async function filled(segmentBytes: number, writes: number, valueBytes = 100) {
+  const disk = new WatchedDisk();
+  const rig = await new LogRig(disk).open();
+  await rig.log.close();
+  await rig.reopen({ tailCacheBytes: 0, settings: { ...SMALL, segmentBytes } });
+  for (let n = 0; n < writes; n += 1) {
+    rig.append(rig.maker.batches(1, { records: 1, valueBytes }));
+    await rig.recorder.synced();
+  }
+  return { disk, rig, log: rig.log };
+}
+
+function rewrite({ log }: LogRig, keptOf: KeptOf, from: Position = ORIGIN): Promise<unknown> {
+  return log.rewriter.rewrite(log.rewriter.next(from, log.lastPosition)!, keptOf);
+}
+
+describe('a rewrite', () => {
+  it('reads each byte of its sources once', async () => {
+    const { disk, rig, log } = await filled(1 << 21, 100, 10_000);
+    await log.rewriter.closeOpen();
+    const { sizeBytes } = log;
+    disk.readBytes = 0;
+    await rewrite(rig, () => undefined);
+    expect(disk.readBytes).toBe(sizeBytes);
+  });
+
+  it('neither writes nor syncs a segment that stays as it is', async () => {
+    const { disk, rig, log } = await filled(1 << 21, 40, 10_000);
+    await log.rewriter.closeOpen();
+    const operations: string[] = [];
+    disk.onOperation(({ operation }) => operations.push(operation));
+    await rewrite(rig, everything);
+    expect(operations.filter((one) => one === 'write' || one === 'sync')).toEqual([]);
+  });
+
+  it('lets appends become durable during the swap', async () => {
+    const { disk, rig, log } = await filled(1200, 20);
+    let isSyncedDuringSwap = false;
+    disk.beforeRename = async (to) => {
+      if (to !== FIRST) return;
+      rig.append(rig.maker.batches(10));
+      await turnsOfTimers(3);
+      isSyncedDuringSwap = log.unsyncedBytes === 0;
+    };
+    await rewrite(rig, everyOther);
+    expect(isSyncedDuringSwap).toBe(true);
+  });
+
+  it('never makes a slow read start over', async () => {
+    const { disk, rig, log } = await filled(1200, 60);
+    const readsOf = async (): Promise<unknown> => log.readEntries(ORIGIN, log.lastPosition);
+    disk.beforeRead = () => turnsOfTimers(1);
+    const reading = readsOf();
+    for (const { from } of log.rewriter.closed.filter((_, i) => i % 2 === 0)) {
+      await rewrite(rig, everyOther, from);
+    }
+    expect(await reading).toEqual(rig.now.entries);
+  });
+
+  it('closes the old segment before it renames the new one, as Windows requires', async () => {
+    const { disk, rig, log } = await filled(1200, 20);
+    disk.rejectsRenameOverOpenFile = true;
+    let reading: Promise<unknown> | undefined;
+    disk.beforeRename = async (to) => {
+      if (!to.endsWith('/swap')) return;
+      disk.beforeRead = () => turnsOfTimers(3);
+      reading = Promise.all([
+        log.readEntries(ORIGIN, log.lastPosition),
+        log.mender.firstUnreadable(ORIGIN),
+      ]);
+    };
+    await rewrite(rig, everyOther);
+    await reading;
+    expect(rig.recorder.failures).toEqual([]);
+  });
+});
+
+describe('after a crash, damage in a copy that is the last segment', () => {
+  async function compacted() {
+    const { disk, rig, log } = await filled(1 << 20, 70, 10_000);
+    await log.rewriter.closeOpen();
+    await rewrite(rig, everyOther);
+    const openDamaged = (at: number): Promise<unknown> => {
+      const image = disk.clone('power');
+      image.corrupt(FIRST, at);
+      return openLog(image);
+    };
+    return { disk, log, openDamaged, size: disk.fileAt(FIRST)!.size };
+  }
+
+  it('is not taken for a torn write', async () => {
+    const { openDamaged, size } = await compacted();
+    for (let at = size - 11_000; at > 0; at -= 40_000) {
+      await expect(openDamaged(at)).rejects.toThrow(LogDamage);
+    }
+  });
+
+  it('is detected even in the last entry once the pass is complete', async () => {
+    const { log, openDamaged, size } = await compacted();
+    const end = log.lastPosition.nextOffset;
+    await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: end, cleanEnd: end });
+    await expect(openDamaged(size - 1)).rejects.toThrow(LogDamage);
+  });
+
+  it('that an earlier version has cut off does not leave a clean end beyond the log', async () => {
+    const { disk, log } = await compacted();
+    const beyond = offset(log.lastPosition.nextOffset + 5);
+    await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: beyond, cleanEnd: beyond });
+    expect((await openLog(disk.clone('power'))).rewriter.compacted).toEqual(NOT_COMPACTED);
+  });
+});
