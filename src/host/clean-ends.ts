@@ -11,6 +11,7 @@ import type { ReplicaId } from '../model/log-entry.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
 import type { CleanEverywhere } from '../partition/compaction-progress.ts';
 import type { Replica } from '../partition/replica.ts';
+import type { OpenInBase } from '../partition/transactions/needed-markers.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 
@@ -21,6 +22,8 @@ export interface CleanEndQuestion {
   readonly round: number;
   /** What all replicas have reached, as the leader knows it. */
   readonly everywhere: Offset;
+  /** The transactions whose markers must stay below that offset. */
+  readonly openInBases: readonly OpenInBase[];
 }
 
 export interface CleanEndAnswer extends Report {
@@ -35,6 +38,7 @@ interface Report {
   readonly cleanEnd: Offset;
   /** Within one life, the clean end only rises. */
   readonly life: number;
+  readonly openInBase: readonly OpenInBase[];
 }
 
 /** Where the replicas of a partition should be. A leader that was deposed may have begun to copy to one that its successor does not know. */
@@ -109,12 +113,12 @@ export class CleanEnds {
     }
   }
 
-  asked(from: NodeId, { id, term, round, everywhere }: CleanEndQuestion): void {
+  asked(from: NodeId, { id, term, round, everywhere, openInBases }: CleanEndQuestion): void {
     const replica = this.modules.replica(partitionKey(id));
     if (replica === undefined || replica.faultReason !== undefined) return;
     // A replica that follows a later leader may get from it what this one does not know of.
     if (term < replica.raft.currentTerm) return;
-    learn(replica, everywhere);
+    learn(replica, everywhere, openInBases);
     const { directoryId } = replica.options.self;
     const report = this.reportOf(replica);
     this.modules.send(from, { kind: 'clean-end-answer', id, term, round, directoryId, ...report });
@@ -124,8 +128,8 @@ export class CleanEnds {
     const replica = this.modules.replica(partitionKey(id));
     const ledger = replica && this.ledgerOf(replica);
     if (ledger?.term !== term || ledger.round !== round) return;
-    const { cleanEnd, life } = report;
-    ledger.answers.set(keyOf({ nodeId: from, directoryId }), { cleanEnd, life });
+    const { cleanEnd, life, openInBase } = report;
+    ledger.answers.set(keyOf({ nodeId: from, directoryId }), { cleanEnd, life, openInBase });
     this.conclude(ledger);
   }
 
@@ -185,9 +189,17 @@ export class CleanEnds {
   private ask({ replica, term, round }: Ledger, members: readonly ReplicaId[]): void {
     const { id } = replica.options;
     const { offset: everywhere } = replica.compaction.cleanEverywhere;
+    const { openInBases } = replica.compaction;
     for (const nodeId of new Set(members.map((member) => member.nodeId))) {
       if (nodeId === replica.options.self.nodeId || !this.modules.isConnected(nodeId)) continue;
-      this.modules.send(nodeId, { kind: 'clean-end-question', id, term, round, everywhere });
+      this.modules.send(nodeId, {
+        kind: 'clean-end-question',
+        id,
+        term,
+        round,
+        everywhere,
+        openInBases,
+      });
     }
   }
 
@@ -237,7 +249,7 @@ export class CleanEnds {
     if (!isCaughtUp || this.ledgerOf(replica) !== ledger) return;
     const reached = offset(this.confirmed(ledger));
     if (reached <= replica.compaction.cleanEverywhere.offset) return;
-    learn(replica, reached);
+    learn(replica, reached, openBelow(reached, ledger));
     ledger.pauseMs = this.intervalMs;
     // It tells the others, too.
     this.beginRound(ledger);
@@ -260,7 +272,11 @@ export class CleanEnds {
   private reportOf(replica: Replica): Report {
     const { compaction, raft } = replica;
     const cleanEnd = offset(Math.max(compaction.cleanEnd, raft.base.position.nextOffset));
-    return { cleanEnd, life: this.lifeOf(replica) };
+    return {
+      cleanEnd,
+      life: this.lifeOf(replica),
+      openInBase: replica.producers?.openInBase ?? [],
+    };
   }
 
   private lifeOf(replica: Replica): number {
@@ -274,9 +290,18 @@ export class CleanEnds {
 }
 
 /** No older value can come back, so this never becomes less. */
-function learn(replica: Replica, reached: Offset): void {
-  const { cleanEverywhere } = replica.compaction;
-  if (reached > cleanEverywhere.offset) replica.compaction.cleanEverywhere = { offset: reached };
+function learn({ compaction }: Replica, reached: Offset, openInBases: readonly OpenInBase[]): void {
+  if (reached <= compaction.cleanEverywhere.offset) return;
+  compaction.cleanEverywhere = { offset: reached };
+  compaction.openInBases = openInBases;
+}
+
+/** A later base is either a copy of one of these, or has a table that covers the log up to `reached`. */
+function openBelow(reached: Offset, { before, answers }: Ledger): OpenInBase[] {
+  const open = [...before.values(), ...answers.values()]
+    .flatMap((report) => report.openInBase)
+    .filter(({ tableEnd }) => tableEnd < reached);
+  return [...new Map(open.map((one) => [`${one.producerId}:${one.tableEnd}`, one])).values()];
 }
 
 function isBehind({ compaction }: Replica): boolean {

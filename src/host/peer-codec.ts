@@ -6,6 +6,7 @@ import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { HOST_LENGTH_MAX } from '../model/listeners.ts';
 import { offset } from '../model/ids.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
+import type { OpenInBase } from '../partition/transactions/needed-markers.ts';
 import { flotilla } from '../protocol/generated/peer.js';
 import { decodeHeader, joinFrame, openFrame, type PeerHeader } from '../protocol/peer-frame.ts';
 import { checkBeats } from './beats-wire.ts';
@@ -28,6 +29,7 @@ type WireExchange = flotilla.peer.v1.Exchange;
 type WireLeadership = flotilla.peer.v1.LeadershipUpdate;
 type WirePlace = flotilla.peer.v1.BrokerPlace;
 type WireCleanEndQuestion = flotilla.peer.v1.CleanEndQuestion;
+type WireOpenInBase = flotilla.peer.v1.OpenInBase;
 type WireCleanEndAnswer = flotilla.peer.v1.CleanEndAnswer;
 
 const PORT_MAX = 65_535;
@@ -64,16 +66,17 @@ function encodeOthers(items: readonly PeerItem[], payloads: Uint8Array[]): PeerH
     } else if (item.kind === 'places') {
       for (const { nodeId, address } of item.places) header.places.push({ nodeId, ...address });
     } else if (item.kind === 'clean-end-question') {
-      const { id, term, round, everywhere } = item;
+      const { id, term, round, everywhere, openInBases } = item;
       header.cleanEndQuestions.push({
         ...encodeGroup(id),
-        ...{ term, round, cleanEverywhere: everywhere },
+        ...{ term, round, cleanEverywhere: everywhere, openInBases: [...openInBases] },
       });
     } else if (item.kind === 'clean-end-answer') {
-      const { id, directoryId, term, round, life, cleanEnd } = item;
+      const { id, directoryId, term, round, life, cleanEnd, openInBase } = item;
       header.cleanEndAnswers.push({
         ...encodeGroup(id),
         ...{ term, round, life, cleanEnd, directoryId: bytesOfUuid(directoryId) },
+        openInBase: [...openInBase],
       });
     } else if (item.kind === 'request') requests.push(item);
     else responses.push(item);
@@ -164,6 +167,7 @@ function decodeCleanEndQuestion(wire: WireCleanEndQuestion): CleanEndQuestion {
     term: decodeTerm(wire.term),
     round: wire.round,
     everywhere: offset(wire.cleanEverywhere),
+    openInBases: wire.openInBases.map((one) => decodeOpenInBase(one as WireOpenInBase)),
   };
 }
 
@@ -176,7 +180,12 @@ function decodeCleanEndAnswer(wire: WireCleanEndAnswer): CleanEndAnswer {
     round: wire.round,
     life: wire.life,
     cleanEnd: offset(wire.cleanEnd),
+    openInBase: wire.openInBase.map((one) => decodeOpenInBase(one as WireOpenInBase)),
   };
+}
+
+function decodeOpenInBase({ producerId, tableEnd }: WireOpenInBase): OpenInBase {
+  return { producerId, tableEnd: offset(tableEnd) };
 }
 
 function encodeLeadership(row: Leadership): flotilla.peer.v1.LeadershipUpdate.$Properties {

@@ -5,6 +5,7 @@
  */
 import { offset, type NodeId, type Offset } from '../model/ids.ts';
 import type { Rewriter } from '../storage/log.ts';
+import type { OpenInBase } from './transactions/needed-markers.ts';
 
 /** What the replicas of a partition have all reached, as its leader knows it. */
 export interface CleanEverywhere {
@@ -32,6 +33,8 @@ export class CompactionProgress {
   setbacks = 0;
   /** Below it, that holds for every member of the partition. So tombstones and transaction markers may go. */
   cleanEverywhere: CleanEverywhere = { offset: offset(0) };
+  /** The transactions whose markers must stay below that offset, because they are open in the base of some replica. */
+  openInBases: readonly OpenInBase[] = [];
   /** Set by whoever compacts the log. Undefined for a topic that is not compacted. */
   status: CompactionStatus | undefined;
 

@@ -11,7 +11,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, position, type Position } from '../model/position.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
-import { producerIdAt } from '../record/batch-header.ts';
+import { baseOffsetAt, producerIdAt } from '../record/batch-header.ts';
 import { isInTransaction, isTransactionMarker } from '../record/transaction-marker.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 import type { Append } from './append.ts';
@@ -26,7 +26,12 @@ import { steadyDates } from './steady-dates.ts';
 import { ToldDeletion } from './told-deletion.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/admissions.ts';
-import { neededMarkers, type IsMarkerNeeded } from './transactions/needed-markers.ts';
+import {
+  neededMarkers,
+  openIn,
+  type IsMarkerNeeded,
+  type OpenInBase,
+} from './transactions/needed-markers.ts';
 import type { TransactionTable } from './transactions/transaction-table.ts';
 
 export interface ProducersOptions {
@@ -67,7 +72,9 @@ export class Producers {
   private readonly dates: ReturnType<typeof steadyDates>;
   private readonly newcomers = new Newcomers();
   private bytesSinceCheckpoint = 0;
-  private checkpointAt: Offset | undefined;
+  /** The latest checkpoint, which may still be on its way to the disk. Undefined if it is outdated or was not written. */
+  private checkpoint: { readonly at: Offset; readonly isStored: Promise<boolean> } | undefined;
+  private decodedBase: { readonly state: Uint8Array; readonly open: OpenInBase[] } | undefined;
 
   private constructor(options: ProducersOptions, modules: ProducersModules, table: ProducerTable) {
     this.options = options;
@@ -185,31 +192,65 @@ export class Producers {
     return offsets;
   }
 
-  /** Call this before compaction removes markers. An old checkpoint may need some that the table has forgotten. */
-  async neededMarkers(commitIndex: Position): Promise<IsMarkerNeeded> {
-    const atBase = decodeProducerTable(this.modules.log.baseState, this.options.expirationMs);
-    const isNeeded = neededMarkers(this.transactions, atBase);
-    if (!this.transactions.isEmpty) await this.storeCheckpoint(commitIndex);
-    return isNeeded;
+  /** The transactions that are open in the table that a new replica gets from this one. */
+  get openInBase(): readonly OpenInBase[] {
+    const { baseState: state } = this.modules.log;
+    if (this.decodedBase?.state !== state) {
+      this.decodedBase = {
+        state,
+        open: openIn(decodeProducerTable(state, this.options.expirationMs)),
+      };
+    }
+    return this.decodedBase.open;
   }
 
-  /** Adds a stamped batch that is next in the log. Adding the same batch twice has no effect. */
+  /**
+   * Call this before compaction removes markers. An old checkpoint may need some that the table has forgotten, so all stay
+   * unless a new one is stored. On a full disk that write could wait for the space that compaction is to free.
+   */
+  async neededMarkers(
+    commitIndex: Position,
+    openInOtherBases: readonly OpenInBase[],
+  ): Promise<IsMarkerNeeded> {
+    const isNeeded = neededMarkers(this.transactions, [...this.openInBase, ...openInOtherBases]);
+    if (this.transactions.isEmpty && this.checkpoint !== undefined) return isNeeded;
+    const isStored =
+      this.modules.log.obstacle === undefined && (await this.storeCheckpoint(commitIndex));
+    return isStored ? isNeeded : () => true;
+  }
+
+  /** Adds a stamped batch that is next in the log. Call this before the log gets it. Adding it twice has no effect. */
   appended(batch: Uint8Array): void {
+    // The table came with the base and is ahead of the log. The checkpoint reaches the disk before the batch does.
+    const isCovered = baseOffsetAt(batch) < this.table.committedTo;
+    if (isCovered && isInTransaction(batch) && this.distrustAborts()) void this.writeCheckpoint();
+    this.add(batch);
+  }
+
+  private add(batch: Uint8Array): void {
     if (!this.table.append(batch, this.dates)) return;
     this.bytesSinceCheckpoint += batch.length;
     if (isTransactionMarker(batch)) this.admissions.ended(producerIdAt(batch));
   }
 
-  /**
-   * Another replica has sent these old entries. The table may come from a log that was compacted further, and then it lacks
-   * their aborted transactions. So readers must look for the markers, which stay until every replica has compacted.
-   */
+  /** Another replica has sent these old entries for a repair. They must not be written if this rejects. */
   async restoring(entries: readonly LogEntry[], commitIndex: Position): Promise<void> {
     if (!entries.some((entry) => entry.kind === 'batch' && isInTransaction(entry.bytes))) return;
-    const { committedTo } = this.table;
-    this.transactions.aborted.forgotten = { before: committedTo, spanMax: committedTo };
-    this.checkpointAt = undefined;
-    await this.storeCheckpoint(commitIndex);
+    this.distrustAborts();
+    if (!(await this.storeCheckpoint(commitIndex))) {
+      throw new Error('the producer state cannot be stored yet');
+    }
+  }
+
+  /**
+   * The log gets transactional batches that the table was not built from. The table may come from a log that was compacted
+   * further, and then it lacks their aborted transactions. So readers must look for the markers, which stay until every replica
+   * has compacted. Returns false if they do that already.
+   */
+  private distrustAborts(): boolean {
+    const isNew = this.transactions.aborted.distrustBefore(this.table.committedTo);
+    if (isNew) this.checkpoint = undefined;
+    return isNew;
   }
 
   truncated(to: Position): void {
@@ -235,7 +276,7 @@ export class Producers {
     this.table = decodeProducerTable(state, this.options.expirationMs, this.options.abortedMax);
     this.presumedTo = offset(0);
     this.bytesSinceCheckpoint = 0;
-    this.checkpointAt = this.table.committedTo;
+    this.checkpoint = { at: this.table.committedTo, isStored: Promise.resolve(true) };
   }
 
   /** Deletes expired segments that end at or before `limit`; the producer state of their batches stays with the base. */
@@ -277,14 +318,21 @@ export class Producers {
     if (this.isTrueAt(commitIndex)) this.toldDeletion.deleteIfCommitted(commitIndex);
   }
 
-  /** Resolves when the checkpoint is stored, or at once if the last checkpoint is still up to date. */
-  async storeCheckpoint(commitIndex: Position): Promise<void> {
-    const { committedTo } = this.table;
-    if (!this.isTrueAt(commitIndex) || committedTo === this.checkpointAt) return;
+  /** Resolves with true when an up-to-date checkpoint is on the disk, and with false if none can be stored now. */
+  storeCheckpoint(commitIndex: Position): Promise<boolean> {
+    if (!this.isTrueAt(commitIndex)) return Promise.resolve(false);
+    const { checkpoint } = this;
+    return checkpoint?.at === this.table.committedTo ? checkpoint.isStored : this.writeCheckpoint();
+  }
+
+  private async writeCheckpoint(): Promise<boolean> {
     this.bytesSinceCheckpoint = 0;
-    this.checkpointAt = committedTo;
     // A failing log reports its own error.
-    await this.modules.log.storeCheckpoint(this.encode()).catch(() => undefined);
+    const isStored = this.modules.log.storeCheckpoint(this.encode()).catch(() => false);
+    const checkpoint = { at: this.table.committedTo, isStored };
+    this.checkpoint = checkpoint;
+    if (!(await isStored) && this.checkpoint === checkpoint) this.checkpoint = undefined;
+    return isStored;
   }
 
   /** After a start, the table may count batches as committed that this replica does not know to be committed yet. */
@@ -301,12 +349,12 @@ export class Producers {
   private async readBehind(from: Offset): Promise<void> {
     const { log } = this.modules;
     const heldMax = this.options.uncommittedMaxAtLoad ?? UNCOMMITTED_MAX_AT_LOAD;
-    this.checkpointAt = from;
+    this.checkpoint = { at: from, isStored: Promise.resolve(true) };
     let at = log.boundaryAtOrBefore(position(from, 0));
     while (isBefore(at, log.lastPosition)) {
       const { end } = log.boundaryAfter(at, LOAD_BYTES);
       for (const entry of await log.readEntries(at, end)) {
-        if (entry.kind === 'batch') this.appended(entry.bytes);
+        if (entry.kind === 'batch') this.add(entry.bytes);
       }
       if (this.table.uncommittedCount > heldMax) {
         this.presumedTo = end.nextOffset;
@@ -328,17 +376,22 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
     if (error instanceof MalformedBytes) throw new LogDamage(`its base: ${error.message}`);
     throw error;
   }
-  if (log.checkpoint === undefined) return table;
   try {
-    const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
-    if (checkpoint.committedTo > log.lastPosition.nextOffset) {
-      throw new MalformedBytes('it is of a longer log');
+    if (log.checkpoint !== undefined) {
+      const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
+      // While a new replica catches up, its table and its checkpoint are as far ahead of the log as the base says.
+      if (checkpoint.committedTo > Math.max(log.lastPosition.nextOffset, table.committedTo)) {
+        throw new MalformedBytes('it is of a longer log');
+      }
+      return checkpoint.committedTo >= table.committedTo ? checkpoint : table;
     }
-    if (checkpoint.committedTo >= table.committedTo) table = checkpoint;
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
     logger.warn('producer-state-unusable', { reason: error.message });
   }
+  // The missing checkpoint may have said that the list of aborted transactions is incomplete. A table without transactions
+  // stays as it is, because older brokers could not read it otherwise.
+  if (!table.transactions.isEmpty) table.transactions.aborted.distrustBefore(table.committedTo);
   return table;
 }
 

@@ -111,10 +111,10 @@ export interface Log {
   deleteBefore(before: Offset, committed: Position, stateAtBase: () => Uint8Array): Promise<void>;
   /**
    * Stores what the caller has derived from the log, so that the next start need not derive it again. The file is
-   * written and synced after everything that was appended before. It is a cache, so a failure to write it is only
-   * logged.
+   * written and synced after everything that was appended before. It is a cache, so a failure to write it does not
+   * fail the log: the call resolves with false.
    */
-  storeCheckpoint(state: Uint8Array): Promise<void>;
+  storeCheckpoint(state: Uint8Array): Promise<boolean>;
   /**
    * For a log with a state machine: `state` is a snapshot of everything up to `base.position`. Stores both in one
    * synced file, moves the base to `base` and deletes the segments below it.

@@ -256,13 +256,15 @@ export class SegmentFiles {
   }
 
   /** Without this file the next start derives the state from the log, so a failure is only logged. */
-  async storeCheckpoint(state: Uint8Array): Promise<void> {
+  async storeCheckpoint(state: Uint8Array): Promise<boolean> {
     const { disk, logger } = this.modules;
     const { directory, identity } = this.options;
     try {
       await replaceFile(disk, directory, PRODUCER_STATE, encodeProducerState(identity, state));
+      return true;
     } catch (error) {
       logger.warn('log-checkpoint-not-written', { directory, reason: String(error) });
+      return false;
     }
   }
 

@@ -345,8 +345,12 @@ export class SegmentedLog implements Log {
     }, BEFORE_OTHERS);
   }
 
-  storeCheckpoint(state: Uint8Array): Promise<void> {
-    return this.work(() => this.files.storeCheckpoint(state));
+  async storeCheckpoint(state: Uint8Array): Promise<boolean> {
+    let isStored = false;
+    await this.work(async () => {
+      isStored = await this.files.storeCheckpoint(state);
+    });
+    return isStored;
   }
 
   async compactTo(base: LogBase, state: Uint8Array): Promise<void> {

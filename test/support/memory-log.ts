@@ -209,7 +209,9 @@ export class MemoryLog implements Log {
   }
 
   /** Nothing can be kept for the next start. */
-  async storeCheckpoint(): Promise<void> {}
+  async storeCheckpoint(): Promise<boolean> {
+    return true;
+  }
 
   async compactTo(base: LogBase, state: Uint8Array): Promise<void> {
     if (isBefore(base.position, this.base.position)) return;

@@ -82,7 +82,12 @@ export class CompactionPass {
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
-    const isMarkerNeeded = await this.replica.producers!.neededMarkers(this.replica.commitIndex);
+    // These two belong together, and may change while the checkpoint is stored.
+    const { cleanEverywhere, openInBases } = this.replica.compaction;
+    const isMarkerNeeded = await this.replica.producers!.neededMarkers(
+      this.replica.commitIndex,
+      openInBases,
+    );
     const { clock, skippedSince = () => 0 } = this.modules;
     const { batchBytesMax, deleteRetentionMs } = this.options;
     const nowMs = Math.floor(clock.now());
@@ -91,7 +96,7 @@ export class CompactionPass {
       newestOf: (bytes, keyStart, keyEnd) => newest.get(bytes, keyStart, keyEnd),
       nowMs: nowMs - skippedSince(0),
       newHorizonMs: nowMs + deleteRetentionMs,
-      cleanEverywhere: this.replica.compaction.cleanEverywhere.offset,
+      cleanEverywhere: cleanEverywhere.offset,
       pause: () => this.pause(0),
       isRemembered: (baseOffset) => remembered.has(baseOffset),
       isAborted: (baseOffset) => this.aborted.has(baseOffset) || baseOffset < this.deletedBefore,

@@ -53,6 +53,14 @@ export class AbortedTransactions {
     return low < own.length && own[low]!.firstOffset <= offset;
   }
 
+  /** Any aborted transaction that ended before this offset may be missing. Returns false if that was known. */
+  distrustBefore(offset: number): boolean {
+    const { before, spanMax } = this.forgotten;
+    if (before >= offset && spanMax >= offset) return false;
+    this.forgotten = { before: Math.max(before, offset), spanMax: Math.max(spanMax, offset) };
+    return true;
+  }
+
   /** Nobody reads below this offset any more. */
   dropBefore(offset: number): void {
     if (this.forgotten.before <= offset) this.forgotten = NOTHING_FORGOTTEN;

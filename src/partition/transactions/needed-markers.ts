@@ -2,21 +2,49 @@
  * The markers that compaction must keep. A replica starts from a stored table and reads the log behind it. A transaction that is
  * open in that table would stay open for ever if no marker of its producer followed. Any later marker will do: the batches
  * before a removed marker are plain on every replica.
+ *
+ * A new replica can get its table from one leader and its log from another. So each replica keeps the markers that the base of
+ * any replica needs (host/clean-ends.ts).
  */
 import type { ProducerTable } from '../producer-table.ts';
 import type { TransactionTable } from './transaction-table.ts';
 
 export type IsMarkerNeeded = (producerId: number, markerOffset: number) => boolean;
 
-/** `atBase` is the table that a new replica gets, and one that has lost its checkpoint. Ask in log order. */
-export function neededMarkers(current: TransactionTable, atBase: ProducerTable): IsMarkerNeeded {
+/** A transaction that is open in the table of a base. */
+export interface OpenInBase {
+  readonly producerId: number;
+  /** The table covers the log up to here, so the marker is at this offset or later. */
+  readonly tableEnd: number;
+}
+
+export function openIn({ transactions, committedTo }: ProducerTable): OpenInBase[] {
+  return Array.from(transactions.open.keys(), (producerId) => ({
+    producerId,
+    tableEnd: committedTo,
+  }));
+}
+
+/** Ask in log order. */
+export function neededMarkers(
+  current: TransactionTable,
+  openInBases: readonly OpenInBase[],
+): IsMarkerNeeded {
   const last = new Set<number>(Array.from(current.markers.values(), ({ offset }) => offset));
-  const firstBehindBase = new Map<number, number>();
+  const tableEnds = new Map<number, number[]>();
+  for (const { producerId, tableEnd } of openInBases) {
+    tableEnds.set(producerId, [...(tableEnds.get(producerId) ?? []), tableEnd]);
+  }
+  const firstMarkers = new Set<number>();
   return (producerId, markerOffset) => {
-    if (markerOffset >= atBase.committedTo && atBase.transactions.open.has(producerId)) {
-      if (!firstBehindBase.has(producerId)) firstBehindBase.set(producerId, markerOffset);
-      if (firstBehindBase.get(producerId) === markerOffset) return true;
+    const ends = tableEnds.get(producerId);
+    if (ends?.some((end) => end <= markerOffset) === true) {
+      firstMarkers.add(markerOffset);
+      tableEnds.set(
+        producerId,
+        ends.filter((end) => end > markerOffset),
+      );
     }
-    return last.has(markerOffset);
+    return firstMarkers.has(markerOffset) || last.has(markerOffset);
   };
 }

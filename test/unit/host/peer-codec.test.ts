@@ -130,7 +130,14 @@ const ITEMS: readonly PeerItem[] = [
   { kind: 'beat-answer', sequence: 7, refused: [1] },
   { kind: 'piece', bytes: Uint8Array.of(4, 5), isLast: true },
   { kind: 'places', places: [{ nodeId: nodeId(2), address: { host: '::1', port: 9090 } }] },
-  { kind: 'clean-end-question', id: GROUP, term: term(4), round: 2, everywhere: offset(2 ** 40) },
+  {
+    kind: 'clean-end-question',
+    id: GROUP,
+    term: term(4),
+    round: 2,
+    everywhere: offset(2 ** 40),
+    openInBases: [{ producerId: 2 ** 40, tableEnd: 7 }],
+  },
   {
     kind: 'clean-end-answer',
     id: GROUP,
@@ -139,6 +146,7 @@ const ITEMS: readonly PeerItem[] = [
     round: 2,
     life: 0xffff_ffff,
     cleanEnd: offset(0),
+    openInBase: [{ producerId: 0, tableEnd: 2 ** 40 }],
   },
   {
     kind: 'request',

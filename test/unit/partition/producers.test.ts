@@ -9,6 +9,7 @@ import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { afterBatch, afterMarker, position } from '../../../src/model/position.ts';
 import { Producers } from '../../../src/partition/producers.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
+import { stampBatch } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
@@ -16,6 +17,7 @@ import { SILENT } from '../../support/log-entries.ts';
 import { DIRECTORY, FAKE_CLOCK, openLog, SMALL } from '../../support/log-rig.ts';
 import { LogRecorder } from '../../support/log-recorder.ts';
 import { loggedBatch, type ProducedShape } from '../../support/producer-batches.ts';
+import { markerBatch, transactionalBatch } from '../../support/transaction-samples.ts';
 
 const CHECKPOINT = `${DIRECTORY}/producer-state`;
 
@@ -57,7 +59,7 @@ class Rig {
     return this.add({ kind: 'term-start', prev, end: afterMarker(prev), term: term(1) });
   }
 
-  private add(entry: LogEntry): this {
+  add(entry: LogEntry): this {
     if (entry.kind === 'batch') this.producers.appended(entry.bytes);
     this.log.append([entry]);
     return this;
@@ -115,6 +117,42 @@ test('a checkpoint is stored once for so many bytes, not with each commit', asyn
   const perCheckpoint = Math.ceil(rig.checkpointEveryBytes / length);
   expect(stored).toHaveBeenCalledTimes(Math.floor(batches / perCheckpoint));
   await rig.log.close();
+});
+
+describe('without a stored checkpoint', () => {
+  async function withTransaction(): Promise<{ rig: Rig; entry: LogEntry }> {
+    const rig = await new Rig().open();
+    const entries = [transactionalBatch(7, 'a'), markerBatch(7, 'abort')].map((bytes, at) => {
+      stampBatch(bytes, at, 1);
+      const [prev, end] = [position(at, 0), position(at + 1, 0)];
+      return { kind: 'batch', prev, end, term: term(1), bytes } as const;
+    });
+    for (const entry of entries) rig.add(entry);
+    await rig.commit().recorder.synced();
+    return { rig, entry: entries[0]! };
+  }
+
+  test('a repair does not write transactional batches', async () => {
+    const { rig, entry } = await withTransaction();
+    const restore = (committed: number): Promise<void> =>
+      rig.producers.restoring([entry], position(committed, 0));
+    // The table is ahead of what is known to be committed.
+    await expect(restore(1)).rejects.toThrow('cannot be stored');
+    rig.disk.failNext('write', CHECKPOINT, 'no-space');
+    await expect(restore(2)).rejects.toThrow('cannot be stored');
+    await restore(2);
+    await rig.log.close();
+    await rig.open();
+    expect(rig.producers.transactions.aborted.forgotten.before).toBe(2);
+  });
+
+  test('compaction removes no marker', async () => {
+    const { rig } = await withTransaction();
+    const keepsOther = async (): Promise<boolean> =>
+      (await rig.producers.neededMarkers(position(2, 0), []))(8, 0);
+    rig.disk.failNext('write', CHECKPOINT, 'no-space');
+    expect([await keepsOther(), await keepsOther()]).toEqual([true, false]);
+  });
 });
 
 describe('a start', () => {
