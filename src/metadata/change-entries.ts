@@ -6,6 +6,7 @@ import type { MetadataImage } from './image.ts';
 import { requireLevel } from './level.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './requests.ts';
 
+/** For each kind, so that the group configs of applications cannot use up the room for an operator's ACLs. */
 const ENTRIES_MAX = 100_000;
 export const KEY_LENGTH_MAX = 2048;
 const VALUE_BYTES_MAX = 64 * 1024;
@@ -20,10 +21,12 @@ export function changeEntries(
   const entries = (kind: string) => image.entries(kind);
   if (!before.every((one) => isAsBefore(entries, one))) return { response: OUTDATED, records: [] };
   const added = set.filter(({ kind, key }) => !image.entries(kind).has(key));
-  if (image.entryCount + added.length > ENTRIES_MAX) {
+  for (const kind of new Set(added.map((one) => one.kind))) {
+    const { size } = image.entries(kind);
+    if (size + added.filter((one) => one.kind === kind).length <= ENTRIES_MAX) continue;
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `The cluster has ${image.entryCount} permissions, users, quotas and groups with configs; the maximum is ${ENTRIES_MAX}.`,
+      `The cluster has ${size} entries of the kind "${kind}"; the maximum is ${ENTRIES_MAX}. Delete those that are unused.`,
     );
   }
   let bytes = 0;

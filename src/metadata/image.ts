@@ -69,7 +69,7 @@ export class MetadataImage {
   private readonly formerTopics = new Set<string>();
   /** Entries by kind and key. */
   private readonly entriesByKind = new Map<string, Map<string, Uint8Array>>();
-  private changeOfEntries: object = {};
+  private readonly entriesVersions = new Map<string, object>();
 
   static fromSnapshot(bytes: Uint8Array): MetadataImage {
     const content = decodeSnapshot(bytes);
@@ -179,18 +179,16 @@ export class MetadataImage {
     return this.topicsById.get(topicId)?.moved?.get(partition)?.move;
   }
 
-  /** Another one after each change of the entries, so that others need not look for changes in them. */
-  get entriesVersion(): object {
-    return this.changeOfEntries;
+  /** A new object after each change of the entries of this kind, so that readers can cache what they derive from them. */
+  entriesVersion(kind: string): object {
+    let version = this.entriesVersions.get(kind);
+    if (version === undefined) this.entriesVersions.set(kind, (version = {}));
+    return version;
   }
 
   /** See entries.ts. By key. */
   entries(kind: string): ReadonlyMap<string, Uint8Array> {
     return this.entriesByKind.get(kind) ?? NO_ENTRIES;
-  }
-
-  get entryCount(): number {
-    return [...this.entriesByKind.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   /** Every partition of every topic. */
@@ -262,7 +260,8 @@ export class MetadataImage {
       }
       case 'entries-changed':
         applyEntries(this.entriesByKind, record);
-        this.changeOfEntries = record;
+        for (const { kind } of [...record.set, ...record.removed])
+          this.entriesVersions.delete(kind);
         return record;
     }
   }

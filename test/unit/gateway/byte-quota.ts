@@ -2,10 +2,11 @@
 import { ClientQuotas } from '../../../src/broker/guard/quotas/client-quotas.ts';
 import { changeOfQuotas } from '../../../src/broker/guard/quotas/quota-entries.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
+import { newVersion } from '../../support/new-version.ts';
 
 export function byteQuota(clientId: string, clock: Clock): ClientQuotas {
   const entries = new Map<string, Uint8Array>();
-  const source = { entriesVersion: {}, entries: () => entries };
+  const source = { entriesVersion: newVersion(), entries: () => entries };
   const change = changeOfQuotas(source, [
     { clientId, limits: { producer_byte_rate: 1000, consumer_byte_rate: 1000 } },
   ]);

@@ -76,6 +76,31 @@ describe('entries of the metadata', () => {
   it('have a greatest size', () => {
     const metadata = Metadata.upgraded(1);
     expect(() => metadata.handle(change({ 'acl/a': 'x'.repeat(70_000) }))).toThrow(BrokerError);
-    expect(metadata.image.entryCount).toBe(0);
+    expect(metadata.image.entries('acl').size).toBe(0);
+  });
+
+  it('have a limit for each kind, so that group configs leave room for ACLs', () => {
+    const metadata = Metadata.upgraded(1);
+    for (let first = 0; first < 100_000; first += 10_000) {
+      const keys = Array.from({ length: 10_000 }, (_, at) => [`group-config/${first + at}`, '1']);
+      metadata.handle(change(Object.fromEntries(keys)));
+    }
+    expect(() => metadata.handle(change({ 'group-config/more': '1' }))).toThrow(/the maximum/);
+    expect(metadata.handle(change({ 'group-config/0': '2' }))).toEqual({ kind: 'done' });
+    expect(metadata.handle(change({ 'acl/a': '1' }))).toEqual({ kind: 'done' });
+  });
+
+  it('have a version for each kind, so that a group config does not make brokers reread the ACLs', () => {
+    const metadata = Metadata.upgraded(1);
+    const versions = [metadata.image.entriesVersion('acl')];
+    for (const request of [
+      change({ 'acl/a': '1' }),
+      change({ 'group-config/g': '1' }),
+      change({}, ['acl/a']),
+    ]) {
+      metadata.handle(request);
+      versions.push(metadata.image.entriesVersion('acl'));
+    }
+    expect(versions.map((version) => versions.indexOf(version))).toEqual([0, 1, 1, 3]);
   });
 });

@@ -8,8 +8,8 @@ import { ClientRules } from './client-rules.ts';
 /** Part of the metadata image. */
 export interface EntrySource {
   entries(kind: string): ReadonlyMap<string, Uint8Array>;
-  /** Another one after each change of the entries. */
-  readonly entriesVersion: object;
+  /** A new object after each change of the entries of this kind. */
+  entriesVersion(kind: string): object;
 }
 
 type Client = Pick<Principal, 'name' | 'host'>;
@@ -57,7 +57,7 @@ export class AclRules {
 
   /** Another one after each change. */
   get version(): object {
-    return this.source().entriesVersion;
+    return this.source().entriesVersion(ACL_KIND);
   }
 
   get all(): Iterable<Acl> {
@@ -77,8 +77,9 @@ export class AclRules {
 
   private refresh(): void {
     const source = this.source();
-    if (source.entriesVersion === this.readVersion) return;
-    this.readVersion = source.entriesVersion;
+    const version = source.entriesVersion(ACL_KIND);
+    if (version === this.readVersion) return;
+    this.readVersion = version;
     const acls = new Map<string, Acl>();
     this.byPrincipal = new Map();
     this.haveHosts = false;

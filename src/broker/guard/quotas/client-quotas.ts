@@ -8,12 +8,12 @@ import { grantedRate } from '../../../model/grants.ts';
 import type { Grant } from '../../../model/principal.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { NAME_LENGTH_MAX } from './check-quota.ts';
-import { quotaKey, readQuotas } from './quota-entries.ts';
+import { QUOTA_KIND, quotaKey, readQuotas } from './quota-entries.ts';
 
 export interface QuotaSource {
   entries(kind: string): ReadonlyMap<string, Uint8Array>;
-  /** Another one after each change of the entries. */
-  readonly entriesVersion: object;
+  /** A new object after each change of the entries of this kind. */
+  entriesVersion(kind: string): object;
 }
 
 export interface QuotaClient {
@@ -155,8 +155,9 @@ export class ClientQuotas {
 
   private refresh(): void {
     const source = this.source();
-    if (source.entriesVersion === this.version) return;
-    this.version = source.entriesVersion;
+    const version = source.entriesVersion(QUOTA_KIND);
+    if (version === this.version) return;
+    this.version = version;
     this.quotas = new Map(readQuotas(source).map((quota) => [quotaKey(quota), quota]));
     this.found = new Map();
   }

@@ -8,7 +8,7 @@ import {
   type QuotaLimit,
 } from '../../../model/quotas.ts';
 
-const KIND = 'quota';
+export const QUOTA_KIND = 'quota';
 
 type Entries = ReadonlyMap<string, Uint8Array>;
 interface Source {
@@ -20,7 +20,7 @@ export function quotaKey({ user, clientId }: QuotaEntity): string {
 }
 
 export function readQuotas(source: Source): Quota[] {
-  return Array.from(source.entries(KIND), ([key, value]) => ({
+  return Array.from(source.entries(QUOTA_KIND), ([key, value]) => ({
     ...(JSON.parse(key) as QuotaEntity),
     limits: limitsOf(value),
   }));
@@ -28,7 +28,7 @@ export function readQuotas(source: Source): Quota[] {
 
 /** Limits that are not named stay. */
 export function changeOfQuotas(source: Source, changes: readonly QuotaChange[]): EntriesChange {
-  const entries = new Map(source.entries(KIND));
+  const entries = new Map(source.entries(QUOTA_KIND));
   for (const change of changes) {
     const key = quotaKey(change);
     const before = entries.get(key);
@@ -37,7 +37,7 @@ export function changeOfQuotas(source: Source, changes: readonly QuotaChange[]):
     entries.set(key, new TextEncoder().encode(JSON.stringify(Object.fromEntries(left))));
   }
   const changed = [...new Set(changes.map(quotaKey))].map((key) => {
-    return { kind: KIND, key, value: entries.get(key)! };
+    return { kind: QUOTA_KIND, key, value: entries.get(key)! };
   });
   const isEmpty = ({ value }: { value: Uint8Array }): boolean =>
     Object.keys(limitsOf(value)).length === 0;

@@ -7,7 +7,13 @@ import {
   type UserId,
   type Users,
 } from '../../../model/users.ts';
-import { anyCredential, findCredential, SECRET_BYTES, secretOf } from './user-entries.ts';
+import {
+  anyCredential,
+  findCredential,
+  SECRET_BYTES,
+  secretOf,
+  USER_KIND,
+} from './user-entries.ts';
 
 export interface MetadataUsersModules {
   readonly image: () => Pick<MetadataImage, 'entries' | 'entriesVersion'>;
@@ -41,8 +47,9 @@ export class MetadataUsers implements Users {
 
   sample(mechanism: ScramMechanism): ScramCredential | undefined {
     const image = this.modules.image();
-    if (image.entriesVersion !== this.version) this.samples.clear();
-    this.version = image.entriesVersion;
+    const version = image.entriesVersion(USER_KIND);
+    if (version !== this.version) this.samples.clear();
+    this.version = version;
     if (!this.samples.has(mechanism)) this.samples.set(mechanism, anyCredential(image, mechanism));
     return this.samples.get(mechanism);
   }
@@ -60,8 +67,9 @@ export class MetadataUsers implements Users {
 
   metadataChanged(): void {
     const image = this.modules.image();
-    if (image.entriesVersion === this.watchedVersion) return;
-    this.watchedVersion = image.entriesVersion;
+    const version = image.entriesVersion(USER_KIND);
+    if (version === this.watchedVersion) return;
+    this.watchedVersion = version;
     for (const [user, watchers] of [...this.watchers]) {
       const isThere = SCRAM_MECHANISMS.some(
         (mechanism) => findCredential(image, { user, mechanism }) !== undefined,

@@ -20,7 +20,7 @@ import { decodeCredential, encodeCredential } from './user-wire.ts';
 
 type Entries = Pick<MetadataImage, 'entries'>;
 
-const KIND = 'user';
+export const USER_KIND = 'user';
 const SECRET: EntryId = { kind: 'secret', key: 'users' };
 export const SECRET_BYTES = 32;
 const SALT_BYTES = { min: 8, max: 255 } as const;
@@ -37,14 +37,14 @@ function idOf(key: string): UserId | undefined {
 }
 
 export function listUsers(image: Entries): UserEntry[] {
-  return [...image.entries(KIND)].flatMap(([key, value]) => {
+  return [...image.entries(USER_KIND)].flatMap(([key, value]) => {
     const id = idOf(key);
     return id === undefined ? [] : [{ ...id, iterations: decodeCredential(value).iterations }];
   });
 }
 
 export function findCredential(image: Entries, id: UserId): ScramCredential | undefined {
-  const value = image.entries(KIND).get(keyOf(id));
+  const value = image.entries(USER_KIND).get(keyOf(id));
   return value && decodeCredential(value);
 }
 
@@ -53,7 +53,7 @@ export function anyCredential(
   image: Entries,
   mechanism: ScramMechanism,
 ): ScramCredential | undefined {
-  for (const [key, value] of image.entries(KIND)) {
+  for (const [key, value] of image.entries(USER_KIND)) {
     if (idOf(key)?.mechanism === mechanism) return decodeCredential(value);
   }
   return undefined;
@@ -104,7 +104,7 @@ function checkChange(image: Entries, { set, removed }: UsersChange): void {
     throw new BrokerError('DUPLICATE_RESOURCE', 'The request changes the same password twice.');
   }
   for (const one of set) check(one);
-  const missing = removed.find((id) => !image.entries(KIND).has(keyOf(id)));
+  const missing = removed.find((id) => !image.entries(USER_KIND).has(keyOf(id)));
   if (missing === undefined) return;
   const { user, mechanism } = missing;
   const what = `There is no user "${user}" with a password for ${mechanism}.`;
@@ -120,14 +120,14 @@ export function entriesOfChange(
   checkChange(image, change);
   const { set, removed } = change;
   const entries = set.map((one): Entry => {
-    return { kind: KIND, key: keyOf(one), value: encodeCredential(one.credential) };
+    return { kind: USER_KIND, key: keyOf(one), value: encodeCredential(one.credential) };
   });
   // With the first user comes the secret from which the salts of unknown users are made.
   const needsSecret = set.length > 0 && secretOf(image) === undefined;
   const secret = needsSecret ? [{ ...SECRET, value: randomBytes(SECRET_BYTES) }] : [];
   return {
     set: [...entries, ...secret],
-    removed: removed.map((id) => ({ kind: KIND, key: keyOf(id) })),
+    removed: removed.map((id) => ({ kind: USER_KIND, key: keyOf(id) })),
   };
 }
 

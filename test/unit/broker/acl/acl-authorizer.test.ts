@@ -272,3 +272,12 @@ describe('random ACLs', () => {
     );
   });
 });
+
+it('applies a rule for one host to that host only, whichever rules follow it', () => {
+  const rules = authorizer([
+    'allow User:alice read topic orders 10.0.0.1',
+    'allow User:bob read topic orders',
+  ]);
+  const from = (host: string): boolean => rules.allows({ ...alice, host }, 'read', orders);
+  expect([from('10.0.0.1'), from('10.0.0.2')]).toEqual([true, false]);
+});

@@ -2,6 +2,7 @@
 import { aclEntry } from '../../../../src/broker/guard/acl/acl-entries.ts';
 import type { EntrySource } from '../../../../src/broker/guard/acl/acl-rules.ts';
 import { WILDCARD, type Acl } from '../../../../src/model/acl.ts';
+import { newVersion } from '../../../support/new-version.ts';
 
 export function acl(line: string): Acl {
   const [permission, principal, operation, resource, text = 'kafka-cluster', host = '*'] =
@@ -15,5 +16,8 @@ export function acl(line: string): Acl {
 /** As the metadata has them. */
 export function entriesOf(acls: readonly Acl[]): EntrySource {
   const entries = new Map(acls.map(aclEntry).map(({ key, value }) => [key, value]));
-  return { entriesVersion: {}, entries: (kind) => (kind === 'acl' ? entries : new Map()) };
+  return {
+    entriesVersion: newVersion(),
+    entries: (kind) => (kind === 'acl' ? entries : new Map()),
+  };
 }

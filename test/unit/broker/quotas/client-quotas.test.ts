@@ -9,6 +9,7 @@ import {
 import { changeOfQuotas, readQuotas } from '../../../../src/broker/guard/quotas/quota-entries.ts';
 import type { QuotaChange } from '../../../../src/model/quotas.ts';
 import { ManualClock } from '../../gateway/recording-connection.ts';
+import { newVersion } from '../../../support/new-version.ts';
 
 const RATE = 'producer_byte_rate';
 const alice = { user: 'alice', clientId: 'app' };
@@ -22,13 +23,13 @@ function set(...changes: readonly QuotaChange[]): void {
   const { set: changed, removed } = changeOfQuotas(source, changes);
   for (const { key, value } of changed) entries.set(key, value);
   for (const { key } of removed) entries.delete(key);
-  source = { entriesVersion: {}, entries: () => entries };
+  source = { entriesVersion: newVersion(), entries: () => entries };
 }
 
 beforeEach(() => {
   clock = new ManualClock();
   entries = new Map();
-  source = { entriesVersion: {}, entries: () => entries };
+  source = { entriesVersion: newVersion(), entries: () => entries };
   quotas = new ClientQuotas(() => source, clock);
 });
 

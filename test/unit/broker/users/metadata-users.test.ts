@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { MetadataUsers } from '../../../../src/broker/guard/users/metadata-users.ts';
 import { encodeCredential } from '../../../../src/broker/guard/users/user-wire.ts';
+import { newVersion } from '../../../support/new-version.ts';
 
 const KEY = new Uint8Array(32);
 const CREDENTIAL = { salt: KEY, iterations: 4096, storedKey: KEY, serverKey: KEY };
@@ -18,7 +19,7 @@ class CountedMap extends Map<string, Uint8Array> {
 
 it('looks for a user with a mechanism again only after a change', () => {
   const entries = new CountedMap();
-  let image = { entriesVersion: {}, entries: () => entries };
+  let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({
     image: () => image,
     caughtUp: () => Promise.resolve(),
@@ -27,14 +28,14 @@ it('looks for a user with a mechanism again only after a change', () => {
   const sample = () => users.sample('SCRAM-SHA-256');
   expect([sample(), sample(), entries.walks]).toEqual([undefined, undefined, 1]);
   entries.set('SCRAM-SHA-256 ada', encodeCredential(CREDENTIAL));
-  image = { ...image, entriesVersion: {} };
+  image = { ...image, entriesVersion: newVersion() };
   expect([sample(), sample()].map((one) => one?.iterations)).toEqual([4096, 4096]);
   expect(entries.walks).toBe(2);
 });
 
 it('tells when a user has no password left, and not when it has another one', () => {
   const entries = new Map<string, Uint8Array>();
-  let image = { entriesVersion: {}, entries: () => entries };
+  let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({
     image: () => image,
     caughtUp: () => Promise.resolve(),
@@ -43,7 +44,7 @@ it('tells when a user has no password left, and not when it has another one', ()
   const told: string[] = [];
   const after = (change: () => unknown): string[] => {
     change();
-    image = { ...image, entriesVersion: {} };
+    image = { ...image, entriesVersion: newVersion() };
     users.metadataChanged();
     return told.splice(0);
   };
