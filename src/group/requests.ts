@@ -280,6 +280,8 @@ export interface GroupDescription {
   /** In groups that are not classic, the assignor. */
   readonly protocolName: string;
   readonly members: readonly GroupMemberDescription[];
+  /** Set by the guard of this broker if it removed topics that the client may not describe. It is not sent. */
+  readonly hasHiddenTopics?: true;
 }
 
 export interface DescribeGroupsResponse {

@@ -95,6 +95,8 @@ export interface DescribeResponse {
   /** Also the epoch of the assignment. */
   readonly groupEpoch: number;
   readonly members: readonly MemberDescription[];
+  /** Set by the guard of this broker if it removed topics that the client may not describe. It is not sent. */
+  readonly hasHiddenTopics?: true;
 }
 
 export interface MemberDescription {

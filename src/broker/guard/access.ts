@@ -22,13 +22,19 @@ export interface Authorizer {
   check(principal: Principal, operation: Operation, resource: Resource): void;
   /** Tells nobody: for what is then left out of an answer, or allowed for another reason. */
   allows(principal: Principal, operation: Operation, resource: Resource): boolean;
+  /** Whether the principal may do everything. Undefined: it must be asked for each resource. */
+  isUnrestricted?(principal: Principal): boolean;
   /** Another one after each change of the rules. Undefined: they never change. */
   readonly version?: unknown;
   /** Told who logs in and who changes what. */
   readonly audit?: Pick<Audit, 'tell'> | undefined;
 }
 
-export const ALLOW_ALL: Authorizer = { check: () => undefined, allows: () => true };
+export const ALLOW_ALL: Authorizer = {
+  check: () => undefined,
+  allows: () => true,
+  isUnrestricted: ({ grants }) => grants === undefined,
+};
 
 /** The rights of one client. */
 export interface Access {
@@ -38,6 +44,8 @@ export interface Access {
   changed(event: AuditEvent, details: AuditDetails): void;
   /** With what the key of a record must begin: with one of them. Undefined: every key will do. */
   keyPrefixes(operation: 'read' | 'write', topic: string): readonly string[] | undefined;
+  /** True if the client may do everything, so that costly checks can be skipped. */
+  readonly isUnrestricted?: boolean;
   /** Another one when an answer may have changed. */
   readonly version: unknown;
 }
@@ -50,6 +58,9 @@ export function accessOf(authorizer: Authorizer, principal: () => Principal): Ac
       const now = { of: principal(), rules: authorizer.version };
       if (now.of !== version.of || now.rules !== version.rules) version = now;
       return version;
+    },
+    get isUnrestricted() {
+      return authorizer.isUnrestricted?.(principal()) === true;
     },
     check: (operation, resource) => authorizer.check(principal(), operation, resource),
     allows: (operation, resource) => authorizer.allows(principal(), operation, resource),

@@ -3,6 +3,7 @@
  * its own, as in Kafka.
  */
 import type {
+  GroupDescription,
   GroupRequestKind,
   GroupRequestOf,
   GroupResponseOf,
@@ -12,6 +13,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { GroupCallOptions } from '../api.ts';
 import { refusalOf, topicOf, transactionalIdOf, type Access, type Resource } from './access.ts';
+import { withoutHiddenTopics } from './hide-topics.ts';
 import { deadGroup } from '../coordinator/several-coordinators.ts';
 
 type Ask<Kind extends GroupRequestKind> = (
@@ -41,7 +43,7 @@ export function askAllowedHere<Kind extends GroupRequestKind>(
   request: GroupRequestOf<Kind>,
   ask: (request: GroupRequestOf<Kind>, limits: GroupCallOptions) => Promise<GroupResponseOf<Kind>>,
 ): Promise<GroupResponseOf<Kind>> {
-  const mayDescribe = (topic: string): boolean => access.allows('describe', topicOf({ topic }));
+  const mayDescribe = describable(access);
   return askAllowed(access, request, (allowed) => ask(allowed, { mayDescribe }));
 }
 
@@ -86,9 +88,13 @@ const GUARDS: Guards = {
   },
   inspect: async (access, request, ask) => {
     access.check('describe', groupOf(request.groupId));
-    const { partitions, ...answer } = await ask(request);
-    const shown = partitions.filter((tp) => access.allows('describe', topicOf(tp)));
-    return { ...answer, partitions: shown };
+    const { partitions, members, ...answer } = await ask(request);
+    const isShown = describable(access);
+    return {
+      ...answer,
+      members: members.map((member) => ({ ...member, topics: member.topics.filter(isShown) })),
+      partitions: partitions.filter(({ topic }) => isShown(topic)),
+    };
   },
   share: (access, request) => {
     access.check('read', groupOf(request.groupId));
@@ -111,7 +117,9 @@ const GUARDS: Guards = {
     const { allowed, refused } = oneByOne(access, request);
     const { groups } =
       allowed.length === 0 ? NO_GROUPS : await ask({ ...request, groupIds: allowed });
-    const found = new Map(groups.map((group) => [group.groupId, group]));
+    const visible = (group: GroupDescription): GroupDescription =>
+      access.isUnrestricted === true ? group : withoutHiddenTopics(group, describable(access));
+    const found = new Map(groups.map((group) => [group.groupId, visible(group)]));
     const shown = request.groupIds.map((id) => found.get(id) ?? deadGroup(id, refused.get(id)));
     return { kind: request.kind, groups: shown };
   },
@@ -125,6 +133,10 @@ const GUARDS: Guards = {
 };
 
 const NO_GROUPS = { groups: [] };
+
+function describable(access: Access): (topic: string) => boolean {
+  return (topic) => access.allows('describe', topicOf({ topic }));
+}
 
 function groupOf(name: string): Resource {
   return { kind: 'group', name };

@@ -97,6 +97,23 @@ export function checkWholeRead(access: Access, { topic }: { readonly topic: stri
   );
 }
 
+/** Like `checkWholeRead`, but without an error or an entry in the audit log. */
+export function mayReadWhole(access: Access, { topic }: { readonly topic: string }): boolean {
+  return (
+    access.allows('read', topicOf({ topic })) && access.keyPrefixes('read', topic) === undefined
+  );
+}
+
+/** Throws a BrokerError unless the client may write all keys. */
+export function checkWholeWrite(access: Access, { topic }: { readonly topic: string }): void {
+  access.check('write', topicOf({ topic }));
+  if (access.keyPrefixes('write', topic) === undefined) return;
+  throw new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `This token may write only some keys of ${topic}, but the request needs all of them.`,
+  );
+}
+
 function encoded(prefixes: readonly string[]): KeyPrefixes {
   return prefixes.map((prefix) => encoder.encode(prefix));
 }

@@ -4,6 +4,7 @@ import type { BrokerError } from '../../model/errors.ts';
 import type {
   FetchRequest,
   FetchResponse,
+  PartitionProgress,
   Problem,
   ShareRequest,
   ShareRequestKind,
@@ -12,8 +13,8 @@ import type {
   ShareResponseOf,
 } from '../../share/requests.ts';
 import { problemOf } from '../share/share-leader.ts';
-import { refusalIn, refusalOf, topicOf, type Access } from './access.ts';
-import { checkWholeRead } from './authorize-keys.ts';
+import { refusalIn, topicOf, type Access } from './access.ts';
+import { checkWholeRead, mayReadWhole } from './authorize-keys.ts';
 
 type Ask = <Kind extends ShareRequestKind>(
   request: ShareRequestOf<Kind>,
@@ -32,7 +33,7 @@ export async function askAllowedOfShares<Kind extends ShareRequestKind>(
 async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise<ShareResponse> {
   const group = { kind: 'group', name: request.groupId } as const;
   const isShown = (one: OfTopic): boolean => access.allows('describe', topicOf(one));
-  const unreadable = (one: OfTopic) => refusalOf(access, 'read', topicOf(one));
+  const unreadable = (one: OfTopic) => refusalToRead(access, one);
   switch (request.kind) {
     case 'heartbeat':
       access.check('read', group);
@@ -46,12 +47,19 @@ async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise
         topics: member.topics.filter((topic) => isShown({ topic })),
         assignment: member.assignment.filter(isShown),
       }));
-      return { ...answer, members };
+      const hasHiddenTopics = answer.members.some(
+        ({ topics, assignment }) =>
+          !topics.every((topic) => isShown({ topic })) || !assignment.every(isShown),
+      );
+      return { ...answer, members, ...(hasHiddenTopics && { hasHiddenTopics }) };
     }
     case 'offsets': {
       access.check('describe', group);
       const answer = await ask<'offsets'>(request);
-      return { ...answer, partitions: answer.partitions.filter(isShown) };
+      const partitions = answer.partitions
+        .filter(isShown)
+        .map((one) => (mayReadWhole(access, one) ? one : withoutReasons(one)));
+      return { ...answer, partitions };
     }
     case 'set-offsets': {
       access.check('read', group);
@@ -75,15 +83,11 @@ async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise
     case 'acknowledge': {
       access.check('read', group);
       let lockMs = 0;
-      const partitions = await eachAlone(
-        request.partitions,
-        (tp) => refusalToRead(access, tp),
-        async (some) => {
-          const answer = await ask<'acknowledge'>({ ...request, partitions: some });
-          lockMs = answer.lockMs;
-          return answer.partitions;
-        },
-      );
+      const partitions = await eachAlone(request.partitions, unreadable, async (some) => {
+        const answer = await ask<'acknowledge'>({ ...request, partitions: some });
+        lockMs = answer.lockMs;
+        return answer.partitions;
+      });
       return { kind: request.kind, lockMs, partitions };
     }
     case 'release':
@@ -109,6 +113,12 @@ async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<F
   // The client may have lost the right while it waited.
   const found = answer.partitions.map((one) => refusedOf(one) ?? one);
   return { ...answer, partitions: [...found, ...refused] };
+}
+
+/** The error of a handler often quotes its record. */
+function withoutReasons(progress: PartitionProgress): PartitionProgress {
+  const records = progress.records?.map(({ reason: _, ...range }) => range);
+  return { ...progress, ...(records && { records }) };
 }
 
 function refusalToRead(access: Access, one: OfTopic): BrokerError | undefined {

@@ -17,6 +17,7 @@ import {
 import { targetOf } from './acl/refusal.ts';
 import type { BrokerApi, ShareApi, TopicDescription } from '../api.ts';
 import type { AuditDetails } from './audit.ts';
+import { checkDeadLetterChange } from './authorize-dead-letters.ts';
 import { askAllowed, askAllowedHere } from './authorize-group.ts';
 import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './authorize-keys.ts';
 import { askAllowedOfShares } from './authorize-share.ts';
@@ -28,6 +29,7 @@ import type {
   ReadOutcome,
   ReadRequest,
 } from '../local-api.ts';
+import { changeGroupConfigs, type GroupConfigsChange } from '../operations/group-configs.ts';
 import { isResult } from '../replicas/several-reads.ts';
 
 const CLUSTER: Resource = { kind: 'cluster' };
@@ -118,7 +120,11 @@ export function guardedApi(
       }),
     ask: async (operation, request) => {
       const subject = operation.subjectOf?.(request) ?? CLUSTER;
-      const answer = await allow(operation.needs, subject, () => broker.ask(operation, request));
+      access.check(operation.needs, subject);
+      if (operation.name === changeGroupConfigs.name) {
+        await checkDeadLetterChange(access, broker, request as GroupConfigsChange);
+      }
+      const answer = await broker.ask(operation, request);
       const changes = operation.changesIn?.(request, answer) ?? [];
       for (const [event, details] of changes) access.changed(event, details);
       return answer;

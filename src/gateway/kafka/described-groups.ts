@@ -4,7 +4,6 @@ import type { AssignedTopic } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { operationsOn } from './authorized-operations.ts';
 import { groupRefusal } from './error-codes.ts';
-import { isNameHidden } from './topic-ids.ts';
 
 export function undescribed(groupId: string, error: unknown) {
   const nothing = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '' };
@@ -15,10 +14,9 @@ export function assignmentOf(topics: readonly AssignedTopic[]) {
   return { topicPartitions: topics.map((one) => ({ ...one, topicName: one.topic })) };
 }
 
-/** As in Kafka: who may not see one of the assigned topics sees nothing of the group. */
-export function refuseHidden(assigned: readonly AssignedTopic[], access: Access): void {
-  const names = new Set(assigned.map(({ topic }) => topic));
-  if (![...names].some((topic) => isNameHidden(topic, access))) return;
+/** As in Kafka, a client that may not describe one of the group's topics sees nothing of the group. */
+export function refuseHidden({ hasHiddenTopics }: { readonly hasHiddenTopics?: true }): void {
+  if (hasHiddenTopics !== true) return;
   throw new BrokerError(
     'TOPIC_AUTHORIZATION_FAILED',
     'The group reads a topic that the client is not authorized to describe.',

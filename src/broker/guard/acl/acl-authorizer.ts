@@ -62,6 +62,10 @@ export class AclAuthorizer implements Authorizer {
     return rules.allows(operation, resource.kind, nameOf(resource));
   }
 
+  isUnrestricted(principal: Principal): boolean {
+    return principal.grants === undefined && this.isTrusted(principal);
+  }
+
   get version(): object {
     return this.rules.version;
   }

@@ -22,11 +22,7 @@ export const consumerGroupDescribe: Handler<'ConsumerGroupDescribe'> = async ({ 
   const drafts = groups.map((group): Draft => {
     try {
       const draft = draftOf(group);
-      const details = group.members.map((member) => member.details!);
-      refuseHidden(
-        details.flatMap(({ assigned, target }) => [...assigned, ...target]),
-        at.access,
-      );
+      refuseHidden(group);
       return { ...draft, ...operationsIf(includeAuthorizedOperations, group.groupId, at.access) };
     } catch (error) {
       return undescribed(group.groupId, error);

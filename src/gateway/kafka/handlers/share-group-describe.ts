@@ -18,11 +18,9 @@ export const shareGroupDescribe: Handler<'ShareGroupDescribe'> = async (
 ) => ({
   groups: await forEachGroup(body.groupIds, async (groupId) => {
     try {
-      const { state, groupEpoch, members } = await broker.share({ kind: 'describe', groupId });
-      refuseHidden(
-        members.flatMap(({ assignment }) => assignment),
-        access,
-      );
+      const group = await broker.share({ kind: 'describe', groupId });
+      refuseHidden(group);
+      const { state, groupEpoch, members } = group;
       return {
         ...{ errorCode: NO_ERROR, groupId, groupState: state, assignorName: ASSIGNOR },
         ...{ groupEpoch, assignmentEpoch: groupEpoch },

@@ -1,0 +1,66 @@
+/**
+ * The broker writes dead letters with its own permissions. So whoever directs them to a topic must be allowed to do the same by
+ * hand: to read the topics of the group, and to write that topic.
+ */
+import { readSetting } from '../../config/setting.ts';
+import { GROUP_SETTINGS } from '../../metadata/group-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { BrokerApi, ShareApi } from '../api.ts';
+import { groupConfigs, type GroupConfigsChange } from '../operations/group-configs.ts';
+import type { Access } from './access.ts';
+import { checkWholeWrite, mayReadWhole } from './authorize-keys.ts';
+
+type Broker = Pick<BrokerApi, 'ask' | 'describeTopics'> & Partial<ShareApi>;
+
+const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
+const COPY = 'errors.deadletterqueue.copy.record.enable';
+
+/** `broker` is not guarded. Throws a BrokerError. */
+export async function checkDeadLetterChange(
+  access: Access,
+  broker: Broker,
+  { groupId, changes }: GroupConfigsChange,
+): Promise<void> {
+  const [wantedTopic, wantedCopy] = [changes[TOPIC_NAME], changes[COPY]];
+  if (access.isUnrestricted === true || (wantedTopic ?? wantedCopy ?? null) === null) return;
+  const entries = await broker.ask(groupConfigs, { groupId });
+  const current = (name: string) => valueOf(name, entries.find((one) => one.name === name)?.value);
+  const topic = wantedTopic === undefined ? current(TOPIC_NAME) : valueOf(TOPIC_NAME, wantedTopic);
+  if (typeof topic !== 'string' || topic === '') return;
+  const startsCopying = valueOf(COPY, wantedCopy) === true && current(COPY) !== true;
+  if (topic === current(TOPIC_NAME) && !startsCopying) return;
+
+  checkWholeWrite(access, { topic });
+  // With errors.deadletterqueue.auto.create.topics.enable, the broker would create it.
+  const [described] = await broker.describeTopics([topic]);
+  if (described?.error !== undefined && !access.allows('create', { kind: 'cluster' })) {
+    access.check('create', { kind: 'topic', name: topic });
+  }
+  if ((await topicsOfGroup(broker, groupId)).every((one) => mayReadWhole(access, one))) return;
+  // The client may not be allowed to see the names of those topics.
+  throw new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `Dead letters contain the records of group "${groupId}", so changing where they go needs read permission on all topics of the group.`,
+  );
+}
+
+/** Parsed as the broker parses it, so that spaces or capitals cannot hide a change. Undefined if it is unset or invalid. */
+function valueOf(name: string, text: string | null | undefined): unknown {
+  if (text === null || text === undefined) return undefined;
+  const read = readSetting(GROUP_SETTINGS[name]!.schema, text);
+  return read.kind === 'value' ? read.value : undefined;
+}
+
+/** The topics in which the group has offsets, and those that its members subscribe to. */
+async function topicsOfGroup(broker: Broker, groupId: string): Promise<{ topic: string }[]> {
+  if (broker.share === undefined) return [];
+  try {
+    const { members } = await broker.share<'describe'>({ kind: 'describe', groupId });
+    const { partitions } = await broker.share<'offsets'>({ kind: 'offsets', groupId });
+    const names = [...members.flatMap(({ topics }) => topics), ...partitions.map((tp) => tp.topic)];
+    return Array.from(new Set(names), (topic) => ({ topic }));
+  } catch (error) {
+    if (error instanceof BrokerError && error.errorName === 'GROUP_ID_NOT_FOUND') return [];
+    throw error;
+  }
+}

@@ -1,0 +1,38 @@
+/** Users with ACLs on a simulated cluster: each gets the guarded broker that its connection would have. */
+import { accessOf, type Access } from '../../src/broker/guard/access.ts';
+import { guarded } from '../../src/broker/guard/authorize.ts';
+import type { LocalBroker } from '../../src/broker/local-api.ts';
+import { createAcls } from '../../src/broker/operations/create-acls.ts';
+import type { Grant, Principal } from '../../src/model/principal.ts';
+import { acl } from '../unit/broker/acl/acls.ts';
+import { pause, type World } from './sim-broker.ts';
+
+export interface User {
+  readonly broker: LocalBroker;
+  readonly access: Access;
+}
+
+/** Each permission is written like `read topic orders`; a star at the end makes it a prefix. */
+export async function userWith(
+  { cluster, simulation }: World,
+  name: string,
+  permissions: readonly string[],
+  grants?: readonly Grant[],
+): Promise<User> {
+  const { broker, authorizer } = cluster.node(1);
+  await broker.ask(
+    createAcls,
+    permissions.map((permission) => acl(`allow User:${name} ${permission}`)),
+  );
+  await pause(simulation, 200);
+  const principal: Principal = {
+    name,
+    shownBy: 'password',
+    host: '10.0.0.1',
+    door: 'kafka',
+    listener: 'SASL_SSL',
+    ...(grants && { grants }),
+  };
+  const access = accessOf(authorizer, () => principal);
+  return { broker: guarded(broker, access), access };
+}
