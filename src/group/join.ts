@@ -185,6 +185,7 @@ function requireRoom(turn: Turn, group: Group, { request, before }: Joining): vo
   const neededBytes = group.neededBytes + (groupInstanceId === undefined ? 0 : moreBytes);
   const isFull =
     neededBytes > (turn.generationBytesMax / GROWTH) * growth ||
+    group.bytes + moreBytes > turn.membersBytesMax * growth ||
     turn.state.tally.bytes + moreBytes > turn.settings.stateBytesMax * growth;
   if (!isFull) return;
   throw new BrokerError(

@@ -63,6 +63,7 @@ export interface OtherGroups {
 const RECORD_OVERHEAD_BYTES = 40;
 /** The members of a generation may take such a part of a batch. The rest is for smaller records beside it. */
 const GENERATION_SHARE = 7 / 8;
+const MEMBERS_SHARE = 1 / 2;
 /** This many take some 10 ms, during which the broker answers nobody and sends no heartbeats for the partitions that it leads. */
 const OWN_RECORDS_MAX = 1000;
 
@@ -125,17 +126,40 @@ export class Turn implements Outcome {
   groupOrNew(groupId: string): Group {
     const known = this.group(groupId);
     if (known !== undefined) return known;
-    const { groups, settings, ahead, tally } = this.state;
-    if (groups.size >= settings.groupsMax || ahead.sizeBytes >= settings.stateBytesMax) {
-      throw new BrokerError(
-        'POLICY_VIOLATION',
-        `The coordinator has ${groups.size} groups, the maximum; delete unused groups.`,
-      );
-    }
+    const { groups, tally } = this.state;
+    this.requireRoomForGroup(groups.size);
     const group = new Group(groupId, tally, this.dateMs);
     groups.set(groupId, group);
     this.touched.add(group);
     return group;
+  }
+
+  /** `groupCount` counts the groups of the new one's kind. */
+  requireRoomForGroup(groupCount: number): void {
+    if (groupCount >= this.settings.groupsMax) {
+      throw new BrokerError(
+        'POLICY_VIOLATION',
+        `The coordinator has ${groupCount} groups, the maximum; delete unused groups.`,
+      );
+    }
+    this.requireRoomInState();
+  }
+
+  get isStateFull(): boolean {
+    return this.state.ahead.sizeBytes >= this.settings.stateBytesMax;
+  }
+
+  requireRoomInState(): void {
+    if (!this.isStateFull) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The state of the coordinator has reached its limit of ${this.settings.stateBytesMax} bytes; delete unused groups, or raise peer.frame.max.bytes, of which the limit is a quarter.`,
+    );
+  }
+
+  /** What the members of one group may take together, so that they leave room for other groups. */
+  get membersBytesMax(): number {
+    return this.settings.stateBytesMax * MEMBERS_SHARE;
   }
 
   answer(token: number, response: GroupResponse): void {

@@ -1,6 +1,6 @@
 /** Checks requests that are wrong in any state of their group. */
 import { BrokerError } from '../model/errors.ts';
-import { TOPIC_NAME_LENGTH_MAX } from '../model/topic-partition.ts';
+import { topicNameFault } from '../model/topic-partition.ts';
 import {
   REASON_LENGTH_MAX,
   RETRY_AFTER_MS_MAX,
@@ -64,12 +64,15 @@ function checkTopics(topics: readonly string[]): void {
   if (topics.length > TOPICS_MAX) {
     throw invalid(`A member names ${topics.length} topics; the maximum is ${TOPICS_MAX}.`);
   }
-  for (const topic of topics) checkName('A topic name', topic, TOPIC_NAME_LENGTH_MAX);
+  for (const topic of topics) {
+    const fault = topicNameFault(topic);
+    if (fault !== undefined) throw invalid(`A topic name ${fault}.`);
+  }
 }
 
-function checkName(what: string, name: string, lengthMax = NAME_LENGTH_MAX): void {
-  if (name.length > lengthMax) {
-    throw invalid(`${what} has ${name.length} characters; the maximum is ${lengthMax}.`);
+function checkName(what: string, name: string): void {
+  if (name.length > NAME_LENGTH_MAX) {
+    throw invalid(`${what} has ${name.length} characters; the maximum is ${NAME_LENGTH_MAX}.`);
   }
   if (name.search(LONE_SURROGATES) !== -1) throw invalid(`${what} is not well-formed text.`);
 }

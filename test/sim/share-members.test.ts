@@ -122,7 +122,7 @@ test('a full coordinator refuses new members, and the others go on with fewer re
           clientHost: '',
           topics,
         } as const;
-        refusal = await broker.share({ ...join, groupId: QUEUE, memberId: `m${n}` }).then(
+        refusal = await broker.share({ ...join, groupId: `g${n}`, memberId: 'm' }).then(
           () => undefined,
           (error: BrokerError) => error.errorName,
         );

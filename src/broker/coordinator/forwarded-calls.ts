@@ -2,6 +2,7 @@
  * Joins and syncs wait for other members, at a broker that does not have the client's connection. So the broker that has it gives
  * each a name, and says when the client went away. If that broker is lost itself, all its clients are gone from here.
  */
+import { onAbort } from '../../base/on-abort.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 export interface ForwardedCallsModules {
@@ -31,9 +32,7 @@ export class ForwardedCalls {
       tell(call).catch(() => undefined);
     };
     const answered = ask(call);
-    if (signal.aborted) ended();
-    signal.addEventListener('abort', ended, { once: true });
-    return answered.finally(() => signal.removeEventListener('abort', ended));
+    return answered.finally(onAbort(signal, ended));
   }
 
   /** At the coordinator. The signal says that the client went away. */

@@ -8,6 +8,7 @@
  * state of the coordinator is ahead of the log and may never become true. Then the office ends, all waiting clients are
  * told to try again, and `ended` creates the next office from the image.
  */
+import { onAbort } from '../../base/on-abort.ts';
 import { uuidToText } from '../../base/uuid.ts';
 import {
   type AssignedPartition,
@@ -348,9 +349,7 @@ export class GroupOffice {
       waiting?.reject(new BrokerError('NETWORK_EXCEPTION', 'The client disconnected.'));
       this.ownWork.do(token, (nowMs) => this.coordinator.forget(token, nowMs));
     };
-    if (signal.aborted) forget();
-    signal.addEventListener('abort', forget, { once: true });
-    return answered.finally(() => signal.removeEventListener('abort', forget));
+    return answered.finally(onAbort(signal, forget));
   }
 }
 

@@ -3,9 +3,8 @@
  * partition: all targets, or the end of all members. So each has its part of a batch.
  */
 import { BrokerError } from '../../model/errors.ts';
-import { bytesOf } from '../member.ts';
 import type { Turn } from '../turn.ts';
-import { keyBytesOf } from './changes.ts';
+import { keyBytesOf, profileBytes } from './changes.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { Profile } from './records.ts';
 
@@ -56,22 +55,17 @@ export function requireRoom(
   if (before === undefined && (group?.members.size ?? 0) >= groupSizeMax) {
     throw full(`The group has ${groupSizeMax} members, the maximum that group.max.size allows.`);
   }
-  if (before !== undefined && bytes <= profileBytes(before.profile)) return;
+  const moreBytes = bytes - (before === undefined ? 0 : profileBytes(before.profile));
+  if (before !== undefined && moreBytes <= 0) return;
   const growth = before === undefined ? 1 : GROWTH;
   const keyBytes = (group?.keyBytes ?? 0) + keyBytesOf(groupId, memberId, profile);
   if (
     keyBytes > partBytesMax(turn) * growth ||
+    (group?.profileBytes ?? 0) + moreBytes > turn.membersBytesMax * growth ||
     turn.state.ahead.sizeBytes + bytes > stateBytesMax * growth
   ) {
     throw full('The members and their subscriptions are too large for the coordinator.');
   }
-}
-
-function profileBytes({ topics, regex = '', classicProtocols = [] }: Profile): number {
-  return topics.reduce(
-    (sum, topic) => sum + topic.length + 2,
-    regex.length + bytesOf(classicProtocols),
-  );
 }
 
 function full(message: string): BrokerError {

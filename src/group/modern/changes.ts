@@ -1,6 +1,7 @@
 /** The changes of a consumer group that are on record. Each changes the group and writes its record, so the two never differ. */
 import { invariant } from '../../base/invariant.ts';
 import { areSameBytes } from '../../base/same-bytes.ts';
+import { bytesOf } from '../member.ts';
 import { utf8Length } from '../records.ts';
 import type { Turn } from '../turn.ts';
 import { NO_PROGRESS, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts';
@@ -64,6 +65,7 @@ export function enter(group: ConsumerGroup, member: ConsumerMember): void {
   group.members.set(memberId, member);
   if (profile.groupInstanceId !== undefined) group.byInstance.set(profile.groupInstanceId, member);
   group.keyBytes += keyBytesOf(group.id, memberId, profile);
+  group.profileBytes += profileBytes(profile);
   own(group, member, progress);
 }
 
@@ -80,6 +82,7 @@ export function dropMember(turn: Turn, group: ConsumerGroup, member: ConsumerMem
   invariant(group.members.delete(memberId), 'only a member is removed');
   if (profile.groupInstanceId !== undefined) group.byInstance.delete(profile.groupInstanceId);
   group.keyBytes -= keyBytesOf(group.id, memberId, profile);
+  group.profileBytes -= profileBytes(profile);
   disown(group, member.progress);
   for (const kind of ['progress', 'target', 'profile'] as const)
     write(turn, group, [kind, memberId], null);
@@ -100,6 +103,7 @@ export function setProfile(
   if (areSameBytes(record.value!, consumerRecord(key, before).value!)) return;
   group.keyBytes +=
     keyBytesOf(group.id, memberId, profile) - keyBytesOf(group.id, memberId, before);
+  group.profileBytes += profileBytes(profile) - profileBytes(before);
   member.profile = profile;
   turn.write(record);
 }
@@ -158,4 +162,11 @@ function own(
 
 function disown({ owners }: ConsumerGroup, { assigned, revoking }: Progress): void {
   for (const key of [...assigned.keys(), ...revoking.keys()]) owners.delete(key);
+}
+
+export function profileBytes({ topics, regex = '', classicProtocols = [] }: Profile): number {
+  return topics.reduce(
+    (sum, topic) => sum + utf8Length(topic) + 2,
+    utf8Length(regex) + bytesOf(classicProtocols),
+  );
 }

@@ -107,6 +107,8 @@ export class ConsumerGroup {
   partitionCounts: ReadonlyMap<Uuid, number> = new Map();
   /** The size of one record for each member, without values. */
   keyBytes = 0;
+  /** The size of the subscriptions of all members. */
+  profileBytes = 0;
   /** Targets are not computed again before this time. */
   assignableAtMs = 0;
   /** When to look whether the subscribed topics have changed. */

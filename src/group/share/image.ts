@@ -41,6 +41,15 @@ export class ShareImage {
     return this.groups.get(groupId)?.[kind] ?? NONE;
   }
 
+  /** The size of the records of the group's other members. */
+  bytesOfOthers(groupId: string, memberId: string): number {
+    let bytes = 0;
+    for (const [id, { size }] of this.groups.get(groupId)?.member ?? []) {
+      if (id !== memberId) bytes += size;
+    }
+    return bytes;
+  }
+
   /** Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
     this.put(decodeShareKey(keyBytes), valueBytes, keyBytes.length);

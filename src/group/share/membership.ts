@@ -12,7 +12,7 @@ import type {
 import type { Loss } from '../outcome.ts';
 import type { MemberSigns } from '../requests.ts';
 import { assignShares } from './assignor.ts';
-import type { StoredMember } from './records.ts';
+import { shareRecord, type StoredMember } from './records.ts';
 import type { ShareTurn } from './share-turn.ts';
 
 interface Presence {
@@ -142,6 +142,7 @@ function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
       `Share group "${groupId}" has ${groupSizeMax} members, the maximum (group.max.size).`,
     );
   }
+  requireRoomFor(share, memberId, member);
   share.requireRoom();
   // Those that were awaited come first: they are younger than the subscription.
   findAwaitedTopics(share, member.topics);
@@ -150,6 +151,22 @@ function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
   if (before === undefined) {
     share.turn.note({ kind: 'member-joined', groupId, memberId, clientId, clientHost });
   }
+}
+
+function requireRoomFor({ turn, groupId }: ShareTurn, name: string, member: StoredMember): void {
+  const bytes = shareRecord({ kind: 'member', groupId, name }, member).value!.length;
+  const { memberBytesMax } = turn.settings;
+  if (bytes > memberBytesMax) {
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      `The subscription of a member has more than ${memberBytesMax} bytes.`,
+    );
+  }
+  if (turn.state.ahead.shares.bytesOfOthers(groupId, name) + bytes <= turn.membersBytesMax) return;
+  throw new BrokerError(
+    'GROUP_MAX_SIZE_REACHED',
+    `The subscriptions of share group "${groupId}" would exceed ${turn.membersBytesMax} bytes, the limit for one group.`,
+  );
 }
 
 function isSame(a: StoredMember, b: StoredMember): boolean {

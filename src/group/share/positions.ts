@@ -1,7 +1,7 @@
 /** What the coordinator does with the positions of a share group: it keeps them for the leaders, and operators change them. */
 import { BrokerError } from '../../model/errors.ts';
 import { uuid } from '../../model/ids.ts';
-import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
+import { partitionKey, showTopicPartition, type PartitionId } from '../../model/topic-partition.ts';
 import type { Opened, StateWrite, Written } from '../../share/coordinator-calls.ts';
 import {
   RECORD_RANGES_SHOWN_MAX,
@@ -47,7 +47,7 @@ export function writeStates(share: ShareTurn, writes: readonly StateWrite[]): Wr
     }
     return true;
   });
-  return { kind: 'write', isTaken, isFull: share.isFull };
+  return { kind: 'write', isTaken, isFull: share.turn.isStateFull };
 }
 
 export function showOffsets(
@@ -86,8 +86,11 @@ export function setOffsets(
   share.requireEmpty();
   share.requireRoom();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
-  requireOneBatch(share, request.partitions.length, topicCount);
-  const partitions = request.partitions.map(({ topic, partition, offset }): PartitionOutcome => {
+  // If a partition is named more than once, its last offset counts.
+  const lastAt = new Map(request.partitions.map((tp, at) => [showTopicPartition(tp), at]));
+  requireOneBatch(share, lastAt.size, topicCount);
+  const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
+    const { topic, partition, offset } = wanted;
     const { topicId, partitionCount = 0 } = share.surroundings.topic(topic) ?? {};
     if (topicId === undefined || partition < 0 || partition >= partitionCount) {
       return {
@@ -96,6 +99,7 @@ export function setOffsets(
         error: unknown(`There is no partition ${partition} of ${topic}.`),
       };
     }
+    if (lastAt.get(showTopicPartition(wanted)) !== at) return { topic, partition };
     const known = share.all('topic').get(topicId);
     if (known === undefined || known.partitionCount < partitionCount) {
       const begun = known ?? { name: topic, oldPartitions: partitionCount, fromBeginning: false };

@@ -33,10 +33,6 @@ export class ShareTurn {
     return this.turn.state.ahead.shares.epochOf(this.groupId);
   }
 
-  get isFull(): boolean {
-    return this.turn.state.ahead.sizeBytes >= this.turn.settings.stateBytesMax;
-  }
-
   all<Kind extends ShareKind>(kind: Kind): ReadonlyMap<string, ShareValues[Kind]> {
     return this.turn.state.ahead.shares.all(kind, this.groupId);
   }
@@ -68,14 +64,9 @@ export class ShareTurn {
 
   /** Call this before a write that may create the group, or add to it. */
   requireRoom(): void {
-    const { state, settings } = this.turn;
-    if (!this.exists) this.requireNoOtherKind();
-    const hasTooMany = !this.exists && state.ahead.shares.groupCount >= settings.groupsMax;
-    if (!hasTooMany && !this.isFull) return;
-    throw new BrokerError(
-      'POLICY_VIOLATION',
-      `The coordinator of "${this.groupId}" is full; delete unused groups.`,
-    );
+    if (this.exists) return this.turn.requireRoomInState();
+    this.requireNoOtherKind();
+    this.turn.requireRoomForGroup(this.turn.state.ahead.shares.groupCount);
   }
 
   private requireNoOtherKind(): void {

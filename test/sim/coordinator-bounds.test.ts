@@ -1,0 +1,112 @@
+// Goal: one group cannot fill the state that a coordinator shares among its groups, and a rejection says what is full.
+// Method: one simulated broker with one coordinator, and members that subscribe to as much as they can.
+import { getEventListeners } from 'node:events';
+import { describe, expect, test } from 'vitest';
+import { BrokerError } from '../../src/model/errors.ts';
+import { commitOf, errorOf, joinRequest } from '../support/group-member.ts';
+import { onShareStage, QUEUE } from '../support/share-stage.ts';
+import { A, onStage, type Stage } from '../support/transaction-stage.ts';
+
+/** The state of a coordinator is limited to a quarter of this. */
+const SMALL = {
+  brokers: 1,
+  settings: { 'peer.frame.max.bytes': 4 * 1024 * 1024, 'frame.max.bytes': 2 * 1024 * 1024 },
+};
+const CLIENT = { clientId: 'test', clientHost: '/host', memberEpoch: 0 };
+
+function names(count: number, character = 'x'): string[] {
+  return Array.from({ length: count }, (_, at) => String(at).padEnd(249, character));
+}
+
+type Join = (stage: Stage, groupId: string, memberId: string) => Promise<unknown>;
+
+const JOINS: Record<string, Join> = {
+  share: ({ broker }, groupId, memberId) =>
+    broker.share({ kind: 'heartbeat', groupId, memberId, ...CLIENT, topics: names(100) }),
+  consumer: ({ broker }, groupId, memberId) =>
+    broker.group({
+      kind: 'consumer-heartbeat',
+      groupId,
+      memberId,
+      ...CLIENT,
+      rebalanceTimeoutMs: 60_000,
+      topics: names(100),
+      owned: [],
+    }),
+  classic: async (stage, groupId) => {
+    const protocols = [{ name: 'range', metadata: new Uint8Array(25_000) }];
+    const joined = stage.broker.group(
+      joinRequest(groupId, '', { protocols, requiresKnownMemberId: false }),
+    );
+    // An accepted join waits for the other members.
+    await Promise.race([joined, stage.pause(5)]);
+  },
+};
+
+async function joinUntilRejected(stage: Stage, join: Join, groupId: string): Promise<BrokerError> {
+  await stage.insist(() => stage.broker.group({ kind: 'list' }));
+  for (let member = 0; member < 100; member += 1) {
+    try {
+      await join(stage, groupId, `member-${member}`);
+    } catch (error) {
+      if (error instanceof BrokerError) return error;
+      throw error;
+    }
+  }
+  expect.unreachable('the coordinator accepted every member');
+}
+
+describe.each(Object.entries(JOINS))('a %s group with large subscriptions', (_, join) => {
+  test('leaves room for other groups', () =>
+    onStage(SMALL, async (stage) => {
+      const { errorName } = await joinUntilRejected(stage, join, 'greedy');
+      expect(errorName).toBe('GROUP_MAX_SIZE_REACHED');
+      expect(await errorOf(join(stage, 'modest', 'first'))).toBe('no error');
+      expect(await stage.broker.group(commitOf('reader', A.topic, 1))).toEqual({
+        kind: 'commit-offsets',
+        partitions: [A],
+      });
+    }));
+});
+
+test('a coordinator whose state is full says so in bytes', () =>
+  onStage(SMALL, async (stage) => {
+    for (const groupId of ['a', 'b', 'c']) await joinUntilRejected(stage, JOINS['share']!, groupId);
+    await expect(stage.broker.group(commitOf('reader', A.topic, 1))).rejects.toThrow(
+      /has reached its limit of 1048576 bytes/,
+    );
+  }));
+
+test('a share group rejects illegal topic names and oversized subscriptions', () =>
+  onShareStage({ brokers: 1 }, async (queue) => {
+    await queue.join('ann');
+    const topics = names(1000, '\u4E2D');
+    expect(await errorOf(queue.join('bob', 1, { topics }))).toBe('INVALID_REQUEST');
+    expect(await errorOf(queue.join('bob', 1, { topics: ['a b'] }))).toBe('INVALID_REQUEST');
+    expect(await errorOf(queue.join('bob', 1, { topics: names(1000) }))).toBe('no error');
+  }));
+
+test('a partition that is named many times in set-offsets is written once, with its last offset', () =>
+  onShareStage({ brokers: 1 }, async (queue, stage) => {
+    await queue.add(['a', 'b', 'c']);
+    const groups = await stage.replica({ topic: '__consumer_offsets', partition: 0 }, 1);
+    const before = groups.logEndOffset;
+    const partitions = Array.from({ length: 1000 }, (_, at) => ({ ...A, offset: at % 3 }));
+    const response = await stage.broker.share({ kind: 'set-offsets', groupId: QUEUE, partitions });
+    expect(response.partitions).toHaveLength(1000);
+    expect(groups.logEndOffset - before).toBeLessThan(10);
+    expect(await queue.progress()).toMatchObject({ startOffset: 999 % 3 });
+  }));
+
+test('many waiting requests of one connection do not make Node warn of a listener leak', () =>
+  onStage({ brokers: 1 }, async (stage) => {
+    const connection = new AbortController();
+    const joins = Array.from({ length: 25 }, (_, at) =>
+      stage.broker.group(joinRequest(`group-${at}`, '', { requiresKnownMemberId: false }), {
+        signal: connection.signal,
+      }),
+    );
+    await stage.pause(1);
+    expect(getEventListeners(connection.signal, 'abort').length).toBeLessThan(10);
+    await Promise.all(joins);
+  }));
