@@ -1,3 +1,4 @@
+import { shellOperand } from '../base/shell-word.ts';
 import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, topicNameFault } from '../model/topic-partition.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
@@ -10,7 +11,7 @@ export function unknownTopic(name: string): BrokerError {
     illegalName(name) ??
     new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `There is no topic "${name}"; create it with: npx flotilla topic create ${name}`,
+      `There is no topic "${name}"; create it with: npx flotilla topic create ${shellOperand(name)}`,
     )
   );
 }

@@ -1,3 +1,4 @@
+import { shellOperand } from '../base/shell-word.ts';
 import type { BrokerApi, TopicDescription } from '../broker/api.ts';
 import { nearestName } from '../config/nearest-name.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
@@ -36,7 +37,7 @@ export async function findTopic(
   if (partition !== undefined && !partitions.some((one) => one.partition === partition)) {
     throw new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `Topic "${name}" has no partition ${partition}; list its partitions with: npx flotilla topic describe ${name}`,
+      `Topic "${name}" has no partition ${partition}; list its partitions with: npx flotilla topic describe ${shellOperand(name)}`,
     );
   }
   return topic;

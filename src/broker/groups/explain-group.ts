@@ -2,7 +2,7 @@
  * Why a group does not read, or that all is well. It takes what is known and asks nobody, so every case has a test. The
  * findings stand in the order in which they help: what is wrong now, then what is good to know.
  */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { explainLosses, lossesOf, type Loss } from './explain-losses.ts';
 import { explainMembers } from './explain-members.ts';
@@ -79,7 +79,7 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
       ...{ kind: 'offsets-expired', level: 'problem', atMs: last.atMs },
       text: `${counted(last.offsets ?? 0, 'committed offset')} of the group expired at ${clockTime(last.atMs, nowMs)}, because it had been without members for offsets.retention.minutes. Its next consumer begins where its own setting says (auto.offset.reset, fromBeginning).`,
       next: 'Choose the place yourself; the command shows what it would change.',
-      command: `npx flotilla group seek ${shellWord(view.group.groupId)} -t TOPIC --to start`,
+      command: `npx flotilla group seek ${shellOperand(view.group.groupId, '-t TOPIC --to start')}`,
     },
   ];
 }
@@ -127,7 +127,7 @@ function storm({ events, nowMs, view }: GroupFacts): Finding[] {
 }
 
 function historyOf({ group }: GroupView): string {
-  return `npx flotilla group history ${shellWord(group.groupId)}`;
+  return `npx flotilla group history ${shellOperand(group.groupId)}`;
 }
 
 function spare({ group, partitions }: GroupView): Finding[] {

@@ -1,5 +1,5 @@
 /** What is wrong with members that are still in the group. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { GroupMemberDescription, MemberSigns } from '../../group/requests.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerEvent } from '../history/event.ts';
@@ -128,7 +128,7 @@ function explainKeeping(
     ...{ kind: 'keeps-partitions', level: 'problem', atMs: sinceMs, partitions },
     text: `${who} was asked at ${clockTime(sinceMs, nowMs)} to give partitions back. It sends heartbeats, but has not done so: its handler is probably still busy.${wanted} All other partitions are read as usual. The group drops the member at ${clockTime(sinceMs + rebalanceTimeoutMs, nowMs)}.`,
     next: 'Look at what its handler does, or stop the member. Handle fewer records at once, so that it can let go soon.',
-    command: `npx flotilla group describe ${shellWord(group.groupId)}`,
+    command: `npx flotilla group describe ${shellOperand(group.groupId)}`,
   };
 }
 
@@ -158,7 +158,7 @@ function explainStanding(member: Present, nowMs: number): Finding | undefined {
     ...{ kind: 'handler-busy', level: 'problem', atMs: sinceMs, partitions },
     text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. Its handler is probably still busy with offset ${next} of ${partitions[0]}, or fails there again and again.`,
     next: 'Look at the log of this consumer, and at the record at which it stands.',
-    command: `npx flotilla consume ${first.topic} -p ${first.partition} -o ${next} -n 1`,
+    command: `npx flotilla consume ${shellOperand(first.topic, `-p ${first.partition} -o ${next} -n 1`)}`,
   };
 }
 

@@ -1,5 +1,5 @@
 /** What is wrong with the partitions that a group reads, and with its offsets. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { Quota } from '../../model/quotas.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { MovingPartition } from '../operations/list-moves.ts';
@@ -31,7 +31,7 @@ export function explainPartitions(
       ...{ kind: 'unknown-topic', level: 'problem' },
       text: `A member subscribes to topic ${topic}, which does not exist.`,
       next: 'Correct the name in the consumer, or create the topic.',
-      command: `npx flotilla topic create ${shellWord(topic)}`,
+      command: `npx flotilla topic create ${shellOperand(topic)}`,
     })),
     moving(partitions, moves),
   ];
@@ -60,7 +60,7 @@ function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding 
   if (one.delivery !== undefined) return undefined;
   const name = showTopicPartition(one);
   const at = committedAtMs === undefined ? '' : ` at ${clockTime(committedAtMs, nowMs)}`;
-  const seek = `npx flotilla group seek ${shellWord(groupId)} -t ${topic} -p ${partition} --to start`;
+  const seek = `npx flotilla group seek ${shellOperand(groupId, `-t ${topic} -p ${partition} --to start`)}`;
   // A group at 0 begins with the first record that is left: the coordinator sees to that.
   if (offset > 0 && offset < start) {
     return {

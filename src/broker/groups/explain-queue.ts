@@ -1,5 +1,5 @@
 /** Why a share group does not finish its records, or that all is well. Its members own no partitions and commit no offsets. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { explainPartitions } from './explain-partitions.ts';
 import { explainRecords } from './explain-records.ts';
@@ -40,7 +40,7 @@ export function queueIsWell({ group, partitions, rules }: GroupView): Finding {
   const lag = lagOf(partitions);
   const letters = rules?.deadLetterTopic !== undefined && {
     next: `Records that the group has given up are in ${rules.deadLetterTopic}; see whether there are any.`,
-    command: `npx flotilla group dead-letters list ${shellWord(group.groupId)}`,
+    command: `npx flotilla group dead-letters list ${shellOperand(group.groupId)}`,
   };
   if (lag === 0) {
     const text = `No record waits in the queue, which has ${members}.`;
@@ -150,7 +150,7 @@ function lost({ view, events, nowMs }: GroupFacts): Finding[] {
       ...{ kind: 'member-lost', level: 'notice', memberId, atMs },
       text: `${memberAt(memberId, clientHost)} was dropped at ${clockTime(atMs, nowMs)}, because its heartbeats had stopped.${more} Each record that a member takes with it loses one attempt.`,
       next: 'See who comes and goes.',
-      command: `npx flotilla group history ${shellWord(view.group.groupId)}`,
+      command: `npx flotilla group history ${shellOperand(view.group.groupId)}`,
     },
   ];
 }

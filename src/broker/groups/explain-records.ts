@@ -1,5 +1,5 @@
 /** What is wrong with the records that a share group has delivered and not finished. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { UnfinishedRecords } from '../../share/requests.ts';
 import { counted, memberAt, showDuration, showPartitions, type Finding } from './finding.ts';
@@ -102,7 +102,7 @@ function locksTaken(view: GroupView): Finding[] {
       level: behind > 0 && causes !== '' ? 'problem' : 'notice',
       text: `All locks of ${showPartitions(partitions)} are taken (${locks.toLocaleString('en-US')} for each partition), and ${counted(behind, 'new record')} cannot be delivered.${causes}`,
       next: 'Find out why records fail or take long. If they have to, allow more locks.',
-      command: `${configOf(view)} --set share.partition.max.record.locks=${2 * locks}`,
+      command: configOf(view, `--set share.partition.max.record.locks=${2 * locks}`),
     },
   ];
 }
@@ -154,8 +154,11 @@ function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
   const { rules, group } = view;
   if (rules === undefined || rules.deadLetterTopic !== undefined) return [];
   const topic = `dlq.${group.groupId.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 249);
-  const create = `npx flotilla topic create ${topic} --config errors.deadletterqueue.group.enable=true`;
-  const use = `${configOf(view)} --set errors.deadletterqueue.topic.name=${topic} --set errors.deadletterqueue.copy.record.enable=true`;
+  const create = `npx flotilla topic create ${shellOperand(topic, '--config errors.deadletterqueue.group.enable=true')}`;
+  const use = configOf(
+    view,
+    `--set errors.deadletterqueue.topic.name=${topic} --set errors.deadletterqueue.copy.record.enable=true`,
+  );
   return [
     {
       ...{ kind: 'no-dead-letters', level: isAtRisk ? 'problem' : 'notice' },
@@ -166,12 +169,12 @@ function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
   ];
 }
 
-function configOf({ group }: GroupView): string {
-  return `npx flotilla group config ${shellWord(group.groupId)}`;
+function configOf({ group }: GroupView, options?: string): string {
+  return `npx flotilla group config ${shellOperand(group.groupId, options)}`;
 }
 
 function lookAt({ topic, partition, firstOffset }: Range): string {
-  return `npx flotilla consume ${topic} -p ${partition} -o ${firstOffset} -n 1`;
+  return `npx flotilla consume ${shellOperand(topic, `-p ${partition} -o ${firstOffset} -n 1`)}`;
 }
 
 function sentence(text: string): string {

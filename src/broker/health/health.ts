@@ -1,4 +1,5 @@
 /** Is the cluster well, as this broker sees it; each reason is one sentence. */
+import { shellOperand } from '../../base/shell-word.ts';
 import type { NodeId } from '../../model/ids.ts';
 import {
   partitionKey,
@@ -144,7 +145,7 @@ function faultReason(nodeId: NodeId, { partition, reason }: LeaderObstacle): Rea
   const text = `Broker ${nodeId}, ${partition}: ${reason.replace(/\.$/, '')}.`;
   return saysWhatHelps(reason)
     ? { text }
-    : { text, command: `npx flotilla raft describe ${partition}` };
+    : { text, command: `npx flotilla raft describe ${shellOperand(partition)}` };
 }
 
 function compactionReason(
@@ -154,7 +155,7 @@ function compactionReason(
   const more = others === 0 ? '' : ` and ${others} more`;
   const text = `Broker ${nodeId} cannot compact ${partition}${more}: ${reason.replace(/\.$/, '')}.`;
   const topic = partition.slice(0, partition.lastIndexOf('/'));
-  return { text, command: `npx flotilla topic describe ${topic}` };
+  return { text, command: `npx flotilla topic describe ${shellOperand(topic)}` };
 }
 
 /** As in "the disk is full; free some room there". */

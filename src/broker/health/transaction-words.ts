@@ -1,5 +1,5 @@
 /** What an operator is told about a transaction that holds readers back: the same in `doctor`, `explain` and the console. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { counted, showDuration, showPartitions } from '../groups/finding.ts';
 import type { TransactionView } from './transaction-view.ts';
@@ -12,8 +12,7 @@ export interface TransactionWords {
 
 /** Such as `npx flotilla txn abort pay`. An id may look like an option. */
 export function commandOn(verb: 'abort' | 'describe', transactionalId: string): string {
-  const separator = transactionalId.startsWith('-') ? '-- ' : '';
-  return `npx flotilla txn ${verb} ${separator}${shellWord(transactionalId)}`;
+  return `npx flotilla txn ${verb} ${shellOperand(transactionalId)}`;
 }
 
 export function isEnding({ state }: Pick<TransactionView, 'state'>): boolean {

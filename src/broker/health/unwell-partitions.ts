@@ -1,4 +1,5 @@
 /** Partitions without a leader, or with fewer replicas in sync than they should have, and what to say of them. */
+import { shellOperand } from '../../base/shell-word.ts';
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -31,7 +32,7 @@ export function withoutLeader(
   if (first === undefined) return [];
   const command = isExplained
     ? {}
-    : { command: `npx flotilla raft history ${showTopicPartition(first.tp)}` };
+    : { command: `npx flotilla raft history ${shellOperand(showTopicPartition(first.tp))}` };
   if (found.length === 1) {
     return [{ text: `Writes to ${named(found)} fail: it has no leader.`, ...command }];
   }
@@ -75,7 +76,7 @@ function plainReason({ tp, missing, replicaCount }: UnwellPartition): Reason {
   const name = showTopicPartition(tp);
   return {
     text: `${name} has ${replicaCount - missing.length} of ${replicaCount} replicas in sync.`,
-    command: `npx flotilla raft describe ${name}`,
+    command: `npx flotilla raft describe ${shellOperand(name)}`,
   };
 }
 

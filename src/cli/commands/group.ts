@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { Option, type Command } from 'commander';
 import type { BrokerDescription } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/groups/explanation.ts';
@@ -206,7 +206,7 @@ export function renderGroup({ group, coordinator, partitions }: FoundGroup): str
     );
   }
   if (lag !== undefined && lag > 0) {
-    parts.push(`Why it is behind: npx flotilla group explain ${shellWord(group.groupId)}\n`);
+    parts.push(`Why it is behind: npx flotilla group explain ${shellOperand(group.groupId)}\n`);
   }
   return parts.join('\n');
 }
@@ -295,7 +295,7 @@ function notDeleted(groupId: string, error: ErrorName): CliError {
   if (error === 'GROUP_ID_NOT_FOUND') return noSuchGroup(groupId);
   return new CliError(
     `Group "${groupId}" was not deleted: ${errorOf(error).message}`,
-    `stop its consumers first; list them with: npx flotilla group describe ${groupId}`,
+    `stop its consumers first; list them with: npx flotilla group describe ${shellOperand(groupId)}`,
   );
 }
 

@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import { shellOperand } from '../../base/shell-word.ts';
 import {
   deleteParked,
   type ParkedRecord,
@@ -94,7 +95,7 @@ function registerChange(parked: Command, change: Change): void {
       if (ids.length > 0 === (options.all === true)) {
         throw new CliError(
           ids.length > 0 ? 'Either name records, or use --all.' : 'No record is named.',
-          `list them with: npx flotilla parked list ${topic}`,
+          `list them with: npx flotilla parked list ${shellOperand(topic)}`,
         );
       }
       const rows = await rowsOf(options, topic, options.all ? undefined : ids);
@@ -102,7 +103,7 @@ function registerChange(parked: Command, change: Change): void {
       if (missing.length > 0) {
         throw new CliError(
           `${topic} has no parked record ${missing.join(', ')}.`,
-          `list them with: npx flotilla parked list ${topic}`,
+          `list them with: npx flotilla parked list ${shellOperand(topic)}`,
         );
       }
       const what = countOf(rows.length, 'record');

@@ -1,5 +1,6 @@
 /** `topic reassign` and `topic set-replication-factor`: on which brokers the replicas of a topic are. */
 import { InvalidArgumentError, type Command } from 'commander';
+import { shellOperand } from '../../base/shell-word.ts';
 import { listMoves, movePartitions } from '../../broker/operations.ts';
 import type { Place } from '../../metadata/broker-loads.ts';
 import { replicationReason } from '../../metadata/move-reasons.ts';
@@ -71,7 +72,7 @@ function placeOf(places: readonly Place[], topic: string, partition: number): Pl
   if (place !== undefined) return place;
   throw new CliError(
     `Topic "${topic}" has no partition ${partition}.`,
-    `list its partitions with: npx flotilla topic describe ${topic}`,
+    `list its partitions with: npx flotilla topic describe ${shellOperand(topic)}`,
   );
 }
 

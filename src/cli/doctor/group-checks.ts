@@ -1,5 +1,5 @@
 /** Whether consumer groups keep up. One that does not is no fault of the cluster, but operators want to know. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/groups/explanation.ts';
 import { viewGroup, type Asking } from '../../broker/groups/group-view.ts';
@@ -56,7 +56,7 @@ export async function stuckGroupChecks(
     const { findings = [] } = (await explanationOf(broker, groupId).catch(() => undefined)) ?? {};
     const found = findings.find(({ kind, level }) => level === 'problem' && STUCK.has(kind));
     if (found === undefined) continue;
-    const next = `npx flotilla group explain ${shellWord(groupId)}`;
+    const next = `npx flotilla group explain ${shellOperand(groupId)}`;
     checks.push(
       problem({ name: 'stuck-groups' }, `Group ${groupId}: ${firstSentence(found.text)}`, next),
     );
@@ -76,6 +76,6 @@ export function groupChecks(groups: readonly GroupListing[] | undefined): Check[
   if (behind.length === 0) return [ok(where, 'No consumer group falls behind.')];
   return behind.slice(0, GROUPS_MAX).map(({ groupId, type, lag = 0 }) => {
     const finding = `${type === 'share' ? 'Share' : 'Consumer'} group ${groupId} falls behind: ${showCount(lag)} records to read.`;
-    return problem(where, finding, `npx flotilla group explain ${shellWord(groupId)}`);
+    return problem(where, finding, `npx flotilla group explain ${shellOperand(groupId)}`);
   });
 }

@@ -1,5 +1,5 @@
 /** Which dead letters a command is about, and what putting them back would do. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { showPartitions } from '../../broker/groups/finding.ts';
 import { rulesIn, sharesOf } from '../../broker/groups/queue-view.ts';
@@ -43,8 +43,8 @@ export async function findLetters(
 }
 
 export function listCommand(groupId: string, { topic }: LetterOptions): string {
-  const where = topic === undefined ? '' : ` --topic ${shellWord(topic)}`;
-  return `npx flotilla group dead-letters list ${shellWord(groupId)}${where}`;
+  const where = topic === undefined ? '' : `--topic ${shellWord(topic)}`;
+  return `npx flotilla group dead-letters list ${shellOperand(groupId, where)}`;
 }
 
 async function letterTopicOf(broker: BrokerApi, groupId: string): Promise<string> {
@@ -60,7 +60,7 @@ async function letterTopicOf(broker: BrokerApi, groupId: string): Promise<string
   }
   throw new CliError(
     `Group "${groupId}" has no topic for dead letters, so it drops the records that it gives up.`,
-    `name an earlier topic with --topic, or see how to give it one: npx flotilla group explain ${shellWord(groupId)}`,
+    `name an earlier topic with --topic, or see how to give it one: npx flotilla group explain ${shellOperand(groupId)}`,
   );
 }
 

@@ -1,5 +1,5 @@
 /** `group seek`: moves what a group has committed. First the plan, which changes nothing; then, if asked, the commit. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { sharesOf } from '../../broker/groups/queue-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -73,7 +73,7 @@ export async function seekShares(
   if (refused?.error === undefined) return;
   throw new CliError(
     `The offset of ${refused.topic}/${refused.partition} was not moved: ${refused.error.message}`,
-    `check the group with: npx flotilla group describe ${shellWord(groupId)}`,
+    `check the group with: npx flotilla group describe ${shellOperand(groupId)}`,
   );
 }
 
@@ -99,7 +99,7 @@ export async function commitSeek(
   if (refused?.error === undefined) return;
   throw new CliError(
     `The offset of ${refused.topic}/${refused.partition} was not moved: ${errorOf(refused.error).message}`,
-    `check the group with: npx flotilla group describe ${shellWord(groupId)}`,
+    `check the group with: npx flotilla group describe ${shellOperand(groupId)}`,
   );
 }
 

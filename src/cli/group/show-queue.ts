@@ -1,5 +1,5 @@
 /** `group describe` for a share group: its members, how far each partition has come, and who holds what. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerDescription } from '../../broker/api.ts';
 import { showDuration } from '../../broker/groups/finding.ts';
 import type { GroupView, PartitionView } from '../../broker/groups/group-view.ts';
@@ -67,7 +67,7 @@ export function renderQueue({ view, coordinator }: FoundQueue): string {
     { head: 'DEAD-LETTERS', cell: () => rules && (rules.deadLetterTopic ?? 'none') },
     { head: 'COORDINATOR', cell: () => coordinator.nodeId },
   ];
-  const id = shellWord(group.groupId);
+  const id = shellOperand(group.groupId);
   const notes = [
     ...partitions.flatMap((one) => {
       const obstacle = one.delivery?.obstacle;

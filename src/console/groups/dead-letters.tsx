@@ -1,7 +1,7 @@
 /** What a share group has given up, and why. The page reads the letters itself, when it opens and when it is told to. */
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { decompressBatch } from '../../client/codecs/batch-compression.ts';
 import { openLetters, type DeadLetter, type Mailbox } from '../../client/dead-letters/letters.ts';
 import { putBack } from '../../client/dead-letters/settle.ts';
@@ -61,7 +61,7 @@ export function DeadLetters({ group, topic }: { readonly group: GroupView; topic
       )}
       <p class="quiet">
         The page reads the last {count(LAST_OFFSETS)} messages of each partition. This lists all:{' '}
-        <Command line={`npx flotilla group dead-letters list ${shellWord(group.groupId)}`} />
+        <Command line={`npx flotilla group dead-letters list ${shellOperand(group.groupId)}`} />
       </p>
       {chosen.value && (
         <PutBack

@@ -1,5 +1,5 @@
 /** What `flotilla group seek` would do, worked out from what the page knows. It changes nothing. */
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { nameOf, type PartitionRow } from './shapes.ts';
 
@@ -63,7 +63,7 @@ export function seekCommand(
   const only =
     (topic === undefined ? '' : ` -t ${shellWord(topic)}`) +
     (partition === undefined ? '' : ` -p ${partition}`);
-  return `npx flotilla group seek ${shellWord(groupId)} --to ${argumentOf(to)}${only} --execute`;
+  return `npx flotilla group seek ${shellOperand(groupId, `--to ${argumentOf(to)}${only} --execute`)}`;
 }
 
 function placeIn(

@@ -1,6 +1,6 @@
 /** A share group: its workers, how far each partition has come, who holds what, and what it has given up. */
 import { useSignal } from '@preact/signals';
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/command.tsx';
@@ -95,7 +95,7 @@ export function Queue({ group }: { readonly group: GroupView }) {
         <h2>Move the offsets</h2>
         <p>
           Stop the workers first. This shows what would change:{' '}
-          <Command line={`npx flotilla group seek ${shellWord(groupId)} --to start`} />
+          <Command line={`npx flotilla group seek ${shellOperand(groupId, '--to start')}`} />
         </p>
       </section>
     </>

@@ -1,5 +1,6 @@
 /** Which groups read a topic, and how far behind they are there. */
 import type { ReadonlySignal } from '@preact/signals';
+import { shellOperand } from '../../base/shell-word.ts';
 import type { GroupListing } from '../../group/requests.ts';
 import { Command } from '../components/command.tsx';
 import { UserText } from '../components/user-text.tsx';
@@ -35,7 +36,7 @@ export function ReadersTable({ topic, readers }: { readonly topic: string; reade
       sorted={furthestBehindFirst}
     >
       No group reads this topic. Try it:
-      <Command line={`npx flotilla consume ${topic} -g my-group`} />
+      <Command line={`npx flotilla consume ${shellOperand(topic, '-g my-group')}`} />
     </GroupsTable>
   );
 }

@@ -1,0 +1,17 @@
+// Goal: a command that the product suggests does what it says when it is pasted, whatever a group is called.
+// Method: a real shell splits the words, and the command line parser of the CLI reads them.
+import { execFileSync } from 'node:child_process';
+import { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { shellOperand } from '../../../src/base/shell-word.ts';
+
+test.each(['plain', '-x', '--help', '$(id)', "it's -a b"])(
+  'the name %s arrives as it is',
+  (name) => {
+    const line = `printf '%s\\n' ${shellOperand(name, '--set a=1')}`;
+    const words = execFileSync('sh', ['-c', line], { encoding: 'utf8' }).trimEnd().split('\n');
+    const command = new Command().exitOverride().argument('<group>').option('--set <config>');
+    command.parse(words, { from: 'user' });
+    expect([command.args, command.opts()]).toEqual([[name], { set: 'a=1' }]);
+  },
+);
