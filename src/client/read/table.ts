@@ -126,6 +126,8 @@ class Changes implements AsyncIterableIterator<TableChange> {
   private readonly valueOf: (key: string) => Bytes | undefined;
   private readonly left: () => void;
   private readonly keys = new Set<string>();
+  /** A new iterator would first walk over the slots of all deleted keys, which makes draining quadratic. */
+  private cursor = this.keys.values();
   private news: Deferred<void> = deferred();
   private isOver = false;
   private failure: Error | undefined;
@@ -150,7 +152,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
 
   async next(): Promise<IteratorResult<TableChange, undefined>> {
     for (;;) {
-      const [key] = this.keys;
+      const key = this.nextKey();
       if (key !== undefined) {
         this.keys.delete(key);
         return { done: false, value: { key, value: this.valueOf(key) } };
@@ -164,6 +166,14 @@ class Changes implements AsyncIterableIterator<TableChange> {
       await this.news.promise;
       this.news = deferred();
     }
+  }
+
+  private nextKey(): string | undefined {
+    const { done, value } = this.cursor.next();
+    if (done !== true || this.keys.size === 0) return value;
+    // An iterator that has reached the end stays there, whatever is added later.
+    this.cursor = this.keys.values();
+    return this.cursor.next().value;
   }
 
   async return(): Promise<IteratorResult<TableChange, undefined>> {

@@ -1,6 +1,6 @@
 // Goal: `kafka.table()` has the last value of each key, whatever happened before, and follows the topic.
 // Method: whole brokers in virtual time.
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Producer } from '../../../../src/client/types.ts';
 import { simulate } from '../../../../src/testing/index.ts';
 
@@ -157,5 +157,25 @@ it('loads a compacted topic whose last records are gone, and reading until now e
     await using settings = kafka.table('settings');
     await settings.ready;
     expect([...settings.keys()]).toEqual(['theme']);
+  });
+});
+
+it('drains a backlog of changes in one pass over the keys', async () => {
+  await simulate({ brokers: 1, topics: { settings: 1 } }, async (cluster) => {
+    const kafka = cluster.kafka();
+    await using producer = kafka.producer();
+    await producer.connect();
+    const messages = Array.from({ length: 1000 }, (_, at) => ({ key: `key ${at}`, value: 'x' }));
+    await producer.send({ topic: 'settings', messages });
+    await using settings = kafka.table('settings');
+    const changes = settings.changes();
+    await settings.ready;
+    const passes = [vi.spyOn(Set.prototype, Symbol.iterator), vi.spyOn(Set.prototype, 'values')];
+    const taken = messages.map(() => changes.next());
+    const passCount = passes[0]!.mock.calls.length + passes[1]!.mock.calls.length;
+    for (const spy of passes) spy.mockRestore();
+    expect(passCount).toBeLessThan(10);
+    const keys = (await Promise.all(taken)).map(({ value }) => value!.key);
+    expect(keys).toEqual(messages.map(({ key }) => key));
   });
 });
