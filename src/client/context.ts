@@ -102,7 +102,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     connectionTimeoutMs: optionalNumber(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
     requestTimeoutMs: optionalNumber(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
     retry: retryOptions(config.retry),
-    members: { running: new Set(), histories: new Set() },
+    members: { running: new Set(), histories: new Set(), hasTransactions: false },
   };
 }
 

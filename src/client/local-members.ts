@@ -8,6 +8,8 @@ export interface LocalMembers {
   readonly running: Set<LocalMember>;
   /** One for each open transaction. Every generation that begins is entered in all of them. */
   readonly histories: Set<Map<MemberTurn, LocalMember>>;
+  /** Whether the Kafka object has created a transactional producer. */
+  hasTransactions: boolean;
 }
 
 export interface LocalMember {
@@ -17,6 +19,8 @@ export interface LocalMember {
   /** Its records finish in any order, so no single offset says which ones are done. */
   readonly isByRecord: boolean;
   reads(topic: string): boolean;
+  /** The handlers that are running on the partition, whichever generation started them. */
+  handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
   /** Whether a handler of an earlier generation is still at work on the partition. */
   hasZombie(tp: TopicPartition): boolean;
 }
@@ -29,6 +33,22 @@ export interface MemberTurn {
   /** It stands for some partitions that were given back. Work on the member's other partitions is not affected. */
   readonly isPart?: boolean;
   owns(tp: TopicPartition): boolean;
-  /** The group refused offsets of this generation. The member joins again if the error says that it is over. */
-  refused(error: unknown): void;
+  /**
+   * The group rejected offsets of this generation. The member rejoins if the error says that the generation is over. Resolves when
+   * the member knows, so that the error cannot leave a handler that still counts as current.
+   */
+  refused(error: unknown): Promise<void> | void;
+}
+
+/**
+ * The handlers that consumers of the group are still running on the partition. A transaction cannot tell which handler calls
+ * `sendOffsets`, so it rejects the offsets of the new owner too until they have ended.
+ */
+export function handlersInGroup(
+  { running, hasTransactions }: LocalMembers,
+  groupId: string | undefined,
+  tp: TopicPartition,
+): Promise<void>[] {
+  if (!hasTransactions) return [];
+  return [...running].flatMap((one) => (one.groupId === groupId ? [...one.handlersOf(tp)] : []));
 }

@@ -71,6 +71,7 @@ export function commitOffsets(turn: Turn, request: CommitOffsetsRequest, token: 
     const { topic, partition } = committed;
     const error = faultOf(turn, group, committed);
     if (error !== undefined) return { topic, partition, error };
+    if (committed.onlyForward && isOvertaken(turn, group, committed)) return { topic, partition };
     const record = recordOf(turn, group, committed);
     all.push(record);
     const before = turn.state.ahead.offset(group.id, topic, partition);
@@ -87,6 +88,16 @@ export function commitOffsets(turn: Turn, request: CommitOffsetsRequest, token: 
   for (const record of records) turn.write(record);
   group.isExpiryAnnounced = false;
   turn.answer(token, { kind: 'commit-offsets', partitions });
+}
+
+function isOvertaken({ state }: Turn, { id: groupId }: Group, committed: OffsetToCommit): boolean {
+  const { topic, partition, offset } = committed;
+  const pending = state.ahead.pending.at({ groupId, topic, partition });
+  const known = [
+    state.ahead.offset(groupId, topic, partition),
+    ...pending.map((one) => one.recorded),
+  ];
+  return known.some((one) => (one?.offset ?? -1) > offset);
 }
 
 function checkSize(turn: Turn, records: readonly GroupRecord[]): void {

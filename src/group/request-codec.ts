@@ -204,13 +204,16 @@ function commitToWire(
     member: identityToWire(request),
     transaction: request.transaction ?? null,
     predatesEpochs: request.predatesEpochs ?? null,
-    offsets: request.offsets.map(({ topic, partition, offset, leaderEpoch, metadata }) => ({
-      topic,
-      partition,
-      offset,
-      leaderEpoch: leaderEpoch ?? null,
-      metadata,
-    })),
+    offsets: request.offsets.map(
+      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward }) => ({
+        topic,
+        partition,
+        offset,
+        leaderEpoch: leaderEpoch ?? null,
+        metadata,
+        onlyForward: onlyForward ?? null,
+      }),
+    ),
   };
 }
 
@@ -225,6 +228,7 @@ function commitFromWire(
       offset: committed.offset ?? 0,
       ...epochOf(committed),
       metadata: text(committed.metadata),
+      ...(committed.onlyForward ? { onlyForward: true as const } : {}),
     })),
     ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
     ...(wire.transaction && {

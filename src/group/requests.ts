@@ -193,6 +193,8 @@ export interface OffsetToCommit extends TopicPartition {
   readonly leaderEpoch?: number;
   /** Whatever the application wants to keep with it; at most offset.metadata.max.bytes. */
   readonly metadata: string;
+  /** Ignore it if a higher offset is committed or pending, so that a delayed copy of the request cannot move the group back. */
+  readonly onlyForward?: true;
 }
 
 export interface CommitOffsetsResponse {

@@ -322,3 +322,99 @@ test('a handler that outlives its consumer cannot send offsets, but one of the n
     },
     { ...ONE, partitionCount: 2 },
   ));
+
+test.each(['has committed', 'is open'])(
+  'a late copy of an automatic commit does not undo the offset of a transaction that %s',
+  (moment) =>
+    withTopics(async (world) => {
+      const producer = await producerOf(world.kafka);
+      let lateCopy: (() => Promise<unknown>) | undefined;
+      world.meddler = (request, pass) => {
+        if (request.kind === 'commit-offsets' && !request.transaction) lateCopy ??= pass;
+        return pass();
+      };
+      await producer.send(to(IN, 'skipped'));
+      await running(world.kafka, {
+        eachMessage: async ({ message: { offset } }) => {
+          if (offset === '0') return;
+          await producer.transaction(async ({ sendOffsets }) => {
+            await sendOffsets(offsetOf(GROUP, IN, 2));
+            if (moment === 'is open') await lateCopy!();
+          });
+        },
+      });
+      await until(world, async () => (await committed(world)) === 1);
+      await producer.send(to(IN, 'copied'));
+      await pause(world.simulation, 3000);
+      if (moment === 'has committed') await lateCopy!();
+      expect(await committed(world)).toBe(2);
+    }, ONE),
+);
+
+test('a new owner on the same Kafka object waits for the slow handler of the old one', () =>
+  withTopics(
+    async (world) => {
+      const { kafka, simulation } = world;
+      const partitions = [0, 1].map((partition) => ({ ...IN, partition }));
+      const crashes: unknown[] = [];
+      const start = async (name: string, workMs: number): Promise<void> => {
+        const producer = await producerOf(kafka, { transactionalId: name });
+        const times = { sessionTimeout: 6000, heartbeatInterval: 500, rebalanceTimeout: 4000 };
+        const consumer = kafka.consumer({ groupId: GROUP, ...times });
+        consumer.on(consumer.events.CRASH, ({ payload }) => crashes.push(payload.error));
+        await consumer.connect();
+        await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+        await consumer.run({
+          partitionsConsumedConcurrently: 2,
+          eachMessage: async ({ partition, message }) => {
+            await pause(simulation, workMs);
+            await producer.transaction(async ({ send, sendOffsets }) => {
+              await send(to(OUT, String(message.value)));
+              await sendOffsets(offsetOf(GROUP, partitions[partition]!, 1));
+            });
+          },
+        });
+      };
+      const writer = await producerOf(kafka);
+      for (const tp of partitions) await writer.send(to(tp, `from ${tp.partition}`));
+      await start('slow', 15_000);
+      await start('quick', 0);
+      await pause(simulation, 60_000);
+      expect(crashes).toEqual([]);
+      expect((await valuesIn(anyBroker(world), OUT)).toSorted()).toEqual(['from 0', 'from 1']);
+    },
+    { ...ONE, partitionCount: 2 },
+  ));
+
+test('a member of the new protocol that was removed during its handler rejoins', () =>
+  withTopics(async (world) => {
+    const { kafka, simulation } = world;
+    const producer = await producerOf(kafka);
+    await producer.send(to(IN, 'a'));
+    const consumer = kafka.consumer({ groupId: GROUP, groupProtocol: 'consumer' });
+    const crashes: unknown[] = [];
+    consumer.on(consumer.events.CRASH, ({ payload }) => crashes.push(payload.error));
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+    let memberId: string | undefined;
+    world.meddler = (request, pass) => {
+      if (request.kind !== 'consumer-heartbeat') return pass();
+      memberId = request.memberId;
+      return pass().finally(() => pause(simulation, 200));
+    };
+    let isRemoved = false;
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        if (!isRemoved) {
+          isRemoved = true;
+          const leave = { groupId: GROUP, memberId: memberId!, memberEpoch: -1 };
+          const client = { clientId: 'operator', clientHost: '/host' };
+          await anyBroker(world).group({ kind: 'consumer-heartbeat', ...leave, ...client });
+        }
+        await copy(producer, 'copy of a', message.offset);
+      },
+    });
+    await pause(simulation, 20_000);
+    expect(crashes).toEqual([]);
+    expect(await valuesIn(anyBroker(world), OUT)).toEqual(['copy of a']);
+  }, ONE));

@@ -3,6 +3,7 @@ import type { OffsetToCommit } from '../../group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { protocolError } from '../error-mapping.ts';
+import { handlersInGroup } from '../local-members.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../numbers.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
@@ -154,7 +155,7 @@ export class ConsumerRun {
   }
 
   private consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption {
-    const { context, topics, paused, handlers } = this.options;
+    const { context, config, topics, paused, handlers } = this.options;
     return new Consumption(
       context,
       {
@@ -166,6 +167,7 @@ export class ConsumerRun {
         failed: (error) => this.fail(error),
         progressed,
         running: handlers,
+        runningElsewhere: (tp) => handlersInGroup(context.client.members, config.groupId, tp),
       },
       partitions,
     );

@@ -24,6 +24,8 @@ export interface ConsumptionOptions {
   readonly progressed: () => void;
   /** Handlers at work. Those that an earlier generation gave up keep their partition until they end. */
   readonly running: PartitionMap<Set<Promise<void>>>;
+  /** Handlers of other consumers in this process for which a new owner of the partition must wait, too. */
+  readonly runningElsewhere: (tp: TopicPartition) => readonly Promise<void>[];
 }
 
 export interface PartitionStart {
@@ -187,8 +189,8 @@ export class Consumption {
       partition,
     );
     this.workers.set(tp, worker);
-    const earlier = options.running.get(tp);
-    if (earlier) worker.hold(Promise.all(earlier));
+    const earlier = [...(options.running.get(tp) ?? []), ...options.runningElsewhere(tp)];
+    if (earlier.length > 0) worker.hold(Promise.all(earlier));
     return worker;
   }
 

@@ -105,8 +105,12 @@ export class GroupOwnership implements Ownership, LocalMember {
     return this.host.topics.names.includes(topic);
   }
 
+  handlersOf(tp: TopicPartition): Iterable<Promise<void>> {
+    return this.host.handlersOf(tp);
+  }
+
   hasZombie(tp: TopicPartition): boolean {
-    return [...this.host.handlersOf(tp)].some(
+    return [...this.handlersOf(tp)].some(
       (one) => this.leftOver?.includes(one) ?? !this.consumption?.isHandling(one),
     );
   }

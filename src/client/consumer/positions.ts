@@ -142,9 +142,13 @@ export class Positions {
     if (entry) entry.floor = 0;
   }
 
-  /** What the consumer may commit by itself. */
+  /** What the consumer may commit by itself. Only a commit that is meant to go back, as after a seek, may lower the offset. */
   toCommit(): OffsetToCommit[] {
-    return this.uncommitted().filter((one) => this.entries.get(one)!.transaction === undefined);
+    return this.uncommitted().flatMap((one): OffsetToCommit[] => {
+      const { transaction, committed = 0 } = this.entries.get(one)!;
+      if (transaction !== undefined) return [];
+      return [one.offset >= committed ? { ...one, onlyForward: true } : one];
+    });
   }
 
   uncommitted(): OffsetToCommit[] {

@@ -67,6 +67,7 @@ class FlotillaProducer {
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;
     const { members } = context;
+    members.hasTransactions = true;
     this.transactions = new Transactions({ ...sending, cluster, transactionalId, members });
   }
 

@@ -95,8 +95,12 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     return this.host.topics.names.includes(topic);
   }
 
+  handlersOf(tp: TopicPartition): Iterable<Promise<void>> {
+    return this.host.handlersOf(tp);
+  }
+
   hasZombie(tp: TopicPartition): boolean {
-    return [...this.host.handlersOf(tp)].some(
+    return [...this.handlersOf(tp)].some(
       (one) => this.leftOver?.includes(one) ?? !this.consumption?.isHandling(one),
     );
   }
@@ -193,8 +197,8 @@ export class IncrementalOwnership implements Ownership, LocalMember {
         return identity;
       },
       owns: (tp) => consumption.owns(tp),
-      refused: (error) => {
-        if (isCurrent() && MEMBER_ERRORS.has(typeOf(error))) void member.compare();
+      refused: async (error) => {
+        if (isCurrent() && MEMBER_ERRORS.has(typeOf(error))) await member.compare();
       },
     };
     this.turn = turn;
@@ -303,7 +307,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
         );
       } catch (error) {
         const isStale = typeOf(error) === 'STALE_MEMBER_EPOCH';
-        turn.refused(error);
+        void turn.refused(error);
         if (!isStale) throw error;
         if (retries === STALE_RETRIES) throw protocolError('REBALANCE_IN_PROGRESS');
         await this.member.compare();

@@ -132,7 +132,7 @@ export class SentOffsets {
         throw Object.assign(protocolError(refused.error!, reason), { retriable: false });
       });
     } catch (error) {
-      turn?.refused(error);
+      await turn?.refused(error);
       throw error;
     }
   }
