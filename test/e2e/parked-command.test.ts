@@ -38,8 +38,10 @@ it('parked records are listed, put back and deleted', async () => {
   await vi.waitFor(async () => {
     const lines = await run('parked list orders.parked');
     expect(lines.toSorted().slice(0, 3)).toEqual([
-      expect.stringMatching(/^RECORD +PARKED +FAILURES +KEY +REASON$/),
-      expect.stringMatching(/^orders\/0\/0 +\S+ +2 +ann +The kitchen is closed\.$/),
+      expect.stringMatching(/^RECORD +PARKED +FAILURES +KEY +RETRY-IN +REASON$/),
+      expect.stringMatching(
+        /^orders\/0\/0 +\S+ +2 +ann +kitchen\.retry\.10ms +The kitchen is closed\.$/,
+      ),
       expect.stringMatching(/^orders\/0\/1 /),
     ]);
     expect(lines).toHaveLength(4);
@@ -50,7 +52,8 @@ it('parked records are listed, put back and deleted', async () => {
   expect(await run('parked delete orders.parked orders/0/1')).toEqual([
     'Deleted 1 record of orders.parked.',
   ]);
-  expect(await run('parked retry orders.parked --all')).toEqual([
+  expect((await run('parked retry orders.parked --all')).join()).toContain('--group kitchen');
+  expect(await run('parked retry orders.parked --all --group kitchen')).toEqual([
     'Put back 2 records of orders.parked.',
   ]);
   await vi.waitFor(() => expect(handled.toSorted()).toEqual(['ann', 'cem']), 30_000);

@@ -36,7 +36,12 @@ async function run(steps: AsyncIterable<Step>): Promise<Record<keyof Step, strin
   const all: Step[] = [];
   for await (const step of steps) all.push(step);
   const ids = (what: keyof Step) => all.flatMap((step) => step[what].map(({ id }) => id));
-  return { settled: ids('settled'), lacking: ids('lacking') };
+  return {
+    settled: ids('settled'),
+    lacking: ids('lacking'),
+    unverified: ids('unverified'),
+    mismatched: ids('mismatched'),
+  };
 }
 
 function open(stage: Stage, groupId = QUEUE): Promise<DeadLetter[]> {
@@ -101,8 +106,43 @@ it('keeps two letters with one id and different records apart', () =>
     await queue.useDeadLetters();
     await write(stage, {}, 'of the old topic');
     await write(stage, {}, 'of the new topic');
-    await run(putBack(stage.broker, MAILBOX, await open(stage)));
-    expect(await stage.values(A)).toEqual(['of the old topic', 'of the new topic']);
+    expect(await open(stage)).toHaveLength(2);
+  }));
+
+it.each([false, true])('never puts back a forged letter, with trustsCopies: %s', (trustsCopies) =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await queue.add(['lamp=80']);
+    await write(stage, { offset: '0' }, 'lamp=1');
+    await write(stage, { offset: '7' }, 'lamp=2');
+    const steps = putBack(stage.broker, { ...MAILBOX, trustsCopies }, await open(stage));
+    expect(await run(steps)).toMatchObject({ mismatched: ['orders/0/0', 'orders/0/7'] });
+    expect(await stage.values(A)).toEqual(['lamp=80']);
+    expect(await open(stage)).toHaveLength(2);
+  }),
+);
+
+it('puts back the copy of a record that is gone only if the operator trusts it', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await rejectAll(queue, stage, 3);
+    await stage.broker.deleteRecords({ ...A, beforeOffset: 2 });
+    expect(await run(putBack(stage.broker, MAILBOX, await open(stage)))).toMatchObject({
+      settled: ['orders/0/2'],
+      unverified: ['orders/0/0', 'orders/0/1'],
+    });
+    await run(putBack(stage.broker, { ...MAILBOX, trustsCopies: true }, await open(stage)));
+    expect((await stage.values(A)).slice(-3)).toEqual(['j2', 'j0', 'j1']);
+    expect(await open(stage)).toEqual([]);
+  }));
+
+it('writes a letter for each rejected record, also if they do not fit into one batch', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    await queue.add(['a', 'b', 'c'].map((letter) => letter.repeat(40_000)));
+    const member = await queue.join('ann');
+    await member.tell('reject', await member.fetch());
+    await stage.until(async () => (await open(stage)).length, 3);
   }));
 
 it('reads a record from its topic if the letter has no copy, and keeps the letter if it is gone', () =>
@@ -114,6 +154,8 @@ it('reads a record from its topic if the letter has no copy, and keeps the lette
     expect(await run(putBack(stage.broker, MAILBOX, await open(stage)))).toEqual({
       settled: ['orders/0/1', 'orders/0/2'],
       lacking: ['orders/0/0'],
+      unverified: [],
+      mismatched: [],
     });
     expect(seen(await member.fetch())).toEqual(['j1#1', 'j2#1']);
     expect(await open(stage)).toMatchObject([{ id: 'orders/0/0', hasRecord: false }]);

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { shellWord } from '../../base/shell-word.ts';
+import { shellOperand } from '../../base/shell-word.ts';
 import { showPartitions } from '../../broker/groups/finding.ts';
 import { LetterRecords } from '../../client/dead-letters/letter-records.ts';
 import { headersOfRecord, type DeadLetter } from '../../client/dead-letters/letters.ts';
-import { discard, putBack } from '../../client/dead-letters/settle.ts';
+import { discard, putBack, type Step } from '../../client/dead-letters/settle.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/records.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
@@ -117,6 +117,7 @@ interface Change extends Record<'name' | 'description' | 'verb' | 'done' | 'refu
 interface ChangeOptions extends BrokerOption, ConfirmOptions, LetterOptions {
   readonly all?: boolean;
   readonly dryRun?: boolean;
+  readonly trustCopies?: boolean;
 }
 
 function registerChange(letters: Command, change: Change): void {
@@ -124,6 +125,12 @@ function registerChange(letters: Command, change: Change): void {
     .argument('[record...]', NAMED)
     .option('--all', 'all dead letters of the group')
     .option('--dry-run', 'only show which ones');
+  if (change.change === putBack) {
+    command.option(
+      '--trust-copies',
+      'also put back letters whose original record is gone, so that their copy cannot be verified',
+    );
+  }
   addBrokerOption(addYesOption(command)).action(
     async (groupId: string, ids: string[], options: ChangeOptions) => {
       if (ids.length > 0 === (options.all === true)) {
@@ -172,14 +179,15 @@ async function carryOut(
   options: ChangeOptions,
 ): Promise<void> {
   const interrupted = interruption();
-  const lacking: string[] = [];
+  const trustsCopies = options.trustCopies === true;
+  const steps: Step[] = [];
   let settled = 0;
   try {
     await withCluster(options, (client) =>
       client.use(async (broker) => {
-        for await (const step of change(broker, mailbox, letters)) {
+        for await (const step of change(broker, { ...mailbox, trustsCopies }, letters)) {
           settled += step.settled.length;
-          lacking.push(...step.lacking.map(({ id }) => id));
+          steps.push(step);
           if (interrupted.aborted) break;
         }
       }),
@@ -189,17 +197,39 @@ async function carryOut(
       `${done} ${countOf(settled, 'dead letter')} of ${oneLine(mailbox.groupId)}.\n`,
     );
   }
-  const left = letters.length - settled - lacking.length;
+  const left = letters.length - steps.flatMap((step) => Object.values(step).flat()).length;
   if (left > 0) {
     throw new CliError(
       `Interrupted with ${countOf(left, 'dead letter')} left.`,
       'run the command again; it leaves out those that are done.',
     );
   }
-  if (lacking.length === 0) return;
-  const group = shellWord(mailbox.groupId);
-  throw new CliError(
-    `${showPartitions(lacking)} cannot be put back: the letter has no copy of the record, and its topic no longer has it.`,
-    `take such letters off the list with "dead-letters delete", and copy records from now on: npx flotilla group config ${group} --set errors.deadletterqueue.copy.record.enable=true`,
-  );
+  reportSkipped(steps, mailbox);
+}
+
+/** Fails with the most serious reason for which letters stay in the list. */
+function reportSkipped(steps: readonly Step[], { groupId, topic }: FoundLetters['mailbox']): void {
+  const copyRecords = shellOperand(groupId, '--set errors.deadletterqueue.copy.record.enable=true');
+  const reasons = [
+    [
+      'mismatched',
+      'the letter differs from the record at that offset, so it is forged or the topic was recreated',
+      'look at it with "dead-letters show", and take it off the list with "dead-letters delete".',
+    ],
+    [
+      'unverified',
+      `the original record is gone or not readable, and anyone who may write ${topic} could have forged the copy`,
+      'check it with "dead-letters show", then run this command again with --trust-copies.',
+    ],
+    [
+      'lacking',
+      'the letter has no copy of the record, and its topic no longer has it',
+      `take such letters off the list with "dead-letters delete", and copy records from now on: npx flotilla group config ${copyRecords}`,
+    ],
+  ] as const;
+  for (const [kind, why, next] of reasons) {
+    const ids = steps.flatMap((step) => step[kind].map(({ id }) => id));
+    if (ids.length > 0)
+      throw new CliError(`${showPartitions(ids)} cannot be put back: ${why}.`, next);
+  }
 }

@@ -1,6 +1,10 @@
 import { Option, type Command } from 'commander';
 import { shellOperand } from '../../base/shell-word.ts';
 import {
+  groupOfParkedTopic,
+  groupOfRetryTopic,
+} from '../../client/consumer/retries/retry-headers.ts';
+import {
   deleteParked,
   type ParkedRecord,
   readParked,
@@ -20,7 +24,7 @@ import {
 } from '../reading.ts';
 import { countOf } from '../show.ts';
 import { writeOutput } from '../stdout.ts';
-import { renderTable, type Column } from '../table.ts';
+import { oneLine, renderTable, type Column } from '../table.ts';
 
 /** What of a parked record fits into a line. */
 interface Row {
@@ -29,6 +33,7 @@ interface Row {
   readonly failures: number;
   readonly reason: string;
   readonly key: string | undefined;
+  readonly retryIn: string | undefined;
 }
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -36,6 +41,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { head: 'PARKED', cell: (row) => row.parkedAt },
   { head: 'FAILURES', cell: (row) => row.failures },
   { head: 'KEY', cell: (row) => row.key },
+  { head: 'RETRY-IN', cell: (row) => row.retryIn },
   { head: 'REASON', cell: (row) => row.reason },
 ];
 /** Written in one request; their values are in memory meanwhile. */
@@ -78,10 +84,15 @@ interface Change {
   readonly question: (what: string) => string;
   readonly refused: string;
   readonly done: string;
-  readonly change: (broker: BrokerApi, records: readonly ParkedRecord[]) => Promise<void>;
+  readonly change: (
+    broker: BrokerApi,
+    records: readonly ParkedRecord[],
+    groupId?: string,
+  ) => Promise<void>;
 }
 
-type ChangeOptions = BrokerOption & ConfirmOptions & { readonly all?: boolean };
+type ChangeOptions = BrokerOption &
+  ConfirmOptions & { readonly all?: boolean; readonly group?: string };
 
 function registerChange(parked: Command, change: Change): void {
   const command = parked
@@ -89,7 +100,11 @@ function registerChange(parked: Command, change: Change): void {
     .description(change.description)
     .argument('<topic>')
     .argument('[record...]', 'as the list names them, such as orders/0/17')
-    .addOption(new Option('--all', 'all parked records of the topic'));
+    .addOption(new Option('--all', 'all parked records of the topic'))
+    .option(
+      '--group <id>',
+      'only the records of this group; retry needs it unless the topic is named GROUP.parked',
+    );
   addBrokerOption(addYesOption(command)).action(
     async (topic: string, ids: string[], options: ChangeOptions) => {
       if (ids.length > 0 === (options.all === true)) {
@@ -98,14 +113,17 @@ function registerChange(parked: Command, change: Change): void {
           `list them with: npx flotilla parked list ${shellOperand(topic)}`,
         );
       }
-      const rows = await rowsOf(options, topic, options.all ? undefined : ids);
+      const { group } = options;
+      const found = await rowsOf(options, topic, options.all ? undefined : ids);
+      const rows = found.filter((row) => group === undefined || groupOf(row) === group);
       const missing = ids.filter((id) => !rows.some(({ record }) => record === id));
       if (missing.length > 0) {
         throw new CliError(
-          `${topic} has no parked record ${missing.join(', ')}.`,
+          `${topic} has no parked record ${missing.join(', ')}${group === undefined ? '' : ' of that group'}.`,
           `list them with: npx flotilla parked list ${shellOperand(topic)}`,
         );
       }
+      if (change.change === retryParked && group === undefined) checkGroups(topic, rows);
       const what = countOf(rows.length, 'record');
       if (rows.length > 0) {
         const more =
@@ -118,9 +136,29 @@ function registerChange(parked: Command, change: Change): void {
       }
       // Only those that were shown. After a failure, what is done already is not found again.
       const shown = rows.map(({ record }) => record);
-      await changeCluster(options, (broker) => changeAll(broker, { topic, ids: shown }, change));
+      await changeCluster(options, (broker) =>
+        changeAll(broker, { topic, ids: shown, group }, change),
+      );
       await writeOutput(`${change.done} ${what} of ${topic}.\n`);
     },
+  );
+}
+
+function groupOf({ retryIn }: Row): string | undefined {
+  return retryIn === undefined ? undefined : groupOfRetryTopic(retryIn);
+}
+
+/** `retryParked` checks the same, but only when earlier records are written already. */
+function checkGroups(topic: string, rows: readonly Row[]): void {
+  const foreign = rows.find(
+    (row) => row.retryIn !== undefined && groupOf(row) !== groupOfParkedTopic(topic),
+  );
+  if (foreign === undefined) return;
+  throw new CliError(
+    oneLine(
+      `${foreign.record} would go to ${foreign.retryIn}, but ${topic} is not named after that group.`,
+    ),
+    `if you trust everyone who may write ${topic} to send records to that group, add: --group ${groupOf(foreign)}`,
   );
 }
 
@@ -142,17 +180,25 @@ async function rowsOf(
 
 async function changeAll(
   broker: BrokerApi,
-  { topic, ids }: { readonly topic: string; readonly ids: readonly string[] },
+  {
+    topic,
+    ids,
+    group,
+  }: {
+    readonly topic: string;
+    readonly ids: readonly string[];
+    readonly group: string | undefined;
+  },
   { change }: Change,
 ): Promise<void> {
   let records: ParkedRecord[] = [];
   for await (const record of readParked(broker, topic, { ids, decompress: decompressed })) {
     records.push(record);
     if (records.length < RECORDS_AT_ONCE) continue;
-    await change(broker, records);
+    await change(broker, records, group);
     records = [];
   }
-  await change(broker, records);
+  await change(broker, records, group);
 }
 
 function wanted(ids: readonly string[] | undefined): { ids?: readonly string[] } {
@@ -166,5 +212,6 @@ function rowOf({ id, parkedAtMs, facts, key }: ParkedRecord): Row {
     failures: facts.failures,
     reason: facts.reason,
     key: key === null ? undefined : Buffer.from(key).toString(),
+    retryIn: facts.retryIn,
   };
 }

@@ -1,26 +1,35 @@
-/** Finds the records of dead letters: in the letter, or else where the record came from. */
+/** Reads the records of dead letters: the copy in the letter, and the original in the topic that the job came from. */
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { RecordView } from '../../record/records.ts';
 import { recordsOf, type Reader, type Stretch } from '../parked/stored-records.ts';
-import type { DeadLetter, Place } from './letters.ts';
+import { fingerprintOf, type DeadLetter, type Place } from './letters.ts';
+
+/**
+ * `mismatched`: the topic has another record at that offset, or has not reached it. The letter is forged, or the topic was
+ * recreated. `gone`: the record was deleted, or this client may not read it.
+ */
+export type Original = RecordView | 'mismatched' | 'gone';
 
 interface Cursor {
   readonly name: string;
   readonly records: AsyncGenerator<RecordView, void, undefined>;
-  last: RecordView | undefined;
+  /** The partition has no record from here up to `next`. */
+  from: number;
+  next: RecordView | 'unread' | 'end';
 }
 
-/** To read so many records in vain is cheaper than to ask anew. */
+/** Reading past this many records is cheaper than another fetch. */
 const SKIPPED_MAX = 1000;
-/** Each keeps the answer of a fetch. */
+/** Each keeps the response of a fetch. */
 const CURSORS_MAX = 16;
 const GONE: ReadonlySet<string> = new Set(['OFFSET_OUT_OF_RANGE', 'UNKNOWN_TOPIC_OR_PARTITION']);
 
-/** Letters come in the order of their offsets, and their records nearly so. Then one fetch serves many. */
+/** Ask in the order of the offsets, so that one fetch serves many letters. */
 export class LetterRecords {
   private readonly broker: Reader;
   private readonly decompress: Stretch['decompress'];
+  private readonly ends = new Map<string, number>();
   private cursors: Cursor[] = [];
 
   constructor(broker: Reader, decompress: Stretch['decompress']) {
@@ -28,34 +37,67 @@ export class LetterRecords {
     this.decompress = decompress;
   }
 
-  /** Undefined if no log has it any more. */
-  async of({ hasRecord, place, source }: DeadLetter): Promise<RecordView | undefined> {
+  /** The letter's copy, or the original if it has none. Undefined if that record is gone. */
+  of({ hasRecord, place, source }: DeadLetter): Promise<RecordView | undefined> {
+    return this.at(hasRecord ? place : source);
+  }
+
+  async originalOf({ hasRecord, fingerprint, source }: DeadLetter): Promise<Original> {
     try {
-      return await this.at(hasRecord ? place : source);
+      const record = await this.at(source);
+      if (!hasRecord) return record ?? 'gone';
+      if (record !== undefined)
+        return fingerprintOf(record) === fingerprint ? record : 'mismatched';
+      return source.offset < (await this.endOf(source)) ? 'gone' : 'mismatched';
     } catch (error) {
-      if (error instanceof BrokerError && GONE.has(error.errorName)) return undefined;
+      const isDenied =
+        error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED';
+      if (isGone(error) || (isDenied && hasRecord)) return 'gone';
       throw error;
     }
+  }
+
+  private async endOf({ topic, partition }: Place): Promise<number> {
+    const name = showTopicPartition({ topic, partition });
+    if (!this.ends.has(name)) {
+      const { offset } = await this.broker.listOffsets({
+        topic,
+        partition,
+        at: { kind: 'latest' },
+      });
+      this.ends.set(name, offset ?? 0);
+    }
+    return this.ends.get(name)!;
   }
 
   private async at({ topic, partition, offset }: Place): Promise<RecordView | undefined> {
     const name = showTopicPartition({ topic, partition });
     const { broker, decompress } = this;
-    const cursor = this.cursors.find((one) => one.name === name && isNear(one, offset)) ?? {
-      ...{ name, last: undefined },
+    const cursor: Cursor = this.cursors.find((one) => one.name === name && isNear(one, offset)) ?? {
+      name,
       records: recordsOf(broker, { topic, partition }, { from: offset, decompress }),
+      from: offset,
+      next: 'unread',
     };
     this.cursors = this.cursors.filter((one) => one.name !== name).slice(1 - CURSORS_MAX);
-    while (cursor.last === undefined || cursor.last.offset < offset) {
-      const next = await cursor.records.next();
-      if (next.done === true) return undefined;
-      cursor.last = next.value;
+    try {
+      while (cursor.next === 'unread' || (cursor.next !== 'end' && cursor.next.offset < offset)) {
+        cursor.next = (await cursor.records.next()).value ?? 'end';
+      }
+    } catch (error) {
+      if (isGone(error)) return undefined;
+      throw error;
     }
+    cursor.from = offset;
     this.cursors.push(cursor);
-    return cursor.last.offset === offset ? cursor.last : undefined;
+    return cursor.next !== 'end' && cursor.next.offset === offset ? cursor.next : undefined;
   }
 }
 
-function isNear({ last }: Cursor, offset: number): boolean {
-  return last !== undefined && last.offset <= offset && offset - last.offset <= SKIPPED_MAX;
+function isNear({ from, next }: Cursor, offset: number): boolean {
+  return from <= offset && (typeof next === 'string' || offset - next.offset <= SKIPPED_MAX);
+}
+
+function isGone(error: unknown): boolean {
+  return error instanceof BrokerError && GONE.has(error.errorName);
 }

@@ -42,12 +42,16 @@ export interface DeadLetter {
   readonly key: string | undefined;
   /** Otherwise only the source has the record. */
   readonly hasRecord: boolean;
+  /** A hash of its key and value. */
+  readonly fingerprint: string;
 }
 
 export interface Mailbox extends Pick<Stretch, 'decompress'> {
   readonly groupId: string;
   /** The topic of the dead letters. */
   readonly topic: string;
+  /** Put back the copy in a letter whose original is gone, although anyone who may write `topic` could have forged it. */
+  readonly trustsCopies?: boolean;
   /** The time of what is written. Default: `Date.now`. */
   readonly now?: () => number;
 }
@@ -77,7 +81,7 @@ export async function openLetters(
       const group = textOf(record, DEAD_LETTER_HEADERS.group);
       if (group === groupId) {
         const letter = letterIn(record, tp);
-        if (letter) open.set(record.offset, { letter, print: printOf(record) });
+        if (letter) open.set(record.offset, letter);
       } else if (group === undefined) {
         // No letter is a receipt: it has all the headers that the writer of its record chose.
         const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
@@ -94,28 +98,26 @@ export function headersOfRecord({ headers }: Pick<RecordView, 'headers'>): Recor
   return headers.filter(({ key }) => !OWN_HEADERS.has(key));
 }
 
-interface Found {
-  readonly letter: DeadLetter & { readonly repeats: number[] };
-  readonly print: string;
-}
+type Found = DeadLetter & { readonly repeats: number[] };
 
-/** A topic that was created anew has other records at the same offsets, so the id alone does not make a repeat. */
-function printOf({ key, value }: RecordView): string {
+export function fingerprintOf({ key, value }: RecordView): string {
   return `${murmur2(key ?? NO_BYTES)} ${murmur2(value ?? NO_BYTES)}`;
 }
 
+/** A topic that was recreated has other records at the same offsets, so the id alone does not make a repeat. */
 function withoutRepeats(all: Iterable<Found>): DeadLetter[] {
-  const firsts = new Map<string, Found['letter']>();
-  for (const { letter, print } of all) {
-    const first = firsts.get(`${letter.id} ${print}`);
-    if (first === undefined) firsts.set(`${letter.id} ${print}`, letter);
+  const firsts = new Map<string, Found>();
+  for (const letter of all) {
+    const identity = `${letter.id} ${letter.fingerprint}`;
+    const first = firsts.get(identity);
+    if (first === undefined) firsts.set(identity, letter);
     else first.repeats.push(letter.place.offset);
   }
   return [...firsts.values()];
 }
 
 /** Undefined for what somebody else wrote there. */
-function letterIn(record: RecordView, tp: TopicPartition): Found['letter'] | undefined {
+function letterIn(record: RecordView, tp: TopicPartition): Found | undefined {
   const said = (what: keyof typeof DEAD_LETTER_HEADERS) =>
     textOf(record, DEAD_LETTER_HEADERS[what]);
   const topic = said('topic');
@@ -133,6 +135,7 @@ function letterIn(record: RecordView, tp: TopicPartition): Found['letter'] | und
     reason: said('reason') ?? '',
     key: key === null ? undefined : decoder.decode(key.subarray(0, KEY_BYTES_SHOWN)),
     hasRecord: key !== null || value !== null || headersOfRecord(record).length > 0,
+    fingerprint: fingerprintOf(record),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { RecordView } from '../../record/records.ts';
 import { Batches, sizeOf } from '../parked/batches.ts';
 import type { Reader } from '../parked/stored-records.ts';
 import { LetterRecords } from './letter-records.ts';
@@ -20,31 +21,38 @@ type Writer = Reader & Pick<BrokerApi, 'produce'>;
 /** What one step has done. Whoever stops between two steps leaves nothing half done. */
 export interface Step {
   readonly settled: readonly DeadLetter[];
-  /** No log has their records any more. They stay in the list. */
+  /** These and the following stay in the list. They have no copy, and the original is gone. */
   readonly lacking: readonly DeadLetter[];
+  /** The original is gone, so nothing shows that the copy is genuine; see `trustsCopies`. */
+  readonly unverified: readonly DeadLetter[];
+  /** The copy differs from the record that the letter names. */
+  readonly mismatched: readonly DeadLetter[];
 }
 
 const STEP_LETTERS_MAX = 100;
 const STEP_BYTES_MAX = 512 * 1024;
 const encoder = new TextEncoder();
 
-/** Each becomes a new record at the end of the partition that it came from, with all its attempts before it. */
+/**
+ * Each becomes a new record at the end of the partition that it came from, with all its attempts before it. What is written is the
+ * original: otherwise anyone who may write a dead letter could have an operator write anything to the source topic.
+ */
 export async function* putBack(
   broker: Writer,
-  { groupId, decompress, now = Date.now }: Mailbox,
+  { groupId, decompress, trustsCopies = false, now = Date.now }: Mailbox,
   letters: readonly DeadLetter[],
 ): AsyncGenerator<Step, void, undefined> {
   const records = new LetterRecords(broker, decompress);
   const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
   for (const some of stepsOf(letters)) {
     for (let at = 0; at < some.length;) {
-      const [settled, lacking]: [DeadLetter[], DeadLetter[]] = [[], []];
+      const step = emptyStep();
       const batches = new Batches();
       for (let bytes = 0; at < some.length && bytes < STEP_BYTES_MAX; at += 1) {
         const letter = some[at]!;
-        const record = await records.of(letter);
-        (record === undefined ? lacking : settled).push(letter);
-        if (record === undefined) continue;
+        const record = await recordToPutBack(records, letter, trustsCopies);
+        step[typeof record === 'string' ? record : 'settled'].push(letter);
+        if (typeof record === 'string') continue;
         const { key, value } = record;
         const headers = [...headersOfRecord(record), mark];
         const again = { key, value, headers, timestampMs: now() };
@@ -52,10 +60,25 @@ export async function* putBack(
         bytes += sizeOf(again);
       }
       await batches.write(broker);
-      await writeReceipt(broker, settled, now());
-      yield { settled, lacking };
+      await writeReceipt(broker, step.settled, now());
+      yield step;
     }
   }
+}
+
+async function recordToPutBack(
+  records: LetterRecords,
+  letter: DeadLetter,
+  trustsCopies: boolean,
+): Promise<RecordView | Exclude<keyof Step, 'settled'>> {
+  const original = await records.originalOf(letter);
+  if (original !== 'gone') return original;
+  if (!letter.hasRecord) return 'lacking';
+  return trustsCopies ? ((await records.of(letter)) ?? 'lacking') : 'unverified';
+}
+
+function emptyStep(): Record<keyof Step, DeadLetter[]> {
+  return { settled: [], lacking: [], unverified: [], mismatched: [] };
 }
 
 export async function* discard(
@@ -65,7 +88,7 @@ export async function* discard(
 ): AsyncGenerator<Step, void, undefined> {
   for (const settled of stepsOf(letters)) {
     await writeReceipt(broker, settled, now());
-    yield { settled, lacking: [] };
+    yield { ...emptyStep(), settled };
   }
 }
 
@@ -78,15 +101,11 @@ function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void,
     ways.get(name)!.push(letter);
   }
   for (const all of ways.values()) {
-    all.sort((a, b) => readAt(a) - readAt(b));
+    all.sort((a, b) => a.source.offset - b.source.offset);
     for (let at = 0; at < all.length; at += STEP_LETTERS_MAX) {
       yield all.slice(at, at + STEP_LETTERS_MAX);
     }
   }
-}
-
-function readAt({ hasRecord, place, source }: DeadLetter): number {
-  return (hasRecord ? place : source).offset;
 }
 
 async function writeReceipt(

@@ -9,6 +9,8 @@ import { partitionForKey } from '../../record/murmur2.ts';
 import type { RecordHeader, RecordView } from '../../record/records.ts';
 import {
   factsIn,
+  groupOfParkedTopic,
+  groupOfRetryTopic,
   isRetryHeader,
   KEY_HEADER,
   NO_VALUE_HEADER,
@@ -69,15 +71,36 @@ export async function* readParked(
   }
 }
 
-/** Each waits for its group at once, which handles it as if it were new; only then it is no longer parked. */
-export async function retryParked(broker: Writer, records: readonly ParkedRecord[]): Promise<void> {
+/**
+ * Returns the retry topic that the record names, or throws a BrokerError if that is not one of the expected group: the one that
+ * the caller names, or else the one after which the topic of parked records is named. An operator may write anywhere, and the
+ * author of the record's headers may not.
+ */
+function retryTopicFor({ id, facts, place }: ParkedRecord, groupId?: string): string {
+  if (facts.retryIn === undefined) {
+    throw new BrokerError('INVALID_RECORD', `${id} does not say where its group would read it.`);
+  }
+  const owner = groupOfRetryTopic(facts.retryIn);
+  if (owner === (groupId ?? groupOfParkedTopic(place.topic))) return facts.retryIn;
+  const expected = groupId === undefined ? `the group of ${place.topic}` : `group "${groupId}"`;
+  throw new BrokerError(
+    'POLICY_VIOLATION',
+    `${id} would go to ${facts.retryIn}, which belongs to group "${owner}" and not to ${expected}.`,
+  );
+}
+
+/** Each goes to a retry topic of its group, which handles it at once, as if it were new. Only then is it no longer parked. */
+export async function retryParked(
+  broker: Writer,
+  records: readonly ParkedRecord[],
+  groupId?: string,
+): Promise<void> {
   const partitions = new Map<string, number>();
   const retried = new Batches();
-  for (const { facts, id, key, value, headers } of records) {
-    const { retryIn: topic, ...others } = facts;
-    if (topic === undefined) {
-      throw new BrokerError('INVALID_RECORD', `${id} does not say where its group would read it.`);
-    }
+  for (const record of records) {
+    const { facts, id, key, value, headers } = record;
+    const { retryIn: _, ...others } = facts;
+    const topic = retryTopicFor(record, groupId);
     const count = partitions.get(topic) ?? (await partitionCountOf(broker, topic));
     partitions.set(topic, count);
     const nowMs = Date.now();

@@ -133,7 +133,7 @@ interface PutBackProps {
 
 function PutBack({ group, mailbox, letter, onClose }: PutBackProps) {
   const { source, place } = letter;
-  const submit = (): Promise<void> =>
+  const submit = (text: (name: string) => string): Promise<void> =>
     write(async (broker) => {
       // Whoever may write a letter could otherwise have this user write to any topic.
       if (
@@ -147,8 +147,19 @@ function PutBack({ group, mailbox, letter, onClose }: PutBackProps) {
           [one.place.offset, ...one.repeats].includes(place.offset),
       );
       if (still.length === 0) throw new Error('Somebody has put it back or deleted it meanwhile.');
-      for await (const { lacking } of putBack(broker, mailbox, still)) {
-        if (lacking.length > 0) throw new Error('No topic has its record any more.');
+      const trustsCopies = text('trust') !== '';
+      for await (const step of putBack(broker, { ...mailbox, trustsCopies }, still)) {
+        if (step.lacking.length > 0) throw new Error('No topic has its record any more.');
+        if (step.mismatched.length > 0) {
+          throw new Error(
+            'The letter differs from the record at that offset: it is forged, or the topic was recreated.',
+          );
+        }
+        if (step.unverified.length > 0) {
+          throw new Error(
+            'The original record is gone, so the copy in the letter cannot be verified. Check it, then tick the box.',
+          );
+        }
       }
     });
   return (
@@ -157,6 +168,12 @@ function PutBack({ group, mailbox, letter, onClose }: PutBackProps) {
         <UserText text={letter.id} /> becomes a new record of <UserText text={source.topic} />, with
         all its attempts before it. Every other group and reader of that topic gets it again, too.
       </p>
+      {letter.hasRecord && (
+        <label class="check">
+          <input type="checkbox" name="trust" />
+          Trust the copy in the letter if the original record is gone
+        </label>
+      )}
     </FormDialog>
   );
 }

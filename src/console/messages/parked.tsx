@@ -2,7 +2,13 @@
 import { useSignal } from '@preact/signals';
 import type { Bytes } from '../../client/types/bytes.ts';
 import { decompressBatch } from '../../client/codecs/batch-compression.ts';
-import { factsIn, parkedId, type RetryFacts } from '../../client/consumer/retries/retry-headers.ts';
+import {
+  factsIn,
+  groupOfParkedTopic,
+  groupOfRetryTopic,
+  parkedId,
+  type RetryFacts,
+} from '../../client/consumer/retries/retry-headers.ts';
 import type { ParkedRecord } from '../../client/parked/parked-records.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
@@ -59,13 +65,15 @@ function PutBack({
   readonly facts: RetryFacts;
   readonly onClose: () => void;
 }) {
+  const owner = groupOfRetryTopic(facts.retryIn ?? '');
   return (
     <FormDialog
       title="Put the message back?"
       action="Put back"
       onClose={onClose}
       submit={async (text) => {
-        const count = await putBack(topic, text('all') === '' ? [parkedId(facts)] : undefined);
+        const ids = text('all') === '' ? [parkedId(facts)] : undefined;
+        const count = await putBack(topic, ids, text('trust') === '' ? undefined : owner);
         if (count === 0) throw new Error('It is not parked any more: somebody has put it back.');
       }}
     >
@@ -78,6 +86,15 @@ function PutBack({
         <input type="checkbox" name="all" />
         Also all other parked messages of this topic
       </label>
+      {owner !== groupOfParkedTopic(topic) && (
+        <label class="check">
+          <input type="checkbox" name="trust" />
+          <span>
+            I trust everyone who may write this topic to send messages to the group{' '}
+            <UserText text={owner} />
+          </span>
+        </label>
+      )}
     </FormDialog>
   );
 }
@@ -85,8 +102,12 @@ function PutBack({
 /** Held in memory at once. */
 const RECORDS_AT_ONCE = 100;
 
-/** `ids`: undefined for all. Gives how many there were. */
-async function putBack(topic: string, ids: readonly string[] | undefined): Promise<number> {
+/** `ids`: undefined for all, or with `groupId` for all of that group. Returns how many there were. */
+async function putBack(
+  topic: string,
+  ids: readonly string[] | undefined,
+  groupId: string | undefined,
+): Promise<number> {
   const { readParked, retryParked } = await import('../../client/parked/parked-records.ts');
   const decompress = (batch: Uint8Array) => decompressBatch(batch, (bytes) => bytes as Bytes);
   return write(async (broker) => {
@@ -94,13 +115,15 @@ async function putBack(topic: string, ids: readonly string[] | undefined): Promi
     let count = 0;
     let some: ParkedRecord[] = [];
     for await (const record of readParked(broker, topic, options)) {
+      if (groupId !== undefined && groupOfRetryTopic(record.facts.retryIn ?? '') !== groupId)
+        continue;
       some.push(record);
       count += 1;
       if (some.length < RECORDS_AT_ONCE) continue;
-      await retryParked(broker, some);
+      await retryParked(broker, some, groupId);
       some = [];
     }
-    await retryParked(broker, some);
+    await retryParked(broker, some, groupId);
     return count;
   });
 }

@@ -1,4 +1,5 @@
 /** What the headers of a record say that waits for its next try, or is parked because none is left. */
+import { topicNameFault } from '../../../model/topic-partition.ts';
 import type { BytesLike } from '../../types/bytes.ts';
 
 export interface RetryFacts {
@@ -34,11 +35,20 @@ export const KEY_HEADER = `${PREFIX}key`;
 export const NO_VALUE_HEADER = `${PREFIX}no-value`;
 /** Stack traces and whole answers of servers make no better list. */
 const REASON_LENGTH_MAX = 500;
-/** As `retryTopicOf` names them. Whoever puts a record back may write anywhere, and whoever wrote its headers may not. */
+/** As `retryTopicOf` names them. */
 const RETRY_TOPIC = /\.retry\.\d+(?:ms|s|m|h|d)$/;
 
 export function isRetryHeader(name: string): boolean {
   return name.startsWith(PREFIX);
+}
+
+export function groupOfRetryTopic(topic: string): string {
+  return topic.replace(RETRY_TOPIC, '');
+}
+
+/** Undefined if the topic does not have the default name, which is the only one that tells the group. */
+export function groupOfParkedTopic(topic: string): string | undefined {
+  return /^(.+)\.parked$/.exec(topic)?.[1];
 }
 
 export function toHeaders(facts: RetryFacts): Record<string, string> {
@@ -67,7 +77,7 @@ export function factsIn(
     failures: Number(text('failures')) || 0,
     reason: text('reason'),
     ...(dueMs > 0 && { dueMs }),
-    ...(RETRY_TOPIC.test(retryIn) && { retryIn }),
+    ...(RETRY_TOPIC.test(retryIn) && topicNameFault(retryIn) === undefined && { retryIn }),
   };
 }
 

@@ -90,7 +90,7 @@ test('many long records go back together', async () => {
   });
   // It was parked in a compressed batch.
   const longest = { ...records[0]!, value: new Uint8Array(2_000_000) };
-  await retryParked(broker, [...records, longest]);
+  await retryParked(broker, [...records, longest], 'orders');
 });
 
 test('what others write to the topic leads no record elsewhere, and stands for no other', async () => {
@@ -106,4 +106,34 @@ test('what others write to the topic leads no record elsewhere, and stands for n
   const found = await parked();
   expect(found.map(({ id }) => id)).toEqual(['orders/0/99']);
   await expect(retryParked(broker, found)).rejects.toThrow('does not say where its group');
+});
+
+test("a parked record cannot send itself to another group's retry topic", async () => {
+  await broker.createTopic({ name: 'payments.retry.1s', partitionCount: 1 });
+  const forged: ParkedRecord = {
+    id: 'orders/0/4711',
+    facts: {
+      topic: 'orders',
+      partition: 0,
+      offset: '4711',
+      timestamp: '0',
+      failures: 1,
+      reason: '',
+      retryIn: 'payments.retry.1s',
+    },
+    parkedAtMs: 0,
+    key: null,
+    value: Buffer.from('refund 1000 EUR'),
+    headers: [],
+    place: { topic: PARKED, partition: 0 },
+  };
+  const written = async () => {
+    const tp = { topic: 'payments.retry.1s', partition: 0 };
+    return (await broker.listOffsets({ ...tp, at: { kind: 'latest' } })).offset;
+  };
+  await expect(retryParked(broker, [forged])).rejects.toThrow('belongs to group "payments"');
+  await expect(retryParked(broker, [forged], 'pay')).rejects.toThrow('belongs to group');
+  expect(await written()).toBe(0);
+  await retryParked(broker, [forged], 'payments');
+  expect(await written()).toBe(1);
 });
