@@ -153,7 +153,8 @@ export interface GroupConfig {
     readonly recordLocksMax: number;
     /** Undefined: the group sets none. That means `latest`, unless its first member wishes otherwise. */
     readonly offsetReset: OffsetReset | undefined;
-    readonly readCommitted: boolean;
+    /** Undefined: the group sets no isolation level. That means false, unless a member prefers otherwise. */
+    readonly readCommitted: boolean | undefined;
     /** Undefined: the group has none. */
     readonly deadLetters: { readonly topic: string; readonly copiesRecord: boolean } | undefined;
   };
@@ -191,7 +192,9 @@ export function workOut(own: ReadonlyMap<string, string>, broker: BrokerConfig):
       deliveryCountLimit: value('share.delivery.count.limit'),
       recordLocksMax: value('share.partition.max.record.locks'),
       offsetReset: reset === undefined ? undefined : offsetResetOf(reset),
-      readCommitted: value('share.isolation.level') === 'read_committed',
+      readCommitted: own.has('share.isolation.level')
+        ? value('share.isolation.level') === 'read_committed'
+        : undefined,
       deadLetters: topic === '' ? undefined : { topic, copiesRecord },
     },
   };

@@ -74,6 +74,7 @@ function requestToWire(request: ShareRequest): WireRequest {
         lockMs,
         aheadMax,
         fetchNumber: request.fetchNumber ?? null,
+        prefersCommitted: request.prefersCommitted ?? null,
       };
       return { fetch: { ...request, ...wishes, subscription, partitions } };
     }
@@ -124,6 +125,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       ...{ bytesMax: fetch.bytesMax ?? 0, waitMsMax: fetch.waitMsMax ?? 0 },
       aheadMax: fetch.aheadMax || undefined,
       fetchNumber: fetch.fetchNumber || undefined,
+      prefersCommitted: fetch.prefersCommitted || undefined,
     };
   }
   if (acknowledge) {

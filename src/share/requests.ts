@@ -201,6 +201,8 @@ export interface FetchRequest extends ShareMember {
   readonly aheadMax?: number | undefined;
   /** Counts the member's fetches over all its connections, from 1. */
   readonly fetchNumber?: number | undefined;
+  /** Skip open and aborted transactions, unless the group sets share.isolation.level. Older brokers ignore it. */
+  readonly prefersCommitted?: boolean | undefined;
   /** May exceed `recordsMax` up to the end of a batch. */
   readonly takesWholeBatches?: boolean | undefined;
   /** The first batch is returned whatever its size. */

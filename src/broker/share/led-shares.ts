@@ -22,7 +22,12 @@ import {
   type WorkerFetch,
   type WorkerId,
 } from './share-leader.ts';
-import { holdsNothing, SharePartition, type SharePartitionModules } from './share-partition.ts';
+import {
+  holdsNothing,
+  SharePartition,
+  type SharePartitionModules,
+  type Taker,
+} from './share-partition.ts';
 import { Turns } from './turns.ts';
 import { Listeners, sleep, until } from './waiting.ts';
 
@@ -82,7 +87,7 @@ export class LedShares implements ShareLeader {
       ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
-    const taker = { stamp: holder.stamp, takesLast };
+    const taker = takerOf(holder, fetch);
     const isWanted = (): boolean => holder.running.has(serial);
     const partitions: FetchedPartition[] = [];
     holder.running.add(serial);
@@ -123,7 +128,7 @@ export class LedShares implements ShareLeader {
     const { groupId, partitions: wanted = [], waitMsMax } = fetch.request;
     const { clock } = this.modules;
     const holder = this.holderOf(fetch);
-    const taker = { stamp: holder.stamp, takesLast: fetch.takesLast };
+    const taker = takerOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(taker);
     // The caller has just found nothing. If that repeats, the event loop must get its turn.
@@ -261,6 +266,10 @@ export class LedShares implements ShareLeader {
       if (nowMs > holder.usedUntilMs && !holdsAny(holder)) this.end(key, holder);
     }
   }
+}
+
+function takerOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Taker {
+  return { stamp, takesLast, prefersCommitted: request.prefersCommitted ?? false };
 }
 
 function holdsAny(holder: Holder): boolean {

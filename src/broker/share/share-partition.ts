@@ -51,6 +51,7 @@ export interface Taker {
   /** When its holder came to this broker. An operator may have reset the group before that. */
   readonly stamp: number;
   readonly takesLast: boolean;
+  readonly prefersCommitted: boolean;
 }
 
 const STORE_MS_MAX = 5000;
@@ -80,6 +81,8 @@ export class SharePartition implements Writer {
   private confirmedStamp = 0;
   /** This broker knows the configs that the group had when the first fetch came. */
   private knowsConfig = false;
+  /** A member has asked for it. It then holds for all members, since they share one position. */
+  private prefersCommitted = false;
   private isCoordinatorFull = false;
   private writeFault: string | undefined;
   private isClosed = false;
@@ -137,7 +140,8 @@ export class SharePartition implements Writer {
   }
 
   /** Call this for each fetch. A leader that hands out nothing writes nothing, and would never learn of a reset. */
-  visit({ stamp }: Taker): void {
+  visit({ stamp, prefersCommitted }: Taker): void {
+    this.prefersCommitted ||= prefersCommitted;
     this.usedAtMs = this.modules.clock.monotonic();
     if (this.confirmedStamp < stamp) this.confirm();
   }
@@ -161,9 +165,8 @@ export class SharePartition implements Writer {
   ): Promise<void> {
     const isWanted = (): boolean => this.isCurrent && fetch.isWanted();
     const run = async (): Promise<void> => {
-      const { delivery, reader, end, modules } = this;
+      const { delivery, reader, end, readCommitted, modules } = this;
       if (delivery === undefined || !isWanted()) return;
-      const { readCommitted } = modules.configOf(this.groupId);
       const nowMs = (): number => modules.clock.monotonic();
       try {
         await acquire({ ...fetch, delivery, reader, end, readCommitted, nowMs, isWanted }, haul);
@@ -307,9 +310,12 @@ export class SharePartition implements Writer {
     return (reader.known(offset, false) ?? (await reader.read(offset, false)))?.recordAt(offset);
   }
 
+  private get readCommitted(): boolean {
+    return this.modules.configOf(this.groupId).readCommitted ?? this.prefersCommitted;
+  }
+
   private get end(): number {
-    const { readCommitted } = this.modules.configOf(this.groupId);
-    return readCommitted ? this.replica.lastStableOffset : this.replica.highWatermark;
+    return this.readCommitted ? this.replica.lastStableOffset : this.replica.highWatermark;
   }
 
   private rules(): DeliveryRules {

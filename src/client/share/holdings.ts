@@ -126,6 +126,7 @@ export class Holdings {
     const request = {
       ...{ kind: 'fetch' as const, groupId, memberId, topics, recordsMax, aheadMax },
       ...{ bytesMax: FETCH_BYTES_MAX, waitMsMax: WAIT_MS_MAX, fetchNumber },
+      prefersCommitted: true,
       lockMs: Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX),
     };
     try {

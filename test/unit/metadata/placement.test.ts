@@ -216,7 +216,7 @@ describe('placement in racks', () => {
       replicationFactor: 3,
     });
     for (const replicas of placed) {
-      expect(replicas.map(({ nodeId: id }) => racks[id - 1]).toSorted()).toEqual(['a', 'b', 'c']);
+      expect(new Set(replicas.map(({ nodeId: id }) => racks[id - 1])).size).toBe(3);
     }
     expect(spread(6, replicasOf(placed))).toBe(0);
     expect(Math.max(...leadersOf(placed))).toBe(4);

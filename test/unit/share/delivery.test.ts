@@ -158,3 +158,30 @@ test('the stored state keeps the reasons of dead letters first, and stays small'
   expect(bytes.length).toBeLessThan(40_000);
   expect(decodeDelivery(bytes).unfinished.at(-1)).toEqual(unfinished.at(-1));
 });
+
+test('retention takes only the records before the new log start', () => {
+  const unfinished = [
+    {
+      firstOffset: 0,
+      lastOffset: 2,
+      attempts: 1,
+      isArchiving: false,
+      silence: undefined,
+      reason: undefined,
+    },
+  ];
+  const delivery = new Delivery({ nextOffset: 3, unfinished }, () => RULES, noop);
+  delivery.beginAt(1);
+  expect(Array.from(delivery.retries(), ([offset]) => offset)).toEqual([1, 2]);
+});
+
+test('taking back one fetch leaves the records of earlier fetches locked', () => {
+  const delivery = new Delivery({ nextOffset: 0, unfinished: [] }, () => RULES, noop);
+  const holder = HOLDERS[0]!;
+  for (const serial of [1, 2]) delivery.acquire(serial - 1, { holder, serial, lockMs: LOCK_MS }, 0);
+  delivery.takeBack(holder, 2);
+  expect(Array.from(delivery.unfinished.values(), ({ state }) => state)).toEqual([
+    'acquired',
+    'available',
+  ]);
+});

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { StateWrites, type Writer } from '../../../src/broker/share/state-writes.ts';
+import { uuid } from '../../../src/model/ids.ts';
+import { Simulation } from '../../../src/sim/simulation.ts';
+import { settle } from '../../support/settle.ts';
+
+test('each partition of a write learns its own outcome', async () => {
+  const clock = new Simulation({ seed: 1, settle }).clock('broker');
+  const writes = new StateWrites(clock, async () => ({
+    kind: 'write',
+    isTaken: [true, false],
+    isFull: false,
+  }));
+  const outcomes = [0, 1].map(
+    (partition) =>
+      new Promise((done, failed) => {
+        const topicId = uuid('AAAAAAAAAAAAAAAAAAAAAQ');
+        const write = { topicId, partition, token: 'token', version: 1, state: undefined };
+        const writer: Writer = { groupId: 'jobs', prepareWrite: () => ({ write, done, failed }) };
+        writes.add(writer);
+      }),
+  );
+  expect(await Promise.all(outcomes)).toEqual([true, false]);
+});
