@@ -1,5 +1,4 @@
 /** The composition root: a broker node on the real disk, clock and network, behind its doors. */
-import { warnOfJoinedSuperUsers } from './config/super-users.ts';
 import type { BrokerConfig } from './config/values.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import { endpointOf, type Endpoint } from './broker/endpoint.ts';
@@ -94,7 +93,6 @@ export async function startBroker(
     }
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
-    warnOfJoinedSuperUsers(config.superUsers, logger);
     await warnOfOpenData(config.dataDir, logger);
     const threads = new NodeThreads((reason) => {
       logger.error('thread-failed', { reason });

@@ -16,8 +16,7 @@ export function alterTopicConfig(
   if (before !== undefined && !areSame(before, topic.configs)) {
     return { response: OUTDATED, records: [] };
   }
-  const wanted = new Map(Object.entries(request.changes));
-  checkTopicConfigs(wanted, config);
+  const wanted = checkTopicConfigs(new Map(Object.entries(request.changes)), config);
   checkCleanup({ image, before: topic.configs }, wanted, config);
   const changes = new Map(
     [...wanted].filter(([name, value]) => (topic.configs.get(name) ?? null) !== value),

@@ -29,8 +29,7 @@ export function createTopic(
 
   const partitions = replicasOf(image, request, context);
   const replicationFactor = partitions[0]!.length;
-  const configs = new Map(Object.entries(request.configs ?? {}));
-  checkTopicConfigs(configs, context.config);
+  const configs = checkTopicConfigs(new Map(Object.entries(request.configs ?? {})), context.config);
   checkCleanup({ image, before: new Map() }, configs, context.config);
   checkRoom(image, partitions, context);
   const { topicId, name } = request;

@@ -296,13 +296,14 @@ function synonymsOf(own: ConfigSynonym, brokerConfig: BrokerConfig): ConfigSynon
 }
 
 /**
- * Throws INVALID_CONFIG for the first invalid name or value. Replaces each value in `configs` with the text to store, which
- * brokers of every version can read. Null resets a config to its default.
+ * Throws INVALID_CONFIG for the first invalid name or value. Returns the texts to store, which brokers of every version can read.
+ * Null resets a config to its default.
  */
-export function checkTopicConfigs(
-  configs: Map<string, string | null>,
+export function checkTopicConfigs<Value extends string | null>(
+  configs: ReadonlyMap<string, Value>,
   brokerConfig: BrokerConfig,
-): void {
+): Map<string, Value | string> {
+  const checked = new Map<string, Value | string>(configs);
   for (const [name, value] of configs) {
     const setting = settingOf(name);
     if (setting === undefined) throw unknownName(name);
@@ -310,8 +311,9 @@ export function checkTopicConfigs(
     const stored = storedTextOf(name, value, brokerConfig);
     const read = readSetting(setting.schema, stored);
     if (read.kind === 'fault') throw new BrokerError('INVALID_CONFIG', `${name} is ${read.fault}.`);
-    configs.set(name, stored);
+    checked.set(name, stored);
   }
+  return checked;
 }
 
 function storedTextOf(name: string, text: string, broker: BrokerConfig): string {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { LocalBroker } from '../../src/broker/local-api.ts';
 import { deleteAcls } from '../../src/broker/operations/delete-acls.ts';
 import { changeGroupConfigs } from '../../src/broker/operations/group-configs.ts';
-import type { Call } from '../../src/gateway/kafka/call.ts';
+import type { CallContext } from '../../src/gateway/kafka/call.ts';
 import { consumerGroupDescribe } from '../../src/gateway/kafka/handlers/consumer-group-describe.ts';
 import { shareGroupDescribe } from '../../src/gateway/kafka/handlers/share-group-describe.ts';
 import { encodeAssignment, encodeSubscription } from '../../src/group/modern/classic-bytes.ts';
@@ -151,7 +151,7 @@ describe('a user who may describe a group but not its topic', () => {
     const shown = await stage.broker.group({ kind: 'inspect', groupId });
     expect(textOf(shown)).toContain(A.topic);
     const body = { groupIds: [groupId], includeAuthorizedOperations: false };
-    return [{ version: 1, body } as never, user as Call] as const;
+    return [{ version: 1, body } as never, user as CallContext] as const;
   }
 
   test('does not learn its name from a classic group', () =>

@@ -3,6 +3,7 @@ import { isLoopback } from '../../config/hosts.ts';
 import { idleProtection } from '../../config/idle-protection.ts';
 import { listenersOf } from '../../config/listeners.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/silent-clients.ts';
+import { warnOfJoinedSuperUsers } from '../../config/super-users.ts';
 import { knowsItsClients } from '../../config/tls-settings.ts';
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -32,6 +33,7 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   if (silent.length > 0) {
     logger.warn('certificates-not-required', { listeners: silent, ...SILENT_CLIENTS });
   }
+  warnOfJoinedSuperUsers(config.superUsers, logger);
 }
 
 /** Clients of other machines come in and are then sent to their own, unless somebody has chosen that address. */

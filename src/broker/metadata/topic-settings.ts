@@ -85,8 +85,7 @@ export class TopicSettings {
     const { image } = this.metadata;
     const topic = image.topic(name);
     if (topic === undefined) throw unknownTopic(name);
-    const wanted = new Map(Object.entries(changes));
-    checkTopicConfigs(wanted, this.config);
+    const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
     checkCleanup({ image, before: topic.configs }, wanted, this.config);
   }
 

@@ -114,8 +114,7 @@ export const topicConfig: Target = {
       const at = line.indexOf('=');
       return [line.slice(0, Math.max(at, 0)), line.slice(at + 1)];
     });
-    const stored = new Map(changes);
-    checkTopicConfigs(stored, DEFAULTS);
+    const stored = checkTopicConfigs(new Map(changes), DEFAULTS);
     const ratio = stored.get('min.cleanable.dirty.ratio')?.trim() ?? '0';
     if (!/^[+-]?\d+(\.\d+)?$/.test(ratio))
       throw new Finding('round-trip', `Older brokers cannot read ${ratio}.`);

@@ -159,7 +159,7 @@ export class ConsumerWorld {
       connectionTimeoutMs: 1000,
       requestTimeoutMs: 30_000,
       retry: { initialRetryTime: 100, retries: 3 },
-      members: { running: new Set(), histories: new Set() },
+      members: { running: new Set(), histories: new Set(), hasTransactions: false },
     };
   }
 }
