@@ -400,7 +400,10 @@ test('a member of the new protocol that was removed during its handler rejoins',
     world.meddler = (request, pass) => {
       if (request.kind !== 'consumer-heartbeat') return pass();
       memberId = request.memberId;
-      return pass().finally(() => pause(simulation, 200));
+      return pass().then(
+        (response) => pause(simulation, 200).then(() => response),
+        (error: unknown) => pause(simulation, 200).then(() => Promise.reject(error as Error)),
+      );
     };
     let isRemoved = false;
     await consumer.run({

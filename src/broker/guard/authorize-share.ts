@@ -117,7 +117,7 @@ async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<F
 
 /** The error of a handler often quotes its record. */
 function withoutReasons(progress: PartitionProgress): PartitionProgress {
-  const records = progress.records?.map(({ reason: _, ...range }) => range);
+  const records = progress.records?.map((range) => ({ ...range, reason: undefined }));
   return { ...progress, ...(records && { records }) };
 }
 
