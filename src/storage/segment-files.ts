@@ -50,6 +50,7 @@ import {
   encodeSwap,
   installNewSegment,
   removeReplacedSegments,
+  restBetweenDeletions,
   type NewSegment,
   type SwapSource,
 } from './segment-swap.ts';
@@ -175,13 +176,19 @@ export class SegmentFiles {
     return settings.segmentBytes;
   }
 
-  /** Closes the last segment for good. It is synced already, and its indexes are only caches. */
+  /** Closes the last segment for good. It is synced already, and its indexes are only caches, so appends do not wait for them. */
   async roll(): Promise<void> {
     const last = this.segments.at(-1);
     if (last === undefined || !last.spansAnOffset || this.isRolled) return;
-    await this.writeIndexFiles(last);
     await this.closeFile();
     this.isRolled = true;
+    last.isIndexed = false;
+    const index = async (): Promise<void> => {
+      // Another change may have replaced, deleted or reopened the segment meanwhile.
+      if (this.closed.includes(last)) await this.writeIndexFiles(last);
+    };
+    // The lock rejects only after another change has failed, which fails the log.
+    this.lock.run(index).catch(() => undefined);
   }
 
   /**
@@ -363,8 +370,9 @@ export class SegmentFiles {
 
   /** Returns false if other segments are there by now. If the disk is full, rejects and has changed nothing. */
   async swap({ segment, crc, sources }: NewSegment): Promise<boolean> {
-    const { disk, remedies, handles, room } = this.modules;
+    const { clock, disk, remedies, handles, room } = this.modules;
     const { directory, identity } = this.options;
+    const holdsAppends = this.concernsAppends(sources);
     const at = this.segments.indexOf(sources[0]!.segment);
     const isAsBefore = sources.every(({ segment: source, end, bytes }, i) => {
       return this.segments[at + i] === source && source.end === end && source.bytes === bytes;
@@ -389,7 +397,8 @@ export class SegmentFiles {
       await room.find(() => installNewSegment(remedies, directory, swap), asRemedy);
       this.segments.splice(at, sources.length, segment);
     });
-    await room.find(() => removeReplacedSegments(remedies, directory, swap), asRemedy);
+    const rest = holdsAppends ? undefined : restBetweenDeletions(clock);
+    await room.find(() => removeReplacedSegments(remedies, directory, swap, rest), asRemedy);
     await this.writeIndexFiles(segment);
     return true;
   }

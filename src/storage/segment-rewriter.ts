@@ -49,10 +49,13 @@ export interface RewritingModules extends SegmentCopyModules {
 /** Returns at least one entry, beginning at `from`. */
 export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
 
-/** Verifying a read of this size does not block the thread for long. */
+/** Verifying this much does not block the thread for long, however small the entries are. */
 export const COPY_BYTES = 64 * 1024;
+/** Verifying costs mostly per entry, so larger entries are read in larger pieces. */
+const ENTRIES_PER_READ = 200;
+const READ_BYTES_MAX = 512 * 1024;
 /** A truncation or retention waits while a swap deletes its sources. */
-const SOURCES_MAX = 64;
+const SOURCES_MAX = 32;
 
 /** Ends a copy because the log is closing, or because the caller wants it to. */
 class Cancelled extends Error {}
@@ -61,6 +64,7 @@ export class SegmentRewriter implements Rewriter {
   private running: Promise<unknown> | undefined;
   private isStopped = false;
   private progress: Compacted;
+  private readBytes = COPY_BYTES;
   private readonly modules: RewritingModules;
 
   constructor(modules: RewritingModules) {
@@ -114,18 +118,15 @@ export class SegmentRewriter implements Rewriter {
   }
 
   async scan(from: Offset, to: Position): Promise<{ batches: Uint8Array[]; next: Offset }> {
-    const { files, reader } = this.modules;
-    const wanted = position(from, 0);
-    const segment = files.segments.find(({ end }) => from < end.nextOffset);
+    const segment = this.modules.files.segments.find(({ end }) => from < end.nextOffset);
     if (segment === undefined || from < segment.start.nextOffset) {
       throw new LogDamage(`offset ${from} is no longer in the log`, 'gone');
     }
-    const start = segment.floor(wanted);
-    const upTo = earlier(segment.reach(wanted, start.filePosition, COPY_BYTES).position, to);
-    const batches = (await reader.entries(start.position, upTo)).flatMap((entry) =>
+    const entries = await this.read(segment.floor(position(from, 0)).position, to);
+    const batches = entries.flatMap((entry) =>
       entry.kind === 'batch' && from < entry.end.nextOffset ? [entry.bytes] : [],
     );
-    return { batches, next: upTo.nextOffset };
+    return { batches, next: entries.at(-1)!.end.nextOffset };
   }
 
   rewrite({ from, to }: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<Position | undefined> {
@@ -251,9 +252,12 @@ export class SegmentRewriter implements Rewriter {
 
   private async read(from: Position, to: Position): Promise<readonly LogEntry[]> {
     const { files, reader } = this.modules;
-    const upTo = earlier(files.reach(from, COPY_BYTES), to);
+    const upTo = earlier(files.reach(from, this.readBytes), to);
     if (isAtOrBefore(upTo, from)) throw new LogDamage('the log was reset during a copy', 'gone');
-    return reader.entries(from, upTo);
+    const entries = await reader.entries(from, upTo);
+    const bytesEach = entries.reduce((sum, entry) => sum + entryBytesOf(entry), 0) / entries.length;
+    this.readBytes = Math.min(Math.max(ENTRIES_PER_READ * bytesEach, COPY_BYTES), READ_BYTES_MAX);
+    return entries;
   }
 
   private async swap(copy: NewSegment): Promise<boolean> {

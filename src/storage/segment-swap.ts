@@ -7,6 +7,7 @@ import { ByteWriter } from '../base/byte-writer.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { crc32c } from '../base/crc32c.ts';
 import type { Position } from '../model/position.ts';
+import type { Clock } from '../platform/clock.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
 import { logPath, removeIndexFiles } from './directory-repair.ts';
 import {
@@ -23,6 +24,8 @@ import type { Segment } from './segment.ts';
 
 const SWAP_FILE: FrameKind = { magic: 'FLSW', version: 1, name: 'the swap intent' };
 const READ_BYTES = 1 << 20;
+/** Compaction has to keep up on a slow disk too. */
+const REST_MS_MAX = 5;
 
 export interface SegmentSwap {
   /** Of the new segment, and of the first one that it replaces. */
@@ -97,18 +100,34 @@ export async function installNewSegment(
   await renameIfThere(disk, newSegmentPath(directory, name), logPath(directory, name));
 }
 
-/** The second half of `finishSwap`. */
+/** The second half of `finishSwap`. `afterEach` runs after each deleted segment. */
 export async function removeReplacedSegments(
   disk: Disk,
   directory: string,
   { others }: SegmentSwap,
+  afterEach?: () => Promise<void>,
 ): Promise<void> {
   for (const old of others) {
     await removeIndexFiles(disk, directory, old);
     await removeIfThere(disk, logPath(directory, old));
+    await afterEach?.();
   }
   await disk.syncDirectory(directory);
   await dropSwap(disk, directory);
+}
+
+/**
+ * Freeing the blocks of a file can stall the whole device, for example on a file system that is mounted with `discard`. So
+ * each deletion is followed by a short rest, in which the syncs of producers have the device.
+ */
+export function restBetweenDeletions(clock: Clock): () => Promise<void> {
+  let restedMs = clock.monotonic();
+  return async () => {
+    const restMs = Math.min(2 * (clock.monotonic() - restedMs), REST_MS_MAX);
+    if (restMs < 1) return;
+    await new Promise<void>((resolve) => clock.setTimer(restMs, resolve));
+    restedMs = clock.monotonic();
+  };
 }
 
 /** It has its new name already if an earlier attempt came so far. */

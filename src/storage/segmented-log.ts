@@ -545,14 +545,15 @@ export class SegmentedLog implements Log {
     await this.rewriter.stop();
     if (this.isBusy) await new Promise<void>((idle) => (this.onIdle = idle));
     await this.writer.rest();
-    await this.files.lock.released();
     try {
       if (this.failure === undefined && !isDoomed) {
-        const step = (): Promise<void> => this.writer.settle().then(() => this.files.stopCleanly());
+        const step = (): Promise<void> =>
+          this.writer.settle().then(() => this.files.lock.run(() => this.files.stopCleanly()));
         // Everything is durable already, so a stop succeeds whatever the disk says.
         await unless(isDiskFault, step, this.options, 'log-clean-stop-not-written');
       }
     } finally {
+      await this.files.lock.released();
       this.journal?.detach();
       this.options.cacheBudget?.forget(this.cached);
       await this.files.closeFile();

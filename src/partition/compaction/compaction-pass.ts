@@ -127,6 +127,7 @@ export class CompactionPass {
     to: Position,
   ): Promise<number | undefined> {
     const { log } = this.replica;
+    const { rate } = this.modules;
     this.deletedBefore = log.logStartOffset;
     for (let at = offset(from); at < to.nextOffset;) {
       const { cleanEnd } = this.replica.compaction;
@@ -146,7 +147,7 @@ export class CompactionPass {
             const place = baseOffset + offsetDelta;
             return place < from || newest.set(plain, keyStart, keyEnd, place);
           };
-          const fullAt = await findKey(batch, remember, () => this.pause(0));
+          const fullAt = await rate.work(() => findKey(batch, remember, () => this.pause(0)));
           if (fullAt !== undefined) return baseOffset + fullAt;
         }
         if (!(await this.pause(batch.length))) return undefined;
@@ -164,7 +165,9 @@ export class CompactionPass {
       awaitsHorizon: false,
     };
     const keptOf = async (batch: Uint8Array): Promise<Uint8Array | undefined> => {
-      const { bytes, horizonMs, awaitsHorizon, isUnclean } = await leftOfBatch(batch, rules);
+      const { bytes, horizonMs, awaitsHorizon, isUnclean } = await this.modules.rate.work(() =>
+        leftOfBatch(batch, rules),
+      );
       if (isUnclean) left.uncleanFrom = Math.min(left.uncleanFrom, baseOffsetAt(batch));
       if (horizonMs !== undefined || awaitsHorizon) left.lastDeletion = endOffsetOf(batch) - 1;
       if (awaitsHorizon) left.awaitsHorizon = true;

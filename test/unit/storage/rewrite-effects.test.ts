@@ -64,6 +64,8 @@ describe('a rewrite', () => {
   it('neither writes nor syncs a segment that stays as it is', async () => {
     const { disk, rig, log } = await filled(1 << 21, 40, 10_000);
     await log.rewriter.closeOpen();
+    // The index files follow in the background.
+    await turnsOfTimers(1);
     const operations: string[] = [];
     disk.onOperation(({ operation }) => operations.push(operation));
     await rewrite(rig, everything);

@@ -1,0 +1,42 @@
+// Goal: compaction holds the thread only briefly, and is not slowed down further by waiting for the disk.
+// Method: a clock that the test advances.
+import { expect, it } from 'vitest';
+import { CopyRate } from '../../../src/partition/compaction/copy-rate.ts';
+
+/** Does 1,000 steps of 0.125 ms, with a read before every fourth. */
+async function pass(readMs: number): Promise<{ totalMs: number; longestSliceMs: number }> {
+  let [nowMs, sliceMs, longestSliceMs] = [0, 0, 0];
+  const wait = (ms: number): void => {
+    nowMs += ms;
+    if (ms > 0) sliceMs = 0;
+  };
+  const rate = new CopyRate(Infinity, {
+    ...{ now: () => nowMs, monotonic: () => nowMs },
+    setTimer: (delayMs, fire) => {
+      wait(delayMs);
+      fire();
+      return { cancel: () => undefined };
+    },
+  });
+  for (let step = 0; step < 1000; step += 1) {
+    if (step % 4 === 0) wait(readMs);
+    await rate.work(async () => {
+      nowMs += 0.125;
+      sliceMs += 0.125;
+    });
+    longestSliceMs = Math.max(longestSliceMs, sliceMs);
+    await rate.spent(0, () => true);
+  }
+  return { totalMs: nowMs, longestSliceMs };
+}
+
+it('works for at most half a millisecond at once, and for a quarter of the time', async () => {
+  const { totalMs, longestSliceMs } = await pass(0);
+  expect(longestSliceMs).toBeLessThanOrEqual(0.5);
+  expect(125 / totalMs).toBeCloseTo(0.25, 2);
+});
+
+it('counts the wait for a slow disk as rest', async () => {
+  const { totalMs } = await pass(10);
+  expect(totalMs).toBeLessThanOrEqual(125 + 250 * 11);
+});
