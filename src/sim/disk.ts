@@ -204,7 +204,10 @@ export class SimDisk implements Disk {
     this.locks.clear();
     this.openFiles.clear();
     if (kind === 'power') {
+      const bytesBefore = bytesIn(this.root);
       this.root.powerCut({ data: 'torn', entries: 'mixed', sectorBytes: 512, ...cut }, this.random);
+      // What the power cut has lost takes no space any more.
+      this.room.give(Math.max(0, bytesBefore - bytesIn(this.root)));
     }
   }
 
@@ -367,6 +370,11 @@ function notFound(path: string): DiskFault {
 
 function isFilledDirectory(node: TreeNode): boolean {
   return node.kind === 'directory' && node.size > 0;
+}
+
+function bytesIn(node: TreeNode): number {
+  if (node.kind === 'file') return node.size;
+  return node.list().reduce((sum, [, child]) => sum + bytesIn(child), 0);
 }
 
 function describeTree(directory: DirectoryNode, path: string): string[] {
