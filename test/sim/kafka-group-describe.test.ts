@@ -1,4 +1,4 @@
-// Goal: a short request gets no huge answer. Method: one simulated broker, and a request that names a group again and again.
+// Goal: descriptions of repeated and unknown groups are those of Kafka. Method: one simulated broker, and single requests.
 import { expect, test } from 'vitest';
 import { atDoor, JOBS } from '../support/kafka-door-world.ts';
 
@@ -13,4 +13,15 @@ test('a group that is named many times is described once', () =>
       includeAuthorizedOperations: false,
     });
     expect(groups.map(({ groupId }) => groupId)).toEqual(['g', 'other']);
+  }));
+
+test('DescribeGroups reports the authorized operations of an unknown group, unless that is an error', () =>
+  atDoor(async ({ client }) => {
+    const request = { groups: ['nobody'], includeAuthorizedOperations: true };
+    expect((await client.ask('DescribeGroups', 5, request)).groups).toMatchObject([
+      { errorCode: 0, groupState: 'Dead', authorizedOperations: 3400 },
+    ]);
+    expect((await client.ask('DescribeGroups', 6, request)).groups).toMatchObject([
+      { errorCode: 69, authorizedOperations: -(2 ** 31) },
+    ]);
   }));

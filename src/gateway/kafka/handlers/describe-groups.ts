@@ -10,7 +10,7 @@ import { ERRORS } from '../../../model/errors.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import { operationsOn } from '../authorized-operations.ts';
 import type { Handler } from '../call.ts';
-import { groupErrorCode } from '../error-codes.ts';
+import { groupErrorCode, NO_ERROR } from '../error-codes.ts';
 import { PATIENT } from '../group-members.ts';
 
 type Draft = ResponseDraft<'DescribeGroups'>['groups'][number];
@@ -23,16 +23,12 @@ const CLASSIC_STATES: Partial<Record<GroupState, GroupState>> = {
 export const describeGroups: Handler<'DescribeGroups'> = async ({ version, body }, at) => {
   const groupIds = body.groups;
   const { groups } = await at.broker.group({ kind: 'describe', groupIds }, PATIENT);
-  const operationsOf = ({ groupId: name, state }: GroupDescription): Partial<Draft> =>
-    body.includeAuthorizedOperations && state !== 'Dead'
-      ? { authorizedOperations: operationsOn({ kind: 'group', name }, at.access) }
-      : {};
-  return {
-    groups: groups.map((group) => ({
-      ...draftOf(group, version),
-      ...operationsOf(group),
-    })),
+  const withOperations = (draft: Draft): Draft => {
+    if (!body.includeAuthorizedOperations || draft.errorCode !== NO_ERROR) return draft;
+    const authorizedOperations = operationsOn({ kind: 'group', name: draft.groupId }, at.access);
+    return { ...draft, authorizedOperations };
   };
+  return { groups: groups.map((group) => withOperations(draftOf(group, version))) };
 };
 
 function draftOf(group: GroupDescription, version: number): Draft {
