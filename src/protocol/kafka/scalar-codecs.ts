@@ -52,7 +52,7 @@ const FIXED = {
   ),
   int64: fixed(
     8,
-    (reader) => reader.int64(),
+    (reader) => reader.clampedInt64(),
     (writer, value) => writer.int64(value),
   ),
   uint16: fixed(

@@ -43,6 +43,15 @@ export class WireReader extends ByteReader {
     }
   }
 
+  /**
+   * Every value is legal: clients send the largest one to mean "the end". Beyond 2^53 - 1 it is clamped, which is still larger
+   * than any offset, timestamp or id that a broker has.
+   */
+  clampedInt64(): number {
+    const value = this.int32() * 0x1_0000_0000 + this.uint32();
+    return Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
+  }
+
   float64(): number {
     const { buffer, byteOffset } = this.bytes(8);
     return new DataView(buffer, byteOffset).getFloat64(0);

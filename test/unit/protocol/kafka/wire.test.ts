@@ -135,7 +135,7 @@ describe('lists', () => {
 });
 
 describe('64-bit numbers', () => {
-  it('are refused beyond the safe integers', () => {
+  it('are clamped to the safe integers', () => {
     const { request } = APIS.InitProducerId;
     const encoded = (high: number, low: number): Uint8Array =>
       written((writer) =>
@@ -145,8 +145,9 @@ describe('64-bit numbers', () => {
       request.read(new WireReader(encoded(high, low)), 3).producerId;
     expect(read(0x1f_ffff, -1)).toBe(Number.MAX_SAFE_INTEGER);
     expect(read(-1, -2)).toBe(-2);
-    expect(() => read(0x20_0000, 0)).toThrow(MalformedBytes);
-    expect(() => read(0x7fff_ffff, -1)).toThrow(MalformedBytes);
+    expect(read(0x20_0000, 0)).toBe(Number.MAX_SAFE_INTEGER);
+    expect(read(0x7fff_ffff, -1)).toBe(Number.MAX_SAFE_INTEGER);
+    expect(read(-0x8000_0000, 0)).toBe(Number.MIN_SAFE_INTEGER);
   });
 });
 
