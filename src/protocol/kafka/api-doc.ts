@@ -22,8 +22,11 @@ the cluster is finalized. A share session ends with the connection that opened i
 once. A ShareFetch with acknowledgements is answered when they are stored, without waiting for records. DescribeGroups below
 version 6 describes groups of every type, where Kafka calls the new ones dead.
 
-Record batches have format v2 only; older message sets are refused with UNSUPPORTED_FOR_MESSAGE_FORMAT. A 64-bit number
-beyond 2^53 - 1 is refused like any other malformed request: the connection closes.
+Record batches have format v2 only; older message sets are refused with UNSUPPORTED_FOR_MESSAGE_FORMAT. Every value of
+an int64 field is legal. Values beyond ±(2^53 - 1) are clamped to that range, so a larger committed offset is stored as 2^53 - 1.
+
+From version 4 on, ApiVersions reports the feature \`metadata.version\` at the level of Kafka 4.0 (3.9 until the upgrade of
+the cluster is finalized), because tools derive the broker's version from it.
 
 The same requests are taken inside of WebSocket messages (subprotocol \`kafka\`, docs/websocket-protocol.md). Brokers have
 names there instead of addresses, and a broker needs no \`kafka.port\` for it.
@@ -36,8 +39,8 @@ const NOT_THERE = `
 ## Not there
 
 Delegation tokens (38 to 41), the group protocol of Kafka Streams
-(KIP-1071: 88, 89), client telemetry (71, 72), changes of features (57), moving replicas
-between directories (34), and everything that brokers and controllers say among themselves. None of it is
+(KIP-1071: 88, 89) and its topology descriptions (93), client telemetry (71, 72), changes of features (57), moving replicas
+between directories (34), unregistering a controller (94), and everything that brokers and controllers say among themselves. None of it is
 announced; a client that asks anyway is disconnected, as in Kafka.
 `;
 

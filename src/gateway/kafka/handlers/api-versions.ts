@@ -12,9 +12,17 @@ const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
 /** Older clients fail at a feature whose range begins at 0 (KAFKA-17011), and none of them knows these. */
 const FEATURES_FROM = 4;
-const WITH_TRANSACTIONS = featuresOf(1, { 'transaction.version': 2 });
+/**
+ * Tools such as Kafbat UI derive the broker's version from `metadata.version`, and turn features off without it. These are the
+ * levels of Kafka 3.9, and of 4.0, which introduced the other features.
+ */
+const KAFKA_3_9 = { 'metadata.version': 21 };
+const KAFKA_4_0 = { 'metadata.version': 25 };
+const BEFORE_TRANSACTIONS = featuresOf(0, KAFKA_3_9);
+const WITH_TRANSACTIONS = featuresOf(1, { ...KAFKA_4_0, 'transaction.version': 2 });
 const WITH_GROUPS = featuresOf(2, {
   'group.version': 1,
+  ...KAFKA_4_0,
   'share.version': 2,
   'transaction.version': 2,
 });
@@ -27,7 +35,11 @@ function isOfModernGroups(name: ApiName): boolean {
 function featuresOf(finalizedFeaturesEpoch: number, levels: Readonly<Record<string, number>>) {
   const all = Object.entries(levels);
   return {
-    supportedFeatures: all.map(([name, maxVersion]) => ({ name, minVersion: 0, maxVersion })),
+    supportedFeatures: all.map(([name, maxVersion]) => ({
+      name,
+      minVersion: name === 'metadata.version' ? maxVersion : 0,
+      maxVersion,
+    })),
     finalizedFeaturesEpoch,
     finalizedFeatures: all.map(([name, level]) => ({
       name,
@@ -54,6 +66,7 @@ export const apiVersions: Handler<'ApiVersions'> = async (
     const { key, announced } = APIS[name];
     return { apiKey: key, minVersion: announced.min, maxVersion: announced.max };
   });
-  const features = hasGroups ? WITH_GROUPS : broker.hasTransactions() && WITH_TRANSACTIONS;
+  const withoutGroups = broker.hasTransactions() ? WITH_TRANSACTIONS : BEFORE_TRANSACTIONS;
+  const features = hasGroups ? WITH_GROUPS : withoutGroups;
   return { errorCode: NO_ERROR, apiKeys, ...(version >= FEATURES_FROM && features) };
 };
