@@ -60,8 +60,11 @@ function requestToWire(request: TransactionRequest): WireRequest {
       const partitions = request.partitions.map(partitionOf);
       return { add: { transactionalId, producer: request, partitions, groupId } };
     }
-    case 'end':
-      return { end: { ...request, producer: request, commit: request.outcome === 'commit' } };
+    case 'end': {
+      const { outcome, transactionNumber = null } = request;
+      const commit = outcome === 'commit';
+      return { end: { ...request, producer: request, commit, transactionNumber } };
+    }
     case 'terminate':
       return { terminate: request };
     case 'describe':
@@ -100,7 +103,8 @@ function requestFromWire(wire: WireRequest): TransactionRequest {
   }
   if (end) {
     const outcome = end.commit ? 'commit' : 'abort';
-    return { kind: 'end', ...producerOf(end), outcome, raisesEpoch: end.raisesEpoch ?? false };
+    const raisesEpoch = end.raisesEpoch ?? false;
+    return { kind: 'end', ...producerOf(end), outcome, raisesEpoch, ...numberOf(end) };
   }
   if (terminate) return { kind: 'terminate', ...nameOf(terminate) };
   if (describe) return { kind: 'describe', ...nameOf(describe) };
@@ -144,7 +148,7 @@ function responseToWire(response: TransactionResponse): WireResponse {
     case 'init':
       return { init: response };
     case 'add':
-      return { add: { refused: [...response.refused] } };
+      return { add: { refused: [...response.refused], ...numberOf(response) } };
     case 'end':
       return { end: response };
     case 'terminate':
@@ -176,7 +180,7 @@ function responseFromWire(wire: WireResponse): TransactionResponse {
       ...partitionOf(one),
       error: errorOf(one),
     }));
-    return { kind: 'add', refused };
+    return { kind: 'add', refused, ...numberOf(add) };
   }
   if (terminate) return { kind: 'terminate', wasOpen: terminate.wasOpen ?? false };
   if (describe) {
@@ -197,6 +201,12 @@ function responseFromWire(wire: WireResponse): TransactionResponse {
 
 function nameOf(wire: Maybe<{ transactionalId?: Maybe<string> }>): { transactionalId: string } {
   return { transactionalId: wire?.transactionalId ?? '' };
+}
+
+function numberOf({ transactionNumber }: { transactionNumber?: Maybe<number> }): {
+  transactionNumber?: number;
+} {
+  return typeof transactionNumber === 'number' ? { transactionNumber } : {};
 }
 
 function identityOf(wire: Maybe<WireIdentity>): ProducerIdentity {

@@ -114,6 +114,7 @@ export function end(
     return endAgain(known, outcome, context);
   }
   const state = stateOfCurrent(known, request);
+  if ((request.transactionNumber ?? Infinity) < state.transactionNumber) throw alreadyEnded();
   if (!raisesEpoch) return endInSameEpoch(state, outcome, context);
   // Its epoch is that of the next transaction, which has not begun.
   if (isEnding(state)) return WAIT;
@@ -260,6 +261,13 @@ function timedOut({ timeoutMs }: TransactionState): BrokerError {
   return new BrokerError(
     'PRODUCER_FENCED',
     `The transaction was aborted, because it was open for more than its time-out of ${timeoutMs} ms.`,
+  );
+}
+
+function alreadyEnded(): BrokerError {
+  return new BrokerError(
+    'TRANSACTION_ABORTABLE',
+    'The request is for an earlier transaction of this producer, which has already ended.',
   );
 }
 

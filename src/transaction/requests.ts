@@ -51,6 +51,8 @@ export interface EndRequest extends TransactionalProducer {
   readonly outcome: TransactionOutcome;
   /** The next transaction has a new epoch (KIP-890), so nothing late can slip into it. */
   readonly raisesEpoch: boolean;
+  /** The transaction to end, if known. Once a later one has begun, the request fails with TRANSACTION_ABORTABLE. */
+  readonly transactionNumber?: number | undefined;
 }
 
 /** An operator aborts the open transaction of an id, and fences its producer. */
@@ -127,8 +129,12 @@ export type TransactionRequest =
 
 export type TransactionResponse =
   | ({ readonly kind: 'init' } & ProducerIdentity)
-  /** If any was refused, none was added. */
-  | { readonly kind: 'add'; readonly refused: readonly RefusedPartition[] }
+  /** If any was refused, none was added, and there is no number. Brokers of older versions never report one. */
+  | {
+      readonly kind: 'add';
+      readonly refused: readonly RefusedPartition[];
+      readonly transactionNumber?: number;
+    }
   /** The identity for the next transaction. */
   | ({ readonly kind: 'end' } & ProducerIdentity)
   | { readonly kind: 'terminate'; readonly wasOpen: boolean }

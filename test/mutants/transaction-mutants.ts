@@ -83,7 +83,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     edits: [
       {
         file: 'gateway/kafka/handlers/end-txn.ts',
-        search: '!raisesEpoch && at.endings.isLate(producer)',
+        search: '!raisesEpoch && at.transactions.isLateEnd(producer)',
         replace: 'false',
       },
     ],

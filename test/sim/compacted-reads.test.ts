@@ -25,6 +25,7 @@ import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/doors.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { KeptOf } from '../../src/storage/log.ts';
 import { compactWith } from '../support/compaction.ts';
+import { ProfiledClient } from '../support/kafka-client-profiles.ts';
 import { inWorld, keyedBatchOf, pause, type World } from '../support/sim-broker.ts';
 
 const TP = { topic: 'table', partition: 0 };
@@ -147,7 +148,20 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that may be kafkajs gets a control record there, and one that may be kafka-python 2.0 an earlier record', async () => {
+  test('that sends no software name gets no made-up record', async () => {
+    await withTable(
+      (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
+      async (world) => {
+        for (const name of ['kafka-go', 'aiokafka', 'sarama for Kafka 2.0'] as const) {
+          const { raw, profile } = await ProfiledClient.connect(world, name, { broker: 2 });
+          const batches = await fetch(raw, { offset: 3, version: profile.Fetch });
+          expect(batches.map((batch) => recordsCountAt(batch))).toEqual([0]);
+        }
+      },
+    );
+  });
+
+  test('that is kafkajs gets a control record there, and kafka-python 2.0 an earlier record', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -164,7 +178,8 @@ describe('a Kafka client', () => {
           expect(crcIsTrue(control!)).toBe(true);
           const [record] = [...iterateRecords(control!)];
           expect(record).toMatchObject({ offset: END - 1, key: Uint8Array.of(0, 0, 0, 1) });
-          const [earlier] = await fetch(client, { offset: 3, version: 4 });
+          await using python = await kafkaClient(world, 2);
+          const [earlier] = await fetch(python, { offset: 3, version: 4 });
           expect([...iterateRecords(earlier!)].map(({ offset }) => offset)).toEqual([2]);
           expect(endOf(earlier!)).toBe(END);
           expect(world.simulation.now - startedMs).toBeLessThan(500);

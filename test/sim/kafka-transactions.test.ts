@@ -10,6 +10,7 @@ import { isTransactionMarker } from '../../src/record/transaction-marker.ts';
 import type { SimClusterOptions } from '../../src/sim/cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/doors.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
+import { ProfiledClient } from '../support/kafka-client-profiles.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 import { valuesIn } from '../support/transaction-world.ts';
 
@@ -31,12 +32,12 @@ class Client {
     this.raw = raw;
   }
 
-  static async connect({ simulation }: World, { isKafkajs = false } = {}): Promise<Client> {
+  static async connect({ simulation }: World): Promise<Client> {
     const connection = await simulation.network
       .node('client')
       .connect({ host: 'broker-1', port: KAFKA_PORT });
     const client = new Client(new RawKafkaClient(connection));
-    await client.raw.ask('ApiVersions', isKafkajs ? 2 : 3, SOFTWARE);
+    await client.raw.ask('ApiVersions', 3, SOFTWARE);
     return client;
   }
 
@@ -276,6 +277,15 @@ describe('bad input', () => {
       expect(await client.end(next, true)).toBe('ok');
       expect(await world.committed()).toEqual(['in time']);
     }));
+
+  test('below EndTxn 5, the abort after a timeout is rejected too, and the producer has to start again', () =>
+    withClient(async (client, world) => {
+      const producer = await client.start('pay', 1000);
+      await client.add(producer);
+      await pause(world.simulation, 1001);
+      expect(await client.end(producer, false, 4)).toBe('PRODUCER_FENCED');
+      expect(await client.add(await client.start('pay'))).toEqual(['ok']);
+    }));
 });
 
 test('an EndTxn that is late on an old connection does not end the next transaction', () =>
@@ -292,39 +302,22 @@ test('an EndTxn that is late on an old connection does not end the next transact
     expect(await world.committed()).toEqual(['first']);
   }));
 
-describe('a batch with the sequence numbers of an aborted one', () => {
-  async function abortOne(client: Client): Promise<Producer> {
+test('a batch with the sequence numbers of an aborted one is rejected, instead of being acknowledged and lost', () =>
+  withClient(async (client, world) => {
     const producer = await client.start('pay');
     await client.add(producer);
-    expect(await client.write(producer, 'a', { version: 7 })).toBe('ok');
+    await client.write(producer, 'a', { version: 7 });
     await client.end(producer, false, 1);
-    return producer;
-  }
-
-  test('is written again for kafkajs, which reuses the numbers of a failed send', () =>
-    withClient(async (_other, world) => {
-      const client = await Client.connect(world, { isKafkajs: true });
-      const producer = await abortOne(client);
-      await client.add(producer);
-      expect(await client.write(producer, 'a', { version: 7 })).toBe('ok');
-      await client.end(producer, true, 1);
-      expect(await world.committed()).toEqual(['a']);
-    }));
-
-  test('is rejected for any other client, instead of being acknowledged and lost', () =>
-    withClient(async (client, world) => {
-      const producer = await abortOne(client);
-      await client.add(producer);
-      expect(await client.write(producer, 'a', { version: 7 })).toBe('INVALID_TXN_STATE');
-      expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
-      expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
-      // It is no longer the producer's last batch.
-      expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
-      expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
-      await client.end(producer, true, 1);
-      expect(await world.committed()).toEqual(['b']);
-    }));
-});
+    await client.add(producer);
+    expect(await client.write(producer, 'a', { version: 7 })).toBe('INVALID_TXN_STATE');
+    expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
+    expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
+    // It is no longer the producer's last batch.
+    expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
+    expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
+    await client.end(producer, true, 1);
+    expect(await world.committed()).toEqual(['b']);
+  }));
 
 test("Kafka's tools find an open transaction in a partition, and abort it", () =>
   withClient(async (client) => {
@@ -354,8 +347,11 @@ test("Kafka's tools find an open transaction in a partition, and abort it", () =
 
 test('transactions begin when the upgrade is finalized, and a refusal before names the command', () =>
   withClient(
-    async (client, { cluster }) => {
-      const find = () => client.raw.ask('FindCoordinator', 2, { key: 'pay', keyType: 1 });
+    async (client, world) => {
+      const { cluster } = world;
+      const librdkafka = await ProfiledClient.connect(world, 'librdkafka');
+      const find = ({ raw }: Pick<Client, 'raw'> = librdkafka) =>
+        raw.ask('FindCoordinator', 2, { key: 'pay', keyType: 1 });
       const features = async (version: number) =>
         (await client.raw.ask('ApiVersions', version, SOFTWARE)).finalizedFeatures;
       // librdkafka gives up at this error alone, and repeats the words to the application.
@@ -363,13 +359,20 @@ test('transactions begin when the upgrade is finalized, and a refusal before nam
         errorCode: ERRORS.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code,
         errorMessage: expect.stringContaining('npx flotilla cluster upgrade --finalize'),
       });
-      expect(await features(4)).toEqual([]);
+      expect(await find(client)).toMatchObject({ errorCode: ERRORS.UNSUPPORTED_VERSION.code });
+      expect(await features(4)).toMatchObject([{ name: 'metadata.version', maxVersionLevel: 21 }]);
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
       expect(await find()).toMatchObject({ errorCode: 0, nodeId: 1 });
       expect(await features(4)).toContainEqual({
         name: 'transaction.version',
         minVersionLevel: 2,
         maxVersionLevel: 2,
+      });
+      // Kafbat UI takes the broker's version from it.
+      expect(await features(4)).toContainEqual({
+        name: 'metadata.version',
+        minVersionLevel: 25,
+        maxVersionLevel: 25,
       });
       expect(await features(3)).toEqual([]);
     },

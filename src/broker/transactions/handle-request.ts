@@ -63,7 +63,7 @@ export async function handleRequest(
         ...(await office.decide(id, (state, at) => init(state, request, at))),
       };
     case 'add':
-      return { kind: 'add', refused: await addPartitions(office, request, modules) };
+      return addPartitions(office, request, modules);
     case 'admit': {
       const { partition, addsPartition } = request;
       const transactionNumber = await office.decide(
@@ -106,7 +106,7 @@ async function addPartitions(
   office: TransactionOffice,
   request: AddRequest,
   modules: HandlerModules,
-): Promise<readonly RefusedPartition[]> {
+): Promise<TransactionResponse> {
   const { transactionalId, partitions, groupId } = request;
   if (partitions.length > PARTITIONS_MAX) {
     throw new BrokerError(
@@ -128,7 +128,7 @@ async function addPartitions(
       ? [{ topic, partition, error: 'UNKNOWN_TOPIC_OR_PARTITION' }]
       : [];
   });
-  if (refused.length > 0) return refused;
+  if (refused.length > 0) return { kind: 'add', refused };
   const wanted = new Map<string, TransactionPartition>();
   for (const { topic, partition } of partitions) {
     const { topicId } = modules.metadata.image.topic(topic)!;
@@ -137,8 +137,8 @@ async function addPartitions(
   if (groupId !== undefined) {
     wanted.set(GROUPS_TOPIC, { ...(await modules.partitionOfGroup(groupId)), topic: GROUPS_TOPIC });
   }
-  await office.decide(transactionalId, (state, at) =>
+  const transactionNumber = await office.decide(transactionalId, (state, at) =>
     add(state, request, [...wanted.values()], at),
   );
-  return [];
+  return { kind: 'add', refused, transactionNumber };
 }

@@ -4,9 +4,10 @@ import type { LocalBroker, ReadRoom } from '../../broker/local-api.ts';
 import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/registry.ts';
 import type { Naming } from './brokers.ts';
+import type { Workarounds } from './client-workarounds.ts';
 import type { ClientFetchSession } from './fetch-sessions.ts';
 import type { RetriedRequests } from './retried-requests.ts';
-import type { ConnectionEndings } from './late-endings.ts';
+import type { ConnectionTransactions } from './late-requests.ts';
 import type { KafkaLimits } from './limits.ts';
 import type { Login } from './login.ts';
 import type { ReadAhead } from './read-ahead.ts';
@@ -34,6 +35,8 @@ export interface CallContext {
   readonly diskSpace?:
     (() => Promise<{ readonly size: number; readonly available: number } | undefined>) | undefined;
   readonly client: ClientFacts;
+  /** For this request. */
+  readonly workarounds: Workarounds;
   readonly login: Login;
   /** The APIs that the door announces. */
   readonly served: readonly ApiName[];
@@ -42,7 +45,7 @@ export interface CallContext {
   /** The requests of this connection that are passed on to leaders. */
   readonly retried: RetriedRequests;
   readonly reads: ReadAhead;
-  readonly endings: ConnectionEndings;
+  readonly transactions: ConnectionTransactions;
   readonly fetchSession: ClientFetchSession;
   /** Those of all connections. */
   readonly shareSessions: ShareSessions;

@@ -19,9 +19,8 @@ import {
   TRANSACTIONAL_BIT,
   writeBatchHeader,
 } from '../../record/batch-header.ts';
+import type { Workarounds } from './client-workarounds.ts';
 
-/** Of kafka-python 2.0. kafkajs asks in a newer one. */
-const KAFKA_PYTHON_VERSION = 4;
 const OFFSET_DELTA_MAX = 2 ** 31 - 1;
 
 /** Version 0 of the key, type 1: the transaction is committed. */
@@ -29,23 +28,16 @@ const COMMIT_KEY = Uint8Array.of(0, 0, 0, 1);
 /** Version 0 of the value, coordinator epoch 0. */
 const COMMIT_VALUE = new Uint8Array(6);
 
-interface Fetched {
-  readonly version: number;
-  /** The wanted offset. */
-  readonly from: number;
-}
-
-/** For clients that may be one of these: kafka-python would hand the markers of transactions to its application. */
-export function takesMarkers(version: number): boolean {
-  return version > KAFKA_PYTHON_VERSION;
-}
-
-/** For clients that may be one of these. */
-export function withPassableEnd(outcome: ReadOutcome, fetched: Fetched): ReadOutcome {
+/** `from` is the offset that the client asked for. */
+export function withPassableEnd(
+  outcome: ReadOutcome,
+  from: number,
+  emptyBatchAs: NonNullable<Workarounds['emptyBatchAs']>,
+): ReadOutcome {
   if (!isResult(outcome)) return outcome;
   const { batches } = outcome;
   if (batches.every((batch) => recordsCountAt(batch) > 0)) return outcome;
-  const passable = takesMarkers(fetched.version) ? controlBatch : earlierBatch;
+  const passable = emptyBatchAs === 'control-record' ? controlBatch : earlierBatch;
   if (passable === earlierBatch) {
     // Behind other records, kafka-python would not skip the made-up one.
     const withRecords = batches.filter((batch) => recordsCountAt(batch) > 0);
@@ -53,9 +45,7 @@ export function withPassableEnd(outcome: ReadOutcome, fetched: Fetched): ReadOut
   }
   return {
     ...outcome,
-    batches: batches.map((batch) =>
-      recordsCountAt(batch) > 0 ? batch : passable(batch, fetched.from),
-    ),
+    batches: batches.map((batch) => (recordsCountAt(batch) > 0 ? batch : passable(batch, from))),
   };
 }
 

@@ -12,9 +12,6 @@ export interface LeaderHint {
   readonly leaderEpoch: number;
 }
 
-/** @platformatic/kafka 1.35.0 cannot skip tagged fields inside of a list, and takes what follows for something else. */
-const CANNOT_SKIP_TAGS: ReadonlySet<string> = new Set(['platformatic-kafka']);
-
 export class LeaderHints {
   private readonly at: CallContext;
   private readonly isWanted: boolean;
@@ -22,7 +19,7 @@ export class LeaderHints {
 
   constructor(at: CallContext, isWanted: boolean) {
     this.at = at;
-    this.isWanted = isWanted && !CANNOT_SKIP_TAGS.has(at.client.softwareName);
+    this.isWanted = isWanted && !at.workarounds.failsOnLeaderHints;
   }
 
   /** Undefined when `errorCode` calls for none, or none is known. */

@@ -9,18 +9,13 @@ import type { CallContext } from './call.ts';
 
 /** Kafka's `broker.session.timeout.ms`. */
 const LISTED_MS = 9000;
-/** Of Metadata: librdkafka 2.10 was the first to ask with it. */
-const FORGETS_FROM = 13;
-/** Its bindings give names of their own. */
-const LIBRDKAFKA = /rdkafka|^confluent-kafka/;
 
 /** The brokers that are down, and that Metadata still lists for this client. */
 export function lostNodes(
   { brokers }: ClusterDescription,
-  version: number,
-  { client, broker, nodeOf }: CallContext,
+  { workarounds, broker, nodeOf }: CallContext,
 ): KafkaNode[] {
-  if (version < FORGETS_FROM || !LIBRDKAFKA.test(client.softwareName)) return [];
+  if (!workarounds.seesLostBrokers) return [];
   return brokers
     .filter(({ isConnected }) => !isConnected)
     .filter(({ nodeId }) => (broker.lostMsAgo(nodeId) ?? Infinity) < LISTED_MS)

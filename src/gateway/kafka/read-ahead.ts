@@ -10,7 +10,6 @@ import type { FetchResult } from '../../broker/api.ts';
 import type { PartitionRead, ReadOutcome, ReadRequest } from '../../broker/local-api.ts';
 import { isResult } from '../../broker/replicas/several-reads.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
-import { offset, term } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { endFor, type Isolation } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -50,6 +49,13 @@ const PASSING: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'THROTTLING_QUOTA_EXCEEDED',
 ]);
 
+/** The outcome for a partition whose leader has not responded, so that nothing is known about its log. */
+export class NoLeaderResponse extends BrokerError {
+  constructor(tp: TopicPartition) {
+    super('LEADER_NOT_AVAILABLE', `The leader of ${showTopicPartition(tp)} has not responded.`);
+  }
+}
+
 type LogState = Omit<FetchResult, 'batches'>;
 
 interface Place {
@@ -66,8 +72,10 @@ interface Place {
   isPolled: boolean;
   polledAtMs: number;
   refusal: BrokerError | undefined;
-  /** The state of the log in the leader's last answer. */
+  /** The state of the log in the leader's last response. Undefined before the first, and after a failed poll. */
   state: LogState | undefined;
+  /** The last poll failed, so no fetch waits for the next one. */
+  hasFailed: boolean;
 }
 
 export class ReadAhead {
@@ -79,6 +87,8 @@ export class ReadAhead {
   private readers = 0;
   /** The bytes that all places hold together. */
   private heldBytes = 0;
+  /** The `maxWaitMs` of the last fetch. */
+  private waitMsMax = POLL_MS;
   private readonly drop = (): void => {
     for (const [key, place] of this.places) {
       // Another place: what a poll brings that is under way would leave a gap here.
@@ -99,18 +109,21 @@ export class ReadAhead {
   async read(request: ReadRequest): Promise<readonly ReadOutcome[]> {
     const { clock, memory, bytesLeast } = this.modules;
     const { partitions, signal } = request;
-    const deadlineMs = clock.monotonic() + Math.max(request.waitMsMax, WAIT_MS_MIN);
+    const startMs = clock.monotonic();
+    const deadlineMs = startMs + Math.max(request.waitMsMax, WAIT_MS_MIN);
     const bytesMax = memory.isUsedUp ? Math.min(request.bytesMax, bytesLeast) : request.bytesMax;
     const share = Math.ceil(bytesMax / Math.max(partitions.length, 1));
     memory.withdraw(this.drop);
     this.readers += 1;
+    this.waitMsMax = request.waitMsMax;
     const places = this.placesOf(partitions, share);
     this.forget?.cancel();
     for (;;) {
       this.pollAll(places, request.first);
-      const leftMs = deadlineMs - clock.monotonic();
-      if (leftMs <= 0 || signal.aborted || isEnough(places, request)) break;
-      await this.untilMoved(leftMs, signal);
+      const nowMs = clock.monotonic();
+      const untilMs = Math.max(isEnough(places, request) ? 0 : deadlineMs, dueMs(places, startMs));
+      if (untilMs <= nowMs || signal.aborted) break;
+      await this.untilMoved(untilMs - nowMs, signal);
     }
     this.readers -= 1;
     this.forget?.cancel();
@@ -192,22 +205,35 @@ export class ReadAhead {
     place.isPolled = true;
     place.polledAtMs = this.modules.clock.monotonic();
     // The first poll does not wait: the client learns from the first answer where the log ends.
-    const waitMsMax = place.state === undefined ? 0 : POLL_MS;
+    const waitMsMax = place.state === undefined ? 0 : this.pollMsOf(place);
     const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax };
     this.modules.fetches.fetch(request).then(
       (result) => {
         this.arrived(place, result);
         // One that ends early would be a loop.
-        if (result.batches.length === 0 && waitMsMax > 0) this.pause(place);
+        const isEarly = this.modules.clock.monotonic() < place.polledAtMs + waitMsMax;
+        if (result.batches.length === 0 && isEarly) this.pause(place);
         else this.polled(place);
       },
       (error: unknown) => {
         const isRefusal = error instanceof BrokerError;
-        if (isRefusal && PASSING.has(error.errorName)) return this.pause(place);
+        if (isRefusal && PASSING.has(error.errorName)) {
+          place.hasFailed = true;
+          if (place.bytes === 0) place.state = undefined;
+          return this.pause(place);
+        }
         place.refusal = isRefusal ? error : new BrokerError('UNKNOWN_SERVER_ERROR', String(error));
         return this.polled(place);
       },
     );
+  }
+
+  /**
+   * Records of an open transaction move the high watermark without ending the poll of a `read_committed` consumer. So its
+   * polls last no longer than its fetches, and it learns of them about as soon as it would from the leader.
+   */
+  private pollMsOf({ tp }: Place): number {
+    return tp.readUncommitted ? POLL_MS : Math.min(Math.max(this.waitMsMax, SOON_MS), POLL_MS);
   }
 
   private arrived(place: Place, result: FetchResult): void {
@@ -260,11 +286,13 @@ function placeAt(
     polledAtMs: 0,
     refusal: undefined,
     state,
+    hasFailed: false,
   };
 }
 
 function add(place: Place, { batches, ...state }: FetchResult): void {
   place.state = state;
+  place.hasFailed = false;
   place.batches = [...place.batches, ...batches];
   place.bytes += sizeOf(batches);
   place.next = endOf(batches) ?? place.next;
@@ -281,6 +309,21 @@ function isSameIsolation(a: Isolation, b: Isolation): boolean {
 
 function isFull({ bytes, bytesMax }: Place): boolean {
   return bytes > 0 && bytes >= bytesMax;
+}
+
+/**
+ * Until when a fetch waits for polls that are about to return, whatever its limits are: the first one of a partition, and while
+ * there are no records at all, one that is known to bring some.
+ */
+function dueMs(places: readonly Place[], startMs: number): number {
+  const hasRecords = places.some(({ bytes }) => bytes > 0);
+  let untilMs = 0;
+  for (const place of places) {
+    if (!place.isPolled || place.hasFailed) continue;
+    const isDue = place.state === undefined || (!hasRecords && isBehind(place));
+    if (isDue) untilMs = Math.max(untilMs, Math.min(place.polledAtMs, startMs) + SOON_MS);
+  }
+  return untilMs;
 }
 
 /** If a partition has reached its limit, waiting makes the answer no larger. */
@@ -317,6 +360,7 @@ function takeFromOne(
     place.refusal = undefined;
     return refusal;
   }
+  if (state === undefined) return new NoLeaderResponse(read);
   let left = room;
   let count = batches.findIndex((batch) => (left -= batch.length) < 0);
   if (count === -1) count = batches.length;
@@ -326,13 +370,7 @@ function takeFromOne(
   place.offset = endOf(given) ?? place.offset;
   place.batches = batches.slice(given.length);
   place.bytes -= sizeOf(given);
-  // Nothing is known of a log whose leader has not answered yet.
-  const nothingKnown = {
-    highWatermark: offset(0),
-    logStartOffset: offset(0),
-    leaderEpoch: term(0),
-  };
-  return { ...(state ?? nothingKnown), batches: given };
+  return { ...state, batches: given };
 }
 
 function endOf(batches: readonly Uint8Array[]): number | undefined {

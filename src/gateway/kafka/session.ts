@@ -45,6 +45,7 @@ import { ConnectionAnswers, type AnswerMemory, type FetchRoom } from './answer-m
 import type { Naming } from './brokers.ts';
 import { Disconnect, type CallContext, type ClientFacts } from './call.ts';
 import { answerRequest, SERVED } from './answer-request.ts';
+import { ClientRecognizer } from './client-workarounds.ts';
 import { LoginExpired } from './disconnect.ts';
 import { ClientFetchSession, type FetchSessions } from './fetch-sessions.ts';
 import { RetriedRequests } from './retried-requests.ts';
@@ -52,7 +53,7 @@ import type { KafkaLimits } from './limits.ts';
 import { Login } from './login.ts';
 import type { KafkaMeter } from './meter.ts';
 import { ReadAhead } from './read-ahead.ts';
-import type { ConnectionEndings, LateEndings } from './late-endings.ts';
+import type { ConnectionTransactions, LateRequests } from './late-requests.ts';
 import { Replies } from './replies.ts';
 import { hasAcknowledgements } from './share-acknowledgements.ts';
 import type { ShareSessions } from './share-sessions.ts';
@@ -75,7 +76,7 @@ export interface KafkaSessionModules {
   readonly memory: AnswerMemory;
   readonly fetchSessions: FetchSessions;
   readonly shareSessions: ShareSessions;
-  readonly lateEndings: LateEndings;
+  readonly lateRequests: LateRequests;
   readonly strangers: Strangers;
   /** Logs refused requests. */
   readonly refusals: Pick<RefusalLog, 'tell'>;
@@ -124,7 +125,8 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly retried: RetriedRequests;
   private readonly reads: ReadAhead;
   private readonly fetchSession: ClientFetchSession;
-  private readonly endings: ConnectionEndings;
+  private readonly transactions: ConnectionTransactions;
+  private readonly recognizer = new ClientRecognizer();
   private readonly gone = new AbortController();
   private readonly leaving = new AbortController();
   private state: 'open' | 'draining' | 'ended' = 'open';
@@ -179,7 +181,7 @@ export class KafkaSession implements ConnectionHandlers {
       bytesLeast: limits.fetchBytesLeast,
     });
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
-    this.endings = modules.lateEndings.open();
+    this.transactions = modules.lateRequests.open(modules, (reason) => this.drain(reason));
     const outboxLimits = { ...limits, pushBytesMax: 0 };
     this.outbox = new Outbox(connection, clock, outboxLimits, {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
@@ -308,7 +310,7 @@ export class KafkaSession implements ConnectionHandlers {
     const startedMs = this.modules.clock.monotonic();
     const answered = answerRequest(
       request,
-      this.contextOf(() => (room ??= this.answers.openRoom(atOnce))),
+      this.contextOf(request, () => (room ??= this.answers.openRoom(atOnce))),
       (answerBytes) => this.throttleFor(request, { bytes, answerBytes, takenMs }),
     );
     const takenMs = this.modules.clock.monotonic() - startedMs;
@@ -389,7 +391,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.silence.begun();
   }
 
-  private contextOf(openRoom: () => FetchRoom): CallContext {
+  private contextOf(request: KafkaRequest, openRoom: () => FetchRoom): CallContext {
     const { limits, autoCreatesTopics, diskSpace } = this.modules;
     return {
       broker: this.access.broker,
@@ -398,6 +400,7 @@ export class KafkaSession implements ConnectionHandlers {
       autoCreatesTopics,
       diskSpace,
       client: this.client,
+      workarounds: this.recognizer.workaroundsFor(request, this.client.softwareName),
       login: this.login,
       served: SERVED,
       nodeOf: this.nodeOf,
@@ -405,7 +408,7 @@ export class KafkaSession implements ConnectionHandlers {
       reads: this.reads,
       fetchSession: this.fetchSession,
       shareSessions: this.modules.shareSessions,
-      endings: this.endings,
+      transactions: this.transactions,
       now: () => this.modules.clock.now(),
       gone: this.gone.signal,
       leaving: this.leaving.signal,
@@ -474,6 +477,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.login.stop();
     this.reads.stop();
     this.fetchSession.end();
+    this.transactions.close();
     this.outbox.stop();
     this.answers.stop();
     this.throttle.stop();

@@ -14,7 +14,7 @@ import { Strangers } from '../strangers.ts';
 import { turnAway } from '../turn-away.ts';
 import { AnswerMemory } from './answer-memory.ts';
 import { FetchSessions } from './fetch-sessions.ts';
-import { LateEndings } from './late-endings.ts';
+import { LateRequests } from './late-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './limits.ts';
 import { createKafkaMeter } from './meter.ts';
 import { NearbyReads } from './nearby-reads.ts';
@@ -67,7 +67,7 @@ export class KafkaSessions {
       memory,
       fetchSessions,
       shareSessions,
-      lateEndings: new LateEndings(),
+      lateRequests: new LateRequests(),
       autoCreatesTopics: options.autoCreatesTopics,
       diskSpace: options.diskSpace,
     };

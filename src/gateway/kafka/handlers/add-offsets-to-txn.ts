@@ -1,16 +1,13 @@
 /** AddOffsetsToTxn, 0 to 4: adds the group's partition of `__consumer_offsets` to a transaction. */
 import type { Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { atCoordinator, transactionRefusal } from '../transactions.ts';
+import { addToTransaction, transactionRefusal } from '../transactions.ts';
 
 const FENCED_FROM = 2;
 
 export const addOffsetsToTxn: Handler<'AddOffsetsToTxn'> = async ({ version, body }, at) => {
   try {
-    await atCoordinator(at, (coordinator) =>
-      coordinator.transaction({ kind: 'add', ...body, partitions: [] }),
-    );
-    at.endings.added(body);
+    await addToTransaction({ kind: 'add', ...body, partitions: [] }, at);
     return { errorCode: NO_ERROR };
   } catch (error) {
     return transactionRefusal(error, { fenced: version >= FENCED_FROM });

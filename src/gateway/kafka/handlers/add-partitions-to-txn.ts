@@ -4,7 +4,7 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registr
 import { byPartition } from '../by-partition.ts';
 import type { CallContext, Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { atCoordinator, transactionRefusal } from '../transactions.ts';
+import { addToTransaction, transactionRefusal } from '../transactions.ts';
 
 type Wanted = RequestBody<'AddPartitionsToTxn'>['transactions'][number];
 type Results = NonNullable<ResponseDraft<'AddPartitionsToTxn'>['resultsByTopicV3AndBelow']>;
@@ -48,13 +48,8 @@ async function add(
     const partitions = topics.flatMap(({ name: topic, partitions: numbers }) =>
       numbers.map((partition) => ({ topic, partition })),
     );
-    const { refused } = await atCoordinator(at, (coordinator) =>
-      coordinator.transaction({ kind: 'add', ...producer, partitions }),
-    );
-    if (refused.length === 0) {
-      at.endings.added(producer);
-      return resultsOf(() => NO_ERROR);
-    }
+    const refused = await addToTransaction({ kind: 'add', ...producer, partitions }, at);
+    if (refused.length === 0) return resultsOf(() => NO_ERROR);
     const refusalOf = byPartition(refused);
     return resultsOf((...tp) => ERRORS[refusalOf(...tp)?.error ?? 'OPERATION_NOT_ATTEMPTED'].code);
   } catch (error) {

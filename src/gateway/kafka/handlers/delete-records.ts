@@ -6,18 +6,19 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { CallContext, Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
-import { mayBeKafkajs } from '../one-leader.ts';
+import { isForwarded } from '../one-leader.ts';
 
 type Deleted = ResponseDraft<'DeleteRecords'>['topics'][number]['partitions'][number];
 
 const ALL = -1;
 
-export const deleteRecords: Handler<'DeleteRecords'> = async ({ body }, at) => {
+export const deleteRecords: Handler<'DeleteRecords'> = async ({ body, clientId }, at) => {
+  const isForAny = at.workarounds.forwardsReads !== undefined && (await isForwarded(clientId, at));
   const topics = body.topics.map(async ({ name, partitions }) => ({
     name,
     partitions: await Promise.all(
       partitions.map(({ partitionIndex, offset }) =>
-        remove({ topic: name, partition: partitionIndex }, offset, at),
+        remove({ topic: name, partition: partitionIndex }, offset, { ...at, isForAny }),
       ),
     ),
   }));
@@ -27,13 +28,13 @@ export const deleteRecords: Handler<'DeleteRecords'> = async ({ body }, at) => {
 async function remove(
   tp: TopicPartition,
   before: number,
-  { broker, client, retried }: CallContext,
+  { broker, retried, isForAny }: CallContext & { readonly isForAny: boolean },
 ): Promise<Deleted> {
   const partitionIndex = tp.partition;
   try {
     const beforeOffset = before === ALL ? undefined : before;
     const request = { ...tp, beforeOffset };
-    const lowWatermark = mayBeKafkajs(client)
+    const lowWatermark = isForAny
       ? await retried.ask(() => broker.deleteRecords(request))
       : await broker.own.deleteRecords(request);
     return { partitionIndex, lowWatermark, errorCode: NO_ERROR };

@@ -1,4 +1,5 @@
 /** EndTxn, 0 to 5: commits or aborts. From 5 on the answer has the epoch of the next transaction (KIP-890). */
+import { BrokerError } from '../../../model/errors.ts';
 import { CLOSE } from '../../close-codes.ts';
 import { Disconnect, type Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
@@ -11,19 +12,25 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
   const { committed, ...producer } = body;
   const raisesEpoch = version >= OWN_EPOCH_FROM;
   const outcome = committed ? 'commit' : 'abort';
+  const transactionNumber = raisesEpoch ? undefined : at.transactions.numberOf(producer);
   try {
     const { producerId, producerEpoch } = await atCoordinator(at, (coordinator) => {
-      // A client that still uses this connection opens another one, and sends the request again.
-      if (!raisesEpoch && at.endings.isLate(producer)) {
-        throw new Disconnect(
-          'an EndTxn came after its producer had moved to a newer connection',
-          CLOSE.tryAgainLater,
-        );
-      }
-      return coordinator.transaction({ kind: 'end', ...producer, outcome, raisesEpoch });
+      if (!raisesEpoch && at.transactions.isLateEnd(producer)) throw late();
+      const request = { kind: 'end', ...producer, outcome, raisesEpoch } as const;
+      return coordinator.transaction({ ...request, transactionNumber });
     });
+    if (at.workarounds.neverRepeatsEndTxn) at.transactions.forget(producer);
     return { errorCode: NO_ERROR, producerId, producerEpoch };
   } catch (error) {
+    if (error instanceof BrokerError && error.errorName === 'TRANSACTION_ABORTABLE') throw late();
     return transactionRefusal(error, { fenced: version >= FENCED_FROM });
   }
 };
+
+/** A client that still uses this connection opens another one, and sends the request again. */
+function late(): Disconnect {
+  return new Disconnect(
+    'an EndTxn arrived after its producer had continued on another connection',
+    CLOSE.tryAgainLater,
+  );
+}

@@ -14,9 +14,10 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registr
 import type { CallContext, Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
 import { readOf, type FetchSession, type ToldTopic } from '../fetch-session.ts';
-import { takesMarkers, withPassableEnd } from '../gap-ends.ts';
+import { withPassableEnd } from '../gap-ends.ts';
 import { LeaderHints } from '../leader-hints.ts';
-import { mayBeKafkajs } from '../one-leader.ts';
+import { isForwarded } from '../one-leader.ts';
+import { NoLeaderResponse } from '../read-ahead.ts';
 import { unknownTopicId } from '../topic-ids.ts';
 
 type Body = RequestBody<'Fetch'>;
@@ -67,9 +68,9 @@ function sessionOf(request: Request, at: CallContext): FetchSession | undefined 
     return session;
   }
   if (sessionId !== 0) at.fetchSession.end();
-  if (sessionEpoch !== FIRST_EPOCH || version < SESSIONS_FROM || !knowsLeaders(request, at)) {
-    return undefined;
-  }
+  if (sessionEpoch !== FIRST_EPOCH || version < SESSIONS_FROM) return undefined;
+  // A session only reads the partitions that this broker leads.
+  if (at.workarounds.forwardsReads !== undefined) return undefined;
   const session = at.fetchSession.begin(at.broker.own, hasIds, isolation);
   session?.follow(topics);
   return session;
@@ -78,15 +79,22 @@ function sessionOf(request: Request, at: CallContext): FetchSession | undefined 
 function isolationOf(request: Request, at: CallContext): Isolation {
   return {
     readUncommitted: request.body.isolationLevel !== READ_COMMITTED,
-    takesMarkers: knowsLeaders(request, at) || takesMarkers(request.version),
+    takesMarkers: !at.workarounds.exposesMarkers,
   };
 }
 
-/** A client that names an epoch has found the leader. */
-function knowsLeaders({ version, body }: Request, { client }: CallContext): boolean {
-  if (!mayBeKafkajs(client) || version >= HINTS_FROM) return true;
-  return body.topics.some(({ partitions }) =>
-    partitions.some(({ currentLeaderEpoch }) => currentLeaderEpoch >= 0),
+/** A client that was only possibly misdirected reads directly if this broker leads all of its partitions. */
+async function needsOtherLeaders(
+  { clientId }: Request,
+  partitions: readonly TopicPartition[],
+  at: CallContext,
+): Promise<boolean> {
+  if (!(await isForwarded(clientId, at))) return false;
+  const { nodeId } = await at.broker.describeCluster();
+  const names = [...new Set(partitions.map(({ topic }) => topic))];
+  const topics = new Map((await at.broker.describeTopics(names)).map((one) => [one.name, one]));
+  return partitions.some(
+    ({ topic, partition }) => topics.get(topic)?.partitions[partition]?.leader !== nodeId,
   );
 }
 
@@ -112,9 +120,13 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Told
     name === undefined ? [] : asked.map((one) => readOf(one, name, isolation)),
   );
   const { client } = at;
+  const { forwardsReads, emptyBatchAs, failsOnFetchError } = at.workarounds;
   client.fetches += 1;
-  const isForKafkajs = !knowsLeaders(request, at);
-  const reader = isForKafkajs ? at.reads : at.broker.own;
+  const forwards =
+    forwardsReads === 'if-misdirected'
+      ? await needsOtherLeaders(request, partitions, at)
+      : forwardsReads === 'always';
+  const reader = forwards ? at.reads : at.broker.own;
   const limits = limitsOf(body, at);
   const outcomes = await reader.read({
     ...limits,
@@ -123,18 +135,21 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Told
     waitMsMax: topics.some(({ name }) => name === undefined) ? 0 : limits.waitMsMax,
     first: client.fetches % Math.max(partitions.length, 1),
   });
-  const told = isForKafkajs
-    ? outcomes.map((outcome, at) =>
-        withPassableEnd(outcome, { version, from: partitions[at]!.offset }),
-      )
-    : outcomes;
+  const told =
+    emptyBatchAs === undefined
+      ? outcomes
+      : outcomes.map((outcome, at) =>
+          withPassableEnd(outcome, partitions[at]!.offset, emptyBatchAs),
+        );
   const known = told.values();
   return topics.map((topic) => ({
     ...topic,
-    partitions: topic.partitions.map(({ partition }) => ({
-      partition,
-      outcome: topic.name === undefined ? unknownTopicId() : known.next().value!,
-    })),
+    partitions: topic.partitions
+      .map(({ partition }) => ({
+        partition,
+        outcome: topic.name === undefined ? unknownTopicId() : known.next().value!,
+      }))
+      .filter(({ outcome }) => !(failsOnFetchError && outcome instanceof NoLeaderResponse)),
   }));
 }
 

@@ -52,7 +52,12 @@ async function find(
     }
     return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
-    return { nodeId: -1, host: '', port: -1, ...asFinal(groupRefusal(error, 'FindCoordinator')) };
+    return {
+      nodeId: -1,
+      host: '',
+      port: -1,
+      ...asFinal(groupRefusal(error, 'FindCoordinator'), at),
+    };
   }
 }
 

@@ -15,7 +15,10 @@ export const initProducerId: Handler<'InitProducerId'> = async ({ version, body 
     const { producerId, producerEpoch } = await identityFor(body, at);
     return { errorCode: NO_ERROR, producerId, producerEpoch };
   } catch (error) {
-    const { errorCode } = asFinal(transactionRefusal(error, { fenced: version >= FENCED_FROM }));
+    const { errorCode } = asFinal(
+      transactionRefusal(error, { fenced: version >= FENCED_FROM }),
+      at,
+    );
     return { errorCode, producerId: -1, producerEpoch: -1 };
   }
 };

@@ -9,13 +9,10 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { CallContext, Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
-import { mayBeKafkajs } from '../one-leader.ts';
+import { isForwarded } from '../one-leader.ts';
 
 type Wanted = RequestBody<'ListOffsets'>['topics'][number]['partitions'][number];
 type Found = ResponseDraft<'ListOffsets'>['topics'][number]['partitions'][number];
-
-/** From this version on a client says which epoch it knows. */
-const EPOCHS_FROM = 4;
 
 const READ_COMMITTED = 1;
 
@@ -29,8 +26,8 @@ const TIERED: ReadonlyMap<number, number> = new Map([
   [-6, 11],
 ]);
 
-export const listOffsets: Handler<'ListOffsets'> = async ({ version, body }, at) => {
-  const isForAny = version < EPOCHS_FROM && mayBeKafkajs(at.client);
+export const listOffsets: Handler<'ListOffsets'> = async ({ version, body, clientId }, at) => {
+  const isForAny = at.workarounds.forwardsReads !== undefined && (await isForwarded(clientId, at));
   const asking = { at, isForAny, version, readCommitted: body.isolationLevel === READ_COMMITTED };
   const topics = body.topics.map(async ({ name, partitions }) => ({
     name,

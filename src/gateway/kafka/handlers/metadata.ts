@@ -29,8 +29,10 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   if (nodes.length === 0) {
     throw new Disconnect('this broker has not found its cluster yet', CLOSE.tryAgainLater);
   }
-  const leader = oneLeaderFor({ ...request, client: at.client }, { cluster, nodes }, at.broker);
-  const naming = { nodes, leader };
+  const { seesOneLeader, failsOnLeaderlessPartition } = at.workarounds;
+  const leader = seesOneLeader && oneLeaderFor(request.clientId, { cluster, nodes }, at.broker);
+  const hasErrors = leader === undefined && !failsOnLeaderlessPartition;
+  const naming = { nodes, leader, hasErrors };
   const topics =
     asked === null
       ? (await at.broker.describeTopics()).map((topic) => topicOf(topic, naming))
@@ -40,7 +42,7 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
       ? { topicAuthorizedOperations: operationsOn({ kind: 'topic', name }, at.access) }
       : {};
   return {
-    brokers: [...nodes, ...lostNodes(cluster, version, at)],
+    brokers: [...nodes, ...lostNodes(cluster, at)],
     clusterId: cluster.clusterId,
     controllerId: controllerIdOf(cluster, nodes),
     topics: topics.map((topic) => ({ ...topic, ...operationsOf(topic.name ?? '') })),
@@ -114,9 +116,11 @@ interface LeaderNaming {
   readonly nodes: readonly KafkaNode[];
   /** Set if one broker is to be named as the leader of every partition. */
   readonly leader: NodeId | undefined;
+  /** Whether a partition without a leader has an error code. */
+  readonly hasErrors: boolean;
 }
 
-function topicOf(topic: TopicDescription, { nodes, leader }: LeaderNaming): TopicDraft {
+function topicOf(topic: TopicDescription, { nodes, leader, hasErrors }: LeaderNaming): TopicDraft {
   const { name, topicId = NO_ID, error, partitions } = topic;
   return {
     errorCode: error === undefined ? NO_ERROR : errorNamed(error).code,
@@ -125,7 +129,8 @@ function topicOf(topic: TopicDescription, { nodes, leader }: LeaderNaming): Topi
     isInternal: isOwnTopic(name),
     partitions: partitions.map((partition) => ({
       ...describedPartition(partition, nodes),
-      ...(leader === undefined ? {} : { errorCode: NO_ERROR, leaderId: leader }),
+      ...(leader === undefined ? {} : { leaderId: leader }),
+      ...(hasErrors ? {} : { errorCode: NO_ERROR }),
     })),
   };
 }

@@ -18,7 +18,8 @@ const EARLIEST = -2;
 /** From this version on, a client knows that its generation may be the epoch of a member. */
 const EPOCHS_FROM = 9;
 
-export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, { broker }) => {
+export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, at) => {
+  const { broker, workarounds } = at;
   // Looked up once: an id that becomes known meanwhile must not be taken for one whose offsets were committed.
   const names = body.topics.map((topic) =>
     version >= 10 ? broker.own.topicName(topic.topicId) : topic.name,
@@ -35,9 +36,10 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, {
   });
   const wanted = body.topics.flatMap((topic, at) => offsetsOf(topic, names[at]));
   try {
-    const located = wanted.some(({ offset }) => offset === EARLIEST)
-      ? await Promise.all(wanted.map((one) => withEarliest(one, broker)))
-      : wanted;
+    const located =
+      workarounds.commitsEarliest && wanted.some(({ offset }) => offset === EARLIEST)
+        ? await Promise.all(wanted.map((one) => withEarliest(one, broker)))
+        : wanted;
     const { partitions } = await broker.own.group({
       kind: 'commit-offsets',
       ...identityOf({ ...body, generationId: body.generationIdOrMemberEpoch }),

@@ -9,12 +9,12 @@ import type { Acks } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transactions.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
+import { BATCH_HEADER_BYTES, producerEpochAt, producerIdAt } from '../../../record/batch-header.ts';
 import { isInTransaction } from '../../../record/transaction-marker.ts';
 import { CLOSE } from '../../close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../call.ts';
 import { NO_ERROR, partitionRefusal } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
-import { mayBeKafkajs } from '../one-leader.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { inOlderWords } from '../transactions.ts';
 
@@ -48,8 +48,9 @@ export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
       : {
           transactionalId,
           addsPartition: version >= ADDS_FROM,
-          reusesSequences: mayBeKafkajs(at.client),
+          reusesSequences: at.workarounds.reusesSequences === true,
         };
+  if (transaction?.reusesSequences) rejectLateCopy(topicData, at);
   const writing = { at, version, acks, timeoutMs, hints, transaction };
   const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, writing)));
   if (acks !== 0) return { responses, nodeEndpoints: hints.endpoints };
@@ -62,6 +63,16 @@ export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
   }
   return undefined;
 };
+
+/** With reused sequence numbers, the leader cannot tell a late copy of an aborted batch from a new one. */
+function rejectLateCopy(topicData: readonly TopicData[], { transactions }: CallContext): void {
+  const batch = topicData[0]?.partitionData[0]?.records ?? NO_BYTES;
+  if (batch.length < BATCH_HEADER_BYTES || !isInTransaction(batch)) return;
+  const producer = { producerId: producerIdAt(batch), producerEpoch: producerEpochAt(batch) };
+  if (!transactions.isLateWrite(producer)) return;
+  const reason = 'a write arrived after its producer had continued on a newer connection';
+  throw new Disconnect(reason, CLOSE.tryAgainLater);
+}
 
 async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutcome> {
   const { at, version } = writing;

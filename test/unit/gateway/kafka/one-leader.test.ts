@@ -9,8 +9,6 @@ import { CLUSTER_ID, TOPIC_ID } from '../broker.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-const KAFKAJS_VERSION = 6;
-
 /** `down`: not connected to the one that answers. */
 function clusterOf(count: number, down: readonly number[] = []): ClusterDescription {
   const brokers = Array.from({ length: count }, (_, at) => ({
@@ -26,15 +24,13 @@ function clusterOf(count: number, down: readonly number[] = []): ClusterDescript
 
 interface Asked {
   readonly clientId?: string;
-  readonly softwareName?: string;
-  readonly version?: number;
   readonly isLeaderProxy?: (id: number) => boolean | undefined;
 }
 
 function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | undefined {
-  const { clientId = 'shop', softwareName = '', version = KAFKAJS_VERSION } = asked;
+  const { clientId = 'shop' } = asked;
   return oneLeaderFor(
-    { version, clientId, client: { host: '127.0.0.1', softwareName, fetches: 0 } },
+    clientId,
     { cluster, nodes: kafkaNodes(cluster, byAddress('PLAINTEXT')) },
     { isLeaderProxy: asked.isLeaderProxy ?? (() => true) },
   );
@@ -73,13 +69,6 @@ describe('the leader that kafkajs is told of', () => {
     const isLeaderProxy = (id: number) => id !== 2;
     expect(leaderOf(clusterOf(3), { isLeaderProxy })).toBeUndefined();
     expect(leaderOf(clusterOf(3, [2]), { isLeaderProxy })).toBeDefined();
-  });
-
-  it('is the real one for clients that say who they are, or ask in other versions', () => {
-    expect(leaderOf(clusterOf(3), { softwareName: 'librdkafka' })).toBeUndefined();
-    for (const version of [0, 1, 4, 5, 7, 9, 13]) {
-      expect(leaderOf(clusterOf(3), { version })).toBeUndefined();
-    }
   });
 });
 

@@ -48,7 +48,7 @@ class World {
   ): Promise<readonly ReadOutcome[]> {
     const { bytesMin = 1, bytesMax = 1e6, first = 0, room } = wanted;
     const partitions = this.offsets.map((offset, partition) => ({
-      ...{ topic: 'demo', partition, offset },
+      ...{ topic: 'demo', partition, offset, readUncommitted: true },
       bytesMax: 1e6,
     }));
     const { signal } = this.leaving;

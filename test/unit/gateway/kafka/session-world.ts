@@ -3,7 +3,7 @@ import type { LocalBroker, OwnReplicas } from '../../../../src/broker/local-api.
 import { AnswerMemory } from '../../../../src/gateway/kafka/answer-memory.ts';
 import { byAddress } from '../../../../src/gateway/kafka/brokers.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-sessions.ts';
-import { LateEndings } from '../../../../src/gateway/kafka/late-endings.ts';
+import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from '../../../../src/gateway/kafka/limits.ts';
 import { createKafkaMeter } from '../../../../src/gateway/kafka/meter.ts';
 import { KafkaSession } from '../../../../src/gateway/kafka/session.ts';
@@ -118,7 +118,7 @@ export class SessionWorld {
         memory: this.memory,
         fetchSessions: fetchSessions ?? new FetchSessions(KAFKA_LIMITS, this.clock),
         shareSessions: new ShareSessions(KAFKA_LIMITS),
-        lateEndings: new LateEndings(),
+        lateRequests: new LateRequests(),
         fetches: new SharedFetches(broker, this.clock),
         strangers: new Strangers(1_000_000),
         refusals: new RefusalLog(this),

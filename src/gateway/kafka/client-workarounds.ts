@@ -1,0 +1,177 @@
+/**
+ * Recognizes the clients that need a workaround. Nothing else in the listener asks who a client is, and docs/interop.md
+ * lists every rule.
+ *
+ * A missing software name identifies nobody: kafka-go, aiokafka and older releases of sarama send none. kafkajs,
+ * kafka-python 2.0 and @platformatic/kafka send ApiVersions on their first connection only, so on the others they are
+ * recognized by the exact versions of their requests. One request that a client would not send rules it out for the rest
+ * of the connection.
+ */
+import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
+import type { ApiName, RequestBody } from '../../protocol/kafka/registry.ts';
+
+export interface Workarounds {
+  /** Metadata names one broker as the leader of every partition (one-leader.ts). */
+  readonly seesOneLeader?: true;
+  /** Metadata reports a partition without a leader by leader -1 alone, because an error would fail the whole response. */
+  readonly failsOnLeaderlessPartition?: true;
+  /**
+   * Fetch, ListOffsets and DeleteRecords are forwarded to the leader. `if-misdirected`: only by the broker that
+   * one-leader.ts names for this client id.
+   */
+  readonly forwardsReads?: 'always' | 'if-misdirected';
+  /** Fetch leaves out a partition whose leader has not responded, because an error would hold up all other partitions. */
+  readonly failsOnFetchError?: true;
+  /** What replaces a batch without records, which the client cannot skip (gap-ends.ts). */
+  readonly emptyBatchAs?: 'control-record' | 'earlier-record';
+  /** Fetch leaves out transaction markers, because the client would pass them to the application. */
+  readonly exposesMarkers?: true;
+  /** A committed offset of -2 stands for the start of the log. */
+  readonly commitsEarliest?: true;
+  /** The client does not look for a new coordinator, so its transactional requests are forwarded. */
+  readonly followsCoordinator?: true;
+  /** The client fails for good if its connection closes during an EndTxn (late-requests.ts). */
+  readonly neverRepeatsEndTxn?: true;
+  /** The client reuses the sequence numbers of a failed send, so a batch that repeats an aborted one is not a retry. */
+  readonly reusesSequences?: true;
+  /** Responses have no leader hints, because the client cannot skip tagged fields inside a list. */
+  readonly failsOnLeaderHints?: true;
+  /** Metadata keeps listing a dead broker for a while (lost-brokers.ts). */
+  readonly seesLostBrokers?: true;
+  /** The client retries UNSUPPORTED_VERSION until it times out, so it gets an error that it reports at once. */
+  readonly retriesUnsupportedVersion?: true;
+}
+
+const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
+const KAFKAJS: Workarounds = {
+  seesOneLeader: true,
+  forwardsReads: 'always',
+  failsOnFetchError: true,
+  emptyBatchAs: 'control-record',
+  commitsEarliest: true,
+  followsCoordinator: true,
+  neverRepeatsEndTxn: true,
+  reusesSequences: true,
+};
+const PLATFORMATIC: Workarounds = {
+  followsCoordinator: true,
+  reusesSequences: true,
+  failsOnLeaderHints: true,
+};
+const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
+const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true };
+const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
+const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
+const NO_WORKAROUNDS: Workarounds = {};
+
+type Versions = Readonly<Partial<Record<ApiName, number>>>;
+
+/** kafkajs 2.2.4, its last release, always uses the newest version that it implements. */
+export const KAFKAJS_VERSIONS: Versions = {
+  ...{ ApiVersions: 2, SaslHandshake: 1, SaslAuthenticate: 1, Metadata: 6 },
+  ...{ Produce: 7, Fetch: 11, ListOffsets: 3, DeleteRecords: 1 },
+  ...{ FindCoordinator: 2, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3, LeaveGroup: 3 },
+  ...{ OffsetCommit: 5, OffsetFetch: 4, DescribeGroups: 2, ListGroups: 2, DeleteGroups: 1 },
+  ...{ InitProducerId: 1, AddPartitionsToTxn: 1, AddOffsetsToTxn: 1, EndTxn: 1 },
+  ...{ TxnOffsetCommit: 1, CreateTopics: 3, DeleteTopics: 1, CreatePartitions: 1 },
+  ...{ DescribeConfigs: 2, AlterConfigs: 1, DescribeAcls: 1, CreateAcls: 1, DeleteAcls: 1 },
+  ...{ AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
+};
+
+/** sarama uses Metadata 6 when it is configured for Kafka 2.0. It then never sends these in the versions of kafkajs. */
+const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
+  'ApiVersions',
+  'Produce',
+  'JoinGroup',
+  'Heartbeat',
+  'OffsetCommit',
+]);
+
+/** Of releases 1.35 and 2.15, for the requests that have a workaround. */
+export const PLATFORMATIC_VERSIONS: Versions = {
+  ...{ Produce: 11, Fetch: 17, InitProducerId: 5, AddPartitionsToTxn: 5, AddOffsetsToTxn: 4 },
+  ...{ TxnOffsetCommit: 4, EndTxn: 4 },
+};
+
+/** Its bindings have names of their own. */
+const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
+const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
+const KAFKA_PYTHON_FETCH_VERSION = 4;
+
+/** What the requests of one connection reveal about its client. */
+export class ClientRecognizer {
+  private first: Pick<KafkaRequest, 'correlationId'> | undefined;
+  private hasHandshake = false;
+  private matchesKafkajs = true;
+  private matchesSarama = false;
+
+  /** Call this for every request, in order. `softwareName` is empty unless the client has sent one. */
+  workaroundsFor(request: KafkaRequest, softwareName: string): Workarounds {
+    this.observe(request);
+    const { name, version } = request;
+    if (softwareName === 'platformatic-kafka') return PLATFORMATIC;
+    if (LIBRDKAFKA_NAMES.test(softwareName)) {
+      const isNew = name === 'Metadata' && version >= LIBRDKAFKA_2_10_METADATA_VERSION;
+      return isNew ? LIBRDKAFKA_2_10 : LIBRDKAFKA;
+    }
+    if (softwareName !== '') return NO_WORKAROUNDS;
+    if (this.matchesKafkajs) {
+      return name === 'Metadata' && this.matchesSarama ? KAFKAJS_ADMIN_OR_SARAMA : KAFKAJS;
+    }
+    if (!this.hasHandshake && PLATFORMATIC_VERSIONS[name] === version) return PLATFORMATIC;
+    if (name === 'Fetch' && version === KAFKA_PYTHON_FETCH_VERSION) {
+      // sarama uses this version too, but counts its requests from 0.
+      return this.first?.correlationId === 0 ? NO_WORKAROUNDS : KAFKA_PYTHON_2_0;
+    }
+    return mayFollowMetadata6(request) ? TAKEN_FOR_KAFKAJS : NO_WORKAROUNDS;
+  }
+
+  private observe(request: KafkaRequest): void {
+    if (request.name === 'ApiVersions') this.hasHandshake = true;
+    if (this.matchesKafkajs) this.matchesKafkajs = isKafkajsRequest(request);
+    if (request.name === 'SaslHandshake' || request.name === 'SaslAuthenticate') return;
+    if (RULES_OUT_SARAMA.has(request.name)) this.matchesSarama = false;
+    else if (this.first === undefined) this.matchesSarama = isSaramaBootstrap(request);
+    this.first ??= { correlationId: request.correlationId };
+  }
+}
+
+function isKafkajsRequest(request: KafkaRequest): boolean {
+  if (request.version !== KAFKAJS_VERSIONS[request.name]) return false;
+  // sarama's default.
+  if (request.clientId === 'sarama') return false;
+  return request.name !== 'Fetch' || isKafkajsFetch(request.body);
+}
+
+/** kafkajs knows neither fetch sessions nor leader epochs, and sends -1 for the log start offset. */
+function isKafkajsFetch({ sessionEpoch, topics }: RequestBody<'Fetch'>): boolean {
+  return (
+    sessionEpoch === -1 &&
+    topics.every(({ partitions }) =>
+      partitions.every((one) => one.currentLeaderEpoch === -1 && one.logStartOffset === -1),
+    )
+  );
+}
+
+/**
+ * sarama begins by asking for all topics, without creating any. A kafkajs admin can begin a connection in the same way,
+ * but it sends no records, so the real leaders do it no harm.
+ */
+function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
+  return name === 'Metadata' && body.topics === null && !body.allowAutoTopicCreation;
+}
+
+/**
+ * Other clients that use Metadata 6 can be told of one leader too: those that cannot be distinguished from kafkajs until
+ * they send another request, and during a rolling upgrade all that ask an older broker. These are the reads that they send.
+ */
+function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
+  if (name === 'Fetch') {
+    // Leader epochs came with Metadata 7.
+    const hasEpochs = body.topics.some(({ partitions }) =>
+      partitions.some(({ currentLeaderEpoch }) => currentLeaderEpoch >= 0),
+    );
+    return version >= 7 && version <= 10 && !hasEpochs;
+  }
+  return name === 'ListOffsets' ? version <= 3 : name === 'DeleteRecords' && version <= 1;
+}

@@ -1,0 +1,143 @@
+/**
+ * Clients that send EndTxn below version 5 use one epoch for many transactions, and their requests do not say which
+ * transaction they belong to. A client that gives up on a connection repeats its request on another one, and goes on. If the
+ * first copy arrives after that, it would end the next transaction halfway, or add aborted records to it (KAFKA-17754).
+ *
+ * There are two guards. A connection remembers the number of the transaction that it last added to, and the coordinator
+ * rejects its EndTxn once a later transaction has begun. The listener also remembers each producer's newest connection,
+ * which covers writes, and an EndTxn on a connection that has added nothing.
+ */
+import type { ProducerIdentity } from '../../model/transactions.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+
+/** For all connections together. A late request is seconds old, so only recent producers matter. */
+const PRODUCERS_MAX = 20_000;
+const PRODUCERS_OF_CONNECTION_MAX = 1000;
+const COORDINATOR_CHECK_MS = 2000;
+
+interface ConnectionModules {
+  readonly clock: Clock;
+  /** Closes the connection once its requests are answered. */
+  readonly drain: (reason: string) => void;
+}
+
+/** The newest connection on which each producer has sent one kind of request. */
+class NewestConnections {
+  private readonly byProducer = new Map<string, number>();
+
+  note(producer: ProducerIdentity, connection: number): void {
+    const key = keyOf(producer);
+    const newest = Math.max(connection, this.byProducer.get(key) ?? 0);
+    setRecent(this.byProducer, key, newest, PRODUCERS_MAX);
+  }
+
+  hasNewer(producer: ProducerIdentity, connection: number): boolean {
+    return connection < (this.byProducer.get(keyOf(producer)) ?? 0);
+  }
+}
+
+interface Newest {
+  readonly adding: NewestConnections;
+  readonly writing: NewestConnections;
+}
+
+export class LateRequests {
+  private connections = 0;
+  private readonly newest = { adding: new NewestConnections(), writing: new NewestConnections() };
+
+  /** Call this once for each connection, when it opens. */
+  open(
+    { clock }: { readonly clock: Clock },
+    drain: ConnectionModules['drain'],
+  ): ConnectionTransactions {
+    this.connections += 1;
+    return new ConnectionTransactions(this.connections, this.newest, { clock, drain });
+  }
+}
+
+export class ConnectionTransactions {
+  private readonly connection: number;
+  private readonly newest: Newest;
+  private readonly modules: ConnectionModules;
+  private readonly numbers = new Map<string, number>();
+  private check: Timer | undefined;
+  private isClosed = false;
+
+  constructor(connection: number, newest: Newest, modules: ConnectionModules) {
+    this.connection = connection;
+    this.newest = newest;
+    this.modules = modules;
+  }
+
+  /** A coordinator of an older version reports no number. */
+  added(producer: ProducerIdentity, transactionNumber: number | undefined): void {
+    this.newest.adding.note(producer, this.connection);
+    const key = keyOf(producer);
+    if (transactionNumber === undefined) this.numbers.delete(key);
+    else setRecent(this.numbers, key, transactionNumber, PRODUCERS_OF_CONNECTION_MAX);
+  }
+
+  /** The transaction that an EndTxn on this connection belongs to, if that is known. */
+  numberOf(producer: ProducerIdentity): number | undefined {
+    return this.numbers.get(keyOf(producer));
+  }
+
+  isLateEnd(producer: ProducerIdentity): boolean {
+    return this.newest.adding.hasNewer(producer, this.connection);
+  }
+
+  /** Notes the write, unless its producer has already written on a newer connection. */
+  isLateWrite(producer: ProducerIdentity): boolean {
+    this.newest.writing.note(producer, this.connection);
+    return this.newest.writing.hasNewer(producer, this.connection);
+  }
+
+  /**
+   * For a client that never repeats an EndTxn. If its coordinator moves away in one transaction and returns in another, the
+   * number here is outdated, and a valid EndTxn would look late. Closing the connection in between makes the client open a new
+   * one, and discards whatever is still on its way.
+   */
+  closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
+    const { clock, drain } = this.modules;
+    this.check?.cancel();
+    if (this.isClosed) return;
+    const schedule = (): void => {
+      const check = clock.setTimer(COORDINATOR_CHECK_MS, () => {
+        void isCoordinator().then((isHere) => {
+          if (this.check !== check) return;
+          if (isHere) schedule();
+          else drain('the coordinator of its transaction has moved');
+        });
+      });
+      this.check = check;
+    };
+    schedule();
+  }
+
+  /** For such a client too: its transaction has ended on this connection, so no copy of that request is left. */
+  forget(producer: ProducerIdentity): void {
+    this.numbers.delete(keyOf(producer));
+    this.stopChecking();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.stopChecking();
+  }
+
+  private stopChecking(): void {
+    this.check?.cancel();
+    this.check = undefined;
+  }
+}
+
+/** Evicts the entry that was set longest ago. */
+function setRecent(map: Map<string, number>, key: string, value: number, sizeMax: number): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > sizeMax) map.delete(map.keys().next().value!);
+}
+
+function keyOf({ producerId, producerEpoch }: ProducerIdentity): string {
+  return `${producerId} ${producerEpoch}`;
+}

@@ -1,0 +1,98 @@
+// Goal: a delayed or repeated request of a client with one epoch for all its transactions neither tears a transaction nor
+// loses or adds a record. Method: simulated brokers, and connections that send the request versions of real clients.
+import { describe, expect, test } from 'vitest';
+import { ProfiledClient } from '../support/kafka-client-profiles.ts';
+import { A, B, onStage, STATES } from '../support/transaction-stage.ts';
+
+const CLUSTER = { hasDoors: true };
+const ALONE = { ...CLUSTER, brokers: 1 };
+
+describe('an EndTxn that arrives after the client has repeated it at another coordinator (KAFKA-17754)', () => {
+  test.each([
+    ['aiokafka', 'abort', 2],
+    ['aiokafka', 'abort', 1],
+    ['librdkafka', 'commit', 1],
+    // It looks like kafkajs, so its requests are forwarded.
+    ['sarama for Kafka 2.0', 'commit', 2],
+  ] as const)('does not end the next transaction: %s, %s, coordinator %i', (name, late, at) =>
+    onStage(CLUSTER, async (stage) => {
+      const first = await ProfiledClient.connect(stage, name, { host: 'slow' });
+      const second = await ProfiledClient.connect(stage, name, { broker: 2 });
+      const producer = await first.start();
+      await first.add(producer, B);
+      stage.simulation.network.stall('slow', 'broker-1', 1500);
+      const delayed = first.end(producer, late);
+      await stage.lead(STATES, 2);
+      expect(await second.end(producer, late)).toBe('ok');
+      await second.add(producer, A);
+      expect(await second.write(producer, A, 'debit')).toBe('ok');
+      if (at === 1) await stage.lead(STATES, 1);
+      expect(await delayed).not.toBe('ok');
+      await stage.lead(STATES, 2);
+      await second.add(producer, A);
+      expect(await second.write(producer, A, 'credit', 1)).toBe('ok');
+      expect(await second.end(producer, late === 'abort' ? 'commit' : 'abort')).toBe('ok');
+      expect(await stage.values(A)).toEqual(late === 'abort' ? ['debit', 'credit'] : []);
+    }),
+  );
+});
+
+test('kafkajs, which never repeats an EndTxn, commits at a coordinator that has left and returned', () =>
+  onStage(CLUSTER, async (stage) => {
+    let first = await ProfiledClient.connect(stage, 'kafkajs');
+    const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+    const producer = await first.start();
+    await first.add(producer, A);
+    await stage.pause(5000);
+    expect(first.raw.isClosed).toBe(false);
+    await stage.lead(STATES, 2);
+    await second.end(producer, 'commit');
+    await second.add(producer, A);
+    await second.write(producer, A, 'a');
+    await stage.pause(3000);
+    await stage.lead(STATES, 1);
+    if (first.raw.isClosed) {
+      first = await ProfiledClient.connect(stage, 'kafkajs on a later connection');
+    }
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    expect(await stage.values(A)).toEqual(['a']);
+  }));
+
+describe('a batch with the sequence numbers of an aborted one', () => {
+  test.each([
+    'kafkajs',
+    'kafkajs on a later connection',
+    'platformatic',
+    'platformatic on a later connection',
+  ] as const)('is written for %s, which reuses the numbers of a failed send', (name) =>
+    onStage(ALONE, async (stage) => {
+      const client = await ProfiledClient.connect(stage, name);
+      const producer = await client.start();
+      for (const outcome of ['abort', 'commit'] as const) {
+        await client.add(producer, A);
+        expect(await client.write(producer, A, 'payment')).toBe('ok');
+        await client.end(producer, outcome);
+      }
+      expect(await stage.values(A)).toEqual(['payment']);
+    }),
+  );
+
+  test.each(['aiokafka', 'kafka-go', 'kafkajs'] as const)(
+    'is not written if it is a late copy from %s',
+    (name) =>
+      onStage(ALONE, async (stage) => {
+        const abandoned = await ProfiledClient.connect(stage, name);
+        const client = await ProfiledClient.connect(stage, name);
+        const producer = await client.start();
+        await client.add(producer, A);
+        await client.write(producer, A, 'x');
+        await client.end(producer, 'abort');
+        await client.add(producer, A);
+        const copy = await abandoned.write(producer, A, 'x').catch(() => 'disconnected');
+        expect(await client.write(producer, A, 'y', 1)).toBe('ok');
+        await client.end(producer, 'commit');
+        expect(await stage.values(A)).toEqual(['y']);
+        expect(copy).not.toBe('ok');
+      }),
+  );
+});
