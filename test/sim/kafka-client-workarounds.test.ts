@@ -138,7 +138,11 @@ test.each([
   onStage(ALONE, async (stage) => {
     const { raw } = await ProfiledClient.connect(stage, name);
     const partitions = [{ partitionIndex: 0, committedOffset: -2, committedMetadata: '' }];
-    await raw.ask('OffsetCommit', 5, { groupId: GROUP, topics: [{ name: A.topic, partitions }] });
+    await raw.ask('OffsetCommit', 5, {
+      groupId: GROUP,
+      memberId: '',
+      topics: [{ name: A.topic, partitions }],
+    });
     expect(await stage.offset()).toBe(stored);
   }),
 );

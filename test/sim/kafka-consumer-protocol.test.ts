@@ -47,12 +47,20 @@ async function announced(client: RawKafkaClient) {
 test('the requests are announced and served once the upgrade is finalized', () =>
   atDoor(
     async ({ client, cluster }) => {
-      expect(await announced(client)).toEqual({ keys: [], features: ['transaction.version=2'] });
+      expect(await announced(client)).toEqual({
+        keys: [],
+        features: ['metadata.version=25', 'transaction.version=2'],
+      });
       expect(nameOf(await beat(client, {}))).toBe('UNSUPPORTED_VERSION');
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
       expect(await announced(client)).toEqual({
         keys: NEW_KEYS,
-        features: ['group.version=1', 'share.version=2', 'transaction.version=2'],
+        features: [
+          'group.version=1',
+          'metadata.version=25',
+          'share.version=2',
+          'transaction.version=2',
+        ],
       });
       expect(nameOf(await beat(client, {}))).toBe('ok');
     },

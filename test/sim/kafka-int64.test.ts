@@ -95,7 +95,7 @@ test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is ans
         await client.ask('TxnOffsetCommit', 1, { ...producer, ...offsets }),
         await client.ask('EndTxn', 1, { ...producer, committed: true }),
         await client.ask('InitProducerId', 4, { ...producer, transactionTimeoutMs: 1000 }),
-        await client.ask('OffsetCommit', 4, { ...offsets, retentionTimeMs: N }),
+        await client.ask('OffsetCommit', 4, { ...offsets, memberId: '', retentionTimeMs: N }),
         await client.ask('OffsetFetch', 5, { groupId: GROUP, topics: null }),
         await client.ask('ListTransactions', 1, {
           ...{ stateFilters: [], producerIdFilters: [N], durationFilter: N },
