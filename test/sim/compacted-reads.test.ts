@@ -148,15 +148,20 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that sends no software name gets no made-up record', async () => {
+  test('that sends no software name gets no made-up record at or after its offset', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
-        for (const name of ['kafka-go', 'aiokafka', 'sarama for Kafka 2.0'] as const) {
+        for (const name of ['aiokafka', 'sarama for Kafka 2.0'] as const) {
           const { raw, profile } = await ProfiledClient.connect(world, name, { broker: 2 });
           const batches = await fetch(raw, { offset: 3, version: profile.Fetch });
           expect(batches.map((batch) => recordsCountAt(batch))).toEqual([0]);
         }
+        // At a batch without records, kafka-go would go back to the start.
+        const { raw } = await ProfiledClient.connect(world, 'kafka-go', { broker: 2 });
+        const [skipped] = await fetch(raw, { offset: 3, version: 10 });
+        expect([...iterateRecords(skipped!)].map(({ offset }) => offset)).toEqual([2]);
+        expect(endOf(skipped!)).toBe(END);
       },
     );
   });

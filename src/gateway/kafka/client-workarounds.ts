@@ -62,6 +62,7 @@ const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesM
 const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true };
 const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
+const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };
 const NO_WORKAROUNDS: Workarounds = {};
 
 type Versions = Readonly<Partial<Record<ApiName, number>>>;
@@ -97,11 +98,14 @@ export const PLATFORMATIC_VERSIONS: Versions = {
 const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
 const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
 const KAFKA_PYTHON_FETCH_VERSION = 4;
+/** Of its `Reader` and `Conn`, which begin every connection with ApiVersions 0. */
+const KAFKA_GO_FETCH_VERSION = 10;
 
 /** What the requests of one connection reveal about its client. */
 export class ClientRecognizer {
   private first: Pick<KafkaRequest, 'correlationId'> | undefined;
-  private hasHandshake = false;
+  /** Of ApiVersions. Undefined on a connection without one. */
+  private handshakeVersion: number | undefined;
   private matchesKafkajs = true;
   private matchesSarama = false;
 
@@ -118,16 +122,20 @@ export class ClientRecognizer {
     if (this.matchesKafkajs) {
       return name === 'Metadata' && this.matchesSarama ? KAFKAJS_ADMIN_OR_SARAMA : KAFKAJS;
     }
-    if (!this.hasHandshake && PLATFORMATIC_VERSIONS[name] === version) return PLATFORMATIC;
+    if (this.handshakeVersion === undefined && PLATFORMATIC_VERSIONS[name] === version)
+      return PLATFORMATIC;
     if (name === 'Fetch' && version === KAFKA_PYTHON_FETCH_VERSION) {
       // sarama uses this version too, but counts its requests from 0.
       return this.first?.correlationId === 0 ? NO_WORKAROUNDS : KAFKA_PYTHON_2_0;
+    }
+    if (name === 'Fetch' && version === KAFKA_GO_FETCH_VERSION && this.handshakeVersion === 0) {
+      return KAFKA_GO_READER;
     }
     return mayFollowMetadata6(request) ? TAKEN_FOR_KAFKAJS : NO_WORKAROUNDS;
   }
 
   private observe(request: KafkaRequest): void {
-    if (request.name === 'ApiVersions') this.hasHandshake = true;
+    if (request.name === 'ApiVersions') this.handshakeVersion = request.version;
     if (this.matchesKafkajs) this.matchesKafkajs = isKafkajsRequest(request);
     if (request.name === 'SaslHandshake' || request.name === 'SaslAuthenticate') return;
     if (RULES_OUT_SARAMA.has(request.name)) this.matchesSarama = false;

@@ -1,10 +1,11 @@
 /**
- * Where compaction or an aborted transaction has left no record, an answer ends with a header without records, behind which a client goes on. Two
+ * Where compaction or an aborted transaction has left no record, an answer ends with a header without records, behind which a client goes on. Three
  * clients do not:
  * - kafkajs ignores it, and would ask for the same place for ever. It goes on behind a control record, which no application
  *   sees.
  * - kafka-python before 2.1 fails at it, and hands control records to its application. It goes on behind a batch whose only
  *   record lies before the wanted offset.
+ * - kafka-go's Reader goes back to offset 1 and reads everything again. It skips an earlier record as kafka-python does.
  */
 import type { ReadOutcome } from '../../broker/local-api.ts';
 import { isResult } from '../../broker/replicas/several-reads.ts';
