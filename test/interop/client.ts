@@ -89,8 +89,11 @@ export interface Operations {
   offsetForTime: [{ topic: string; timestamp: number }, number];
   /** The value at `offset`, by a seek of a consumer that has read elsewhere. */
   readFrom: [{ topic: string; offset: number }, string];
-  /** From the beginning until the client itself stands at the end of the log, `end`: the offsets of the records. */
-  readToEnd: [{ topic: string; end: number }, number[]];
+  /**
+   * From the beginning until the client itself stands at the end of the log, `end`: the offsets of the records. A client
+   * that does not report its position reads `count` records, and those that follow within a second.
+   */
+  readToEnd: [{ topic: string; end: number; count: number }, number[]];
   /**
    * Leaves a transaction open, with an acknowledged value in each of the first partitions. The producer of that name stays
    * between calls. With a group, the transaction also has the group's offset for partition 0 of `input`.

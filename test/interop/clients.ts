@@ -58,6 +58,12 @@ async function go(program: string, brokers: readonly string[]): Promise<string[]
 const FRAMES: InteropClient['snappy'] = { writes: 'framed', reads: ['bare', 'framed'] };
 
 const NO_NULL_HEADERS = 'a header without a value cannot be written (it can be read)';
+const withEmptyAsNull: InteropClient['visible'] = (record) => ({
+  ...record,
+  k: record.k || null,
+  v: record.v || null,
+  h: record.h.map(([name, value]) => [name, value || null]),
+});
 const INSTALL = 'npm run interop -- --install';
 
 interface Starter {
@@ -106,6 +112,11 @@ export const CLIENTS: Readonly<Record<string, Starter>> = {
         snappy: FRAMES,
       }),
   },
+  aiokafka: {
+    needs: INSTALL,
+    start: ({ kafkaAddresses }) =>
+      lineClient('aiokafka', latestPython('aio_kafka.py', kafkaAddresses), { snappy: FRAMES }),
+  },
   java: {
     needs: `a JDK, and ${INSTALL}`,
     start: ({ kafkaAddresses }) => lineClient('java', java(kafkaAddresses), { snappy: FRAMES }),
@@ -118,6 +129,15 @@ export const CLIENTS: Readonly<Record<string, Starter>> = {
     needs: `Go, and ${INSTALL}`,
     start: async ({ kafkaAddresses }) =>
       lineClient('sarama', await go('sarama', kafkaAddresses), { snappy: FRAMES }),
+  },
+  'kafka-go': {
+    needs: `Go, and ${INSTALL}`,
+    start: async ({ kafkaAddresses }) =>
+      lineClient('kafka-go', await go('kafka-go', kafkaAddresses), {
+        exceptions: ['it reads empty bytes as null'],
+        visible: withEmptyAsNull,
+        snappy: FRAMES,
+      }),
   },
 };
 

@@ -69,7 +69,7 @@ export async function makeCompactedTopics(
   );
 }
 
-/** What the replica of this broker has. It reads that for clients which may be kafkajs. */
+/** What the replica of this broker has. It reads that for a client that fetches as kafkajs does. */
 async function offsetsAt(address: string, topic: string): Promise<number[]> {
   await using client = await KafkaClient.connect(address);
   const found: number[] = [];
@@ -100,7 +100,7 @@ export async function runCompactedCases(
     await results.try(`${client.name} reads a compacted topic, ${topic}, to its end`, async () => {
       const beganMs = performance.now();
       const before = await fetchesOf(cluster);
-      const found = await client.call('readToEnd', { topic, end: RECORDS });
+      const found = await client.call('readToEnd', { topic, end: RECORDS, count: offsets.length });
       const fetches = (await fetchesOf(cluster)) - before;
       const wrong = found.find((offset, at) => offset !== offsets[at]);
       assert.equal(wrong, undefined, `it got offset ${wrong}`);

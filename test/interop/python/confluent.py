@@ -220,7 +220,7 @@ def read_from(topic, offset):
     return value
 
 
-def read_to_end(topic, end):
+def read_to_end(topic, end, count):
     return [message.offset() for message in messages_to_end(topic, end)]
 
 

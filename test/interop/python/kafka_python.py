@@ -199,7 +199,7 @@ def read_from(topic, offset):
     return value
 
 
-def read_to_end(topic, end):
+def read_to_end(topic, end, count):
     return [record.offset for record in records_to_end(consumer(), topic, end)]
 
 

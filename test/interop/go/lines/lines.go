@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"runtime/debug"
@@ -67,6 +68,11 @@ type Record struct {
 }
 
 type Operation func(Args) (any, error)
+
+// Unsupported is an error for a feature that the client lacks. The runner names it, and does not count it as a failure.
+type Unsupported string
+
+func (reason Unsupported) Error() string { return string(reason) }
 
 type wireRecord struct {
 	O int64   `json:"o"`
@@ -168,7 +174,9 @@ func Serve(operations map[string]Operation) {
 			answer["error"] = err.Error()
 		} else if operation := operations[request.Op]; operation == nil {
 			answer["unsupported"] = "it has no " + request.Op
-		} else if result, err := operation(request.Args); err != nil {
+		} else if result, err := operation(request.Args); errors.As(err, new(Unsupported)) {
+			answer["unsupported"] = err.Error()
+		} else if err != nil {
 			answer["error"] = err.Error()
 		} else {
 			answer["result"] = result

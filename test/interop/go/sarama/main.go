@@ -123,6 +123,34 @@ func readFrom(args lines.Args) (any, error) {
 	return string(messages[0].Value), nil
 }
 
+// readToEnd also waits a moment for records that should not exist: sarama does not report its position behind a gap.
+func readToEnd(args lines.Args) (any, error) {
+	consumer, err := sarama.NewConsumer(brokers, config())
+	if err != nil {
+		return nil, err
+	}
+	defer consumer.Close()
+	partition, err := consumer.ConsumePartition(args.Topic, 0, sarama.OffsetOldest)
+	if err != nil {
+		return nil, err
+	}
+	defer partition.Close()
+	offsets := []int64{}
+	late := time.After(patience)
+	for {
+		select {
+		case message := <-partition.Messages():
+			offsets = append(offsets, message.Offset)
+		case <-time.After(time.Second):
+			if len(offsets) >= args.Count {
+				return offsets, nil
+			}
+		case <-late:
+			return nil, fmt.Errorf("%d of %d records came", len(offsets), args.Count)
+		}
+	}
+}
+
 // member takes messages, and commits each, until there are enough.
 type member struct {
 	values chan string
@@ -259,6 +287,7 @@ func main() {
 		"produce":          produce,
 		"read":             read,
 		"readFrom":         readFrom,
+		"readToEnd":        readToEnd,
 		"readCommitted":    readCommitted,
 		"beginTransaction": beginTransaction,
 		"endTransaction":   endTransaction,
