@@ -477,7 +477,8 @@
 
 # How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the
 # broker that leads the metadata partition applies. Brokers that voted from the beginning go on
-# voting, also when they are more.
+# voting, also when they are more. With three or more racks, fewer brokers vote if one rack would
+# otherwise have half of the votes.
 # metadata.voters: 5
 
 # The longest time that a follower waits before it starts an election. A leader that cannot reach

@@ -345,7 +345,7 @@ export const SETTINGS = {
   'metadata.voters': {
     schema: z.int().min(1).max(9),
     default: 5,
-    doc: 'How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the broker that leads the metadata partition applies. Brokers that voted from the beginning go on voting, also when they are more.',
+    doc: 'How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the broker that leads the metadata partition applies. Brokers that voted from the beginning go on voting, also when they are more. With three or more racks, fewer brokers vote if one rack would otherwise have half of the votes.',
   },
   'raft.election.timeout.max.ms': {
     schema: milliseconds,

@@ -3,6 +3,9 @@ import { neighboursOf, racksBy } from '../../metadata/racks.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 
+/** With fewer racks, one of them always has at least half of the voters. */
+const RACKS_FOR_QUORUM = 3;
+
 export interface MetadataBroker extends ReplicaId {
   readonly rack?: string | undefined;
   /** It has not been heard for so long that another broker should vote in its place. */
@@ -35,18 +38,37 @@ export function wantedVoters(
   const places = Math.min(votersMax - wanted.length, candidates().length);
   const isEven = (wanted.length + places) % 2 === 0;
   for (let left = isEven ? places - 1 : places; left > 0; left -= 1) wanted.push(nextTo(wanted)!);
-  spread();
+  if (!spread()) demoteCrowded();
   return wanted.map((id) => known.get(id)!);
 
-  /** A rack that fails must not take more voters with it than necessary. One voter changes at a time. */
-  function spread(): void {
+  /** A rack that fails must not take more voters with it than necessary. One voter changes at a time. Returns true if one did. */
+  function spread(): boolean {
     const neighbours = (id: NodeId): number => neighboursOf(id, wanted, rackOf);
     const crowded = wanted.toSorted((a, b) => neighbours(b) - neighbours(a))[0];
-    if (crowded === undefined) return;
+    if (crowded === undefined) return false;
     const others = without(wanted, crowded);
     const next = nextTo(others);
-    if (next === undefined || neighboursOf(next, others, rackOf) >= neighbours(crowded)) return;
+    if (next === undefined || neighboursOf(next, others, rackOf) >= neighbours(crowded))
+      return false;
     wanted[wanted.indexOf(crowded)] = next;
+    return true;
+  }
+
+  /**
+   * A rack with half of the voters takes the quorum with it when it fails. With three racks or more, a smaller set of voters
+   * avoids that. The newest voters go first, so that the result is stable.
+   */
+  function demoteCrowded(): void {
+    if (new Set(wanted.map(rackOf)).size < RACKS_FOR_QUORUM) return;
+    // The remaining voters might then lack a majority.
+    if (wanted.some((id) => known.get(id)!.isLost)) return;
+    for (;;) {
+      const at = wanted.findLastIndex(
+        (id) => 2 * (neighboursOf(id, wanted, rackOf) + 1) >= wanted.length,
+      );
+      if (at === -1) return;
+      wanted.splice(at, 1);
+    }
   }
 }
 

@@ -87,6 +87,18 @@ describe('the members of the metadata partition', () => {
     ]);
   });
 
+  test('keep a majority of voters outside each rack, even if fewer brokers vote', () => {
+    const four = { voters: [1, 2, 3, 4], brokers: [1, 2, 3, 4] };
+    expect(steps({ ...four, racks: 'abca' })).toEqual(['1 2 3 + 4']);
+    expect(steps({ ...four, racks: 'abca', lost: [2] })).toEqual([]);
+    expect(steps({ ...four, racks: 'abab' })).toEqual([]);
+    const brokers = [1, 2, 3, 4, 5];
+    expect(steps({ voters: brokers, brokers, racks: 'aaabc' })).toEqual(['1 4 5 + 2 3']);
+    const joined = { voters: [1, 2, 3], learners: [4, 5], brokers };
+    expect(steps({ ...joined, racks: 'abcaa' })).toEqual([]);
+    expect(steps({ ...joined, racks: 'abcab' })).toEqual(['1 2 3 4 5 + ']);
+  });
+
   test('that left the cluster leave, and another one votes in their place', () => {
     expect(steps({ voters: [1, 2, 3], learners: [4], brokers: [1, 2, 4] })).toEqual(['1 2 4 + ']);
     expect(steps({ voters: [1, 2, 3], brokers: [1, 2] })).toEqual(['1 2 + ']);
