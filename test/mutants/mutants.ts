@@ -4,6 +4,7 @@ import { CONSUMER_MUTANTS } from './consumer-mutants.ts';
 import { GROUP_MUTANTS } from './group-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
+import { SCENARIO_MUTANTS } from './scenario-mutants.ts';
 import { SHARE_MUTANTS } from './share-mutants.ts';
 import { STORAGE_MUTANTS } from './storage-mutants.ts';
 import { TRANSACTION_MUTANTS } from './transaction-mutants.ts';
@@ -18,4 +19,5 @@ export const MUTANTS: Mutants = {
   ...TRANSACTION_MUTANTS,
   ...CONSUMER_MUTANTS,
   ...SHARE_MUTANTS,
+  ...SCENARIO_MUTANTS,
 };

@@ -15,6 +15,14 @@ describe('a random life of a cluster', () => {
   test.each(seeds)('seed %i', { timeout: 300_000 }, expectPromisesKept);
 });
 
+// Each of these seeds has exposed the fault that its scenario was written for.
+test.each([
+  ['stale-config', 900_000],
+  ['racks', 900_006],
+  ['bad-blocks', 900_009],
+  ['delayed-requests', 900_014],
+])('the scenario %s, seed %i', { timeout: 300_000 }, (_, seed) => expectPromisesKept(seed));
+
 test('a seed is the same run again, also with each event in a turn of its own', async () => {
   const runs = [
     await runSwarm({ seed: 16, settle }),

@@ -26,6 +26,8 @@ export const KNOWN_FAULTS = {
   'unsynced-name': 'A new or renamed file is missing or empty after a crash.',
   'half-change': 'A crash in the middle of a change leaves neither the old nor the new log.',
   retention: 'Retention removes what a replica or a reader still needs.',
+  'stale-config': 'A broker deletes records under a topic config that has since changed.',
+  'shared-rack': 'The loss of one rack takes a majority of replicas or voters with it.',
   'full-disk': 'What makes room on a full disk needs room itself.',
   'bad-sector': 'A few sectors that cannot be read stop a partition.',
   'no-descriptor': 'A moment without file descriptors fails a replica.',

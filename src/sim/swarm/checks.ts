@@ -4,6 +4,7 @@ import { partitionKey, METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import { BoundedQueues } from '../checkers/bounded-queues.ts';
 import { ByteEqualLogs } from '../checkers/byte-equal-logs.ts';
+import { ConfigChangeHolds } from '../checkers/config-change-holds.ts';
 import { DamageIsTold } from '../checkers/damage-is-told.ts';
 import { DurableBeforeAck } from '../checkers/durable-before-ack.ts';
 import { GroupOffsetMonotone } from '../checkers/group-offset-monotone.ts';
@@ -11,6 +12,7 @@ import { ConsumerCheckers } from '../checkers/groups/consumer-checkers.ts';
 import { HistoryCheckers } from '../checkers/history-checkers.ts';
 import { LastValues } from '../checkers/last-values.ts';
 import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
+import { RackSpread } from '../checkers/rack-spread.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftWatch } from '../checkers/raft-watch.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';
@@ -25,7 +27,7 @@ import { BROKERS_MAX } from './member-changes.ts';
 import { originOf } from './values.ts';
 import { PartitionHistory } from './history.ts';
 import type { SwarmPlan } from './plan.ts';
-import { BALANCES, LETTERS, OUTPUTS, TABLE, TOPIC } from './plan.ts';
+import { BALANCES, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './plan.ts';
 
 const REPLICAS = 3;
 
@@ -45,6 +47,8 @@ export class SwarmChecks {
   readonly transactions: TransactionCheckers;
   readonly consumers: ConsumerCheckers;
   readonly shares: ShareCheckers;
+  readonly configChangeHolds: ConfigChangeHolds;
+  readonly rackSpread: RackSpread;
 
   constructor(plan: SwarmPlan, simulation: Simulation, broken: (error: unknown) => void) {
     const { tallies } = this;
@@ -66,6 +70,7 @@ export class SwarmChecks {
       OUTPUTS,
       BALANCES,
       LETTERS,
+      RECONFIGURED,
       METADATA_TOPIC,
       GROUPS_TOPIC,
       TRANSACTIONS_TOPIC,
@@ -93,6 +98,10 @@ export class SwarmChecks {
     this.transactions = new TransactionCheckers(tallies, plan);
     this.shares = new ShareCheckers(tallies, plan.hasShareGroup);
     this.consumers = new ConsumerCheckers(tallies, plan.hasConsumerGroups);
+    this.configChangeHolds = new ConfigChangeHolds(tallies.of('ConfigChangeHolds'));
+    if (plan.scenario !== 'stale-config') tallies.excuse('ConfigChangeHolds');
+    this.rackSpread = new RackSpread(tallies.of('RackSpread'));
+    if (plan.scenario !== 'racks') tallies.excuse('RackSpread');
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.histories = Array.from(
       { length: plan.partitions },

@@ -6,7 +6,7 @@ import { writeCompacted } from './compacted-table.ts';
 import { runConsumerGroup } from './groups/consumers.ts';
 import { changeMembers } from './members.ts';
 import { changeTopics } from './operator.ts';
-import { hasGroups } from './plan.ts';
+import { hasOwnLoad } from './plan.ts';
 import { RawReader } from './raw-readers.ts';
 import { writeRaw } from './raw-writers.ts';
 import { shareClients } from './shares/load.ts';
@@ -29,11 +29,11 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
     ...(mix === 'raw' ? [] : shippedClients(world)),
     ...(mix === 'all' ? [talkKafka(world, 0), talkKafka(world, 1)] : []),
     ...Array.from({ length: committers }, (_, n) => commitForEver(world, n)),
-    ...(world.plan.hasTransactions ? transactionClients(world) : []),
+    ...(world.scenario?.start() ?? (world.plan.hasTransactions ? transactionClients(world) : [])),
     ...(world.plan.hasShareGroup ? shareClients(world) : []),
     ...(world.plan.hasConsumerGroups ? [runConsumerGroup(world)] : []),
     // A life cannot afford both.
-    ...(world.plan.hasTransactions || hasGroups(world.plan) ? [] : [changeTopics(world)]),
+    ...(world.plan.hasTransactions || hasOwnLoad(world.plan) ? [] : [changeTopics(world)]),
     ...(world.plan.changesMembers ? [changeMembers(world)] : []),
     ...(world.table === undefined
       ? []
@@ -50,7 +50,7 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
 function rawClients(world: SwarmWorld): Promise<void>[] {
   const { isLight } = world.plan;
   const writers = Array.from({ length: isLight ? 1 : WRITERS }, (_, n) => writeRaw(world, n));
-  if (hasGroups(world.plan)) return writers;
+  if (hasOwnLoad(world.plan)) return writers;
   const readers = world.histories.flatMap((history, partition) =>
     Array.from({ length: isLight ? 1 : READERS_A_PARTITION }, (_, n) =>
       new RawReader(world, history, partition).run(n),

@@ -16,6 +16,12 @@ const KEYS = 12;
 const DELETION_CHANCE = 0.3;
 const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 3000;
+const VALUE_BYTES_MAX = 150;
+/** For bad blocks, a segment must span several blocks and fill up within a short life. */
+const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
+const LARGE_VALUE_BYTES_MAX = 1600;
+/** The writer keeps this pace in quiet stretches too. */
+const BAD_BLOCKS_PACE = 2;
 
 /** Often there is no room for all keys. */
 export function compactionSettings(random: SimRandom): Readonly<Record<string, number>> {
@@ -26,7 +32,11 @@ export function compactionSettings(random: SimRandom): Readonly<Record<string, n
 }
 
 export function createCompacted(world: SwarmWorld): Promise<WatchedPartition> {
-  return createTableWith(world, compactedConfigs(world.simulation.random('swarm/compacted')));
+  const random = world.simulation.random('swarm/compacted');
+  const configs = compactedConfigs(random);
+  if (world.plan.scenario !== 'bad-blocks') return createTableWith(world, configs);
+  const segmentBytes = random.integer(...LARGE_SEGMENT_BYTES);
+  return createTableWith(world, { ...configs, 'segment.bytes': String(segmentBytes) });
 }
 
 export function compactedConfigs(random: SimRandom): Readonly<Record<string, string>> {
@@ -46,9 +56,11 @@ export async function writeCompacted(world: SwarmWorld, table: WatchedPartition)
   const producerId = await takeProducerId(world, random);
   if (producerId === undefined) return;
   const passing = new PassingKeys(random);
+  const hasBadBlocks = world.plan.scenario === 'bad-blocks';
+  const valueBytesMax = hasBadBlocks ? LARGE_VALUE_BYTES_MAX : VALUE_BYTES_MAX;
   let baseSequence = 0;
   for (let n = 0; !world.isOver; n += 1) {
-    const records = [...drawRecords(random, n), ...passing.next()];
+    const records = [...drawRecords(random, n, valueBytesMax), ...passing.next()];
     const builder = new BatchBuilder({ producer: { id: producerId, epoch: 0, baseSequence } });
     const encoder = new TextEncoder();
     for (const { key, value } of records) {
@@ -66,16 +78,17 @@ export async function writeCompacted(world: SwarmWorld, table: WatchedPartition)
       world.checks.lastValues.told(table, world.fleet.ids, { ...record, offset: baseOffset + at });
     }
     baseSequence += records.length;
-    await pause(world, world.pace * random.integer(5, 60));
+    const pace = hasBadBlocks && !world.isRepairing ? BAD_BLOCKS_PACE : world.pace;
+    await pause(world, pace * random.integer(5, 60));
   }
 }
 
-function drawRecords(random: SimRandom, n: number): TableRecord[] {
+function drawRecords(random: SimRandom, n: number, valueBytesMax: number): TableRecord[] {
   return Array.from({ length: random.integer(1, 3) }, (_, at) => ({
     key: `k${random.integer(10, 9 + KEYS)}`,
     value: random.chance(DELETION_CHANCE)
       ? null
-      : `t-${n}-${at}-`.padEnd(random.integer(10, 150), 'x'),
+      : `t-${n}-${at}-`.padEnd(random.integer(10, valueBytesMax), 'x'),
   }));
 }
 

@@ -1,6 +1,7 @@
 /** What kind of a run a seed stands for: the size of the cluster, and which of the rarer faults it has at all. */
 import type { HostLimits } from '../../host/host.ts';
 import type { SimRandom } from '../sim-random.ts';
+import { SCENARIOS, type ScenarioName } from './scenarios/scenario.ts';
 
 /** Where every run writes its records. */
 export const TOPIC = 'orders';
@@ -11,6 +12,8 @@ export const OUTPUTS = 'outputs';
 export const BALANCES = 'balances';
 /** What the share group gives up (shares/queue.ts). */
 export const LETTERS = 'dlq.queue';
+/** Its retention or compaction is turned off during the run (scenarios/stale-config.ts). */
+export const RECONFIGURED = 'reconfigured';
 
 /**
  * The clients that write and read: direct calls to the brokers, the shipped client, or both together with Kafka's
@@ -73,6 +76,8 @@ export interface SwarmPlan {
   readonly isLight: boolean;
   /** Each start of a broker draws its number of threads. */
   readonly hasThreads?: true;
+  /** Runs alongside the ordinary faults (scenarios/scenario.ts). */
+  readonly scenario?: ScenarioName;
 }
 
 export const PACES = {
@@ -96,9 +101,12 @@ const FIRST_WITH_TABLE = 30_000;
 const FIRST_WITH_TRANSACTIONS = 40_000;
 /** Short lives with a consumer group of the new protocol, a share group, or both. */
 const FIRST_WITH_GROUPS = 50_000;
+/** The shortest lives, each with one scenario. */
+const FIRST_WITH_SCENARIO = 900_000;
 /** From here on, all kinds of lives come once more, on brokers with several threads. */
 const FIRST_WITH_THREADS = 1_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
+const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
 /** `kinds`: those of which some are left out. */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
@@ -122,6 +130,7 @@ function drawLife(seed: number, random: SimRandom, kinds: readonly string[]): Sw
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withSickDisks(plan) : plan;
+  if (seed >= FIRST_WITH_SCENARIO) return withScenario(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
@@ -171,6 +180,41 @@ function withGroups(plan: SwarmPlan): SwarmPlan {
     ...{ isLight: true, hasTable: false, hasCompaction: false, retentionBytes: undefined },
     ...{ hasConsumerGroups: kind % 2 === 0, hasShareGroup: kind % 2 === 1 || kind === 4 },
   };
+}
+
+/** The two lowest bits of a seed choose the journal, and the next two the scenario. */
+function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
+  const scenario = SCENARIOS[Math.floor(short.seed / 4) % SCENARIOS.length]!;
+  const plan = {
+    ...short,
+    ...{ scenario, isLight: true, partitions: 1, rounds: random.integer(3, 5) },
+    ...{ hasTable: false, hasCompaction: false, hasNewAddresses: false },
+    endsInBlackout: random.chance(0.25),
+  };
+  switch (scenario) {
+    case 'stale-config':
+      return plan;
+    case 'racks':
+      // With only three brokers, every placement would use all racks.
+      return {
+        ...plan,
+        brokers: random.chance(0.3) ? 6 : random.integer(4, 5),
+        endsInBlackout: false,
+      };
+    case 'bad-blocks':
+      return {
+        ...plan,
+        ...{ hasTable: true, hasCompaction: true, damagedBroker: random.integer(1, 3) },
+        without: new Set([...plan.without, ...RANDOM_DAMAGE]),
+      };
+    case 'delayed-requests':
+      return { ...plan, hasTransactions: true };
+  }
+}
+
+/** Groups and scenarios bring their own load, so `TOPIC` gets only one slow writer. */
+export function hasOwnLoad(plan: SwarmPlan): boolean {
+  return hasGroups(plan) || plan.scenario !== undefined;
 }
 
 export function hasGroups({ hasConsumerGroups, hasShareGroup }: SwarmPlan): boolean {
@@ -247,6 +291,7 @@ function drawNarrowLimits(random: SimRandom): Partial<HostLimits> {
 /** `brokers=3 partitions=2 retention snapshots`. */
 export function showPlan(plan: SwarmPlan): string {
   const parts = [`brokers=${plan.brokers} partitions=${plan.partitions}`];
+  if (plan.scenario !== undefined) parts.push(plan.scenario);
   if (plan.pace !== 'usual') parts.push(`${plan.pace}-pace`);
   if (plan.retentionBytes !== undefined) parts.push('retention');
   if (plan.snapshotEveryBytes !== undefined) parts.push('snapshots');

@@ -5,15 +5,15 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { equalValue, rawValue } from './values.ts';
 import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from './world.ts';
-import { hasGroups, TOPIC, type SwarmPlan } from './plan.ts';
+import { hasOwnLoad, TOPIC, type SwarmPlan } from './plan.ts';
 
 const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 9000;
 /** With fewer acknowledgements than `all`, records may be lost. But a record that was read never changes. */
 const ACKS_1_CHANCE = 0.1;
 const ACKS_0_CHANCE = 0.03;
-/** Lives with groups spend their time on those. */
-const GROUPS_PACE = 8;
+/** Lives with groups or a scenario spend their time on those. */
+const BACKGROUND_PACE = 8;
 
 export async function writeRaw(world: SwarmWorld, writer: number): Promise<void> {
   const random = world.simulation.random(`swarm/writer-${writer}`);
@@ -28,7 +28,7 @@ export async function writeRaw(world: SwarmWorld, writer: number): Promise<void>
       noteBroken(world, error),
     );
     await within(world, sent, ANSWER_MS_MAX);
-    const pace = Math.max(world.pace, hasGroups(world.plan) ? GROUPS_PACE : 1);
+    const pace = Math.max(world.pace, hasOwnLoad(world.plan) ? BACKGROUND_PACE : 1);
     await pause(world, pace * random.integer(5, 35));
   }
 }

@@ -2,15 +2,23 @@
 import { addLooks, type Looks } from '../checkers/tallies.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 import { MEMBER_CHANGES, type MemberChange } from './member-changes.ts';
+import { SCENARIO_FAULTS, type ScenarioFaults } from './scenarios/scenario.ts';
 
 /** Single messages on lossy links are counted as well. */
-type CountedKind = FaultKind | MemberChange | 'message-lost' | 'message-repeated' | 'message-late';
+type CountedKind =
+  | FaultKind
+  | MemberChange
+  | keyof ScenarioFaults
+  | 'message-lost'
+  | 'message-repeated'
+  | 'message-late';
 
 export type FaultCounts = Record<CountedKind, number>;
 
 const COUNTED: readonly CountedKind[] = [
   ...FAULT_KINDS,
   ...MEMBER_CHANGES,
+  ...SCENARIO_FAULTS,
   'message-lost',
   'message-repeated',
   'message-late',

@@ -21,6 +21,8 @@ import { healMajority } from './majority.ts';
 import { noChanges } from './member-changes.ts';
 import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './plan.ts';
 import { isRaftFrame } from './raft-frames.ts';
+import { noScenarioFaults } from './scenarios/scenario.ts';
+import { createScenario, scenarioSettings } from './scenarios/scenarios.ts';
 import { checkQueue } from './shares/load.ts';
 import { createQueue } from './shares/queue.ts';
 import { noFaults, type FaultCounts, type SwarmSummary } from './summary.ts';
@@ -66,6 +68,9 @@ const QUIET_CHANCE = 0.5;
 const QUIET_MS_MIN = 1000;
 const QUIET_MS_MAX = 9000;
 const LIGHT_QUIET_MS_MAX = 3000;
+/** How long the clients keep running once the cluster is healthy again. */
+const HEALTHY_LOAD_MS = 2000;
+const SCENARIO_HEALTHY_LOAD_MS = 200;
 /** Clients that ask once a second, not 40 times. */
 const QUIET_PACE = 40;
 
@@ -107,7 +112,7 @@ async function live(
   for (let round = 0; round < plan.rounds; round += 1) await playRound(world, faults);
   if (plan.healsMajorityFirst) await healMajority(world);
   let recoveryMsMax = await repair(world);
-  await pause(world, 2000);
+  await pause(world, plan.scenario === undefined ? HEALTHY_LOAD_MS : SCENARIO_HEALTHY_LOAD_MS);
   world.isOver = true;
   await clients;
   throwIfBroken(world);
@@ -123,6 +128,7 @@ async function live(
     if (plan.hasShareGroup) await checkQueue(world);
     await checkAll(world);
   }
+  await world.scenario?.finish?.();
   throwIfBroken(world);
   const total = (what: 'acknowledgedCount' | 'readCount'): number =>
     world.histories.reduce((sum, history) => sum + history[what], 0);
@@ -135,7 +141,11 @@ async function live(
     topicChanges: world.topicChanges,
     looks: world.checks.tallies.looks(),
     installs: resets(),
-    faults: { ...withMessages(faults, simulation.network.mistreated), ...world.memberChanges },
+    faults: {
+      ...withMessages(faults, simulation.network.mistreated),
+      ...world.memberChanges,
+      ...world.scenarioFaults,
+    },
     recoveryMsMax,
   };
 }
@@ -196,8 +206,11 @@ async function begin(
       ...(hasGroups(plan) ? groupSettings(random) : {}),
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
-    ...(plan.hasThreads && { settingsOf: () => ({ threads: drawThreads(simulation) }) }),
-    hasDoors: plan.clients !== 'raw',
+    settingsOf: (id) => ({
+      ...(plan.hasThreads && { threads: drawThreads(simulation) }),
+      ...scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
+    }),
+    hasDoors: plan.clients !== 'raw' || plan.scenario === 'delayed-requests',
     limits: limitsOf(plan),
     onLogLine: (line) => onLogLine(line),
     watcherOf: (id) => both(checks.watch.watcherOf(id), spectator?.watcherOf(id)),
@@ -220,6 +233,8 @@ async function begin(
     ledgers: [],
     topicChanges: 0,
     memberChanges: noChanges(),
+    scenario: undefined,
+    scenarioFaults: noScenarioFaults(),
     pace: 1,
     isRepairing: false,
     isOver: false,
@@ -237,6 +252,7 @@ async function begin(
   if (plan.hasTransactions) await createTransactionTopics(world);
   if (plan.hasShareGroup) await createQueue(world);
   if (plan.hasConsumerGroups) await createConsumerTopic(world);
+  world.scenario = await createScenario(world);
   return { world, resets: countResets(world) };
 }
 

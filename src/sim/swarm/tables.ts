@@ -14,6 +14,7 @@ import { LogDamage, type KeptOf, type Log } from '../../storage/log.ts';
 import { keyedRecordsOf, type KeyedRecord } from '../checkers/last-values.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';
 import type { SimRandom } from '../sim-random.ts';
+import { excusesOf } from './damage-excuses.ts';
 import { TABLE } from './plan.ts';
 import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from './world.ts';
 
@@ -151,18 +152,26 @@ async function readAll(log: Log, { nextOffset: end }: Position): Promise<KeyedRe
   return records;
 }
 
-/** When all replicas know the same to be committed. */
 export async function checkTables(world: SwarmWorld, table: WatchedPartition): Promise<void> {
+  world.checks.lastValues.compare(await readReplicas(world, table));
+}
+
+/** Waits until all replicas have the same high watermark, and returns the records of each by broker. */
+export async function readReplicas(
+  world: SwarmWorld,
+  table: WatchedPartition,
+): Promise<Map<number, readonly KeyedRecord[]>> {
   const { fleet, checks, simulation } = world;
   const startedMs = simulation.now;
   for (;;) {
     const replicas = fleet.up.flatMap((id) => {
       const replica = fleet.replica(id, partitionKey(table.id));
-      return replica === undefined ? [] : [{ id, replica }];
+      if (replica === undefined || excusesOf(world).hasFailed(id, table.topic, 0)) return [];
+      return [{ id, replica }];
     });
     const ends = new Set(replicas.map(({ replica }) => replica.highWatermark));
     const complaint =
-      ends.size > 1 ? `replicas of ${TABLE} end at ${[...ends].join(', ')}` : undefined;
+      ends.size > 1 ? `replicas of ${table.topic} end at ${[...ends].join(', ')}` : undefined;
     const waitedMs = simulation.now - startedMs;
     checks.liveness.waited('of one length', waitedMs, { ms: AGREED_MS_MAX, complaint });
     if (complaint === undefined) {
@@ -170,7 +179,7 @@ export async function checkTables(world: SwarmWorld, table: WatchedPartition): P
       for (const { id, replica } of replicas) {
         read.set(id, await readAll(replica.log, replica.commitIndex));
       }
-      return checks.lastValues.compare(read);
+      return read;
     }
     await pause(world, 50);
   }

@@ -9,10 +9,11 @@ import { fetchCommitted } from './committers.ts';
 import { recordsOf, type ReadRecord } from './history.ts';
 import { checkLeftovers } from './leftover-files.ts';
 import { retireRemoved, settleMembers } from './members.ts';
+import { isSharedRackReason } from './scenarios/racks.ts';
 import { catchUp } from './shipped-clients.ts';
 import { writeOnce } from './raw-writers.ts';
 import { checkRefusal, pause, type SwarmWorld } from './world.ts';
-import { BALANCES, TABLE, TOPIC } from './plan.ts';
+import { TOPIC } from './plan.ts';
 import { checkTables } from './tables.ts';
 import { checkTransactions } from './transactions/verdict.ts';
 
@@ -94,14 +95,17 @@ async function complaints(world: SwarmWorld): Promise<string[]> {
 async function complaintsOf({ fleet }: SwarmWorld, id: number): Promise<string[]> {
   if (!fleet.isUp(id)) return ['not up'];
   const health = await fleet.broker(id).clusterHealth();
-  // Nobody sets the clocks right again.
-  const reasons = health.reasons.filter((reason) => !reason.startsWith('The clock of broker '));
+  // Nobody corrects the clocks or rebalances the racks.
+  const reasons = health.reasons.filter(
+    (reason) => !reason.startsWith('The clock of broker ') && !isSharedRackReason(reason),
+  );
   return [...fleet.readiness(id), ...reasons];
 }
 
 /** Each replica of each partition leads in turn, and what it has is read through another broker. */
 export async function checkAll(world: SwarmWorld): Promise<void> {
   await checkTopicsAgree(world);
+  await world.scenario?.check?.();
   await checkLeftovers(world);
   await checkWrites(world);
   if (world.plan.clients !== 'raw') await catchUp(world, CAUGHT_UP_MS_MAX);
@@ -205,7 +209,7 @@ async function checkLedger(world: SwarmWorld, ledger: CommitLedger): Promise<voi
 
 /** Compares the logs of all partitions, when every replica has synced what is known to be committed. */
 async function compareLogs(world: SwarmWorld): Promise<void> {
-  const { byteEqualLogs, liveness } = world.checks;
+  const { byteEqualLogs, liveness, raft } = world.checks;
   const startedMs = world.simulation.now;
   for (;;) {
     const partitions = world.fleet.hostedPartitions().filter(({ from, to }) => isBefore(from, to));
@@ -216,7 +220,7 @@ async function compareLogs(world: SwarmWorld): Promise<void> {
     liveness.waited('synced', waitedMs, { ms: AGREED_MS_MAX, complaint });
     if (complaint === undefined) {
       for (const { id, brokers, from, to } of partitions) {
-        if (id.topic !== TABLE && id.topic !== BALANCES)
+        if (!raft.logMatching.compacted.has(id.key))
           byteEqualLogs.compare(id, brokers, { from, to });
       }
       return;

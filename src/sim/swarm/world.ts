@@ -10,6 +10,7 @@ import type { SwarmChecks } from './checks.ts';
 import type { PartitionHistory } from './history.ts';
 import type { MemberChanges } from './member-changes.ts';
 import type { SwarmPlan } from './plan.ts';
+import type { Scenario, ScenarioFaults } from './scenarios/scenario.ts';
 
 export interface SwarmWorld {
   readonly plan: SwarmPlan;
@@ -28,6 +29,9 @@ export interface SwarmWorld {
   topicChanges: number;
   /** Counts the changes of members, by kind. */
   readonly memberChanges: MemberChanges;
+  /** Set once its topics exist, if the plan has one. */
+  scenario: Scenario | undefined;
+  readonly scenarioFaults: ScenarioFaults;
   /** How much longer than usual the clients rest between two requests. */
   pace: number;
   /** Set when the repair begins: nothing more is to be broken. */

@@ -39,7 +39,7 @@ async function produceForEver(world: SwarmWorld, transactionalId: string): Promi
 }
 
 /** A life has only a few faults, and each change of a leader meets transactions at another step. */
-async function moveLeaders(world: SwarmWorld): Promise<void> {
+export async function moveLeaders(world: SwarmWorld): Promise<void> {
   const { fleet, plan, simulation } = world;
   const random = simulation.random('swarm/transaction-leaders');
   const partitions = [

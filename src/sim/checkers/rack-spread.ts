@@ -1,0 +1,37 @@
+/**
+ * The replicas of a new partition are in different racks, even if one rack is down. The only exception is a controller that
+ * cannot reach two racks: it keeps a majority on reachable brokers, and the cluster's health must then report the shared rack.
+ */
+import { Checker } from './checker.ts';
+
+export interface Placement {
+  readonly partition: string;
+  /** The rack of each replica. */
+  readonly racks: readonly string[];
+}
+
+export class RackSpread extends Checker {
+  /** `racksDown` is the largest number of racks that the controller may have been unable to reach while it decided. */
+  placed(placement: Placement, racksDown: number): void {
+    this.looked();
+    if (!sharesRack(placement) || racksDown > 1) return;
+    this.broken(`${show(placement)}, although at most one rack was down`);
+  }
+
+  /** Compares all placements with the health report, after the faults have ended. */
+  reported(placements: readonly Placement[], isReported: boolean): void {
+    this.looked(placements.length);
+    const crowded = placements.find(sharesRack);
+    if (isReported === (crowded !== undefined)) return;
+    if (crowded === undefined) this.broken('health reports a shared rack, but there is none');
+    this.broken(`${show(crowded)}, and health does not report it`);
+  }
+}
+
+export function sharesRack({ racks }: Placement): boolean {
+  return new Set(racks).size < racks.length;
+}
+
+function show({ partition, racks }: Placement): string {
+  return `${partition} has its replicas in ${racks.join(', ')}`;
+}

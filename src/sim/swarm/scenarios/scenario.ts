@@ -1,0 +1,27 @@
+/**
+ * A scenario adds a fault that takes several steps, along with the load and the checks that expose it. It runs on its own
+ * schedule, so the ordinary faults can strike at any of its steps.
+ */
+export const SCENARIOS = ['stale-config', 'racks', 'bad-blocks', 'delayed-requests'] as const;
+export type ScenarioName = (typeof SCENARIOS)[number];
+
+export const SCENARIO_FAULTS = [
+  'controller-cut-off',
+  'rack-outage',
+  'bad-block',
+  'delayed-request',
+] as const;
+export type ScenarioFaults = Record<(typeof SCENARIO_FAULTS)[number], number>;
+
+export interface Scenario {
+  /** Starts its clients and its faults. They end with the other clients. */
+  start(): Promise<void>[];
+  /** Runs before each round of the final checks. */
+  check?(): Promise<void>;
+  /** Runs after all other checks, so it may leave brokers down. */
+  finish?(): Promise<void>;
+}
+
+export function noScenarioFaults(): ScenarioFaults {
+  return Object.fromEntries(SCENARIO_FAULTS.map((kind) => [kind, 0])) as ScenarioFaults;
+}

@@ -1,0 +1,33 @@
+/** Sets up the scenario that a plan names. */
+import type { SimRandom } from '../../sim-random.ts';
+import { compactionSettings } from '../compacted-table.ts';
+import type { SwarmPlan } from '../plan.ts';
+import type { SwarmWorld } from '../world.ts';
+import { createBadBlocks, slowCleanerSettings } from './bad-blocks.ts';
+import { createDelayedRequests } from './delayed-requests.ts';
+import { createRacks, rackOf } from './racks.ts';
+import type { Scenario, ScenarioName } from './scenario.ts';
+import { createStaleConfig } from './stale-config.ts';
+
+const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<Scenario>> = {
+  'stale-config': createStaleConfig,
+  racks: createRacks,
+  'bad-blocks': createBadBlocks,
+  'delayed-requests': createDelayedRequests,
+};
+
+export async function createScenario(world: SwarmWorld): Promise<Scenario | undefined> {
+  const { scenario } = world.plan;
+  return scenario && CREATORS[scenario](world);
+}
+
+/** The settings for one start of a broker. */
+export function scenarioSettings(
+  { scenario, damagedBroker }: SwarmPlan,
+  broker: number,
+  random: SimRandom,
+): Readonly<Record<string, unknown>> {
+  if (scenario === 'racks') return { 'broker.rack': rackOf(broker) };
+  if (scenario === 'stale-config') return compactionSettings(random);
+  return scenario === 'bad-blocks' && broker === damagedBroker ? slowCleanerSettings(random) : {};
+}

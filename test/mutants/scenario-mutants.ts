@@ -1,0 +1,68 @@
+/** Bugs that the scenarios of the simulator must find (src/sim/swarm/scenarios). */
+import type { Finder, Mutants } from './mutant.ts';
+
+/** Each scenario has four consecutive seeds out of sixteen. */
+const scenarioFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 52 });
+
+export const SCENARIO_MUTANTS: Mutants = {
+  'config-not-confirmed': {
+    what: 'retention and compaction use the local topic config without confirming it with the controller',
+    faults: ['stale-config'],
+    edits: [
+      {
+        file: 'broker/replicas/log-cleaning.ts',
+        search: 'metadataCaughtUp: () => host.placement.caughtUp(),',
+        replace: 'metadataCaughtUp: () => Promise.resolve(),',
+      },
+    ],
+    finders: [scenarioFrom(900_000)],
+  },
+  'down-rack-skipped': {
+    what: 'placement prefers a second replica in one rack to a broker in a rack that is down',
+    faults: ['shared-rack'],
+    edits: [
+      {
+        file: 'metadata/placement.ts',
+        search: 'const minority = Math.floor((count - 1) / 2);',
+        replace: 'const minority = 0;',
+      },
+    ],
+    finders: [scenarioFrom(900_004)],
+  },
+  'voters-share-rack': {
+    what: 'half of the metadata voters stay in one of three racks',
+    faults: ['shared-rack'],
+    edits: [
+      {
+        file: 'broker/metadata/metadata-voters.ts',
+        search: 'if (!spread()) demoteCrowded();',
+        replace: 'spread();',
+      },
+    ],
+    finders: [scenarioFrom(900_100)],
+  },
+  'repair-stops-at-second-fault': {
+    what: 'a repair that rewrites a compacted segment fetches only the first damaged part',
+    faults: ['bad-sector'],
+    edits: [
+      {
+        file: 'storage/mend.ts',
+        search: 'return this.readOrFetch({ from, to }, fetch);',
+        replace: 'return this.modules.reader.entries(from, to);',
+      },
+    ],
+    finders: [scenarioFrom(900_008)],
+  },
+  'delayed-end-txn-accepted': {
+    what: 'an EndTxn reaches the coordinator without the number of its transaction, so a delayed one ends the next',
+    faults: ['torn-transaction'],
+    edits: [
+      {
+        file: 'gateway/kafka/handlers/end-txn.ts',
+        search: 'raisesEpoch ? undefined : at.transactions.numberOf(producer);',
+        replace: 'undefined;',
+      },
+    ],
+    finders: [scenarioFrom(900_012)],
+  },
+};

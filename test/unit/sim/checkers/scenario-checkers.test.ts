@@ -1,0 +1,55 @@
+// Goal: the checkers of the scenarios detect their violations, and accept what is allowed. Method: planted observations.
+import { describe, expect, test } from 'vitest';
+import { Tally } from '../../../../src/sim/checkers/checker.ts';
+import { ConfigChangeHolds } from '../../../../src/sim/checkers/config-change-holds.ts';
+import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
+
+describe('ConfigChangeHolds', () => {
+  const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });
+
+  function protecting(...offsets: number[]): ConfigChangeHolds {
+    const checker = new ConfigChangeHolds(new Tally('ConfigChangeHolds'));
+    for (const offset of offsets) checker.mustKeep('events', recordAt(offset));
+    return checker;
+  }
+
+  test('allows the deletion of records from before the change, and of other topics', () => {
+    protecting(5, 6).compare('events', 1, [2, 5, 6].map(recordAt));
+    protecting(5, 6).compare('other', 1, []);
+  });
+
+  test('detects a record that was deleted after the change', () => {
+    expect(() => protecting(5, 6, 7).compare('events', 3, [recordAt(7)])).toThrow(
+      /broker 3 has lost 2 of 3 records written to events .* starting at offset 5/,
+    );
+  });
+
+  test('detects a different value at the offset of a record', () => {
+    const records = [{ ...recordAt(5), value: 'other' }];
+    expect(() => protecting(5).compare('events', 3, records)).toThrow(/lost 1 of 1 records/);
+  });
+});
+
+describe('RackSpread', () => {
+  const checker = new RackSpread(new Tally('RackSpread'));
+  const spread = { partition: 'orders/0', racks: ['a', 'b', 'c'] };
+  const crowded = { partition: 'orders/1', racks: ['a', 'b', 'a'] };
+
+  test.each([0, 1])('detects a shared rack when %i racks were down', (racksDown) => {
+    checker.placed(spread, racksDown);
+    expect(() => checker.placed(crowded, racksDown)).toThrow(
+      /orders\/1 has its replicas in a, b, a/,
+    );
+  });
+
+  test('allows a shared rack when two racks were down, but only if health reports it', () => {
+    checker.placed(crowded, 2);
+    checker.reported([spread, crowded], true);
+    expect(() => checker.reported([spread, crowded], false)).toThrow(/health does not report it/);
+  });
+
+  test('detects a false report of a shared rack', () => {
+    checker.reported([spread], false);
+    expect(() => checker.reported([spread], true)).toThrow(/but there is none/);
+  });
+});
