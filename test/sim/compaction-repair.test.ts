@@ -29,3 +29,22 @@ test('a bad block that spans two index intervals is repaired, and compaction res
     expect(replica(3).compaction.cleanEnd).toBe(40);
   });
 });
+
+test('compaction resumes soon after a repair that succeeds only on a retry', () => {
+  const settings = { ...SETTINGS, 'log.cleaner.backoff.ms': 5000, 'journal.bytes': 0 };
+  // Five brokers, so that the metadata keeps its quorum without the other two replicas.
+  return inWorld({ brokers: 5, settings, virtualMsMax: HOUR_MS }, async (world) => {
+    const { cluster, simulation } = world;
+    const replica = await begin(world, [1, 2, 3], { 'segment.bytes': '32768' });
+    for (let n = 0; n < 40; n += 1) await write(world, { [`k${n % 10}`]: `${n}`.padEnd(900) });
+    await pause(simulation, 200);
+    for (const id of [2, 3]) cluster.kill(id);
+    simulation.disk(hostOf(1)).corrupt(FIRST_SEGMENT, 8192);
+    await pause(simulation, 10_000);
+    expect(replica(1).mending.obstacle).toBeDefined();
+    for (const id of [2, 3]) await cluster.startBroker(id);
+    await pause(simulation, 20_000);
+    expect(replica(1).compaction.status?.obstacle).toBeUndefined();
+    expect(replica(1).compaction.cleanEnd).toBeGreaterThan(0);
+  });
+});

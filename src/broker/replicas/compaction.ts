@@ -55,6 +55,8 @@ interface Known {
   obstacle: string | undefined;
   /** The last pass found no room for all keys. So another one goes on there, however little is left. */
   isHalfDone: boolean;
+  /** The last pass failed on damage, and the first attempt to repair it failed too. */
+  awaitsRepair?: boolean;
 }
 
 interface Candidate {
@@ -130,6 +132,10 @@ export class Compaction {
     });
     // Nothing is to be done any more that could fail again.
     if (!need.isDue) known.obstacle = undefined;
+    if (known.awaitsRepair && replica.mending.obstacle === undefined) {
+      known.awaitsRepair = false;
+      known.pausesUntilMs = nowMs;
+    }
     const { obstacle, pausesUntilMs } = known;
     replica.compaction.status = {
       ...need.status,
@@ -179,9 +185,10 @@ export class Compaction {
   }
 
   private async resumeAfterRepair(replica: Replica, damage: LogDamage): Promise<void> {
-    if (!(await replica.mending.found(damage))) return;
-    const { clock } = this.modules;
-    this.known.get(replica)!.pausesUntilMs = clock.monotonic() + this.options.backoffMs;
+    const isRepaired = await replica.mending.found(damage);
+    const known = this.known.get(replica)!;
+    known.awaitsRepair = !isRepaired;
+    if (isRepaired) known.pausesUntilMs = this.modules.clock.monotonic() + this.options.backoffMs;
   }
 
   private confirmMetadata(): Promise<boolean> {

@@ -16,6 +16,8 @@ import { attempt, moveLeader } from './requests.ts';
 import type { Scenario } from './scenario.ts';
 
 const BLOCK_BYTES = 4096;
+/** Each one can cost the slow cleaner two of its pauses, and the cluster must be healthy again in time. */
+const BLOCKS_MAX = 4;
 const REPAIRED_MS_MAX = 30_000;
 const PARTITION = { topic: TABLE, partition: 0 };
 
@@ -35,7 +37,7 @@ export function createBadBlocks(world: SwarmWorld): Scenario {
 async function destroyBlocks(world: SwarmWorld, damaged: DamagedBroker): Promise<void> {
   const { fleet, simulation } = world;
   const random = simulation.random('swarm/bad-blocks');
-  while (!world.isRepairing) {
+  while (!world.isRepairing && world.scenarioFaults['bad-block'] < BLOCKS_MAX) {
     const targets = fleet.isUp(damaged.id) ? closedSegments(world, damaged) : [];
     if (targets.length > 0) {
       destroyBlock(world, targets[random.integer(0, targets.length - 1)]!, random);
