@@ -19,7 +19,7 @@ describe('a random life of a cluster', () => {
 test.each([
   ['stale-config', 900_000],
   ['racks', 900_006],
-  ['bad-blocks', 900_009],
+  ['bad-blocks', 900_041],
   ['delayed-requests', 900_014],
 ])('the scenario %s, seed %i', { timeout: 300_000 }, (_, seed) => expectPromisesKept(seed));
 
