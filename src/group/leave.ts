@@ -2,6 +2,7 @@ import { BrokerError, type ErrorName } from '../model/errors.ts';
 import type { Group } from './group.ts';
 import { because } from './join.ts';
 import { rebalance, removeMember } from './rebalance.ts';
+import { encodeGenerationKey, encodeGenerationValue } from './records.ts';
 import type { LeaveGroupRequest } from './requests.ts';
 import type { Turn } from './turn.ts';
 
@@ -11,6 +12,7 @@ type Leaving = LeaveGroupRequest['members'][number];
 export function leaveGroup(turn: Turn, request: LeaveGroupRequest, token: number): void {
   const group = turn.groupOfMember(request.groupId);
   const sizeBefore = group.size;
+  const wasRebalancing = isRebalancing(group);
   const members = request.members.map((leaving) => {
     const { memberId, groupInstanceId } = leaving;
     const error = leave(turn, group, leaving);
@@ -20,9 +22,30 @@ export function leaveGroup(turn: Turn, request: LeaveGroupRequest, token: number
       ...(error === undefined ? {} : { error }),
     };
   });
-  const isConcerned = group.size < sizeBefore || group.phase.kind === 'PreparingRebalance';
+  const isConcerned = group.size < sizeBefore || wasRebalancing;
   if (isConcerned) rebalance(turn, group, 'a member left');
+  if (!wasRebalancing && isRebalancing(group)) recordDeparture(turn, group);
   turn.answer(token, { kind: 'leave', members });
+}
+
+function isRebalancing({ phase }: Group): boolean {
+  return phase.kind === 'PreparingRebalance';
+}
+
+/**
+ * The next generation is written only when the others have rejoined. A coordinator that takes over before would wait a whole session
+ * for the members that left, so their recorded sessions end at once. Later departures in the same rebalance are not recorded: each
+ * would rewrite all members.
+ */
+function recordDeparture(turn: Turn, group: Group): void {
+  const recorded = turn.state.ahead.generation(group.id);
+  if (recorded === undefined) return;
+  const staying = new Set(group.members.map(({ memberId }) => memberId));
+  const members = recorded.members.map((member) =>
+    staying.has(member.memberId) ? member : { ...member, sessionTimeoutMs: 1 },
+  );
+  const value = encodeGenerationValue({ ...recorded, members });
+  turn.write({ key: encodeGenerationKey(group.id), value });
 }
 
 function leave(turn: Turn, group: Group, leaving: Leaving): ErrorName | undefined {

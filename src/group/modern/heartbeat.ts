@@ -68,7 +68,8 @@ export function consumerHeartbeat(turn: Turn, request: GuardedHeartbeat, token: 
   }
   answer(turn, group, member, {
     token,
-    withAssignment: hasNews || isFull(request),
+    // An earlier response with the assignment may have gone to a request that the member had given up.
+    withAssignment: hasNews || isFull(request) || !member.hasConfirmed,
     mayWait: request.waitMs !== undefined,
   });
 }

@@ -28,6 +28,17 @@ describe('a new coordinator', () => {
     expect(first.heartbeat()).toBe('REBALANCE_IN_PROGRESS');
   });
 
+  it('does not wait for a member that left just before', () => {
+    const rig = new GroupRig();
+    const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
+    second.leave();
+    rig.failOver();
+    rig.advance(1);
+    expect(first.heartbeat()).toBe('REBALANCE_IN_PROGRESS');
+    joinAll([first]);
+    expect(rig.state()).toBe('CompletingRebalance 3');
+  });
+
   it('knows a stable group whose leader has assigned nothing to anybody', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };

@@ -80,7 +80,8 @@ describe('lost answers', () => {
     const full = { rebalanceTimeoutMs: SECOND, owned: [] };
     expect(show(assignmentFor({ ...full, topics: ['t'] })!)).toEqual(ALL);
     expect(show(assignmentFor({ ...full, regex: '' })!)).toEqual(ALL);
-    expect([{}, full, { topics: ['t'] }].map(assignmentFor)).toEqual([
+    const confirming = { ...full, owned: a.assignment };
+    expect([confirming, {}, { topics: ['t'] }].map(assignmentFor)).toEqual([
       undefined,
       undefined,
       undefined,
@@ -131,6 +132,18 @@ describe('a heartbeat that may wait', () => {
     a.beat(WAIT);
     rig.advance(0);
     b.take(rig.answers.get(ofB));
+    expect(b.owned).toEqual(['t/2', 't/3']);
+  });
+
+  test('names the assignment until the member confirms it, since a response may have gone to a late request', () => {
+    const rig = new ModernRig();
+    const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
+    b.beat();
+    a.beat();
+    a.beat();
+    // The member has given this request up, and never reads its response.
+    expect(rig.ask(b.delta())).toMatchObject({ assignment: [{ partitions: [2, 3] }] });
+    b.take(rig.ask(b.delta()));
     expect(b.owned).toEqual(['t/2', 't/3']);
   });
 
