@@ -14,7 +14,7 @@ import {
   type Gap,
   PartitionFeed,
 } from '../consumer/partition-feed.ts';
-import { type ClientContext, createParts, METADATA_MAX_AGE_MS } from '../context.ts';
+import { type ClientContext, createParts } from '../context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSOffsetOutOfRange } from '../errors.ts';
 import { protocolError } from '../error-mapping.ts';
@@ -36,6 +36,8 @@ const CREDIT_BYTES_MAX = 1024 * 1024;
 const CREDIT_BYTES_MIN = 16 * 1024;
 const CREDIT_RECORDS = 100_000;
 /** Between two tries to subscribe: longer, and a partition would stand still though it has a leader again. */
+/** How often it asks whether the topic has grown. Producers write to a new partition as soon as they know of it. */
+const NEW_PARTITIONS_MS = 10_000;
 const REFUSED_MS_MAX = 5000;
 
 export class TopicReader {
@@ -163,7 +165,7 @@ export class TopicReader {
 
   private lookAgainLater(): void {
     const { clock } = this.context.platform;
-    this.timer = clock.setTimer(METADATA_MAX_AGE_MS, () => {
+    this.timer = clock.setTimer(NEW_PARTITIONS_MS, () => {
       void this.look().then(() => {
         if (this.cluster.isOpen()) this.lookAgainLater();
       });

@@ -28,6 +28,7 @@ export interface WantedKeys {
   readonly isWhole: boolean;
 }
 
+const ISO_DATE = /^\d{4}-\d\d-\d\d(?:T|$)/;
 const KNOWN = ['since', 'until', 'key', 'keyPrefix', 'partition', 'signal'];
 
 /** Throws a KafkaJSNonRetriableError for what cannot be meant. As everywhere, null is as good as left out. */
@@ -67,7 +68,8 @@ function sinceOf(since: ReadSince, nowMs: number): Since {
     return { kind: 'place', of: (partition) => starts.get(partition) ?? 'earliest' };
   }
   const span = typeof since === 'string' ? durationMsOf(since) : undefined;
-  const timestampMs = span === undefined ? toNumber(since) : nowMs - span;
+  const time = typeof since === 'string' && ISO_DATE.test(since) ? new Date(since) : since;
+  const timestampMs = span === undefined ? toNumber(time) : nowMs - span;
   if (Number.isFinite(timestampMs)) {
     return { kind: 'time', timestampMs: Math.max(Math.floor(timestampMs), 0) };
   }

@@ -229,3 +229,26 @@ it.each([
   const kafka = new Kafka({ brokers: ['ws://unused'] });
   expect(() => kafka.read('orders', options as ReadOptions)).toThrow(message);
 });
+
+it('takes an ISO date as since, and finds a new partition within seconds', async () => {
+  await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
+    const kafka = cluster.kafka();
+    await using producer = kafka.producer();
+    await producer.connect();
+    const messages = [{ value: 'old', timestamp: String(Date.parse('2020-01-01')) }];
+    await producer.send({ topic: 'orders', messages });
+    const reading = kafka.read('orders', { since: '2020-01-02T00:00:00Z' });
+    const next = reading[Symbol.asyncIterator]().next();
+    await cluster.sleep('1s');
+    await using admin = kafka.admin();
+    await admin.connect();
+    await admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 2 }] });
+    await using later = cluster.kafka().producer();
+    await later.connect();
+    await later.send({ topic: 'orders', messages: [{ value: 'new', partition: 1 }] });
+    const sentAtMs = cluster.now;
+    expect(String((await next).value?.value)).toBe('new');
+    expect(cluster.now - sentAtMs).toBeLessThan(11_000);
+    await reading[Symbol.asyncIterator]().return?.();
+  });
+});
