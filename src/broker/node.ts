@@ -83,12 +83,12 @@ export interface BrokerNodeModules {
 export interface BrokerNodeLimits {
   readonly host?: Partial<HostLimits>;
   readonly metadataSegmentBytes?: number;
-  /** The least time between two changes of a log's files by compaction. */
+  /** The pause between two compaction passes over one log. */
   readonly swapIntervalMs?: number;
 }
 
 const RESIGN_MS_MAX = 300;
-/** Reads of a log that began before a swap begin again, a few times at most. */
+/** Leaves the other logs their turn. */
 const SWAP_INTERVAL_MS = 1000;
 
 interface BrokerNodeParts {

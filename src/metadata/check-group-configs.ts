@@ -3,6 +3,7 @@ import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
 import { nearestName } from '../config/nearest-name.ts';
 import { readSetting, showValue } from '../config/setting.ts';
 import { type BrokerConfig, configValue } from '../config/values.ts';
+import { createDeadLetterTopic } from '../model/dead-letter-topic.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { GroupConfigEntry } from '../model/group-configs.ts';
 import { defaultOf, GROUP_SETTINGS, workOut } from './group-configs.ts';
@@ -86,7 +87,7 @@ function checkDeadLetterTopic(name: string, { image, broker }: Surroundings): vo
   if (topic === undefined) {
     if (broker.errorsDeadletterqueueAutoCreateTopicsEnable) return;
     throw invalid(
-      `There is no topic ${name} for dead letters; create it: npx flotilla topic create ${name} --config errors.deadletterqueue.group.enable=true`,
+      `There is no topic ${name} for dead letters; create it: ${createDeadLetterTopic(name)}`,
     );
   }
   if (topicConfigOf(topic.configs, broker).takesDeadLetters) return;

@@ -43,7 +43,7 @@ interface Packed {
   readonly compression: number;
 }
 
-const GZIP = 1;
+export const GZIP = 1;
 const codecs = new Map<number, Codec>();
 const backgroundCodecs = new Map<number, BackgroundCodec>();
 /** Below this size, handing the bytes to another thread costs more than the work. */

@@ -7,6 +7,7 @@ import { ERRORS, type ErrorName } from '../model/errors.ts';
 import { uuid, type Uuid } from '../model/ids.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/share.js';
+import type { Permits, PermitsWanted } from './rate-window.ts';
 import {
   ACKNOWLEDGE_TYPES,
   RECORD_STATES,
@@ -55,7 +56,8 @@ function requestToWire(request: ShareRequest): WireRequest {
     case 'heartbeat': {
       const { rackId = null, fromBeginning = false, takesAll = false } = request;
       const subscription = topicsToWire(request.topics);
-      return { heartbeat: { ...request, rackId, fromBeginning, takesAll, subscription } };
+      const permits = request.permits ?? null;
+      return { heartbeat: { ...request, rackId, fromBeginning, takesAll, subscription, permits } };
     }
     case 'describe':
       return { describe: {} };
@@ -75,6 +77,7 @@ function requestToWire(request: ShareRequest): WireRequest {
         aheadMax,
         fetchNumber: request.fetchNumber ?? null,
         prefersCommitted: request.prefersCommitted ?? null,
+        keepsLocks: request.keepsLocks ?? null,
       };
       return { fetch: { ...request, ...wishes, subscription, partitions } };
     }
@@ -83,7 +86,7 @@ function requestToWire(request: ShareRequest): WireRequest {
         ...partitionToWire(one),
         acknowledgements: one.acknowledgements.map(acknowledgementToWire),
       }));
-      return { acknowledge: { partitions } };
+      return { acknowledge: { partitions, lockMs: request.lockMs ?? null } };
     }
     case 'release':
       return { release: { ignoresLastFetch: request.ignoresLastFetch ?? null } };
@@ -101,6 +104,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       ...{ kind: 'heartbeat', ...member, memberEpoch: heartbeat.memberEpoch ?? 0 },
       topics: heartbeat.subscription ? (heartbeat.subscription.topics ?? []) : undefined,
       rackId: heartbeat.rackId ?? undefined,
+      permits: heartbeat.permits ? permitsWantedOf(heartbeat.permits) : undefined,
       ...{ clientId: heartbeat.clientId ?? '', clientHost: heartbeat.clientHost ?? '' },
       ...{ fromBeginning: heartbeat.fromBeginning ?? false, takesAll: heartbeat.takesAll ?? false },
     };
@@ -126,6 +130,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       aheadMax: fetch.aheadMax || undefined,
       fetchNumber: fetch.fetchNumber || undefined,
       prefersCommitted: fetch.prefersCommitted || undefined,
+      keepsLocks: fetch.keepsLocks || undefined,
     };
   }
   if (acknowledge) {
@@ -133,7 +138,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       ...partitionOf(one),
       acknowledgements: listOf(one.acknowledgements, acknowledgementOf),
     }));
-    return { kind: 'acknowledge', ...member, partitions };
+    return { kind: 'acknowledge', ...member, partitions, lockMs: acknowledge.lockMs ?? undefined };
   }
   if (release)
     return { kind: 'release', ...member, ignoresLastFetch: release.ignoresLastFetch || undefined };
@@ -145,7 +150,9 @@ function responseToWire(response: ShareResponse): WireResponse {
     case 'heartbeat': {
       const hasAssignment = response.assignment !== undefined;
       const assignment = sharesToWire(response.assignment ?? []);
-      return { heartbeat: { ...response, hasAssignment, assignment } };
+      return {
+        heartbeat: { ...response, hasAssignment, assignment, permits: response.permits ?? null },
+      };
     }
     case 'describe': {
       const members = response.members.map((member) => ({
@@ -179,6 +186,7 @@ function responseFromWire(wire: WireResponse): ShareResponse {
     return {
       ...{ kind: 'heartbeat', memberEpoch: heartbeat.memberEpoch ?? 0 },
       heartbeatIntervalMs: heartbeat.heartbeatIntervalMs ?? 0,
+      permits: heartbeat.permits ? permitsOf(heartbeat.permits) : undefined,
       assignment: heartbeat.hasAssignment ? listOf(heartbeat.assignment, shareOf) : undefined,
     };
   }
@@ -215,6 +223,14 @@ function responseFromWire(wire: WireResponse): ShareResponse {
   throw new MalformedBytes('a share response has nothing that is known');
 }
 
+function permitsWantedOf(wire: flotilla.share.v1.PermitsWanted.$Properties): PermitsWanted {
+  return { count: wire.count ?? 0, max: wire.max ?? 0, perMs: wire.perMs ?? 0 };
+}
+
+function permitsOf(wire: flotilla.share.v1.Permits.$Properties): Permits {
+  return { granted: wire.granted ?? 0, waitMs: wire.waitMs ?? 0 };
+}
+
 function topicsToWire(topics: readonly string[] | undefined): { topics: string[] } | null {
   return topics === undefined ? null : { topics: [...topics] };
 }
@@ -245,14 +261,16 @@ function acknowledgementToWire(
 ): flotilla.share.v1.Acknowledgement.$Properties {
   const types = one.types.map((type) => ACKNOWLEDGE_TYPES.indexOf(type));
   const { afterMs = null, reason = null, isUnstarted = null, upToFetch = null } = one;
-  return { ...one, types, afterMs, reason, isUnstarted, upToFetch };
+  const isPostponed = one.isPostponed ?? null;
+  return { ...one, types, afterMs, reason, isUnstarted, isPostponed, upToFetch };
 }
 
 function acknowledgementOf(wire: flotilla.share.v1.Acknowledgement.$Properties): Acknowledgement {
   const types = listOf(wire.types, (type) => nameOf(ACKNOWLEDGE_TYPES, type));
   const [afterMs, reason] = [wire.afterMs ?? undefined, wire.reason ?? undefined];
   const [isUnstarted, upToFetch] = [wire.isUnstarted || undefined, wire.upToFetch || undefined];
-  return { ...rangeOf(wire), types, afterMs, reason, isUnstarted, upToFetch };
+  const isPostponed = wire.isPostponed || undefined;
+  return { ...rangeOf(wire), types, afterMs, reason, isUnstarted, isPostponed, upToFetch };
 }
 
 function sharesToWire(shares: readonly TopicShare[]): WireShare[] {
@@ -275,12 +293,17 @@ function outcomeOf(wire: WireOutcome): PartitionOutcome {
 }
 
 function fetchedToWire(one: FetchedPartition): WireOutcome {
-  const [batches, acquired] = [[...one.batches], [...one.acquired]];
+  const batches = [...one.batches];
+  const acquired = one.acquired.map((range) => ({ ...range, isSuspect: range.isSuspect ?? null }));
   return { ...outcomeToWire(one), topicId: one.topicId ?? null, batches, acquired };
 }
 
 function fetchedOf(wire: WireOutcome): FetchedPartition {
-  const acquired = listOf(wire.acquired, (one) => ({ ...rangeOf(one), attempt: one.attempt ?? 0 }));
+  const acquired = listOf(wire.acquired, (one) => ({
+    ...rangeOf(one),
+    attempt: one.attempt ?? 0,
+    isSuspect: one.isSuspect || undefined,
+  }));
   return { ...partitionOf(wire), ...outcomeOf(wire), batches: wire.batches ?? [], acquired };
 }
 
@@ -291,7 +314,20 @@ function progressToWire(one: PartitionProgress): WireProgress {
     return { ...some, state: RECORD_STATES.indexOf(some.state), memberId, leftMs, heldMs, reason };
   });
   const hasRecords = one.records !== undefined;
-  return { ...one, startOffset, nextOffset, lag, obstacle, hasRecords, records };
+  const { count: removed = null, atMs: removedAtMs = null } = one.removed ?? {};
+  const isCompacted = one.isCompacted ?? null;
+  return {
+    ...one,
+    startOffset,
+    nextOffset,
+    lag,
+    obstacle,
+    hasRecords,
+    records,
+    removed,
+    removedAtMs,
+    isCompacted,
+  };
 }
 
 function progressOf(wire: WireProgress): PartitionProgress {
@@ -302,6 +338,8 @@ function progressOf(wire: WireProgress): PartitionProgress {
     heldMs: one.heldMs ?? undefined,
   }));
   return {
+    removed: wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined,
+    isCompacted: wire.isCompacted || undefined,
     ...{ ...placeOf(wire), topicId: idOf(wire.topicId), unfinished: wire.unfinished ?? 0 },
     ...{ startOffset: wire.startOffset ?? undefined, nextOffset: wire.nextOffset ?? undefined },
     ...{ lag: wire.lag ?? undefined, obstacle: wire.obstacle ?? undefined },

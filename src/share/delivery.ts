@@ -10,10 +10,20 @@
  *
  * An attempt counts when it has ended, and the record comes again only when that is stored. So an acquisition needs no write,
  * and no later leader gives the record a lower number.
+ *
+ * Delays are stored, and so are the locks of members that keep them (`keepsLocks` in requests.ts). Such a lock is detached from
+ * its connection when that ends or the leader changes, and then waits a short while for its member to renew it.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
-import type { Acknowledgement, AcknowledgeType, RecordState } from './requests.ts';
+import type { Clock } from '../platform/clock.ts';
+import {
+  LOCK_GRACE_MS,
+  type Acknowledgement,
+  type AcknowledgeType,
+  type RecordState,
+  type Removed,
+} from './requests.ts';
 import type { Attempts, StoredDelivery, StoredRange } from './stored-delivery.ts';
 
 /** What the records of one fetch have in common. */
@@ -25,11 +35,32 @@ export interface Lease {
   /** As the member counts them, if it does. */
   readonly fetchNumber?: number | undefined;
   readonly lockMs: number;
+  /** The member keeps its locks. */
+  readonly isKept?: boolean | undefined;
+  /** The attempt counts only from the first renewal on: the member waits for its other jobs to end before it starts this one. */
+  readonly isProvisional?: boolean | undefined;
+  /** Why it waits for a renewal: its connection has ended, or it was taken over from the previous leader. */
+  readonly detachedBy?: 'connection' | 'failover' | undefined;
 }
+
+/** Where the renewals of a member that keeps its locks come from, and how long they last. */
+export type Renewer = Pick<Lease, 'holder' | 'lockMs'>;
+
+export interface DeliveryModules {
+  readonly clock: Pick<Clock, 'now' | 'monotonic'>;
+  readonly rules: () => DeliveryRules;
+  readonly ended: (ending: Ending) => void;
+  /** The group gave records up without dead letters (`dropped`), or they left the log unfinished (`removed`). */
+  readonly lost: (how: Loss, firstOffset: number, count: number) => void;
+}
+
+export type Loss = 'dropped' | 'removed';
 
 export interface DeliveryRules {
   readonly attemptsMax: number;
   readonly unfinishedMax: number;
+  /** So many delayed records do not count against `unfinishedMax`. */
+  readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
 }
 
@@ -51,6 +82,9 @@ type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
   changedIn: number;
 };
 
+/** The serial of a lock that its member is known to have heard of, so that no fetch takes it back. */
+const NO_FETCH = -1;
+
 export class Delivery {
   /** No record from here on was delivered. */
   nextOffset: number;
@@ -64,20 +98,29 @@ export class Delivery {
   private readonly entries = new Map<number, Entry>();
   private readonly available = new Map<number, Entry>();
   private readonly archiving = new Map<number, Entry>();
+  private delayedCount = 0;
   private logStart = 0;
-  private readonly rules: () => DeliveryRules;
-  private readonly ended: (ending: Ending) => void;
+  private removed: Removed | undefined;
+  private readonly modules: DeliveryModules;
 
-  constructor(stored: StoredDelivery, rules: () => DeliveryRules, ended: (ending: Ending) => void) {
+  constructor(stored: StoredDelivery, modules: DeliveryModules) {
     this.nextOffset = stored.nextOffset;
-    this.rules = rules;
-    this.ended = ended;
+    this.removed = stored.removed;
+    this.modules = modules;
+    const nowMs = modules.clock.monotonic();
+    // If the clock of the previous leader was ahead, a delay starts again from what was left of it.
+    const elapsedMs = Math.max(0, modules.clock.now() - (stored.writtenAtMs ?? 0));
     for (const range of stored.unfinished) {
-      const { attempts, silence, reason, isArchiving } = range;
+      const { attempts, silence, reason, isArchiving, memberId, dueInMs = 0 } = range;
       for (let offset = range.firstOffset; offset <= range.lastOffset; offset += 1) {
         const entry = this.add(offset);
         Object.assign(entry, { attempts, silence, reason });
-        this.move(offset, entry, isArchiving ? 'archiving' : 'available');
+        if (isArchiving) this.move(offset, entry, 'archiving');
+        else if (dueInMs > elapsedMs) this.delay(offset, entry, nowMs + dueInMs - elapsedMs);
+        else this.move(offset, entry, 'available');
+        if (memberId === undefined || entry.state !== 'available') continue;
+        const lease = { holder: { memberId }, serial: NO_FETCH, lockMs: LOCK_GRACE_MS };
+        this.acquire(offset, { ...lease, isKept: true, detachedBy: 'failover' }, nowMs);
       }
     }
   }
@@ -88,7 +131,8 @@ export class Delivery {
 
   /** Whether a record that was never delivered may be acquired. */
   get hasRoom(): boolean {
-    return this.entries.size < this.rules().unfinishedMax;
+    const { unfinishedMax, delayedMax } = this.modules.rules();
+    return this.entries.size - Math.min(this.delayedCount, delayedMax) < unfinishedMax;
   }
 
   get hasLetters(): boolean {
@@ -114,6 +158,7 @@ export class Delivery {
     entry.lease = lease;
     entry.acquiredAtMs = nowMs;
     entry.attempts += 1;
+    if (lease.isKept && lease.detachedBy === undefined) this.version += 1;
     this.wakeAt(entry, nowMs + lease.lockMs);
     return entry.attempts;
   }
@@ -125,12 +170,25 @@ export class Delivery {
     this.version += 1;
   }
 
-  /** The record has left the log, or its dead letter is written. */
+  /** Compaction has removed the record. */
+  remove(offset: number): void {
+    this.finish(offset);
+    this.noteRemoved(offset, 1);
+  }
+
+  /** The record is done, or its dead letter is written. */
   finish(offset: number): void {
+    if (this.entries.get(offset)?.state === 'delayed') this.delayedCount -= 1;
     if (!this.entries.delete(offset)) return;
     this.available.delete(offset);
     this.archiving.delete(offset);
     this.version += 1;
+  }
+
+  /** The group has given the record up, and has no topic for dead letters. */
+  drop(offset: number): void {
+    this.finish(offset);
+    this.modules.lost('dropped', offset, 1);
   }
 
   /** Its letter failed, and must not hold up the others. */
@@ -143,11 +201,16 @@ export class Delivery {
   beginAt(logStart: number): void {
     if (logStart <= this.logStart) return;
     this.logStart = logStart;
+    let [first, count] = [this.nextOffset, Math.max(0, logStart - this.nextOffset)];
     for (const [offset, { state }] of this.entries) {
       if (offset >= logStart) break;
-      if (state !== 'archiving') this.finish(offset);
+      if (state === 'archiving') continue;
+      // A member that holds the record has it in memory.
+      if (state !== 'acquired') [first, count] = [Math.min(first, offset), count + 1];
+      this.finish(offset);
     }
     this.skipTo(logStart);
+    if (count > 0) this.noteRemoved(first, count);
   }
 
   /** For a position beyond the end of the log, which would skip the records to come. */
@@ -159,7 +222,12 @@ export class Delivery {
   }
 
   /** All of them or none. They are in rising order. Throws INVALID_RECORD_STATE. */
-  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[], nowMs: number): void {
+  acknowledge(
+    memberId: string,
+    acknowledgements: readonly Acknowledgement[],
+    nowMs: number,
+    renewer?: Renewer,
+  ): void {
     const steps: [number, Entry, AcknowledgeType, Acknowledgement][] = [];
     for (const one of acknowledgements) {
       const { firstOffset, lastOffset, types } = one;
@@ -175,13 +243,14 @@ export class Delivery {
         else if (!one.isUnstarted) throw notHeld(offset, 'that attempt has ended');
       }
     }
-    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted }] of steps) {
-      if (type === 'renew') this.wakeAt(entry, nowMs + entry.lease!.lockMs);
+    for (const [offset, entry, type, { afterMs = 0, reason, isUnstarted, isPostponed }] of steps) {
+      if (type === 'renew') this.renew(entry, nowMs, renewer);
       else if (type === 'gap') this.finish(offset);
       else if (type === 'release' && isUnstarted) this.unacquire(offset, entry);
+      else if (type === 'release' && isPostponed) this.postpone(offset, entry, nowMs + afterMs);
       else if (type === 'accept') {
         this.finish(offset);
-        this.ended('accepted');
+        this.modules.ended('accepted');
       } else {
         Object.assign(entry, { silence: undefined, reason: reason ?? entry.reason });
         if (type === 'reject') this.archive(offset, entry, 'rejected');
@@ -190,12 +259,18 @@ export class Delivery {
     }
   }
 
-  /** The holder has gone. */
+  /** The connection of the holder has ended. */
   release(holder: Lease['holder']): void {
+    const graceEndMs = this.modules.clock.monotonic() + LOCK_GRACE_MS;
     for (const [offset, entry] of this.entries) {
       if (entry.lease?.holder !== holder) continue;
-      entry.silence = 'connection';
-      this.fail(offset, entry);
+      entry.lease = {
+        ...entry.lease,
+        holder: { memberId: holder.memberId },
+        detachedBy: 'connection',
+      };
+      if (entry.lease.isKept) this.wakeAt(entry, Math.min(entry.untilMs, graceEndMs));
+      else this.abandon(offset, entry);
     }
   }
 
@@ -214,17 +289,20 @@ export class Delivery {
       if (entry.state !== 'acquired' && entry.state !== 'delayed') continue;
       if (entry.untilMs > nowMs) this.wakeAt(entry, entry.untilMs);
       else if (entry.state === 'delayed') this.move(offset, entry, 'available');
-      else {
-        entry.silence = 'lock';
-        this.fail(offset, entry);
-      }
+      else this.abandon(offset, entry);
     }
   }
 
-  /** Without locks and delays: the next leader delivers those records at once. */
+  /** The next leader delivers a record at once if its member does not keep its locks. */
   toStored(): StoredDelivery {
     const unfinished: { -readonly [Field in keyof StoredRange]: StoredRange[Field] }[] = [];
-    for (const [offset, { state, silence, reason, attempts: begun }] of this.entries) {
+    const { clock } = this.modules;
+    const nowMs = clock.monotonic();
+    for (const [offset, entry] of this.entries) {
+      const { state, silence, reason, attempts: begun, lease } = entry;
+      const memberId = lease?.isKept ? lease.holder.memberId : undefined;
+      const dueInMs =
+        state === 'delayed' ? Math.max(1, Math.ceil(entry.untilMs - nowMs)) : undefined;
       const attempts = state === 'acquired' ? begun - 1 : begun;
       const isArchiving = state === 'archiving';
       const last = unfinished.at(-1);
@@ -232,15 +310,27 @@ export class Delivery {
         last?.lastOffset === offset - 1 &&
         last.attempts === attempts &&
         last.isArchiving === isArchiving &&
+        last.memberId === memberId &&
+        last.dueInMs === dueInMs &&
         last.silence === silence &&
         last.reason === reason;
       if (isAlike) last.lastOffset = offset;
       else {
         const [firstOffset, lastOffset] = [offset, offset];
-        unfinished.push({ firstOffset, lastOffset, attempts, isArchiving, silence, reason });
+        unfinished.push({
+          firstOffset,
+          lastOffset,
+          attempts,
+          isArchiving,
+          silence,
+          reason,
+          memberId,
+          dueInMs,
+        });
       }
     }
-    return { nextOffset: this.nextOffset, unfinished };
+    const writtenAtMs = Math.max(0, Math.ceil(clock.now()));
+    return { nextOffset: this.nextOffset, unfinished, writtenAtMs, removed: this.removed };
   }
 
   /** Leaves out deleted records: their holder could not know. A gap may be of any length. */
@@ -260,17 +350,60 @@ export class Delivery {
     this.move(offset, entry, 'available');
   }
 
-  private fail(offset: number, entry: Entry, delayedUntilMs?: number): void {
-    if (entry.attempts >= this.rules().attemptsMax) return this.archive(offset, entry, 'exhausted');
-    this.move(offset, entry, delayedUntilMs === undefined ? 'available' : 'delayed');
-    if (delayedUntilMs !== undefined) this.wakeAt(entry, delayedUntilMs);
+  private renew(entry: Entry, nowMs: number, renewer: Renewer | undefined): void {
+    if (renewer)
+      entry.lease = {
+        ...entry.lease!,
+        ...renewer,
+        serial: NO_FETCH,
+        detachedBy: undefined,
+        isProvisional: false,
+      };
+    this.wakeAt(entry, nowMs + entry.lease!.lockMs);
+  }
+
+  private postpone(offset: number, entry: Entry, untilMs: number): void {
+    entry.attempts -= 1;
+    this.delay(offset, entry, untilMs);
     entry.changedIn = this.version += 1;
-    this.ended(entry.silence === undefined ? 'released' : 'abandoned');
+  }
+
+  /** The lock has ended without an acknowledgement. */
+  private abandon(offset: number, entry: Entry): void {
+    const { detachedBy, isProvisional } = entry.lease!;
+    if (detachedBy === 'failover' || isProvisional) {
+      // Nothing shows that the member has started the job: it may never have received it, or may have given it back.
+      this.unacquire(offset, entry);
+      this.version += 1;
+      return;
+    }
+    entry.silence = detachedBy ?? 'lock';
+    this.fail(offset, entry);
+  }
+
+  private delay(offset: number, entry: Entry, untilMs: number): void {
+    this.move(offset, entry, 'delayed');
+    this.wakeAt(entry, untilMs);
+  }
+
+  private noteRemoved(firstOffset: number, count: number): void {
+    const atMs = Math.max(0, Math.floor(this.modules.clock.now()));
+    this.removed = { count: (this.removed?.count ?? 0) + count, atMs };
+    this.modules.lost('removed', firstOffset, count);
+  }
+
+  private fail(offset: number, entry: Entry, delayedUntilMs?: number): void {
+    const { attemptsMax } = this.modules.rules();
+    if (entry.attempts >= attemptsMax) return this.archive(offset, entry, 'exhausted');
+    if (delayedUntilMs === undefined) this.move(offset, entry, 'available');
+    else this.delay(offset, entry, delayedUntilMs);
+    entry.changedIn = this.version += 1;
+    this.modules.ended(entry.silence === undefined ? 'released' : 'abandoned');
   }
 
   private archive(offset: number, entry: Entry, ending: Ending): void {
-    this.ended(ending);
-    if (!this.rules().hasDeadLetters) return this.finish(offset);
+    this.modules.ended(ending);
+    if (!this.modules.rules().hasDeadLetters) return this.drop(offset);
     this.move(offset, entry, 'archiving');
     entry.changedIn = this.version += 1;
   }
@@ -293,6 +426,7 @@ export class Delivery {
   private move(offset: number, entry: Entry, state: RecordState): void {
     if (entry.state === 'available') this.available.delete(offset);
     if (entry.state === 'archiving') this.archiving.delete(offset);
+    this.delayedCount += Number(state === 'delayed') - Number(entry.state === 'delayed');
     entry.state = state;
     entry.lease = undefined;
     if (state === 'available') this.available.set(offset, entry);

@@ -8,9 +8,12 @@
 import type { ErrorName } from '../model/errors.ts';
 import type { Uuid } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
+import type { Permits, PermitsWanted } from './rate-window.ts';
 
-/** A record that is to come again later is unfinished until then, and few records of a partition may be. */
-export const RETRY_AFTER_MS_MAX = 900_000;
+/** The longest delay of a retry. The record must outlast it in its topic, where the default retention is a week. */
+export const RETRY_AFTER_MS_MAX = 86_400_000;
+/** How long the lock of a member that keeps its locks waits for a renewal, after its connection has ended or its leader has changed. */
+export const LOCK_GRACE_MS = 8000;
 /** The broker cuts a longer reason. */
 export const REASON_LENGTH_MAX = 500;
 /** For each partition, to operators. */
@@ -73,6 +76,8 @@ export interface HeartbeatRequest extends ShareMember {
   readonly fromBeginning?: boolean | undefined;
   /** The member fetches by topic, so it is assigned all partitions. */
   readonly takesAll?: boolean | undefined;
+  /** Asks to start jobs under a rate limit that all members share. */
+  readonly permits?: PermitsWanted | undefined;
 }
 
 export interface HeartbeatResponse {
@@ -81,6 +86,8 @@ export interface HeartbeatResponse {
   readonly heartbeatIntervalMs: number;
   /** Undefined: unchanged. */
   readonly assignment?: readonly TopicShare[] | undefined;
+  /** Older brokers leave it out. */
+  readonly permits?: Permits | undefined;
 }
 
 /** Fails with GROUP_ID_NOT_FOUND if there is no such share group. */
@@ -136,6 +143,17 @@ export interface PartitionProgress extends TopicPartition {
   readonly records?: readonly UnfinishedRecords[] | undefined;
   /** Only `withRecords`: what holds the partition up, as a sentence. */
   readonly obstacle?: string | undefined;
+  readonly removed?: Removed | undefined;
+  /** The topic is compacted, so a record disappears when a later one has its key. */
+  readonly isCompacted?: boolean | undefined;
+}
+
+/** The records that retention, compaction or DeleteRecords removed before the group had finished them. */
+export interface Removed {
+  /** Since the group's offset was last set. Counts offsets, so it can include transaction markers. */
+  readonly count: number;
+  /** When the leader last noticed one. */
+  readonly atMs: number;
 }
 
 /** `delayed` waits for its `afterMs`, and `archiving` for its dead letter. */
@@ -203,6 +221,11 @@ export interface FetchRequest extends ShareMember {
   readonly fetchNumber?: number | undefined;
   /** Skip open and aborted transactions, unless the group sets share.isolation.level. Older brokers ignore it. */
   readonly prefersCommitted?: boolean | undefined;
+  /**
+   * The member renews its locks every few seconds, over whichever connection it has. They are stored, and wait LOCK_GRACE_MS for a
+   * renewal when the connection ends or the leader changes. Older brokers ignore it.
+   */
+  readonly keepsLocks?: boolean | undefined;
   /** May exceed `recordsMax` up to the end of a batch. */
   readonly takesWholeBatches?: boolean | undefined;
   /** The first batch is returned whatever its size. */
@@ -236,6 +259,8 @@ export interface OffsetRange {
 export interface AcquiredRecords extends OffsetRange {
   /** From 1 on: Kafka's delivery count. */
   readonly attempt: number;
+  /** The last attempt of a record that may have crashed its earlier workers. A member that keeps its locks runs it alone, and renews the lock right before: only then does the attempt count. */
+  readonly isSuspect?: boolean | undefined;
 }
 
 /** In the order of Kafka's numbers. `gap`: there was no record at this offset. `renew` starts the lock again. */
@@ -249,6 +274,8 @@ export interface Acknowledgement extends OffsetRange {
   readonly afterMs?: number | undefined;
   /** With `release`: no handler has seen the records, so that was no attempt. Older brokers count it. */
   readonly isUnstarted?: boolean | undefined;
+  /** With `release`: the records wait for `afterMs`, but that was no attempt. Older brokers count it. */
+  readonly isPostponed?: boolean | undefined;
   /**
    * Records from a later fetch stay with the member: a request may be late or repeated, and they may be at work by then. With
    * `isUnstarted` they are left out, and otherwise the request is refused. Older brokers heed it only with `isUnstarted`.
@@ -264,6 +291,8 @@ export interface Acknowledgement extends OffsetRange {
  */
 export interface AcknowledgeRequest extends ShareMember {
   readonly kind: 'acknowledge';
+  /** Set by a member that keeps its locks. A lock that it renews lasts this long, and belongs to this connection from now on. */
+  readonly lockMs?: number | undefined;
   readonly partitions: readonly (SharedPartition & {
     /** In rising order, without overlap. */
     readonly acknowledgements: readonly Acknowledgement[];

@@ -6,7 +6,7 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/plain-bytes.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/delivery.js';
-import type { OffsetRange } from './requests.ts';
+import type { OffsetRange, Removed } from './requests.ts';
 
 const { DeliveryState } = flotilla.delivery.v1;
 
@@ -25,6 +25,10 @@ export interface Attempts {
 /** Its `attempts` are those that have ended. */
 export interface StoredRange extends OffsetRange, Attempts {
   readonly isArchiving: boolean;
+  /** The member that holds the records, if it keeps its locks. */
+  readonly memberId?: string | undefined;
+  /** The rest of their delay, counted from `writtenAtMs`. */
+  readonly dueInMs?: number | undefined;
 }
 
 export interface StoredDelivery {
@@ -32,15 +36,26 @@ export interface StoredDelivery {
   readonly nextOffset: number;
   /** In rising order. */
   readonly unfinished: readonly StoredRange[];
+  /** By the wall clock of the leader. */
+  readonly writtenAtMs?: number | undefined;
+  readonly removed?: Removed | undefined;
 }
 
 /** Each write repeats the reasons. Beyond this, records lose theirs when the leader changes; dead letters do so last. */
 const REASONS_LENGTH_MAX = 16_000;
+/** Enough for a thousand members with the usual ids. The locks of further members are not stored. */
+const MEMBERS_LENGTH_MAX = 24_000;
 /** Far above any share.partition.max.record.locks. */
 const UNFINISHED_MAX = 1_000_000;
 
-export function encodeDelivery({ nextOffset, unfinished }: StoredDelivery): Uint8Array {
-  const reasons = keptReasons(unfinished);
+/** Without reasons, the state takes far less of a coordinator that is full. */
+export function encodeDelivery(stored: StoredDelivery, { withReasons = true } = {}): Uint8Array {
+  const { nextOffset, unfinished, removed } = stored;
+  const reasons = numbered(withReasons ? reasonsIn(unfinished) : [], REASONS_LENGTH_MAX);
+  const members = numbered(
+    unfinished.map(({ memberId }) => memberId),
+    MEMBERS_LENGTH_MAX,
+  );
   let end = 0;
   const ranges = unfinished.map((range) => {
     const skipped = range.firstOffset - end;
@@ -52,9 +67,20 @@ export function encodeDelivery({ nextOffset, unfinished }: StoredDelivery): Uint
       isArchiving: range.isArchiving,
       silence: SILENCES.indexOf(range.silence),
       reason: range.reason === undefined ? 0 : (reasons.get(range.reason) ?? 0),
+      member: range.memberId === undefined ? null : (members.get(range.memberId) ?? null),
+      dueInMs: range.dueInMs ?? null,
     };
   });
-  const wire = { nextOffset, unfinished: ranges, reasons: [...reasons.keys()] };
+  const hasDelays = unfinished.some(({ dueInMs }) => dueInMs !== undefined);
+  const wire = {
+    nextOffset,
+    unfinished: ranges,
+    reasons: [...reasons.keys()],
+    members: [...members.keys()],
+    writtenAtMs: hasDelays ? (stored.writtenAtMs ?? null) : null,
+    removed: removed?.count ?? null,
+    removedAtMs: removed?.atMs ?? null,
+  };
   return plainBytes(DeliveryState.encode(wire).finish());
 }
 
@@ -70,13 +96,16 @@ export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
       ...{ firstOffset, lastOffset: end - 1, isArchiving: range.isArchiving ?? false },
       ...{ attempts: range.attempts ?? 0, silence: SILENCES[range.silence ?? 0] },
       reason: wire.reasons?.[(range.reason ?? 0) - 1],
+      memberId: wire.members?.[(range.member ?? 0) - 1],
+      dueInMs: range.dueInMs || undefined,
     };
   });
   const nextOffset = wire.nextOffset ?? 0;
   if (end > nextOffset || countOf(unfinished) > UNFINISHED_MAX) {
     throw new MalformedBytes('the unfinished records of a share group are out of bounds');
   }
-  return { nextOffset, unfinished };
+  const removed = wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined;
+  return { nextOffset, unfinished, writtenAtMs: wire.writtenAtMs || undefined, removed };
 }
 
 export function countOf(ranges: readonly OffsetRange[]): number {
@@ -93,17 +122,25 @@ export function reasonFor({ silence, reason }: Omit<Attempts, 'attempts'>): stri
   return reason === undefined ? what : `${what} An earlier attempt failed with: ${reason}`;
 }
 
-/** Their numbers, from 1 on. */
-function keptReasons(unfinished: readonly StoredRange[]): ReadonlyMap<string, number> {
-  const kept = new Map<string, number>();
-  let left = REASONS_LENGTH_MAX;
-  for (const isWanted of [true, false]) {
-    for (const { reason, isArchiving } of unfinished) {
-      if (isArchiving !== isWanted || reason === undefined || kept.has(reason)) continue;
-      left -= reason.length;
-      if (left < 0) return kept;
-      kept.set(reason, kept.size + 1);
-    }
+/** Those of dead letters come first. */
+function reasonsIn(unfinished: readonly StoredRange[]): (string | undefined)[] {
+  return [true, false].flatMap((isWanted) =>
+    unfinished.filter(({ isArchiving }) => isArchiving === isWanted).map(({ reason }) => reason),
+  );
+}
+
+/** Numbers the distinct texts from 1 on, as far as they fit. */
+function numbered(
+  texts: readonly (string | undefined)[],
+  lengthMax: number,
+): ReadonlyMap<string, number> {
+  const numbers = new Map<string, number>();
+  let left = lengthMax;
+  for (const text of texts) {
+    if (text === undefined || numbers.has(text)) continue;
+    left -= text.length;
+    if (left < 0) break;
+    numbers.set(text, numbers.size + 1);
   }
-  return kept;
+  return numbers;
 }

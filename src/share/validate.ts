@@ -1,6 +1,7 @@
 /** Checks requests that are wrong in any state of their group. */
 import { BrokerError } from '../model/errors.ts';
 import { topicNameFault } from '../model/topic-partition.ts';
+import { RATE_MAX, RATE_PERIOD_MS_MAX } from './rate-window.ts';
 import {
   REASON_LENGTH_MAX,
   RETRY_AFTER_MS_MAX,
@@ -28,6 +29,11 @@ export function checkHeartbeat(request: HeartbeatRequest): void {
   if (memberEpoch < -1) throw invalid(`${memberEpoch} is no epoch of a member of a share group.`);
   if (memberEpoch === 0 && !topics?.length) throw invalid('A member joins with its topics.');
   checkTopics(topics ?? []);
+  if (request.permits === undefined) return;
+  const { max, perMs } = request.permits;
+  if (!(max >= 1 && max <= RATE_MAX && perMs >= 1 && perMs <= RATE_PERIOD_MS_MAX)) {
+    throw invalid(`A rate limit allows 1 to ${RATE_MAX} jobs in 1 to ${RATE_PERIOD_MS_MAX} ms.`);
+  }
 }
 
 export function checkFetch(request: FetchRequest): void {

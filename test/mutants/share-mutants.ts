@@ -26,8 +26,8 @@ export const SHARE_MUTANTS: Mutants = {
     edits: [
       {
         file: 'share/delivery.ts',
-        search: "entry.silence = 'connection';",
-        replace: 'entry.attempts -= 1;',
+        search: "entry.silence = detachedBy ?? 'lock';",
+        replace: "if (detachedBy) entry.attempts -= 1; else entry.silence = 'lock';",
       },
     ],
     finders: [delivery('come again after')],
@@ -50,7 +50,7 @@ export const SHARE_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/share/acquire.ts',
-        search: '!== offset) delivery.finish(offset);',
+        search: '!== offset) delivery.remove(offset);',
         replace: '!== offset) continue;',
       },
     ],
@@ -146,8 +146,8 @@ export const SHARE_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/share/dead-letters.ts',
-        search: 'await source.post(destination.topic, builder.finish());',
-        replace: 'await source.post(destination.topic, builder.finish()).catch(() => undefined);',
+        search: 'await source.post(destination.topic, batch);',
+        replace: 'await source.post(destination.topic, batch).catch(() => undefined);',
       },
     ],
     finders: [delivery('cannot be written')],

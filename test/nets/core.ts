@@ -23,6 +23,7 @@ export const LONG: readonly string[] = [
   'test/sim/partial-partition.test.ts',
   'test/sim/races.test.ts',
   'test/sim/returning-broker.test.ts',
+  'test/sim/share-deploys.test.ts',
   'test/sim/swarm.test.ts',
   'test/sim/threads.test.ts',
   'test/sim/transaction-events.test.ts',

@@ -149,26 +149,6 @@ describe('a handler', () => {
 });
 
 describe('a worker', () => {
-  it('that loses its connection tells its handlers, and their jobs come again at once', () =>
-    withQueue(
-      async (world) => {
-        await world.send(...numbers(6));
-        const sockets: Connection[] = [];
-        const jobs: SharedMessage[] = [];
-        await using worker = await world.worker({}, { sockets });
-        await worker.run(async (job) => {
-          jobs.push(job);
-          if (job.attempt > 1) return;
-          await new Promise((resolve) => job.signal.addEventListener('abort', resolve));
-        });
-        await world.cluster.until(() => jobs.length === 6);
-        for (const socket of sockets) socket.close('cut by the test');
-        await world.drained('3s');
-        expect(jobs.map(({ attempt }) => attempt).join('')).toBe('111111222222');
-      },
-      { brokers: 3, partitions: 3 },
-    ));
-
   it('that stops waits for its handlers as long as it may, and gives the rest back', () =>
     withQueue(async (world) => {
       await world.send('quick', 'endless', 'untouched');
@@ -186,7 +166,7 @@ describe('a worker', () => {
       const seen: string[] = [];
       await worker.run((job) => seen.push(nameOf(job)));
       await world.drained('2s');
-      expect(seen.toSorted()).toEqual(['endless#2', 'untouched#1']);
+      expect(seen.toSorted()).toEqual(['endless#1', 'untouched#1']);
       await worker.stop();
     }));
 
@@ -266,6 +246,8 @@ describe('a worker', () => {
         { fetchAhead: -1 },
         { retryDelay: 5 },
         { deadLetterTopic: true },
+        { attempts: 0 },
+        { rateLimit: { max: 1, per: 'soon' } },
       ]) {
         const config = { groupId: 'g', ...wrong } as never;
         expect(() => kafka.shareConsumer(config)).toThrow(Object.keys(wrong)[0]);
@@ -280,7 +262,7 @@ describe('a worker', () => {
       await expect(worker.run(never)).rejects.toThrow(/already running/);
       await world.send('a');
       const { retry } = await job.promise;
-      expect(() => retry({ afterMs: 900_001 })).toThrow(/900000 ms at most/);
+      expect(() => retry({ afterMs: 86_400_001 })).toThrow(/86400000 ms at most/);
     }));
 
   it('is refused by a consumer group, and leaves no topic behind', () =>

@@ -249,7 +249,7 @@ describe('bad input', () => {
       expect(await one.tell('accept', mine, { lastOffset: 2 ** 52 })).toBe('INVALID_RECORD_STATE');
       expect(await one.tell('accept', [...mine, ...mine])).toBe('INVALID_REQUEST');
       expect(await one.tell('accept', mine, { types: [] })).toBe('INVALID_REQUEST');
-      expect(await one.tell('release', mine, { afterMs: 900_001 })).toBe('INVALID_REQUEST');
+      expect(await one.tell('release', mine, { afterMs: 86_400_001 })).toBe('INVALID_REQUEST');
       expect(await one.tell('accept', [{ ...A, partition: 7, offset: 0 }])).toBe(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );

@@ -85,7 +85,7 @@ describe('a worker with quick jobs', () => {
       await world.cluster.sleep(200);
       expect(await held(world)).toBe(1);
       await worker.stop({ graceMs: 0 });
-      expect(await repeated(world)).toEqual(['j250#2']);
+      expect(await repeated(world)).toEqual([]);
     }, THREE));
 
   it('holds only what it can start once its jobs are slow', () =>
@@ -153,16 +153,13 @@ describe('a worker with quick jobs', () => {
   it('that is killed by one job again and again takes no other to the dead letters', () =>
     withQueue(async (world) => {
       await world.send(...numbered(400));
-      const sockets: Connection[] = [];
       const attempts = new Map<number, number>();
-      await using worker = await world.worker({ concurrency: 1 }, { sockets });
-      await worker.run(async ({ offset, attempt, signal }) => {
+      const stop = await world.supervised({ concurrency: 1 }, ({ offset, attempt }, crash) => {
         attempts.set(Number(offset), attempt);
-        if (offset !== '250') return;
-        sockets.at(-1)!.close('killed by the job');
-        await new Promise((resolve) => signal.addEventListener('abort', resolve));
+        return offset === '250' && crash();
       });
       await world.drained();
+      await stop();
       expect(await world.deadLetters()).toMatchObject([{ value: 'j250' }]);
       const behind = [...attempts].filter(([offset]) => offset > 250);
       expect([behind.length, Math.max(...behind.map(([, attempt]) => attempt))]).toEqual([149, 2]);

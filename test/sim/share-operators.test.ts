@@ -89,12 +89,15 @@ it('names records that fail, the locks that they take, and that they will be dro
     expect(Object.keys(await findings(stage)).filter((one) => one.startsWith('problem'))).toEqual(
       [],
     );
-    await member.tell('release', await member.fetch(), { reason: 'No disk', afterMs: 60_000 });
+    await member.tell('release', await member.fetch(), { reason: 'No disk' });
+    await member.fetch();
+    await stage.pause(16_000);
+    await member.heartbeat();
     const found = await findings(stage);
+    expect(found['problem locks-taken']?.text).toContain('3 new records cannot be delivered');
     expect(found['problem records-fail']?.text).toContain(
       'has failed 2 times, last with: No disk. After 5 attempts a record is dropped.',
     );
-    expect(found['problem locks-taken']?.text).toContain('3 new records cannot be delivered');
     expect(found['problem no-dead-letters']?.command).toContain('topic create dlq.jobs');
     expect(await stuckGroupChecks(stage.broker, await groupsOf(stage.broker))).toMatchObject([
       { isOk: false, next: 'npx flotilla group explain jobs' },

@@ -1,6 +1,11 @@
 /** Queues in virtual time: whole simulated brokers, and the client as applications have it. */
 import type { Kafka } from '../../src/client/kafka.ts';
-import type { Admin, ShareConsumer, ShareConsumerConfig } from '../../src/client/types.ts';
+import type {
+  Admin,
+  ShareConsumer,
+  ShareConsumerConfig,
+  SharedMessage,
+} from '../../src/client/types.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { simulate } from '../../src/testing/index.ts';
 import type { SimulateOptions } from '../../src/testing/simulate.ts';
@@ -30,13 +35,18 @@ export class QueueWorld {
   /** Subscribed, and not running yet. `sockets` gets its connections; `brokers` are those that it knows at first. */
   async worker(
     config: Partial<ShareConsumerConfig> = {},
-    { sockets, brokers }: { sockets?: Connection[]; brokers?: readonly number[] } = {},
+    {
+      sockets,
+      brokers,
+      isDead,
+    }: { sockets?: Connection[]; brokers?: readonly number[]; isDead?: () => boolean } = {},
   ): Promise<ShareConsumer> {
     const { platform } = (this.kafka as unknown as { context: ClientContext }).context;
     const kafka = this.cluster.kafka({
       retry: { retries: 20 },
       ...(brokers && { brokers: brokers.map((id) => this.cluster.urls[id - 1]!) }),
       createSocket: async (url, signal) => {
+        if (isDead?.()) throw new Error('The worker has crashed.');
         const socket = await platform.createSocket(url, signal);
         sockets?.push(socket);
         return socket;
@@ -45,6 +55,35 @@ export class QueueWorld {
     const worker = kafka.shareConsumer({ groupId: QUEUE.groupId, ...config });
     await worker.subscribe({ topics: [QUEUE.topic] });
     return worker;
+  }
+
+  /**
+   * A worker process under a supervisor. `crash` cuts it off for good, as if it had died, and starts its successor. Resolves with a
+   * function that stops the current one.
+   */
+  async supervised(
+    config: Partial<ShareConsumerConfig>,
+    handler: (job: SharedMessage, crash: () => Promise<never>) => unknown,
+  ): Promise<() => Promise<void>> {
+    let current: Promise<ShareConsumer>;
+    const start = async (): Promise<ShareConsumer> => {
+      const sockets: Connection[] = [];
+      let isDead = false;
+      const worker = await this.worker(config, { sockets, isDead: () => isDead });
+      const crash = (): Promise<never> => {
+        if (!isDead) {
+          isDead = true;
+          for (const socket of sockets) socket.close('the worker has crashed');
+          void worker.stop({ graceMs: 0 });
+          current = start();
+        }
+        return new Promise(() => undefined);
+      };
+      await worker.run((job) => (isDead ? crash() : handler(job, crash)));
+      return worker;
+    };
+    await (current = start());
+    return async () => (await current).stop({ graceMs: 0 });
   }
 
   /** Until every job is done or a dead letter. */

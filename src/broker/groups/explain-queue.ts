@@ -3,6 +3,7 @@ import { shellOperand } from '../../base/shell-word.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { explainPartitions } from './explain-partitions.ts';
 import { explainRecords } from './explain-records.ts';
+import { explainRemovals } from './explain-removals.ts';
 import { explainTransactions } from './explain-transactions.ts';
 import {
   clockTime,
@@ -27,6 +28,7 @@ export function explainQueue(facts: GroupFacts): Finding[] {
   return [
     ...explainPartitions(view, facts, nowMs),
     ...nobody(view),
+    ...explainRemovals(view, nowMs),
     ...explainRecords(view),
     ...explainTransactions(view, facts, nowMs),
     ...silent(view, nowMs),

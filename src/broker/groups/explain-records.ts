@@ -1,5 +1,6 @@
 /** What is wrong with the records that a share group has delivered and not finished. */
 import { shellOperand } from '../../base/shell-word.ts';
+import { createDeadLetterTopic } from '../../model/dead-letter-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { UnfinishedRecords } from '../../share/requests.ts';
 import { counted, memberAt, showDuration, showPartitions, type Finding } from './finding.ts';
@@ -93,7 +94,9 @@ function locksTaken(view: GroupView): Finding[] {
   );
   const locks = view.rules?.locksMax ?? full[0]!.delivery!.unfinished;
   const causes = [
-    delayed > 0 ? ` Records that wait for their next attempt take ${delayed} or more.` : '',
+    delayed > 0
+      ? ` ${counted(delayed, 'record')} or more wait for their next attempt, and take locks once there are over 10,000.`
+      : '',
     held > 0 ? ` Records that members hold for long take ${held} or more.` : '',
   ].join('');
   return [
@@ -144,7 +147,7 @@ function longHolders({ group }: GroupView, ranges: readonly Range[]): Finding[] 
     return {
       ...{ kind: 'records-held', level: heldMs >= leftMs ? 'problem' : 'notice', memberId },
       text: `${memberAt(memberId, host)} has held offset ${oldest.firstOffset} of ${showTopicPartition(oldest)} for ${showDuration(heldMs)}${more}. The lock ends in ${showDuration(leftMs)}, unless the member renews it; then the attempt has failed.`,
-      next: 'Look at what its handler does. If you stop the member, others get its records at once.',
+      next: 'Look at what its handler does. If you stop the member, others get its records.',
       command: lookAt(oldest),
     };
   });
@@ -154,7 +157,6 @@ function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
   const { rules, group } = view;
   if (rules === undefined || rules.deadLetterTopic !== undefined) return [];
   const topic = `dlq.${group.groupId.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 249);
-  const create = `npx flotilla topic create ${shellOperand(topic, '--config errors.deadletterqueue.group.enable=true')}`;
   const use = configOf(
     view,
     `--set errors.deadletterqueue.topic.name=${topic} --set errors.deadletterqueue.copy.record.enable=true`,
@@ -162,9 +164,9 @@ function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
   return [
     {
       ...{ kind: 'no-dead-letters', level: isAtRisk ? 'problem' : 'notice' },
-      text: `The group has no topic for dead letters. It drops a record that is rejected or fails ${rules.attemptsMax} times, and nobody can tell later which one it was.`,
+      text: `The group has no topic for dead letters. It drops a record that is rejected or fails ${rules.attemptsMax} times. Only the broker's log tells which one it was (share-record-dropped).`,
       next: 'Give it one.',
-      command: `${create} && ${use}`,
+      command: `${createDeadLetterTopic(topic)} && ${use}`,
     },
   ];
 }

@@ -13,7 +13,10 @@ export interface QueueRules {
   readonly deadLetterTopic: string | undefined;
 }
 
-export interface DeliveryView extends Pick<PartitionProgress, 'nextOffset' | 'obstacle'> {
+export interface DeliveryView extends Pick<
+  PartitionProgress,
+  'nextOffset' | 'obstacle' | 'removed' | 'isCompacted'
+> {
   /** How many delivered records are not finished. */
   readonly unfinished: number;
   /** The first ranges of those. */
@@ -37,10 +40,10 @@ export function rulesIn(entries: readonly GroupConfigEntry[]): QueueRules {
 }
 
 export function deliveryIn(progress: PartitionProgress): DeliveryView {
-  const { nextOffset, obstacle, records = [] } = progress;
+  const { nextOffset, obstacle, removed, isCompacted, records = [] } = progress;
   // The coordinator counts what is stored, and an acquisition is not stored.
   const unfinished = Math.max(progress.unfinished, recordsIn(records));
-  return { nextOffset, unfinished, records, obstacle };
+  return { nextOffset, unfinished, records, obstacle, removed, isCompacted };
 }
 
 export function recordsIn(ranges: readonly OffsetRange[]): number {

@@ -68,7 +68,7 @@ export async function acquire(what: Acquisition, haul: Haul): Promise<void> {
     const batch = reader.known(offset, readCommitted) ?? (await read(offset));
     if (batch === undefined) return;
     if (delivery.unfinished.get(offset) !== record) continue;
-    if (batch.firstFrom(offset) !== offset) delivery.finish(offset);
+    if (batch.firstFrom(offset) !== offset) delivery.remove(offset);
     else if (!take(what, haul, { batch, offset })) return;
   }
   while (!portion.isFull && delivery.hasRoom && delivery.nextOffset < end) {
@@ -100,6 +100,7 @@ function take(
   const bytes = haul.has(batch) ? 0 : batch.bytes.length;
   if (!portion.fits(bytes)) return false;
   portion.add(bytes, delivery.unfinished.get(offset));
-  haul.add(batch, offset, delivery.acquire(offset, lease, nowMs()));
+  const granted = lease.isKept && portion.isLast ? { ...lease, isProvisional: true } : lease;
+  haul.add(batch, offset, delivery.acquire(offset, granted, nowMs()));
   return true;
 }

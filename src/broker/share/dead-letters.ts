@@ -7,6 +7,8 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
+import { BATCH_HEADER_BYTES, replaceRecords } from '../../record/batch-header.ts';
+import { CodecMissing, compressAgainInBackground, GZIP } from '../../record/compression.ts';
 import type { RecordView } from '../../record/records.ts';
 import type { Delivery, Unfinished } from '../../share/delivery.ts';
 import { DEAD_LETTER_HEADERS } from '../../share/requests.ts';
@@ -77,7 +79,10 @@ export class DeadLetters {
     const { source } = this;
     const destination = await source.destination();
     // The group has no dead letters after all, or an operator has turned them off.
-    if (destination === undefined) return due.map(([offset]) => offset);
+    if (destination === undefined) {
+      for (const [offset] of due) source.delivery.drop(offset);
+      return [];
+    }
     const builder = new BatchBuilder();
     const written: number[] = [];
     for (const [offset, unfinished] of due) {
@@ -87,7 +92,8 @@ export class DeadLetters {
       builder.append(letterOf(source, offset, unfinished, record));
       written.push(offset);
     }
-    await source.post(destination.topic, builder.finish());
+    const batch = await compressedIfLarge(builder.finish());
+    await source.post(destination.topic, batch);
     return written;
   }
 
@@ -96,6 +102,20 @@ export class DeadLetters {
     const obstacle = `Dead letters of ${showTopicPartition(this.source)} cannot be written: ${why}`;
     if (this.obstacle === undefined) this.source.failed(obstacle);
     this.obstacle = obstacle;
+  }
+}
+
+/** A record that came in a compressed batch may be larger than any batch that a topic accepts. */
+async function compressedIfLarge(batch: Uint8Array): Promise<Uint8Array> {
+  if (batch.length <= 2 * BATCH_BYTES_MAX) return batch;
+  const records = batch.subarray(BATCH_HEADER_BYTES);
+  try {
+    const { bytes, compression } = await compressAgainInBackground(GZIP, records);
+    return compression === 0 ? batch : replaceRecords(batch, bytes, compression);
+  } catch (error) {
+    // Brokers inside a test may have no codecs, and then could not have opened a compressed record either.
+    if (error instanceof CodecMissing) return batch;
+    throw error;
   }
 }
 

@@ -9,7 +9,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import type { Ending } from '../../share/delivery.ts';
+import type { Ending, Loss } from '../../share/delivery.ts';
 import type { SharedPartition } from '../../share/requests.ts';
 import type { GroupRouter } from '../coordinator/group-router.ts';
 import { RemoteBroker } from '../forwarding.ts';
@@ -63,6 +63,7 @@ export function leadShares(
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
     ended: countEndings(modules.meter),
+    lost: countLosses(modules.meter),
     // With a last batch of any size, the answer must fit into a frame between brokers.
     fetchBytesMax: Math.min(config.fetchMaxBytes, config.peerFrameMaxBytes / 8),
     fetched: (batches) => {
@@ -140,6 +141,15 @@ function countEndings(meter: Meter): (ending: Ending) => void {
     ['outcome'],
   );
   return (outcome) => attempts.add(1, { outcome });
+}
+
+function countLosses(meter: Meter): (how: Loss, count: number) => void {
+  const lost = meter.counter(
+    'flotilla_share_records_lost_total',
+    'Records that a share group neither finished nor kept as dead letters, by how: dropped (given up without a dead-letter topic), or removed (by retention, compaction or DeleteRecords).',
+    ['how'],
+  );
+  return (how, count) => lost.add(count, { how });
 }
 
 function showUnfinished(meter: Meter, led: LedShares): void {

@@ -6,7 +6,6 @@ import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { Portion } from '../../share/portion.ts';
 import type {
-  AcknowledgeRequest,
   AcknowledgeResponse,
   FetchedPartition,
   PartitionProgress,
@@ -19,6 +18,7 @@ import {
   problemOf,
   type Acquired,
   type ShareLeader,
+  type WorkerAcknowledge,
   type WorkerFetch,
   type WorkerId,
 } from './share-leader.ts';
@@ -56,6 +56,8 @@ const PARTITIONS_MAX = 50_000;
 const HOLDERS_MAX = 100_000;
 const SWEEP_MS = 5000;
 const IDLE_MS_MAX = 60_000;
+/** Well below the time for which the broker with the connection waits for an acquisition. */
+const STORE_LOCKS_MS_MAX = 500;
 const NOTHING = { batches: [], acquired: [] };
 
 export class LedShares implements ShareLeader {
@@ -79,9 +81,9 @@ export class LedShares implements ShareLeader {
     const { request, serial, takesLast } = fetch;
     const { groupId, partitions: wanted = [] } = request;
     const config = this.modules.configOf(groupId);
-    const holder = this.holderOf(fetch);
+    const holder = this.holderOf(fetch, request);
     const { fetchNumber, lockMs = config.recordLockDurationMs } = request;
-    const lease = { holder, serial, fetchNumber, lockMs };
+    const lease = { holder, serial, fetchNumber, lockMs, isKept: request.keepsLocks };
     const portion = new Portion({
       ...{ recordsMax: request.recordsMax, takesWholeBatches: request.takesWholeBatches ?? false },
       ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },
@@ -89,7 +91,8 @@ export class LedShares implements ShareLeader {
     });
     const taker = takerOf(holder, fetch);
     const isWanted = (): boolean => holder.running.has(serial);
-    const partitions: FetchedPartition[] = [];
+    let partitions: FetchedPartition[] = [];
+    const sources = new Map<FetchedPartition, SharePartition>();
     holder.running.add(serial);
     const first = this.turns.first(groupId, wanted, holder);
     for (
@@ -99,8 +102,9 @@ export class LedShares implements ShareLeader {
     ) {
       const tp = wanted[(first + at) % wanted.length]!;
       const haul = new Haul();
+      let partition: SharePartition | undefined;
       try {
-        const partition = this.partitionOf(groupId, tp);
+        partition = this.partitionOf(groupId, tp);
         if (partition.refusal !== undefined) throw partition.refusal;
         partition.visit(taker);
         if (!partition.hasNewsFor(taker)) continue;
@@ -111,9 +115,16 @@ export class LedShares implements ShareLeader {
         if (haul.acquired.length === 0) partitions.push({ ...tp, ...NOTHING, error: problem });
       }
       if (haul.acquired.length === 0) continue;
-      partitions.push({ ...tp, ...haul.finish() });
+      const { batches, acquired } = haul.finish();
+      const marked = portion.isLast
+        ? acquired.map((one) => ({ ...one, isSuspect: true }))
+        : acquired;
+      partitions.push({ ...tp, batches, acquired: marked });
+      sources.set(partitions.at(-1)!, partition!);
       if (haul.leavesLargeBatch) this.turns.stay(groupId, tp);
     }
+    // Quick jobs do not wait for the write: they are done before another leader could deliver them again.
+    if (request.keepsLocks && !request.aheadMax) partitions = await onceStored(partitions, sources);
     const isTold = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
     const response = {
@@ -127,7 +138,7 @@ export class LedShares implements ShareLeader {
   async ready(fetch: WorkerFetch): Promise<void> {
     const { groupId, partitions: wanted = [], waitMsMax } = fetch.request;
     const { clock } = this.modules;
-    const holder = this.holderOf(fetch);
+    const holder = this.holderOf(fetch, fetch.request);
     const taker = takerOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(taker);
@@ -140,16 +151,21 @@ export class LedShares implements ShareLeader {
     });
   }
 
-  async acknowledge(request: AcknowledgeRequest): Promise<AcknowledgeResponse> {
-    const { groupId, memberId } = request;
+  async acknowledge(request: WorkerAcknowledge): Promise<AcknowledgeResponse> {
+    const { groupId, memberId, from } = request;
     const outcomes = request.partitions.map(async ({ acknowledgements, ...tp }) => {
       const { topic, partition } = tp;
       try {
         const checked = checkedAcknowledgements(acknowledgements);
         const known = this.partitions.get(keyOf(groupId, this.leaderOf(tp)));
         if (checked.length === 0) return { topic, partition };
-        if (known?.isCurrent !== true) throw holdsNothing(tp);
-        await known.acknowledge(memberId, checked);
+        if (from !== undefined && request.lockMs !== undefined) {
+          const opened = this.opened(groupId, tp);
+          const holder = this.holderOf(from, { memberId, waitMsMax: 0 });
+          holder.partitions.add(opened);
+          await opened.acknowledge(memberId, checked, { holder, lockMs: request.lockMs });
+        } else if (known?.isCurrent === true) await known.acknowledge(memberId, checked);
+        else throw holdsNothing(tp);
         return { topic, partition };
       } catch (error) {
         return { topic, partition, error: problemOf(error) };
@@ -176,6 +192,9 @@ export class LedShares implements ShareLeader {
       let replica: Replica;
       try {
         replica = this.leaderOf(progress);
+        // Dead letters that the previous leader left behind need not wait for a member's next fetch.
+        const hasLetters = progress.records?.some(({ state }) => state === 'archiving');
+        if (hasLetters) this.partitionOf(groupId, progress);
       } catch (error) {
         return { ...progress, obstacle: problemOf(error).message };
       }
@@ -205,7 +224,21 @@ export class LedShares implements ShareLeader {
     holder.ended.call();
   }
 
-  private holderOf({ broker, worker, request }: WorkerFetch): Holder {
+  /** A new leader has to read the stored locks before it can tell what a member holds. */
+  private opened(groupId: string, tp: SharedPartition): SharePartition {
+    const partition = this.partitionOf(groupId, tp);
+    if (partition.delivery !== undefined) return partition;
+    if (partition.refusal !== undefined) throw holdsNothing(tp);
+    throw new BrokerError(
+      'LEADER_NOT_AVAILABLE',
+      `The leader of ${showTopicPartition(tp)} is still loading the state of the group.`,
+    );
+  }
+
+  private holderOf(
+    { broker, worker }: WorkerId,
+    request: { readonly memberId: string; readonly waitMsMax: number },
+  ): Holder {
     if (this.hasStopped) throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'This broker stops.');
     const key = `${broker}:${worker}`;
     let holder = this.holders.get(key);
@@ -234,6 +267,7 @@ export class LedShares implements ShareLeader {
     const key = keyOf(groupId, replica);
     const known = this.partitions.get(key);
     if (known?.isCurrent === true) return known;
+    this.sweepLater();
     known?.close();
     if (known === undefined && this.partitions.size >= PARTITIONS_MAX) {
       throw tooMany(`${PARTITIONS_MAX} partitions, and cannot add ${showTopicPartition(tp)}`);
@@ -266,6 +300,23 @@ export class LedShares implements ShareLeader {
       if (nowMs > holder.usedUntilMs && !holdsAny(holder)) this.end(key, holder);
     }
   }
+}
+
+/**
+ * Waits until the locks are stored, so that the next leader does not deliver the records to another member. If only the
+ * coordinator is slow, work goes on; records of a partition that this broker no longer leads are left out.
+ */
+async function onceStored(
+  fetched: readonly FetchedPartition[],
+  sources: ReadonlyMap<FetchedPartition, SharePartition>,
+): Promise<FetchedPartition[]> {
+  const isSafe = await Promise.all(
+    fetched.map(async (one) => {
+      const source = sources.get(one);
+      return source === undefined || (await source.stored(STORE_LOCKS_MS_MAX)) || source.isCurrent;
+    }),
+  );
+  return fetched.filter((_, at) => isSafe[at]);
 }
 
 function takerOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Taker {

@@ -4,6 +4,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { createDeadLetterTopic, deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { BrokerApi } from '../api.ts';
 
 export interface LetterPostModules {
@@ -21,15 +22,17 @@ export async function postLetters(
   { from, records }: { readonly from: TopicPartition; readonly records: Uint8Array },
 ): Promise<void> {
   if (image().topic(name) === undefined && config.errorsDeadletterqueueAutoCreateTopicsEnable) {
-    // With the time of the sender, the topic would refuse the letters of a broker whose clock is ahead.
-    const configs = { [ENABLE]: 'true', 'message.timestamp.type': 'LogAppendTime' };
-    await broker().createTopic({ name, configs });
+    const { maxMessageBytes } = topicConfigOf(
+      image().topic(from.topic)?.configs ?? new Map(),
+      config,
+    );
+    await broker().createTopic({ name, configs: deadLetterTopicConfigs(maxMessageBytes) });
   }
   const topic = image().topic(name);
   if (topic === undefined) {
     throw new BrokerError(
       'UNKNOWN_TOPIC_OR_PARTITION',
-      `There is no topic ${name}; create it: npx flotilla topic create ${name} --config ${ENABLE}=true`,
+      `There is no topic ${name}; create it: ${createDeadLetterTopic(name)}`,
     );
   }
   if (!topicConfigOf(topic.configs, config).takesDeadLetters) {

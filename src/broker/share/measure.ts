@@ -23,7 +23,11 @@ export function measured(
   const { nextOffset, unfinished } = stored;
   if (nextOffset === undefined || !replica.isServing) return stored;
   const undelivered = replica.highWatermark - Math.max(nextOffset, replica.log.logStartOffset);
-  const progress = { ...stored, lag: Math.max(undelivered, 0) + unfinished };
+  const progress = {
+    ...stored,
+    lag: Math.max(undelivered, 0) + unfinished,
+    isCompacted: replica.compaction.status !== undefined || undefined,
+  };
   if (stored.records === undefined || open?.delivery === undefined) return progress;
   return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle };
 }

@@ -40,7 +40,7 @@ export function remoteLeader(
     },
     acknowledge: async (request) =>
       responseIn(
-        await ask({ acknowledge: encodeShareRequest(request) }, ACKNOWLEDGE_MS),
+        await ask({ ...request.from, acknowledge: encodeShareRequest(request) }, ACKNOWLEDGE_MS),
         'acknowledge',
       ),
     release: async ({ broker, worker }, serial) => {
@@ -63,16 +63,17 @@ export async function answerLeaderCall(
 }
 
 async function carryOut(leader: ShareLeader, call: WireCall): Promise<WireAnswer> {
+  const worker = { broker: nodeId(call.broker ?? 0), worker: call.worker ?? 0 };
   if (call.acknowledge) {
     const request = ofKind(decodeShareRequest(call.acknowledge), 'acknowledge');
-    return { response: encodeShareResponse(await leader.acknowledge(request)) };
+    const from = call.worker ? worker : undefined;
+    return { response: encodeShareResponse(await leader.acknowledge({ ...request, from })) };
   }
   if (call.measure) {
     const stored = ofKind(decodeShareResponse(call.measure), 'offsets');
     const partitions = await leader.measure(call.groupId ?? '', stored.partitions);
     return { response: encodeShareResponse({ ...stored, partitions }) };
   }
-  const worker = { broker: nodeId(call.broker ?? 0), worker: call.worker ?? 0 };
   const fetchIn = (request: Uint8Array): WorkerFetch => ({
     ...{ ...worker, serial: call.serial ?? 0, takesLast: call.takesLast ?? false },
     request: ofKind(decodeShareRequest(request), 'fetch'),

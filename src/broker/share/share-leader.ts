@@ -25,6 +25,9 @@ export interface WorkerFetch extends WorkerId {
   readonly request: FetchRequest;
 }
 
+/** `from` is set if the member keeps its locks: renewed locks then belong to that worker. */
+export type WorkerAcknowledge = AcknowledgeRequest & { readonly from?: WorkerId | undefined };
+
 export interface Acquired {
   readonly response: FetchResponse;
   /** It is one record, at its last attempt, that may have killed its consumers. */
@@ -36,7 +39,7 @@ export interface ShareLeader {
   acquire(fetch: WorkerFetch): Promise<Acquired>;
   /** Resolves when `acquire` may find something, or after `waitMsMax`. A worker may wait at many leaders, as this locks nothing. */
   ready(fetch: WorkerFetch): Promise<void>;
-  acknowledge(request: AcknowledgeRequest): Promise<AcknowledgeResponse>;
+  acknowledge(request: WorkerAcknowledge): Promise<AcknowledgeResponse>;
   /** Everything of the worker, or of one acquisition whose answer was lost, even if that still runs. */
   release(worker: WorkerId, serial?: number): Promise<void>;
   /** Adds what only the leader knows, in the same order. */

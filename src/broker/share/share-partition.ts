@@ -4,7 +4,7 @@
  *
  *   opening --> open --> closed: another leader, a reset, or nobody asks any more
  *
- * A closed one has forgotten its locks. The next fetch makes a new one.
+ * A closed one has forgotten the locks that were not stored. The next fetch makes a new one.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -16,7 +16,14 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { RecordView } from '../../record/records.ts';
 import type { Opened } from '../../share/coordinator-calls.ts';
-import { Delivery, type DeliveryRules, type Ending, type Lease } from '../../share/delivery.ts';
+import {
+  Delivery,
+  type DeliveryRules,
+  type Ending,
+  type Lease,
+  type Loss,
+  type Renewer,
+} from '../../share/delivery.ts';
 import { isLastOfSuspect, type Portion } from '../../share/portion.ts';
 import type { Acknowledgement } from '../../share/requests.ts';
 import { encodeDelivery } from '../../share/stored-delivery.ts';
@@ -44,6 +51,7 @@ export interface SharePartitionModules {
   readonly nextStamp: () => number;
   readonly postLetters: (topic: string, from: TopicPartition, batch: Uint8Array) => Promise<void>;
   readonly ended: (ending: Ending) => void;
+  readonly lost: (how: Loss, count: number) => void;
 }
 
 /** What a fetch brings along. */
@@ -59,6 +67,9 @@ const REOPEN_MS = 200;
 /** Locks that end within this time end together. */
 const TIMER_MS_MIN = 5;
 const UNFINISHED_MAX_WHEN_FULL = 50;
+/** Each takes about 15 bytes in every write of the state. */
+const DELAYED_MAX = 10_000;
+const LOSS_EVENTS = { dropped: 'share-record-dropped', removed: 'share-records-removed' } as const;
 const REFUSALS: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION']);
 
 export class SharePartition implements Writer {
@@ -118,7 +129,10 @@ export class SharePartition implements Writer {
   /** What holds it up, as a sentence. */
   get obstacle(): string | undefined {
     const { delivery } = this;
-    const full = `${delivery?.unfinished.size} records are unfinished, the maximum (share.partition.max.record.locks); new ones wait for them.`;
+    const limit = this.isCoordinatorFull
+      ? 'while the coordinator is full; delete unused groups, or raise peer.frame.max.bytes'
+      : '(share.partition.max.record.locks); new ones wait for them';
+    const full = `${delivery?.unfinished.size} records are unfinished, the maximum ${limit}.`;
     return (
       this.writeFault ?? this.letters?.obstacle ?? (delivery?.hasRoom === false ? full : undefined)
     );
@@ -184,21 +198,21 @@ export class SharePartition implements Writer {
   }
 
   /** Takes effect before it returns, and resolves when that is stored. */
-  async acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<void> {
+  async acknowledge(
+    memberId: string,
+    acknowledgements: readonly Acknowledgement[],
+    renewer?: Renewer,
+  ): Promise<void> {
     const { delivery, modules } = this;
     if (delivery === undefined) throw holdsNothing(this.place);
     const before = delivery.version;
     delivery.beginAt(this.replica.log.logStartOffset);
     this.usedAtMs = modules.clock.monotonic();
-    delivery.acknowledge(memberId, acknowledgements, this.usedAtMs);
+    delivery.acknowledge(memberId, acknowledgements, this.usedAtMs, renewer);
     this.changed();
     const { version } = delivery;
     if (version === before) return;
-    const isOver = (): boolean => this.isClosed || delivery.storedVersion >= version;
-    await until(modules.clock, STORE_MS_MAX, (wake) =>
-      this.acknowledgers.add(() => isOver() && wake()),
-    );
-    if (delivery.storedVersion >= version) return;
+    if (await this.stored(STORE_MS_MAX)) return;
     const [name, why] = this.isClosed
       ? (['NOT_LEADER_OR_FOLLOWER', 'its delivery has begun anew'] as const)
       : (['REQUEST_TIMED_OUT', 'the coordinator does not answer'] as const);
@@ -206,6 +220,19 @@ export class SharePartition implements Writer {
       name,
       `Records of ${showTopicPartition(this.place)} may come again although they were acknowledged: ${why}.`,
     );
+  }
+
+  /** Resolves with whether the coordinator has stored all changes so far, when it has or after `msMax`. */
+  async stored(msMax: number): Promise<boolean> {
+    const delivery = this.delivery!;
+    const { version } = delivery;
+    const isOver = (): boolean => this.isClosed || delivery.storedVersion >= version;
+    if (!isOver()) {
+      await until(this.modules.clock, msMax, (wake) =>
+        this.acknowledgers.add(() => isOver() && wake()),
+      );
+    }
+    return delivery.storedVersion >= version;
   }
 
   release(holder: Lease['holder'], serial?: number): void {
@@ -220,7 +247,9 @@ export class SharePartition implements Writer {
     const { topicId, partition } = this.place;
     const { version } = delivery;
     const state =
-      version > delivery.storedVersion ? encodeDelivery(delivery.toStored()) : undefined;
+      version > delivery.storedVersion
+        ? encodeDelivery(delivery.toStored(), { withReasons: !this.isCoordinatorFull })
+        : undefined;
     const stamp = this.modules.nextStamp();
     return {
       write: { topicId, partition, token, version, state },
@@ -265,7 +294,12 @@ export class SharePartition implements Writer {
       const currentConfig = () => config;
       const begun = await begin(this.replica, { open, currentConfig, nowMs: clock.now() });
       if (this.isClosed) return;
-      const delivery = new Delivery(begun.stored, () => this.rules(), modules.ended);
+      const delivery = new Delivery(begun.stored, {
+        clock,
+        rules: () => this.rules(),
+        ended: modules.ended,
+        lost: (how, firstOffset, count) => this.lost(how, firstOffset, count),
+      });
       delivery.endAt(begun.logEnd);
       this.token = begun.token;
       this.delivery = delivery;
@@ -274,7 +308,7 @@ export class SharePartition implements Writer {
       if (delivery.version === 0) this.confirmedStamp = stamp;
       // Somebody may have come meanwhile.
       this.confirm();
-      this.tellReaders();
+      this.changed();
     } catch (error) {
       if (this.isClosed) return;
       if (error instanceof BrokerError && REFUSALS.has(error.errorName)) this.refusal = error;
@@ -324,6 +358,7 @@ export class SharePartition implements Writer {
     return {
       attemptsMax: deliveryCountLimit,
       unfinishedMax: Math.min(recordLocksMax, roomLeft),
+      delayedMax: this.isCoordinatorFull ? 0 : DELAYED_MAX,
       hasDeadLetters: deadLetters !== undefined || !this.knowsConfig,
     };
   }
@@ -364,6 +399,18 @@ export class SharePartition implements Writer {
     };
     const waiter = { after: this.replica.highWatermark, isReader: true, wake };
     if (this.replica.waiters.enter(waiter)) this.waiter = waiter;
+  }
+
+  private lost(how: Loss, firstOffset: number, count: number): void {
+    const partition = showTopicPartition(this.place);
+    this.modules.lost(how, count);
+    this.modules.writes.add(this);
+    this.modules.logger.warn(LOSS_EVENTS[how], {
+      groupId: this.groupId,
+      partition,
+      firstOffset,
+      count,
+    });
   }
 
   private warn(event: string, reason: string): void {

@@ -140,10 +140,17 @@ export class ShareRouter {
     checkMember(request);
     if (signal) this.connections.get(signal)?.get(memberKey(request))?.acknowledges(request);
     if (!mayForward) return this.modules.led.acknowledge(request);
+    const worker = request.lockMs === undefined ? undefined : this.workerOf(request, signal);
+    const renewal = worker && {
+      from: worker.id,
+      lockMs: Math.min(Math.max(request.lockMs!, 1), LOCK_MS_MAX),
+    };
     const partitions = await this.atLeaders(request.partitions, {
-      ask: async (leader, some) =>
-        (await this.modules.leaderAt(leader).acknowledge({ ...request, partitions: some }))
-          .partitions,
+      ask: async (leader, some) => {
+        worker?.renewsAt(leader);
+        const asked = { ...request, ...renewal, partitions: some };
+        return (await this.modules.leaderAt(leader).acknowledge(asked)).partitions;
+      },
       failed: ({ topic, partition }, error): PartitionOutcome => ({
         topic,
         partition,
@@ -221,7 +228,8 @@ export class ShareRouter {
     const workers = new Map<string, Worker>();
     this.connections.set(signal, workers);
     const end = (): void => {
-      for (const worker of workers.values()) void worker.end();
+      const isSilent = signal.reason === 'silent';
+      for (const worker of workers.values()) void (isSilent ? worker.fallSilent() : worker.end());
       workers.clear();
     };
     signal.addEventListener('abort', end, { once: true });

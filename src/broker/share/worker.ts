@@ -25,16 +25,18 @@ export interface WorkerModules {
 
 /** After so long the worker looks again for topics, partitions and leaders. */
 const LOOK_AGAIN_MS = 1000;
+/** A wait at a leader costs it work for each partition. It ends sooner with news, or when the leader's partitions change. */
+const WAIT_AT_LEADER_MS = 10_000;
 const AFTER_ERROR_MS = 200;
 const RELEASE_TRIES = 10;
 
 export class Worker {
-  private readonly id: WorkerId;
+  readonly id: WorkerId;
   private readonly modules: WorkerModules;
   /** Where it may hold records. */
   private readonly asked = new Set<NodeId>();
   /** The leaders that had nothing, and will say when that changes. The wait outlasts the fetch that began it. */
-  private readonly awaited = new Map<NodeId, object>();
+  private readonly awaited = new Map<NodeId, { readonly partitions: readonly SharedPartition[] }>();
   private readonly news = new Listeners();
   private serial = 0;
   /** The record that it holds at its last attempt, and that may kill it. */
@@ -42,6 +44,7 @@ export class Worker {
     (TopicPartition & { readonly offset: number; readonly untilMs: number }) | undefined;
   /** Where the answer to its latest fetch comes from. */
   private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
+  private keepsLocks = false;
   private hasEnded = false;
 
   constructor(id: WorkerId, modules: WorkerModules) {
@@ -78,7 +81,8 @@ export class Worker {
     const errors = new Map<NodeId, readonly FetchedPartition[]>();
     while (!this.hasEnded) {
       const leaders = [...leadersOf(topics)];
-      const isDue = ([leader]: (typeof leaders)[number]): boolean => !this.awaited.has(leader);
+      const isDue = ([leader, partitions]: (typeof leaders)[number]): boolean =>
+        !areSame(partitions, this.awaited.get(leader)?.partitions);
       const due = leaders.filter(isDue);
       const next = due[(this.id.worker + this.serial) % due.length];
       if (next !== undefined) {
@@ -87,7 +91,7 @@ export class Worker {
         const records = found.filter(({ error }) => error === undefined);
         if (records.length > 0) return records;
         errors.set(leader, found);
-        this.await(leader, found.length > 0 ? undefined : { ...request, partitions });
+        this.await(leader, { ...request, partitions }, found.length > 0);
         if (due.length > 1 && clock.monotonic() < deadlineMs + LOOK_AGAIN_MS) continue;
       }
       const leftMs = deadlineMs - clock.monotonic();
@@ -95,6 +99,12 @@ export class Worker {
       if (!leaders.some(isDue)) await until(clock, Math.min(leftMs, LOOK_AGAIN_MS), this.news.add);
     }
     return [...errors.values()].flat();
+  }
+
+  /** The member renews locks at this leader, which it may have acquired over another connection. */
+  renewsAt(leader: NodeId): void {
+    this.keepsLocks = true;
+    this.asked.add(leader);
   }
 
   acknowledges({ partitions }: AcknowledgeRequest): void {
@@ -105,7 +115,10 @@ export class Worker {
         topic === last.topic &&
         partition === last.partition &&
         acknowledgements.some(
-          (one) => one.firstOffset <= last.offset && last.offset <= one.lastOffset,
+          (one) =>
+            !one.types.includes('renew') &&
+            one.firstOffset <= last.offset &&
+            last.offset <= one.lastOffset,
         ),
     );
     if (!isOver) return;
@@ -113,6 +126,12 @@ export class Worker {
     // The leaders wait for records of other kinds.
     this.awaited.clear();
     this.news.call();
+  }
+
+  /** A member that stops responding may be busy with a job that blocks its event loop. If it keeps its locks, they run their full time. */
+  async fallSilent(): Promise<void> {
+    if (this.keepsLocks) this.asked.clear();
+    await this.end();
   }
 
   /** Resolves when the leaders that can be reached have released its records. */
@@ -132,6 +151,7 @@ export class Worker {
     this.serial += 1;
     const fetch = this.fetchOf(request);
     this.asked.add(leader);
+    this.keepsLocks ||= request.keepsLocks === true;
     this.latest = { leader, serial: fetch.serial };
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
@@ -142,7 +162,9 @@ export class Worker {
         const untilMs = clock.monotonic() + response.lockMs;
         this.last = { topic, partition, offset: acquired[0]!.firstOffset, untilMs };
       }
-      return this.hasEnded ? [] : response.partitions;
+      if (!this.hasEnded) return response.partitions;
+      void this.release(leader, fetch.serial);
+      return [];
     } catch (error) {
       void this.release(leader, fetch.serial);
       const problem = { error: problemOf(error), batches: [], acquired: [] };
@@ -150,16 +172,17 @@ export class Worker {
     }
   }
 
-  /** Without a request it only pauses. */
-  private await(leader: NodeId, request: FetchRequest | undefined): void {
+  /** After an error it only pauses. */
+  private await(leader: NodeId, request: FetchRequest, hasFailed: boolean): void {
     if (this.hasEnded) return;
     const { clock, leaderAt } = this.modules;
     const pause = (): Promise<void> => sleep(clock, AFTER_ERROR_MS);
-    const fetch = request && this.fetchOf({ ...request, waitMsMax: LOOK_AGAIN_MS });
-    const waited = fetch === undefined ? pause() : leaderAt(leader).ready(fetch).catch(pause);
-    this.awaited.set(leader, waited);
+    const fetch = this.fetchOf({ ...request, waitMsMax: WAIT_AT_LEADER_MS });
+    const waited = hasFailed ? pause() : leaderAt(leader).ready(fetch).catch(pause);
+    const wait = { partitions: request.partitions ?? [] };
+    this.awaited.set(leader, wait);
     void waited.finally(() => {
-      if (this.awaited.get(leader) === waited) this.awaited.delete(leader);
+      if (this.awaited.get(leader) === wait) this.awaited.delete(leader);
       this.news.call();
     });
   }
@@ -180,4 +203,17 @@ export class Worker {
       this.last === undefined || this.last.untilMs <= this.modules.clock.monotonic();
     return { ...this.id, serial: this.serial, takesLast, request };
   }
+}
+
+function areSame(
+  now: readonly SharedPartition[],
+  before: readonly SharedPartition[] | undefined,
+): boolean {
+  return (
+    now.length === before?.length &&
+    now.every(
+      ({ topicId, partition }, at) =>
+        topicId === before[at]!.topicId && partition === before[at]!.partition,
+    )
+  );
 }

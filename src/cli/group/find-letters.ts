@@ -4,7 +4,12 @@ import type { BrokerApi } from '../../broker/api.ts';
 import { showPartitions } from '../../broker/groups/finding.ts';
 import { rulesIn, sharesOf } from '../../broker/groups/queue-view.ts';
 import { groupConfigs } from '../../broker/operations/group-configs.ts';
-import { openLetters, type DeadLetter, type Mailbox } from '../../client/dead-letters/letters.ts';
+import {
+  openLetters,
+  topicsRead,
+  type DeadLetter,
+  type Mailbox,
+} from '../../client/dead-letters/letters.ts';
 import { CliError } from '../cli-error.ts';
 import { decompressed } from '../compression.ts';
 import { oneLine } from '../table.ts';
@@ -70,9 +75,7 @@ export async function checkSources(
   { mailbox: { groupId }, letters }: FoundLetters,
 ): Promise<void> {
   const { partitions } = await sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId });
-  // A member may subscribe to any topic that it can see. Only a fetch or a seek sets a start offset.
-  const begun = partitions.filter(({ startOffset }) => startOffset !== undefined);
-  const read = new Set(begun.map(({ topic }) => topic));
+  const read = topicsRead(partitions);
   const stray = letters.find(({ source }) => !read.has(source.topic));
   if (stray === undefined) return;
   throw new CliError(

@@ -44,6 +44,7 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     listGroups: () => groups.listGroups(cluster),
     describeGroups: (groupIds) => groups.describeGroups(cluster, groupIds),
     deleteGroups: (groupIds) => groups.deleteGroups(cluster, groupIds),
+    retryDeadLetters: async (asked) => (await share()).retryDeadLetters(cluster, asked),
     describeShareGroup: async (groupId) => (await share()).describeShareGroup(cluster, groupId),
     fetchShareGroupOffsets: async (asked) => (await share()).fetchShareGroupOffsets(cluster, asked),
     setShareGroupOffsets: async (asked) => (await share()).setShareGroupOffsets(cluster, asked),

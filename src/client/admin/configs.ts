@@ -60,8 +60,8 @@ export async function alterConfigs(
   for (const { type, name, configEntries } of resources) {
     const wanted = configsOf(name, configEntries);
     if (type === ConfigResourceTypes.GROUP) {
-      const { changeGroupConfigs } = await import('./group-configs.ts');
-      await changeGroupConfigs(cluster, name, wanted, { replacesAll: true });
+      const { replaceGroupConfigs } = await import('./group-configs.ts');
+      await replaceGroupConfigs(cluster, name, wanted);
       continue;
     }
     const set = (await topicEntries(cluster, name)).filter(({ source }) => source === 'topic');

@@ -24,3 +24,23 @@ export async function changeGroupConfigs(
   const request = ClusterRequest.encode({ changeGroupConfigs: change }).finish();
   await cluster.request('AlterConfigs', (broker) => broker.administer(request));
 }
+
+/** A worker sets these without the application's knowledge. If they went back to their defaults, the group would drop failed jobs. */
+const SET_BY_WORKERS = /^(?:errors\.deadletterqueue\.|share\.isolation\.level$)/;
+
+/** What `configs` does not name goes back to its default, except for the configs that workers set. */
+export async function replaceGroupConfigs(
+  cluster: Cluster,
+  groupId: string,
+  configs: Readonly<Record<string, string>>,
+): Promise<void> {
+  const kept = (await groupEntries(cluster, groupId))
+    .filter(({ name, source }) => source === 'group' && SET_BY_WORKERS.test(name))
+    .map(({ name, value }) => [name, value]);
+  await changeGroupConfigs(
+    cluster,
+    groupId,
+    { ...Object.fromEntries(kept), ...configs },
+    { replacesAll: true },
+  );
+}

@@ -133,7 +133,7 @@ export class ConsumerRun {
     const { createRecordWorkers, Retries: NewRetries } = await import('./by-record.ts');
     const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
     if (wanted) this.retries = new NewRetries(context, wanted);
-    const own = (await this.retries?.open()) ?? [];
+    const own = (await this.retries?.open(topics.names)) ?? [];
     // Stopped meanwhile, perhaps for a run that wants other topics.
     if (!this.isRunning) return;
     await topics.setOwn(own, wanted ? [wanted.parkIn] : []);

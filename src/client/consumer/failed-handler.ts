@@ -1,5 +1,5 @@
 /** What becomes of records whose handler failed. */
-import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
+import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 
 export interface RetryRules {
   readonly retriesMax: number;
@@ -38,4 +38,13 @@ export function retryAfter(
 /** `fetch` reports a lost network as a TypeError, which has a cause. */
 function isFaultOfProgram({ name, cause }: Error): boolean {
   return UNRECOVERABLE.has(name) && cause === undefined;
+}
+
+/**
+ * Whether the handler says that no retry can succeed. On the client's own errors, `retriable: false` only means that the failed
+ * call must not be repeated: the producer may be connected again, or the leader back, when the record comes next time.
+ */
+export function isFinal(thrown: unknown): boolean {
+  const { retriable } = Object(thrown) as { retriable?: unknown };
+  return retriable === false && !(thrown instanceof KafkaJSError);
 }

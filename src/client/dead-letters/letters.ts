@@ -10,7 +10,7 @@ import {
 } from '../../model/topic-partition.ts';
 import { murmur2 } from '../../record/murmur2.ts';
 import type { RecordHeader, RecordView } from '../../record/records.ts';
-import { DEAD_LETTER_HEADERS } from '../../share/requests.ts';
+import { DEAD_LETTER_HEADERS, type PartitionProgress } from '../../share/requests.ts';
 import {
   partitionCountOf,
   recordsOf,
@@ -91,6 +91,13 @@ export async function openLetters(
     found.push(withoutRepeats(open.values()));
   }
   return found.flat();
+}
+
+/** A member may subscribe to any topic that it can see. Only a fetch or a seek, which need read permission, set a start offset. */
+export function topicsRead(partitions: readonly PartitionProgress[]): ReadonlySet<string> {
+  return new Set(
+    partitions.flatMap(({ topic, startOffset }) => (startOffset === undefined ? [] : topic)),
+  );
 }
 
 /** Those that the record had before it became a letter. */

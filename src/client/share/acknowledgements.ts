@@ -1,5 +1,5 @@
 /**
- * Tells the brokers what became of the records that one connection has acquired. What comes while a request is under way
+ * Tells the brokers what became of the records that a worker has acquired. What comes while a request is under way
  * travels with the next. An acknowledgement is repeated until it is stored, or until its lock is known to be lost.
  */
 import { ERRORS } from '../../model/errors.ts';
@@ -11,16 +11,16 @@ import type {
   SharedPartition,
 } from '../../share/requests.ts';
 import { typeOf } from '../consumer/error-type.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './ask.ts';
-import { type MemberContext, pauseMs } from './context.ts';
+import { lockMsOf, type MemberContext, pauseMs } from './context.ts';
 
 export interface Verdict {
   readonly type: AcknowledgeType;
   readonly afterMs?: number | undefined;
   readonly reason?: string | undefined;
   readonly isUnstarted?: boolean;
+  readonly isPostponed?: boolean;
 }
 
 export interface Entry {
@@ -42,7 +42,6 @@ const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEA
 
 export class Acknowledgements {
   private readonly context: MemberContext;
-  private readonly connection: FlotillaConnection;
   private readonly relieved: () => void;
   private readonly open = new Set<Entry>();
   /** Those of them whose partition had no leader at the last try. */
@@ -54,9 +53,8 @@ export class Acknowledgements {
   private isClosed = false;
 
   /** `relieved`: the backlog has shrunk without an outcome. */
-  constructor(context: MemberContext, connection: FlotillaConnection, relieved: () => void) {
+  constructor(context: MemberContext, relieved: () => void) {
     this.context = context;
-    this.connection = connection;
     this.relieved = relieved;
   }
 
@@ -121,10 +119,18 @@ export class Acknowledgements {
       ...entries[0]!.partition,
       acknowledgements: rangesOf(entries),
     }));
-    const request = { kind: 'acknowledge', groupId, memberId, partitions } as const;
+    const request = {
+      kind: 'acknowledge',
+      groupId,
+      memberId,
+      partitions,
+      lockMs: lockMsOf(this.context),
+    } as const;
     let problems: readonly (Refusal | undefined)[];
     try {
-      const answer = await cluster.send('ShareAcknowledge', this.connection, (broker) =>
+      const connection = cluster.currentConnection() ?? (await cluster.connection());
+      if (this.isClosed) return;
+      const answer = await cluster.send('ShareAcknowledge', connection, (broker) =>
         askShare<'acknowledge'>(broker, request),
       );
       problems = groups.map((_, at) => refusalOf(answer.partitions[at]!.error));

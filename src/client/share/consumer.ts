@@ -1,9 +1,17 @@
 /** A share consumer as applications get it. It checks its options at once, and loads the rest with its first call. */
+import { durationMsOf } from '../../model/duration.ts';
+import type { RateLimit } from '../../share/rate-window.ts';
 import { checkName } from '../admin/checks.ts';
 import { type ClientContext, createParts } from '../context.ts';
+import { EventEmitter } from '../events.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber, wholeNumber } from '../numbers.ts';
-import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
+import type {
+  ShareConsumer,
+  ShareConsumerConfig,
+  ShareConsumerPayloads,
+  SharedMessage,
+} from '../types/share.ts';
 import type { ShareSettings } from './context.ts';
 import type { ShareWorker } from './worker.ts';
 
@@ -13,12 +21,23 @@ export function createShareConsumer(
 ): ShareConsumer {
   const settings = shareSettings(config);
   const { cluster, logger } = createParts(client, { namespace: 'shareConsumer', config });
-  const context = { ...settings, platform: client.platform, cluster, logger };
+  const { platform } = client;
+  const emitter = new EventEmitter<ShareConsumerPayloads>({
+    types: ['failed'],
+    clock: platform.clock,
+    logger,
+  });
+  let isPaused = false;
+  const context = { ...settings, platform, cluster, logger, emitter, isPaused: () => isPaused };
   let loading: Promise<ShareWorker> | undefined;
   // All calls wait for the same promise, and so keep their order.
   const worker = () =>
     (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context)));
   const stop: ShareConsumer['stop'] = async (options) => (await loading)?.stop(options ?? {});
+  const setPaused = (wanted: boolean): void => {
+    isPaused = wanted;
+    void loading?.then((one) => one.wake());
+  };
   return {
     subscribe: async (to) => (await worker()).subscribe(to),
     run: async (handler) => (await worker()).run(handler),
@@ -32,7 +51,11 @@ export function createShareConsumer(
       };
       return loop;
     },
+    pause: () => setPaused(true),
+    resume: () => setPaused(false),
+    on: (type, listener) => emitter.on(type, listener),
     stop,
+    disconnect: () => stop(),
     logger: () => logger,
     status: () => cluster.status(),
     [Symbol.asyncDispose]: () => stop(),
@@ -54,6 +77,17 @@ export function shareSettings(config: ShareConsumerConfig): ShareSettings {
     concurrency: wholeNumber('concurrency', config.concurrency ?? 10, 1),
     fetchAhead: wholeNumber('fetchAhead', config.fetchAhead ?? 100, 0),
     handlerTimeout: optionalNumber(config, 'handlerTimeout', 300_000, 1),
+    attempts: config.attempts == null ? undefined : wholeNumber('attempts', config.attempts, 1),
+    rateLimit: config.rateLimit == null ? undefined : rateLimitOf(config.rateLimit),
     allowAutoTopicCreation: config.allowAutoTopicCreation ?? true,
   };
+}
+
+function rateLimitOf(given: NonNullable<ShareConsumerConfig['rateLimit']>): RateLimit {
+  const max = wholeNumber('rateLimit.max', given.max, 1);
+  const perMs = Math.ceil(durationMsOf(given.per) ?? 0);
+  if (perMs >= 1) return { max, perMs };
+  throw new KafkaJSNonRetriableError(
+    "rateLimit.per must be a number of ms, or a duration such as '1s'.",
+  );
 }

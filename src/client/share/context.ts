@@ -1,7 +1,10 @@
 /** What the parts of one share consumer have in common. */
+import type { RateLimit } from '../../share/rate-window.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { EventEmitter } from '../events.ts';
 import type { ClientPlatform } from '../platform.ts';
 import type { Logger } from '../types/config.ts';
+import type { ShareConsumerPayloads } from '../types/share.ts';
 
 export interface ShareSettings {
   readonly groupId: string;
@@ -10,6 +13,8 @@ export interface ShareSettings {
   readonly handlerTimeout: number;
   readonly retryDelay: ((attempt: number, error: Error) => number) | undefined;
   readonly deadLetterTopic: string | false | undefined;
+  readonly attempts: number | undefined;
+  readonly rateLimit: RateLimit | undefined;
   readonly allowAutoTopicCreation: boolean;
 }
 
@@ -17,6 +22,8 @@ export interface ShareContext extends ShareSettings {
   readonly platform: ClientPlatform;
   readonly cluster: Cluster;
   readonly logger: Logger;
+  readonly emitter: EventEmitter<ShareConsumerPayloads>;
+  readonly isPaused: () => boolean;
 }
 
 /** One run of a share consumer is one member of its group. */
@@ -24,6 +31,14 @@ export interface MemberContext extends ShareContext {
   readonly memberId: string;
   readonly topics: readonly string[];
   readonly fromBeginning: boolean;
+}
+
+/** The lock outlasts the handler's time by this, so that the worker can say why the attempt failed. */
+export const LOCK_MARGIN_MS = 5000;
+const INT32_MAX = 0x7fff_ffff;
+
+export function lockMsOf({ handlerTimeout }: ShareSettings): number {
+  return Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX);
 }
 
 /** The pause after so many failed requests in a row. A fail-over takes about a second, and work should go on right after it. */

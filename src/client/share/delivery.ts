@@ -1,8 +1,9 @@
 /** One attempt at one record, from its arrival until the worker has said what became of it, or has lost its lock. */
 import { REASON_LENGTH_MAX, RETRY_AFTER_MS_MAX } from '../../share/requests.ts';
+import { durationMsOf } from '../../model/duration.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { reasonOf } from '../consumer/failed-handler.ts';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { isFinal, reasonOf } from '../consumer/failed-handler.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber, toNumber } from '../numbers.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import type { SharedMessage } from '../types/share.ts';
@@ -10,7 +11,7 @@ import type { Verdict } from './acknowledgements.ts';
 import type { ShareContext } from './context.ts';
 
 export const ACCEPT: Verdict = { type: 'accept' };
-const UNSTARTED: Verdict = { type: 'release', isUnstarted: true };
+export const UNSTARTED: Verdict = { type: 'release', isUnstarted: true };
 const FIRST_DELAY_MS = 1000;
 const USUAL_DELAY_MS_MAX = 60_000;
 const LOST = Promise.resolve(false);
@@ -20,6 +21,14 @@ interface Arrival extends TopicPartition {
   readonly attempt: number;
   /** Called once at most. */
   readonly acknowledge: (verdict: Verdict) => Promise<boolean>;
+  readonly renew: () => Promise<boolean>;
+  readonly isSuspect: boolean;
+}
+
+/** What a delivery needs of its worker. */
+export interface DeliveryHost {
+  isStopping(): boolean;
+  extend(delivery: Delivery, ms: number): void;
 }
 
 export class Delivery {
@@ -27,13 +36,15 @@ export class Delivery {
   /** Called when there is a verdict, or the lock is lost. */
   onOver: (() => void) | undefined;
   private readonly context: ShareContext;
+  private readonly host: DeliveryHost;
   private readonly arrival: Arrival;
   private outcome: Promise<boolean> | undefined;
   /** Few handlers look at their signal, and one costs more than all the rest of a record. */
   private aborter: AbortController | undefined;
 
-  constructor(context: ShareContext, arrival: Arrival) {
+  constructor(context: ShareContext, host: DeliveryHost, arrival: Arrival) {
     this.context = context;
+    this.host = host;
     this.arrival = arrival;
     const { topic, partition, attempt, message } = arrival;
     const { key, value, timestamp, attributes, offset, headers } = message;
@@ -53,12 +64,29 @@ export class Delivery {
       },
       ack: () => this.decide(ACCEPT),
       retry: (options) => this.retry(options ?? {}),
-      reject: (reason) => this.decide({ type: 'reject', reason: textOf(reason) }),
+      reject: (reason) => this.failWith({ type: 'reject', reason: textOf(reason) }, reason),
+      postpone: (delay) => {
+        const afterMs = Math.ceil(checkedMs('delay', delay));
+        return this.decide({ type: 'release', isPostponed: true, afterMs });
+      },
+      extend: (time) => {
+        host.extend(this, checkedMs('time', time));
+        return this.renew();
+      },
     };
   }
 
   get isOver(): boolean {
     return this.outcome !== undefined;
+  }
+
+  get isSuspect(): boolean {
+    return this.arrival.isSuspect;
+  }
+
+  /** Resolves with false, and aborts the job, if the lock is lost. */
+  renew(): Promise<boolean> {
+    return this.arrival.renew();
   }
 
   /** Only the first verdict counts. */
@@ -78,9 +106,19 @@ export class Delivery {
     const where = { topic, partition, offset, attempt, stack };
     this.context.logger.error(`The handler failed: ${reasonOf(thrown)}`, where);
     if (this.isOver) return;
-    const isFinal = (thrown as { retriable?: unknown } | null | undefined)?.retriable === false;
+    // During a shutdown, the handler finds the application's producer disconnected. That is not the job's fault.
+    if (thrown instanceof KafkaJSError && this.host.isStopping()) return this.putBack();
     const reason = textOf(thrown);
-    void this.decide(isFinal ? { type: 'reject', reason } : retryOf(this.context, attempt, thrown));
+    const verdict = isFinal(thrown) ? ({ type: 'reject', reason } as const) : undefined;
+    void this.failWith(verdict ?? retryOf(this.context, attempt, thrown), thrown);
+  }
+
+  timeOut(why: Error): void {
+    if (this.isOver) return;
+    const { topic, partition, offset, attempt } = this.message;
+    this.context.logger.error(why.message, { topic, partition, offset, attempt });
+    this.abort(why, retryOf(this.context, attempt, why));
+    this.report(why, false);
   }
 
   /** Tells the handler to give up. With a verdict, the brokers hear why; without, they know already. */
@@ -92,9 +130,22 @@ export class Delivery {
     this.onOver?.();
   }
 
-  /** The application has not seen it, so this is no attempt. */
+  /** The job has not failed, so this is no attempt. */
   putBack(): void {
     void this.decide(UNSTARTED);
+  }
+
+  private failWith(verdict: Verdict, cause: unknown): Promise<boolean> {
+    const isFirst = !this.isOver;
+    const outcome = this.decide(verdict);
+    if (isFirst)
+      this.report(cause ?? 'The handler rejected the record.', verdict.type === 'reject');
+    return outcome;
+  }
+
+  private report(cause: unknown, isRejected: boolean): void {
+    const error = cause instanceof Error ? cause : new Error(reasonOf(cause));
+    this.context.emitter.emit('failed', { message: this.message, error, isRejected });
   }
 
   private retry(options: { afterMs?: number; reason?: string }): Promise<boolean> {
@@ -106,9 +157,20 @@ export class Delivery {
     }
     const error = new Error(textOf(options.reason) ?? 'The handler asked for a retry.');
     if (afterMs === undefined)
-      return this.decide(retryOf(this.context, this.arrival.attempt, error));
-    return this.decide({ type: 'release', afterMs: Math.ceil(afterMs), reason: error.message });
+      return this.failWith(retryOf(this.context, this.arrival.attempt, error), error);
+    return this.failWith(
+      { type: 'release', afterMs: Math.ceil(afterMs), reason: error.message },
+      error,
+    );
   }
+}
+
+function checkedMs(what: string, duration: unknown): number {
+  const ms = durationMsOf(duration);
+  if (ms !== undefined && ms <= RETRY_AFTER_MS_MAX) return ms;
+  throw new KafkaJSNonRetriableError(
+    `Invalid ${what} '${String(duration)}': it must be a number of ms or a duration such as '10m', and at most 24 hours.`,
+  );
 }
 
 /** What follows a failed attempt. A `retryDelay` that fails must not cost the record its retry. */

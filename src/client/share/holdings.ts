@@ -1,24 +1,29 @@
-/** The records that a worker has acquired over one connection. Their locks end with it, so they are acknowledged over it too. */
+/**
+ * The records that a worker has acquired. It renews their locks every second over whichever connection it has, so a running
+ * job survives the restart of any broker. A job whose lock cannot be renewed is aborted before another worker can get it.
+ */
 import { BrokerError, ERRORS } from '../../model/errors.ts';
-import type { FetchedPartition, FetchResponse } from '../../share/requests.ts';
-import { typeOf } from '../consumer/error-type.ts';
+import type { Timer } from '../../platform/clock.ts';
+import {
+  LOCK_GRACE_MS,
+  type FetchedPartition,
+  type FetchResponse,
+  type SharedPartition,
+} from '../../share/requests.ts';
 import { reasonOf } from '../consumer/failed-handler.ts';
 import { KafkaJSError } from '../errors.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
-import { Acknowledgements, type Entry, keyOf, type Verdict } from './acknowledgements.ts';
+import { Acknowledgements, keyOf, type Verdict } from './acknowledgements.ts';
 import { acquiredIn } from './acquired.ts';
-import { askShare } from './ask.ts';
-import type { MemberContext } from './context.ts';
-import { Delivery, retryOf } from './delivery.ts';
+import { LOCK_MARGIN_MS, lockMsOf, type MemberContext } from './context.ts';
+import { Delivery, retryOf, UNSTARTED, type DeliveryHost } from './delivery.ts';
 
 const GAP: Verdict = { type: 'gap' };
-const FETCH_BYTES_MAX = 8 * 1024 * 1024;
-/** A broker acquires no more of a partition in any case. */
-const RECORDS_MAX = 10_000;
-const WAIT_MS_MAX = 5000;
-/** The lock outlasts the handler's time by this, so that the worker can say why the attempt failed. */
-const LOCK_MARGIN_MS = 5000;
-const INT32_MAX = 0x7fff_ffff;
+const RENEW: Verdict = { type: 'renew' };
+const RENEW_EVERY_MS = 1000;
+/** The lock may have been detached one period before the renewal was sent, the check comes up to one late, and one is to spare. */
+const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
+/** A timer that is so late shows that the event loop was blocked, and that responses may be waiting to be read. */
+const BLOCKED_MS = 1000;
 
 export interface Fetched {
   readonly deliveries: readonly Delivery[];
@@ -29,41 +34,38 @@ export interface Fetched {
 }
 
 interface Held {
+  readonly partition: SharedPartition;
+  readonly offset: number;
   readonly delivery: Delivery;
   /** The last fetch that brought the record. */
   fetchNumber: number;
+  /** A renewal tells the leader that a suspect has started, so it gets none before. */
+  isRenewable: boolean;
+  /** Since when a renewal is unconfirmed. */
+  renewingSinceMs: number | undefined;
 }
 
 export class Holdings {
-  readonly connection: FlotillaConnection;
-  /** The answer to the last fetch is still on its way, or came after the stop. The caller of `fetch` keeps this. */
-  ignoresLastFetch = false;
   private readonly context: MemberContext;
-  private readonly changed: () => void;
+  private readonly host: DeliveryHost;
   private readonly acknowledgements: Acknowledgements;
-  /**
-   * For unstarted records, which need no write. Among the others they would wait for a coordinator that is away, and be repeated
-   * when the worker holds them again.
-   */
+  /** For unstarted records and renewals, which need no write. Among the others they would wait for a coordinator that is away. */
   private readonly returns: Acknowledgements;
+  private readonly renewals: Acknowledgements;
   /** Those without a verdict, by partition and offset. */
   private readonly held = new Map<string, Held>();
+  private readonly changed: () => void;
+  private timer: Timer | undefined;
   private isClosed = false;
 
-  /** `changed`: an acknowledgement has its outcome, or the connection has ended. */
-  constructor(context: MemberContext, connection: FlotillaConnection, changed: () => void) {
+  /** `changed`: an acknowledgement has its outcome, or a record was lost. */
+  constructor(context: MemberContext, host: DeliveryHost, changed: () => void) {
     this.context = context;
-    this.connection = connection;
+    this.host = host;
     this.changed = changed;
-    this.acknowledgements = new Acknowledgements(context, connection, changed);
-    this.returns = new Acknowledgements(context, connection, changed);
-    void connection.closed.then((reason) =>
-      this.close(new KafkaJSError(`The record's lock ended with the connection: ${reason}.`)),
-    );
-  }
-
-  get isOpen(): boolean {
-    return !this.isClosed;
+    this.acknowledgements = new Acknowledgements(context, changed);
+    this.returns = new Acknowledgements(context, changed);
+    this.renewals = new Acknowledgements(context, () => undefined);
   }
 
   /** The verdicts that further fetches should wait for. */
@@ -75,87 +77,55 @@ export class Holdings {
     return this.acknowledgements.size + this.returns.size;
   }
 
-  get isEmpty(): boolean {
-    return this.held.size === 0 && this.unconfirmed === 0;
-  }
-
-  async fetch(recordsMax: number, aheadMax: number, fetchNumber: number): Promise<Fetched> {
-    const { handlerTimeout, platform } = this.context;
-    const { lockMs, partitions } = await this.acquire(
-      Math.min(recordsMax, RECORDS_MAX),
-      Math.min(aheadMax, RECORDS_MAX),
-      fetchNumber,
-    );
-    const untilMs = platform.clock.monotonic() + lockMs;
+  async receive({ lockMs, partitions }: FetchResponse, fetchNumber: number): Promise<Fetched> {
     const deliveries: Delivery[] = [];
-    for (const fetched of partitions)
-      await this.receive(fetched, { untilMs, fetchNumber }, deliveries);
+    for (const fetched of partitions) await this.receivePartition(fetched, fetchNumber, deliveries);
+    if (this.held.size > 0) this.renewLater();
     const problems = partitions.flatMap(({ error }) => error ?? []);
     const problem = problems.find(({ name }) => !ERRORS[name].retriable) ?? problems[0];
     // The broker may allow less than was asked for.
-    const timeoutMs = Math.min(handlerTimeout, Math.max(lockMs - LOCK_MARGIN_MS, lockMs / 2));
+    const allowedMs = Math.max(lockMs - LOCK_MARGIN_MS, lockMs / 2);
     return {
       deliveries,
-      timeoutMs,
+      timeoutMs: Math.min(this.context.handlerTimeout, allowedMs),
       refusal: problem && new BrokerError(problem.name, problem.message),
     };
   }
 
-  /** Gives back all that is left, and ends a fetch that waits. Never rejects. */
-  async release(why: Error): Promise<void> {
-    if (this.isClosed) return;
-    this.close(why);
-    const { cluster, groupId, memberId } = this.context;
-    const request = {
-      kind: 'release',
-      groupId,
-      memberId,
-      ignoresLastFetch: this.ignoresLastFetch,
-    } as const;
-    await cluster
-      .send('ShareAcknowledge', this.connection, (broker) => askShare(broker, request))
-      .catch(() => this.connection.close());
-  }
-
-  private async acquire(
-    recordsMax: number,
-    aheadMax: number,
-    fetchNumber: number,
-  ): Promise<FetchResponse> {
-    const { cluster, groupId, memberId, topics, handlerTimeout } = this.context;
-    const request = {
-      ...{ kind: 'fetch' as const, groupId, memberId, topics, recordsMax, aheadMax },
-      ...{ bytesMax: FETCH_BYTES_MAX, waitMsMax: WAIT_MS_MAX, fetchNumber },
-      prefersCommitted: true,
-      lockMs: Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX),
-    };
-    try {
-      return await cluster.send('ShareFetch', this.connection, (broker) =>
-        askShare<'fetch'>(broker, request),
-      );
-    } catch (error) {
-      // It may hold records of which it does not know. Only the end of the connection frees them for sure.
-      if (typeOf(error) === 'REQUEST_TIMED_OUT') void this.connection.close();
-      throw error;
+  /** Call this for a new connection, too: a renewal moves the lock to it. */
+  renewAll({ evenIfPending = false } = {}): void {
+    for (const held of this.held.values()) {
+      const isDue = evenIfPending || held.renewingSinceMs === undefined;
+      if (held.isRenewable && isDue) void this.renew(held);
     }
   }
 
-  private async receive(
+  /** Nothing more is sent. */
+  close(why: Error): void {
+    this.isClosed = true;
+    this.timer?.cancel();
+    for (const { delivery } of this.held.values()) delivery.abort(why);
+    this.held.clear();
+    for (const queue of [this.acknowledgements, this.returns, this.renewals]) queue.close();
+  }
+
+  private async receivePartition(
     fetched: FetchedPartition,
-    { untilMs, fetchNumber }: { readonly untilMs: number; readonly fetchNumber: number },
+    fetchNumber: number,
     deliveries: Delivery[],
   ): Promise<void> {
-    const { context } = this;
+    const { context, host } = this;
     const { topic, partition, topicId } = fetched;
     const place = { topic, partition, topicId };
+    const isSuspect = fetched.acquired.some((range) => range.isSuspect);
     const records = await acquiredIn(fetched, context.platform.toBytes);
     if (this.isClosed) return;
     for (const { offset, attempt, message, error } of records) {
       const key = `${keyOf(place)}/${offset}`;
-      const held = this.held.get(key);
-      if (held !== undefined) {
-        // A new leader has forgotten the lock. The handler that is at work may use the new one.
-        held.fetchNumber = fetchNumber;
+      const known = this.held.get(key);
+      if (known !== undefined) {
+        // The leader had forgotten the lock. The running handler may use the new one.
+        known.fetchNumber = fetchNumber;
         continue;
       }
       const acknowledge = (verdict: Verdict): Promise<boolean> => {
@@ -163,12 +133,22 @@ export class Holdings {
         const isFailure = verdict.type === 'release' || verdict.type === 'reject';
         const upToFetch = isFailure ? (this.held.get(key)?.fetchNumber ?? fetchNumber) : undefined;
         this.held.delete(key);
-        return this.acknowledge({ partition: place, offset, verdict, upToFetch, untilMs });
+        const queue = verdict.isUnstarted ? this.returns : this.acknowledgements;
+        return this.send(queue, { partition: place, offset, verdict, upToFetch });
       };
       if (message !== undefined) {
-        const delivery = new Delivery(context, { topic, partition, attempt, message, acknowledge });
-        this.held.set(key, { delivery, fetchNumber });
-        deliveries.push(delivery);
+        const renew = (): Promise<boolean> => this.renew(held);
+        const arrival = { topic, partition, attempt, message, isSuspect, acknowledge, renew };
+        const held: Held = {
+          partition: place,
+          offset,
+          delivery: new Delivery(context, host, arrival),
+          fetchNumber,
+          isRenewable: !isSuspect,
+          renewingSinceMs: undefined,
+        };
+        this.held.set(key, held);
+        deliveries.push(held.delivery);
       } else if (error === undefined) void acknowledge(GAP);
       else {
         // Another worker may have the codec that this one lacks.
@@ -178,31 +158,70 @@ export class Holdings {
     }
   }
 
-  private acknowledge({
-    partition,
-    offset,
-    verdict,
-    upToFetch,
-    untilMs,
-  }: Omit<Entry, 'done'>): Promise<boolean> {
+  private send(
+    queue: Acknowledgements,
+    entry: {
+      partition: SharedPartition;
+      offset: number;
+      verdict: Verdict;
+      upToFetch?: number | undefined;
+    },
+  ): Promise<boolean> {
+    const { partition, offset, verdict, upToFetch } = entry;
+    const untilMs = this.context.platform.clock.monotonic() + lockMsOf(this.context);
     return new Promise((resolve) => {
       const done = (isStored: boolean): void => {
         resolve(isStored);
         this.changed();
       };
-      const entry = { partition, offset, verdict, upToFetch, untilMs, done };
-      if (verdict.isUnstarted) this.returns.add(entry);
-      else this.acknowledgements.add(entry);
+      queue.add({ partition, offset, verdict, upToFetch, untilMs, done });
     });
   }
 
-  private close(why: Error): void {
+  private async renew(held: Held): Promise<boolean> {
+    const { partition, offset, delivery, fetchNumber } = held;
+    if (delivery.isOver) return false;
+    held.isRenewable = true;
+    held.renewingSinceMs ??= this.context.platform.clock.monotonic();
+    const isRenewed = await this.send(this.renewals, { partition, offset, verdict: RENEW });
+    held.renewingSinceMs = undefined;
+    // A fetch may have brought the record again, with a new lock.
+    if (isRenewed || held.fetchNumber !== fetchNumber) return true;
+    this.giveUp(held, 'The lock of the record has ended, so another worker may have it.');
+    return false;
+  }
+
+  private renewLater(): void {
     if (this.isClosed) return;
-    this.isClosed = true;
-    for (const { delivery } of this.held.values()) delivery.abort(why);
-    this.held.clear();
-    this.acknowledgements.close();
-    this.returns.close();
+    const { clock } = this.context.platform;
+    const dueMs = clock.monotonic() + RENEW_EVERY_MS;
+    this.timer ??= clock.setTimer(RENEW_EVERY_MS, () => {
+      this.timer = undefined;
+      this.checkRenewals(clock.monotonic() - dueMs > BLOCKED_MS);
+      this.renewAll();
+      if (this.held.size > 0) this.renewLater();
+    });
+  }
+
+  private checkRenewals(wasBlocked: boolean): void {
+    const nowMs = this.context.platform.clock.monotonic();
+    for (const held of [...this.held.values()]) {
+      if (held.renewingSinceMs === undefined) continue;
+      if (wasBlocked) held.renewingSinceMs = nowMs;
+      if (nowMs - held.renewingSinceMs < UNRENEWED_MS_MAX) continue;
+      this.giveUp(
+        held,
+        'No broker has renewed the lock of the record, so another worker may get it.',
+      );
+    }
+  }
+
+  /** The job has not failed, so it goes back without losing an attempt, if the leader still counts it as held. */
+  private giveUp({ delivery }: Held, why: string): void {
+    if (delivery.isOver) return;
+    const { topic, partition, offset } = delivery.message;
+    this.context.logger.warn(why, { topic, partition, offset });
+    delivery.abort(new KafkaJSError(why), UNSTARTED);
     this.changed();
   }
 }

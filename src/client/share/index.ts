@@ -2,3 +2,4 @@
 export * from './admin.ts';
 export { askShare } from './ask.ts';
 export { ShareWorker } from './worker.ts';
+export { retryDeadLetters } from './retry-dead-letters.ts';

@@ -1,6 +1,7 @@
 /** Keeps a worker in its share group. It fetches from all partitions, so it needs no assignment, and nobody ever waits for it. */
 import type { Timer } from '../../platform/clock.ts';
-import type { HeartbeatRequest } from '../../share/requests.ts';
+import type { Permits, PermitsWanted } from '../../share/rate-window.ts';
+import type { HeartbeatRequest, HeartbeatResponse } from '../../share/requests.ts';
 import { typeOf } from '../consumer/error-type.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './ask.ts';
@@ -23,7 +24,17 @@ export class ShareMembership {
 
   /** Rejects if the group does not take it. From then on it joins again whenever it has to. */
   async join(): Promise<void> {
-    this.beatAfter(await this.beat({}));
+    this.beatAfter((await this.beat({})).heartbeatIntervalMs);
+  }
+
+  /** One try. Undefined if the coordinator is too old to grant any. */
+  async askPermits(permits: PermitsWanted): Promise<Permits | undefined> {
+    try {
+      return (await this.beat({ retry: false }, permits)).permits;
+    } catch (error) {
+      this.refused(error);
+      throw error;
+    }
   }
 
   /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
@@ -40,23 +51,28 @@ export class ShareMembership {
       );
   }
 
-  /** Resolves with the time until the next one. */
-  private async beat(options: { readonly retry?: false }): Promise<number> {
-    const { memberEpoch, heartbeatIntervalMs } = await this.context.cluster.request(
+  private async beat(
+    options: { readonly retry?: false },
+    permits?: PermitsWanted,
+  ): Promise<HeartbeatResponse> {
+    const response = await this.context.cluster.request(
       'ShareGroupHeartbeat',
-      (broker) => askShare<'heartbeat'>(broker, this.request(this.epoch)),
+      (broker) => askShare<'heartbeat'>(broker, { ...this.request(this.epoch), permits }),
       { ...options, signal: this.ended.signal },
     );
-    this.epoch = memberEpoch;
+    this.epoch = response.memberEpoch;
     this.failures = 0;
-    return heartbeatIntervalMs;
+    return response;
   }
 
   private beatAfter(delayMs: number): void {
     if (this.ended.signal.aborted) return;
     this.timer = this.context.platform.clock.setTimer(delayMs, () => {
       void this.beat({ retry: false })
-        .catch((error: unknown) => this.refused(error))
+        .then(
+          ({ heartbeatIntervalMs }) => heartbeatIntervalMs,
+          (error: unknown) => this.refused(error),
+        )
         .then((nextMs) => this.beatAfter(nextMs));
     });
   }

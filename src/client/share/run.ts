@@ -6,19 +6,15 @@ import type { FlotillaConnection } from '../open-connection.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './ask.ts';
 import { type MemberContext, pauseMs } from './context.ts';
-import { setUpDeadLetters } from './dead-letters.ts';
-import { type Delivery, retryOf } from './delivery.ts';
+import { Deadlines } from './deadlines.ts';
+import { type Delivery, UNSTARTED } from './delivery.ts';
+import { Fetcher } from './fetcher.ts';
+import { setUpGroup } from './group-setup.ts';
 import { type Fetched, Holdings } from './holdings.ts';
 import { ShareMembership } from './membership.ts';
+import { RateLimiter } from './rate-limiter.ts';
 import { Stock } from './stock.ts';
 import type { Taker } from './takers.ts';
-
-/** Records that get their places together share a timer. */
-interface Batch {
-  readonly sinceMs: number;
-  readonly open: Set<Delivery>;
-  readonly timer: Timer;
-}
 
 /** A crash repeats finished records whose acknowledgements are not stored yet. So many, for each place at work, may wait. */
 const UNCONFIRMED_A_PLACE = 8;
@@ -26,48 +22,64 @@ const UNCONFIRMED_A_PLACE = 8;
 const UNCONFIRMED_AHEAD = 2;
 /** For the last acknowledgements, and again for the farewell. Orchestrators kill after 30 s. */
 const LAST_WORDS_MS_MAX = 5000;
+/** A handler that blocks the event loop for this long gets one job at a time, so that each is acknowledged before the next. */
+const BLOCKING_MS = 500;
 
 export class ShareRun {
   private readonly context: MemberContext;
   private readonly taker: Taker;
   private readonly membership: ShareMembership;
+  private readonly holdings: Holdings;
+  private readonly deadlines: Deadlines;
+  private readonly limiter: RateLimiter | undefined;
   /** Each takes one of the `concurrency` places, until the application is done with it or its time is up. */
-  private readonly places = new Map<Delivery, Batch>();
+  private readonly places = new Set<Delivery>();
   /** Those of them that the application has not seen yet. */
   private readonly waiting: Delivery[] = [];
   /** Those that have no place yet. */
   private readonly stock: Stock;
+  /** The last attempt of a job that may have crashed its workers. It runs alone, so that a crash is charged to the right job. */
+  private suspect: { readonly delivery: Delivery; isStarting: boolean } | undefined;
+  private wasBlocked = false;
   /** The time for a handler, as the last fetch said. */
   private timeoutMs = 0;
-  /** Those of the present connection, and of earlier ones that are still open. */
-  private readonly all = new Set<Holdings>();
-  private current: Holdings | undefined;
-  private fetchingFor: Holdings | undefined;
+  private fetcher: Fetcher | undefined;
   private fetches = 0;
   private failures = 0;
-  private pause: Timer | undefined;
+  private backoff: Timer | undefined;
   private isDue = false;
   private isStopping = false;
   private unlisten: (() => void) | undefined;
   private readonly watchers = new Set<() => void>();
 
   constructor(context: MemberContext, taker: Taker) {
+    const { platform, rateLimit } = context;
     this.context = context;
     this.taker = taker;
     this.membership = new ShareMembership(context);
-    this.stock = new Stock(context.platform.clock, taker.isEager ? context.fetchAhead : 0);
+    this.deadlines = new Deadlines(platform.clock, (delivery, ms) => this.timeOut(delivery, ms));
+    const host = {
+      isStopping: () => this.isStopping,
+      extend: (delivery: Delivery, ms: number) => this.deadlines.extend(delivery, ms),
+    };
+    this.holdings = new Holdings(context, host, () => this.wake());
+    const parts = { membership: this.membership, proceed: () => this.proceed() };
+    this.limiter = rateLimit && new RateLimiter(context, rateLimit, parts);
+    const fetchesAhead = taker.isEager && rateLimit === undefined;
+    this.stock = new Stock(platform.clock, fetchesAhead ? context.fetchAhead : 0);
   }
 
   async start(): Promise<void> {
     // In this order, a mistaken group id leaves no topic behind.
     await this.membership.join();
-    if (!this.isStopping) await setUpDeadLetters(this.context);
+    if (!this.isStopping) await setUpGroup(this.context);
     if (this.isStopping) return;
     this.unlisten = this.context.cluster.onConnection({
       connected: (connection) => this.connected(connection),
       refused: (error) => this.refused(error),
     });
-    if (!this.context.fromBeginning && this.taker.demand > 0) await this.untilBegun();
+    const fetchesNow = this.taker.demand > 0 && !this.context.isPaused();
+    if (!this.context.fromBeginning && fetchesNow) await this.untilBegun();
   }
 
   /** The first fetch fixes where a partition ends. A job that is sent after the start must lie behind that. */
@@ -97,27 +109,26 @@ export class ShareRun {
   /** The first step of a stop: nothing more is fetched. Resolves when no record is at work, or after `graceMs`. */
   async drain(graceMs: number | undefined): Promise<void> {
     this.isStopping = true;
-    this.unlisten?.();
-    this.pause?.cancel();
+    this.backoff?.cancel();
+    this.limiter?.stop();
     this.taker.end();
-    this.stock.putBack();
     this.wake();
     await this.until(() => this.places.size === 0, graceMs);
   }
 
-  /** The second step. Never rejects. */
-  async finish(): Promise<void> {
+  /** The second step. The jobs that are still running lose an attempt only if `hasFailed`. Never rejects. */
+  async finish(hasFailed: boolean): Promise<void> {
     const why = new KafkaJSError('The worker stopped before the record was handled.');
-    this.current = undefined;
-    for (const delivery of this.waiting) delivery.putBack();
-    for (const delivery of [...this.places.keys()]) {
-      delivery.abort(why, { type: 'release', reason: why.message });
+    this.putBackUnstarted();
+    for (const delivery of [...this.places]) {
+      delivery.abort(why, hasFailed ? { type: 'release', reason: why.message } : UNSTARTED);
       this.vacate(delivery);
     }
-    await this.until(() => [...this.all].every((one) => one.unconfirmed === 0), LAST_WORDS_MS_MAX);
+    await this.until(() => this.holdings.unconfirmed === 0, LAST_WORDS_MS_MAX);
+    this.unlisten?.();
+    this.holdings.close(why);
     let hasLeft = false;
-    const farewells = [...[...this.all].map((one) => one.release(why)), this.membership.leave()];
-    void Promise.all(farewells).then(() => {
+    void Promise.all([this.fetcher?.release(), this.membership.leave()]).then(() => {
       hasLeft = true;
       this.wake();
     });
@@ -125,10 +136,11 @@ export class ShareRun {
   }
 
   private connected(connection: FlotillaConnection): void {
-    this.current = new Holdings(this.context, connection, () => this.wake());
-    this.all.add(this.current);
-    this.pause?.cancel();
-    this.pause = undefined;
+    void this.fetcher?.release();
+    this.fetcher = new Fetcher(this.context, connection);
+    this.holdings.renewAll({ evenIfPending: true });
+    this.backoff?.cancel();
+    this.backoff = undefined;
     this.wake();
   }
 
@@ -137,127 +149,153 @@ export class ShareRun {
     this.context.logger.error(`The brokers refuse this worker: ${error.message}`, {});
   }
 
+  private get isIdle(): boolean {
+    return this.places.size === 0 && this.holdings.unconfirmed === 0;
+  }
+
+  private get takesJobs(): boolean {
+    return !this.isStopping && !this.context.isPaused();
+  }
+
   private proceed(): void {
-    this.handOut();
-    for (const holdings of this.all) {
-      if (holdings === this.current && holdings.isOpen) continue;
-      // A broker that stops waits for this.
-      const isLeft = this.current !== undefined && holdings.isEmpty;
-      if (isLeft) void holdings.release(new KafkaJSError('The worker has left the broker.'));
-      if (!holdings.isOpen) this.all.delete(holdings);
-    }
-    this.fetchIfDue();
+    if (this.takesJobs) {
+      this.handOut();
+      this.attendToSuspect();
+      this.fetchIfDue();
+    } else this.putBackUnstarted();
     for (const watcher of [...this.watchers]) watcher();
   }
 
   private handOut(): void {
-    const { concurrency } = this.context;
-    this.place(this.stock.take(Math.max(concurrency - this.places.size, 0)));
-    while (this.waiting.length > 0) {
+    const { clock } = this.context.platform;
+    this.place(this.stock.take(Math.max(this.context.concurrency - this.places.size, 0)));
+    // A handler may pause or stop the worker.
+    while (this.waiting.length > 0 && this.takesJobs) {
       const delivery = this.waiting[0]!;
-      const isFree = this.places.size - this.waiting.length < concurrency;
-      const mayTake = isFree && this.taker.demand > 0;
-      if (!delivery.isOver && !mayTake && !this.isStopping) return;
+      const mayStart = (): boolean =>
+        this.taker.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
+      if (!delivery.isOver && !mayStart()) return;
       this.waiting.shift();
-      if (mayTake && !delivery.isOver) this.taker.take(delivery, () => this.ended(delivery));
-      else {
-        delivery.putBack();
+      if (delivery.isOver) {
         this.vacate(delivery);
+        continue;
       }
+      const startedMs = clock.monotonic();
+      this.deadlines.start(delivery, this.timeoutMs);
+      this.taker.take(delivery, () => this.ended(delivery));
+      this.wasBlocked = clock.monotonic() - startedMs >= BLOCKING_MS;
+      if (this.wasBlocked) this.putBackUnstarted();
+    }
+  }
+
+  private attendToSuspect(): void {
+    const { suspect } = this;
+    if (suspect === undefined || !this.isIdle) return;
+    const { delivery } = suspect;
+    if (delivery.isOver) this.suspect = undefined;
+    if (delivery.isOver || suspect.isStarting) return;
+    suspect.isStarting = true;
+    // The leader counts the attempt only from this renewal on. So a crash by another job has cost the suspect nothing.
+    void delivery.renew().then(() => {
+      this.place([delivery]);
+      this.wake();
+    });
+  }
+
+  private putBackUnstarted(): void {
+    this.stock.putBack();
+    const suspect = this.suspect?.delivery;
+    if (suspect && !this.places.has(suspect)) suspect.putBack();
+    for (const delivery of this.waiting.splice(0)) {
+      delivery.putBack();
+      this.vacate(delivery);
     }
   }
 
   private fetchIfDue(): void {
-    const { current, context } = this;
-    if (!current?.isOpen || this.fetchingFor === current || this.pause || this.isStopping) return;
+    const { fetcher, context, wasBlocked } = this;
+    if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
+    if (this.suspect || (wasBlocked && this.holdings.unconfirmed > 0)) return;
     const unconfirmedMax =
       UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.stock.wanted;
-    if (current.backlog >= unconfirmedMax) return;
-    const demand = this.taker.demand - this.waiting.length;
-    const room = Math.min(context.concurrency - this.places.size, demand);
-    if (room > 0) void this.fetch(current, room);
+    if (this.holdings.backlog >= unconfirmedMax) return;
+    const demand =
+      Math.min(this.taker.demand, context.rateLimit?.max ?? Infinity) - this.waiting.length;
+    const room = Math.min(
+      context.concurrency - this.places.size,
+      demand,
+      wasBlocked ? 1 : Infinity,
+    );
+    if (room > 0) void this.fetch(fetcher, room);
   }
 
-  private async fetch(holdings: Holdings, room: number): Promise<void> {
-    this.fetchingFor = holdings;
+  private async fetch(fetcher: Fetcher, room: number): Promise<void> {
+    fetcher.isBusy = true;
+    const fetchNumber = (this.fetches += 1);
     let failure: Error | undefined;
     try {
-      holdings.ignoresLastFetch = true;
-      this.fetches += 1;
-      const fetched = await holdings.fetch(room, this.stock.wanted, this.fetches);
-      // After the stop, the release that follows gives them back.
-      if (this.current === undefined) return;
+      const wanted = { recordsMax: room, aheadMax: this.stock.wanted, fetchNumber };
+      const response = await fetcher.fetch(wanted);
+      if (response === undefined) return;
+      const fetched = await this.holdings.receive(response, fetchNumber);
       this.accept(fetched, room);
       if (fetched.deliveries.length === 0)
         failure = fetched.refusal && toKafkaJSError(fetched.refusal);
     } catch (error) {
       failure = error as Error;
     }
-    holdings.ignoresLastFetch = false;
-    if (this.fetchingFor === holdings) this.fetchingFor = undefined;
+    fetcher.isBusy = false;
     if (failure === undefined) this.failures = 0;
-    else if (holdings === this.current && !this.isStopping) this.pauseAfter(failure);
+    else if (fetcher === this.fetcher && !this.isStopping) this.backOff(failure);
     this.proceed();
   }
 
-  private pauseAfter(failure: Error): void {
+  private backOff(failure: Error): void {
     const { logger, platform, groupId } = this.context;
     const { message } = failure;
     const passes = isRetriable(failure);
     logger[passes ? 'debug' : 'error'](`Cannot fetch records: ${message}`, { groupId });
     this.failures += 1;
-    this.pause = platform.clock.setTimer(pauseMs(this.failures, passes), () => {
-      this.pause = undefined;
+    this.backoff = platform.clock.setTimer(pauseMs(this.failures, passes), () => {
+      this.backoff = undefined;
       this.proceed();
     });
   }
 
-  private accept({ deliveries, timeoutMs }: Fetched, room: number): void {
+  private accept({ deliveries, timeoutMs }: Fetched, wanted: number): void {
     this.timeoutMs = timeoutMs;
+    // The response on a connection that has ended meanwhile can arrive beside the one on the next.
+    if (this.suspect) return deliveries.forEach((delivery) => delivery.putBack());
+    if (deliveries[0]?.isSuspect) {
+      this.suspect = { delivery: deliveries[0], isStarting: false };
+      return;
+    }
+    const room = Math.min(wanted, Math.max(0, this.context.concurrency - this.places.size));
     this.place(deliveries.slice(0, room));
     this.stock.add(deliveries.slice(room));
-    if (this.isStopping) this.stock.putBack();
   }
 
   private place(deliveries: readonly Delivery[]): void {
-    if (deliveries.length === 0) return;
-    const { timeoutMs } = this;
-    const { clock } = this.context.platform;
-    const open = new Set(deliveries);
-    const timer = clock.setTimer(timeoutMs, () => {
-      for (const delivery of [...open]) this.timeOut(delivery, timeoutMs);
-    });
-    const batch = { open, timer, sinceMs: clock.monotonic() };
     for (const delivery of deliveries) {
-      this.places.set(delivery, batch);
+      this.places.add(delivery);
       this.waiting.push(delivery);
     }
   }
 
   /** The place becomes free, because a handler that never ends must not stop the worker. */
-  private timeOut(delivery: Delivery, timeoutMs: number): void {
-    const { topic, partition, offset, attempt } = delivery.message;
-    const why = new KafkaJSError(`The record was not handled within ${timeoutMs} ms.`);
-    if (!delivery.isOver) {
-      this.context.logger.error(why.message, { topic, partition, offset, attempt });
-      delivery.abort(why, retryOf(this.context, attempt, why));
-    }
+  private timeOut(delivery: Delivery, afterMs: number): void {
+    delivery.timeOut(new KafkaJSError(`The record was not handled within ${afterMs} ms.`));
     this.vacate(delivery);
   }
 
   private ended(delivery: Delivery): void {
-    const sinceMs = this.places.get(delivery)?.sinceMs ?? -Infinity;
-    this.stock.jobTook(this.context.platform.clock.monotonic() - sinceMs);
+    this.stock.jobTook(this.deadlines.end(delivery));
     this.vacate(delivery);
   }
 
   private vacate(delivery: Delivery): void {
-    const batch = this.places.get(delivery);
-    if (batch === undefined) return;
-    this.places.delete(delivery);
-    batch.open.delete(delivery);
-    if (batch.open.size === 0) batch.timer.cancel();
-    this.wake();
+    this.deadlines.end(delivery);
+    if (this.places.delete(delivery)) this.wake();
   }
 
   private until(isSo: () => boolean, msMax: number | undefined): Promise<void> {

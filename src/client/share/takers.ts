@@ -24,7 +24,6 @@ export function handlerTaker(handler: (message: SharedMessage) => unknown): Take
     }
   };
   return {
-    // Also while the worker stops: an older broker counts an attempt for a record that goes back unhandled.
     demand: Infinity,
     isEager: true,
     take: (delivery, ended) => void handle(delivery).then(ended),

@@ -17,6 +17,8 @@ interface Running {
   /** Once it is told to stop. Resolves at the end of the shortest grace. */
   drained?: Deferred<void>;
   stopped?: Promise<void>;
+  /** The application has left its loop, perhaps by an exception. */
+  hasLeftLoop?: boolean;
 }
 
 export class ShareWorker {
@@ -75,10 +77,16 @@ export class ShareWorker {
       },
       // A record that the loop has not decided goes back at once: the loop may have thrown.
       return: async () => {
+        running.hasLeftLoop = running.stopped === undefined;
         await this.halt(running, 0);
         return DONE;
       },
     };
+  }
+
+  /** The worker was paused or resumed. */
+  wake(): void {
+    this.running?.run.wake();
   }
 
   async stop(options: { graceMs?: number }): Promise<void> {
@@ -103,7 +111,8 @@ export class ShareWorker {
     const memberId = uuidToText(context.platform.random.bytes(16));
     const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
     const abort = (): void => void this.halt(running, undefined);
-    const running: Running = { run: new ShareRun(member, taker), unlisten: onAbort(signal, abort) };
+    const run = new ShareRun(member, taker);
+    const running: Running = { run, unlisten: onAbort(signal, abort) };
     this.running = running;
     if (signal?.aborted) abort();
     try {
@@ -122,7 +131,7 @@ export class ShareWorker {
     running.unlisten();
     const drained = (running.drained ??= deferred());
     running.stopped ??= drained.promise.then(async () => {
-      await running.run.finish();
+      await running.run.finish(running.hasLeftLoop ?? false);
       await this.context.cluster.disconnect();
       this.running = undefined;
     });

@@ -19,7 +19,7 @@ import type {
 import type { GivenNumber } from './bytes.ts';
 import type { PartitionMetadata, PartitionOffset } from './producer.ts';
 import type { GroupDescription } from './group.ts';
-import type { ShareGroupDescription, SharePartitionOffsets } from './share.ts';
+import type { RetriedDeadLetters, ShareGroupDescription, SharePartitionOffsets } from './share.ts';
 
 export interface AdminConfig {
   retry?: RetryOptions;
@@ -268,6 +268,15 @@ export interface Admin {
     earliest?: boolean;
   }): Promise<void>;
   deleteShareGroupOffsets(options: { groupId: string; topics: string[] }): Promise<void>;
+  /**
+   * Writes the jobs of the group's dead letters to their topics again, where other groups read them too. `ids` are like
+   * `orders/0/17`; without them, all. With `trustCopies`, also those whose original record is gone.
+   */
+  retryDeadLetters(options: {
+    groupId: string;
+    ids?: string[];
+    trustCopies?: boolean;
+  }): Promise<RetriedDeadLetters>;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
 }

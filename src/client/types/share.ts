@@ -1,6 +1,7 @@
+import type { Duration } from '../../model/duration.ts';
 import type { Logger, RetryOptions } from './config.ts';
 import type { KafkaMessage, TopicPartitions } from './consumer.ts';
-import type { ClientStatus } from './events.ts';
+import type { ClientStatus, InstrumentationEvent } from './events.ts';
 
 export interface ShareConsumerConfig {
   /** The name of the queue's workers. It cannot be that of a consumer group. */
@@ -20,7 +21,11 @@ export interface ShareConsumerConfig {
    * @default 300000
    */
   handlerTimeout?: number;
-  /** `(attempt, error) => ms` until a failed record comes again, at most 15 minutes. Without it: 1 s, 2 s, 4 s and so on, up to a minute. */
+  /** How often a record is tried before it becomes a dead letter. The worker sets it for the whole group; without it, the group's setting stays (5 at first). */
+  attempts?: number;
+  /** `{ max: 14, per: '1s' }`: all workers of the group together start at most so many records in any such period. Give them all the same limit. */
+  rateLimit?: { max: number; per: Duration };
+  /** `(attempt, error) => ms` until a failed record comes again, at most 24 hours. Without it: 1 s, 2 s, 4 s and so on, up to a minute. */
   retryDelay?: (attempt: number, error: Error) => number;
   /** Where records go that are rejected or out of attempts. Without it: the group's topic, or else `dlq.` and the group id. `false` sets nothing up. */
   deadLetterTopic?: string | false;
@@ -34,7 +39,7 @@ export interface ShareConsumerConfig {
 }
 
 /**
- * The first of `ack`, `retry`, `reject` and the end of the handler counts. Each resolves with true when the brokers have
+ * The first of `ack`, `retry`, `postpone`, `reject` and the end of the handler counts. Each resolves with true when the brokers have
  * stored it, and with false if the lock was lost: then the record may come again.
  */
 export interface SharedMessage extends KafkaMessage {
@@ -42,12 +47,16 @@ export interface SharedMessage extends KafkaMessage {
   readonly partition: number;
   /** 1 for the first. */
   readonly attempt: number;
-  /** Aborted when the worker knows that it has lost the record: by `handlerTimeout`, with the connection, or by `stop`. */
+  /** Aborted when the worker knows that it has lost the record: by `handlerTimeout`, by `stop`, or because no broker renews its lock. */
   readonly signal: AbortSignal;
   /** The record is done. */
   readonly ack: () => Promise<boolean>;
-  /** This attempt has failed. `afterMs` is at most 15 minutes; without it, `retryDelay` decides. */
+  /** This attempt has failed. `afterMs` is at most 24 hours; without it, `retryDelay` decides. */
   readonly retry: (options?: { afterMs?: number; reason?: string }) => Promise<boolean>;
+  /** The record comes again after `delay`, at most 24 hours. This is no failure, so it keeps the attempt. */
+  readonly postpone: (delay: Duration) => Promise<boolean>;
+  /** Gives the handler at least this long from now on, whatever `handlerTimeout` is. Resolves with false if the lock is lost. */
+  readonly extend: (time: Duration) => Promise<boolean>;
   /** No attempt will succeed: the record goes to the dead letters. */
   readonly reject: (reason?: string) => Promise<boolean>;
 }
@@ -57,16 +66,41 @@ export interface ShareConsumer {
   subscribe(to: { topics: string[]; fromBeginning?: boolean }): Promise<void>;
   /**
    * Resolves when the worker has started. A handler that returns acknowledges its record. One that throws retries it, or
-   * rejects it if the error has `retriable: false`.
+   * rejects it if the error has `retriable: false` and is not one of this client's.
    */
   run(handler: (message: SharedMessage) => unknown): Promise<void>;
   /** Instead of `run`. The loop calls `ack`, `retry` or `reject` for each record. Leaving the loop stops the worker. */
   messages(options?: { signal?: AbortSignal }): AsyncIterableIterator<SharedMessage>;
   /** Fetches nothing more, waits for records at work for at most `graceMs`, gives the rest back, and disconnects. */
   stop(options?: { graceMs?: number }): Promise<void>;
+  /** The same as `stop()`, under the name that consumers have. */
+  disconnect(): Promise<void>;
+  /** Starts no more records until `resume`. Running ones go on, and the others go back to the queue. */
+  pause(): void;
+  resume(): void;
+  /** Returns a function that removes the listener. */
+  on(
+    eventName: 'failed',
+    listener: (event: InstrumentationEvent<ShareConsumerPayloads['failed']>) => unknown,
+  ): () => void;
   logger(): Logger;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
+}
+
+export interface ShareConsumerPayloads {
+  /** An attempt of this worker has failed: its handler threw or timed out, or called `retry` or `reject`. */
+  failed: { message: SharedMessage; error: Error; isRejected: boolean };
+}
+
+export interface RetriedDeadLetters {
+  /** The ids of the letters, such as `orders/0/17`. */
+  retried: string[];
+  /**
+   * They stay in the list. `foreign`: the group does not read that topic. `mismatched`: the letter differs from its original.
+   * `unverified`: the original is gone; see `trustCopies`. `lacking`: it is gone, and the letter has no copy.
+   */
+  skipped: { id: string; reason: 'foreign' | 'mismatched' | 'unverified' | 'lacking' }[];
 }
 
 export interface ShareGroupDescription {

@@ -3,6 +3,7 @@
  * each member gets the new assignment with its next heartbeat. The log has the members, and this has their signs of life.
  */
 import { BrokerError } from '../../model/errors.ts';
+import { RateWindow } from '../../share/rate-window.ts';
 import type {
   HeartbeatRequest,
   HeartbeatResponse,
@@ -28,6 +29,7 @@ export class ShareMembership {
   /** No session ends before it. */
   wakeAtMs: number;
   private readonly present = new Map<string, Presence>();
+  private readonly rate = new RateWindow();
   private assigned: { epoch: number; shares: ReturnType<typeof assignShares> } | undefined;
 
   /** A new coordinator gives every member a new session. */
@@ -57,7 +59,8 @@ export class ShareMembership {
     this.wakeAtMs = Math.min(this.wakeAtMs, nowMs + sessionTimeoutMs);
     const assignment =
       isKnown && request.topics === undefined ? undefined : this.sharesOf(share, memberId);
-    return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment };
+    const permits = request.permits && this.rate.take(request.permits, nowMs);
+    return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment, permits };
   }
 
   /** What is left when the turn gets long is due at once. */
@@ -143,7 +146,8 @@ function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
     );
   }
   requireRoomFor(share, memberId, member);
-  share.requireRoom();
+  // The first member of a group may be all that can shrink its state.
+  if (!share.exists || share.all('member').size > 0) share.requireRoom();
   // Those that were awaited come first: they are younger than the subscription.
   findAwaitedTopics(share, member.topics);
   findTopics(share, member, true);

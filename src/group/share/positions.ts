@@ -8,10 +8,17 @@ import {
   type PartitionOutcome,
   type PartitionProgress,
   type Problem,
+  type RecordState,
   type ShareRequestOf,
   type ShareResponseOf,
 } from '../../share/requests.ts';
-import { countOf, decodeDelivery, encodeDelivery, reasonFor } from '../../share/stored-delivery.ts';
+import {
+  countOf,
+  decodeDelivery,
+  encodeDelivery,
+  reasonFor,
+  type StoredRange,
+} from '../../share/stored-delivery.ts';
 import { utf8Length } from '../records.ts';
 import type { ShareTurn } from './share-turn.ts';
 
@@ -67,16 +74,22 @@ export function showOffsets(
 }
 
 function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionProgress> {
-  const { nextOffset, unfinished } = decodeDelivery(state);
+  const { nextOffset, unfinished, removed } = decodeDelivery(state);
   const startOffset = unfinished[0]?.firstOffset ?? nextOffset;
-  const progress = { startOffset, nextOffset, unfinished: countOf(unfinished) };
+  const progress = { startOffset, nextOffset, unfinished: countOf(unfinished), removed };
   if (!withRecords) return progress;
   const records = unfinished.slice(0, RECORD_RANGES_SHOWN_MAX).map((range) => ({
     ...{ firstOffset: range.firstOffset, lastOffset: range.lastOffset, attempts: range.attempts },
-    state: range.isArchiving ? ('archiving' as const) : ('available' as const),
+    state: stateOf(range),
     reason: reasonFor(range),
   }));
   return { ...progress, records };
+}
+
+/** As it was stored. A leader that has the partition open knows better. */
+function stateOf({ isArchiving, dueInMs }: StoredRange): RecordState {
+  if (isArchiving) return 'archiving';
+  return dueInMs === undefined ? 'available' : 'delayed';
 }
 
 export function setOffsets(
@@ -84,7 +97,9 @@ export function setOffsets(
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
   share.requireEmpty();
-  share.requireRoom();
+  // Setting an offset that the group has already shrinks the state, so a full coordinator allows it.
+  const isKnown = share.exists && request.partitions.every(({ topic }) => hasTopic(share, topic));
+  if (!isKnown) share.requireRoom();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
   // If a partition is named more than once, its last offset counts.
   const lastAt = new Map(request.partitions.map((tp, at) => [showTopicPartition(tp), at]));
@@ -114,6 +129,10 @@ export function setOffsets(
     return { topic, partition };
   });
   return { kind: 'set-offsets', partitions };
+}
+
+function hasTopic(share: ShareTurn, name: string): boolean {
+  return share.all('topic').has(share.surroundings.topic(name)?.topicId ?? '');
 }
 
 export function deleteShareOffsets(

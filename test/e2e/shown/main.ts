@@ -4,6 +4,7 @@
  */
 import { showBigMove } from './big-move.ts';
 import { showConsole } from './console.ts';
+import { showDeploys } from './deploys.ts';
 import { showDisconnects } from './disconnects.ts';
 import { showExactlyOnce } from './exactly-once/show.ts';
 import { showGroup } from './group.ts';
@@ -55,6 +56,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'large-group': showLargeGroup,
   'rolling-restart': showRollingRestart,
   queue: showQueue,
+  deploys: showDeploys,
   'kafka-group': showKafkaGroup,
   'kafka-failover': showKafkaFailover,
   'kafka-idempotent': showKafkaIdempotent,

@@ -3,11 +3,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { Delivery, type Lease } from '../../../src/share/delivery.ts';
+import { Delivery, type DeliveryModules, type Lease } from '../../../src/share/delivery.ts';
 import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../src/share/requests.ts';
 import { decodeDelivery, encodeDelivery } from '../../../src/share/stored-delivery.ts';
 
-const RULES = { attemptsMax: 3, unfinishedMax: 8, hasDeadLetters: true };
+const RULES = { attemptsMax: 3, unfinishedMax: 8, delayedMax: 0, hasDeadLetters: true };
 const LOCK_MS = 100;
 const HOLDERS = [{ memberId: 'a' }, { memberId: 'b' }];
 
@@ -38,9 +38,12 @@ const step = fc.oneof(
 );
 
 class Pair {
-  delivery = new Delivery({ nextOffset: 0, unfinished: [] }, () => RULES, noop);
-  readonly model: Modelled[] = [];
   nowMs = 0;
+  delivery = new Delivery(
+    { nextOffset: 0, unfinished: [] },
+    modules(() => this.nowMs),
+  );
+  readonly model: Modelled[] = [];
 
   fetch(holder: number, count: number): void {
     const { delivery, model } = this;
@@ -99,10 +102,13 @@ class Pair {
 
   reopen(): void {
     const stored = decodeDelivery(encodeDelivery(this.delivery.toStored()));
-    this.delivery = new Delivery(stored, () => RULES, noop);
+    this.delivery = new Delivery(
+      stored,
+      modules(() => this.nowMs),
+    );
     for (const one of this.model) {
       if (one.state === 'acquired') one.attempts -= 1;
-      if (one.state === 'acquired' || one.state === 'delayed') one.state = 'available';
+      if (one.state === 'acquired') one.state = 'available';
     }
   }
 
@@ -124,6 +130,10 @@ class Pair {
 }
 
 function noop(): void {}
+
+function modules(nowMs = () => 0): DeliveryModules {
+  return { clock: { now: nowMs, monotonic: nowMs }, rules: () => RULES, ended: noop, lost: noop };
+}
 
 test('a delivery agrees with one state for each offset, also after it was stored in the middle of a batch', () => {
   fc.assert(
@@ -170,13 +180,13 @@ test('retention takes only the records before the new log start', () => {
       reason: undefined,
     },
   ];
-  const delivery = new Delivery({ nextOffset: 3, unfinished }, () => RULES, noop);
+  const delivery = new Delivery({ nextOffset: 3, unfinished }, modules());
   delivery.beginAt(1);
   expect(Array.from(delivery.retries(), ([offset]) => offset)).toEqual([1, 2]);
 });
 
 test('taking back one fetch leaves the records of earlier fetches locked', () => {
-  const delivery = new Delivery({ nextOffset: 0, unfinished: [] }, () => RULES, noop);
+  const delivery = new Delivery({ nextOffset: 0, unfinished: [] }, modules());
   const holder = HOLDERS[0]!;
   for (const serial of [1, 2]) delivery.acquire(serial - 1, { holder, serial, lockMs: LOCK_MS }, 0);
   delivery.takeBack(holder, 2);

@@ -15,7 +15,7 @@ import { within } from '../../retry.ts';
 import type { KafkaMessage, MessageHeaders } from '../../types/consumer.ts';
 import type { IHeaders, Message, Producer } from '../../types/producer.ts';
 import type { ConsumerContext } from '../consumer-context.ts';
-import { reasonOf } from '../failed-handler.ts';
+import { isFinal, reasonOf } from '../failed-handler.ts';
 import {
   factsIn,
   isRetryHeader,
@@ -57,9 +57,9 @@ export class Retries {
   }
 
   /** Resolves with the topics that the consumer has to read, too. */
-  async open(): Promise<readonly string[]> {
+  async open(sources: readonly string[]): Promise<readonly string[]> {
     const { groupId, delaysMs } = this.options;
-    const names = await openRetryTopics(this.context.cluster, this.options);
+    const names = await openRetryTopics(this.context.cluster, this.options, sources);
     const known = new Map(delaysMs.map((ms) => [retryTopicOf(groupId, ms), ms]));
     for (const name of names) this.topics.set(name, known.get(name) ?? Infinity);
     return names;
@@ -114,9 +114,8 @@ export class Retries {
   /** Rejects, always with a retriable error, if the next topic does not take the record. */
   async handOver(record: AttemptedRecord, failure: unknown): Promise<void> {
     const { groupId, delaysMs, parkIn } = this.options;
-    const { retriable } = Object(failure) as { retriable?: boolean };
     const reason = reasonOf(failure);
-    const delayMs = retriable === false ? undefined : delaysMs[record.attempt - 1];
+    const delayMs = isFinal(failure) ? undefined : delaysMs[record.attempt - 1];
     const { topic, partition, message, attempt: failures } = record;
     const { offset, timestamp } = message;
     const facts = { topic, partition, offset, timestamp, failures, reason };

@@ -1,4 +1,6 @@
 /** The topics in which the records of a group wait: one for each delay, so that none waits behind a longer one. */
+import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
+import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
@@ -25,18 +27,26 @@ export interface WantedTopics {
 }
 
 /** Creates what is missing. Returns all retry topics of the group, also those of delays that it had before. */
-export async function openRetryTopics(cluster: Cluster, wanted: WantedTopics): Promise<string[]> {
+export async function openRetryTopics(
+  cluster: Cluster,
+  wanted: WantedTopics,
+  sources: readonly string[],
+): Promise<string[]> {
   const { groupId, delaysMs, parkIn } = wanted;
   const existing = new Set(await listTopics(cluster));
   const retries = new Map(delaysMs.map((ms) => [retryTopicOf(groupId, ms), ms]));
+  const isComplete = [...retries.keys(), parkIn].every((name) => existing.has(name));
+  const sourceBytesMax = isComplete ? undefined : await largestBatchOf(cluster, sources);
+  const create = (topic: string, config: Record<string, string | number>): Promise<void> =>
+    createTopic(cluster, topic, { ...config, ...sizeConfigFor(sourceBytesMax) });
   for (const [name, ms] of retries) {
-    if (!existing.has(name)) await create(cluster, name, ['retention.ms', ms + AWAY_MS_MAX]);
+    if (!existing.has(name)) await create(name, { 'retention.ms': ms + AWAY_MS_MAX });
   }
   if (!existing.has(parkIn)) {
     // The key is the place of the record, so that a record without a value takes it out.
-    await create(cluster, parkIn, ['cleanup.policy', 'compact']).catch(() =>
+    await create(parkIn, { 'cleanup.policy': 'compact' }).catch(() =>
       // A cluster whose upgrade is not finalized takes no such topic. Then all records stay.
-      create(cluster, parkIn, ['retention.ms', -1]),
+      create(parkIn, { 'retention.ms': -1 }),
     );
   }
   const prefix = `${groupId}.retry.`;
@@ -45,13 +55,16 @@ export async function openRetryTopics(cluster: Cluster, wanted: WantedTopics): P
   return [...new Set([...retries.keys(), ...[...existing].filter(isOwn)])];
 }
 
-async function create(
+async function createTopic(
   cluster: Cluster,
   topic: string,
-  [name, value]: readonly [string, string | number],
+  configs: Readonly<Record<string, string | number>>,
 ): Promise<void> {
   try {
-    const configEntries = [{ name, value: String(value) }];
+    const configEntries = Object.entries(configs).map(([name, value]) => ({
+      name,
+      value: String(value),
+    }));
     await createTopics(cluster, { topics: [{ topic, configEntries }] });
   } catch (error) {
     const { message, retriable } = error as Error & { retriable?: boolean };

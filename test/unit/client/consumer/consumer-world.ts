@@ -49,6 +49,8 @@ export class ConsumerWorld {
   readonly logs: string[] = [];
   /** Of the consumers, still to fire. */
   readonly timers = new Set<object>();
+  /** A handler adds to this to act as if it had blocked the event loop for so long. */
+  blockedMs = 0;
   private readonly sockets = new Set<Connection>();
   private consumersMade = 0;
   private readonly consumers = new Map<Consumer, string>();
@@ -120,7 +122,7 @@ export class ConsumerWorld {
   private counted(clock: Clock): Clock {
     return {
       now: () => clock.now(),
-      monotonic: () => clock.monotonic(),
+      monotonic: () => clock.monotonic() + this.blockedMs,
       setTimer: (delayMs, fire) => {
         const timer = clock.setTimer(delayMs, () => {
           this.timers.delete(timer);

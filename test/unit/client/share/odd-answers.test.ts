@@ -40,6 +40,7 @@ async function share(request: ShareRequest): Promise<object> {
   }
   if (kind !== 'acknowledge') return { kind };
   const ranges = request.partitions[0]!.acknowledgements;
+  if (ranges[0]!.types[0] === 'renew') return { kind, lockMs: 1, partitions: [PLACE] };
   const name = await refuse(ranges);
   for (const { firstOffset, lastOffset, types } of name ? [] : ranges) {
     for (let at = firstOffset; at <= lastOffset; at += 1) stored.push(`${at} ${types[0]}`);
@@ -150,4 +151,11 @@ it('gives back what it has not started while its acknowledgements wait for the c
   // A second time, the worker might hold them again and be at work on them.
   await world.sim.runFor(20_000);
   expect(unstarted).toHaveLength(1);
+});
+
+it('acknowledges a job that blocked the event loop before it starts another', async () => {
+  acquire(0, 2);
+  await running(() => (world.blockedMs += 6000));
+  await world.until(() => stored.length === 3);
+  expect(stored.toSorted()).toEqual(['0 accept', '1 release', '2 release']);
 });

@@ -1,4 +1,7 @@
-/** Gives a group a topic for its dead letters. Without one, the brokers drop a record that is rejected or out of attempts. */
+/** What a worker sets up for its group: the number of attempts, and a topic for dead letters, without which the brokers drop jobs. */
+import { deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
+import { largestBatchOf } from '../admin/largest-batch.ts';
 import { changeGroupConfigs, groupEntries } from '../admin/group-configs.ts';
 import { createTopics } from '../admin/topics.ts';
 import { typeOf } from '../consumer/error-type.ts';
@@ -6,20 +9,30 @@ import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../err
 import type { MemberContext } from './context.ts';
 
 const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
+const ATTEMPTS = 'share.delivery.count.limit';
 const ISOLATION = 'share.isolation.level';
 const TOPIC_NAME_LENGTH_MAX = 249;
-const TOPIC_CONFIGS = [
-  { name: 'errors.deadletterqueue.group.enable', value: 'true' },
-  // Somebody has to look at them, however long that takes.
-  { name: 'retention.ms', value: '-1' },
-  // Otherwise the topic would refuse the letters of a broker whose clock is ahead.
-  { name: 'message.timestamp.type', value: 'LogAppendTime' },
-];
 
-export async function setUpDeadLetters(context: MemberContext): Promise<void> {
-  const { cluster, groupId, deadLetterTopic, topics, logger } = context;
-  if (deadLetterTopic === false) return;
-  const entries = await explained(groupId, 'read its configs', groupEntries(cluster, groupId));
+export async function setUpGroup(context: MemberContext): Promise<void> {
+  const { cluster, groupId, deadLetterTopic, attempts } = context;
+  if (deadLetterTopic === false && attempts === undefined) return;
+  const read = groupEntries(cluster, groupId);
+  const entries = await (attempts === undefined
+    ? explained(groupId, 'read its configs', read)
+    : read);
+  const limit = entries.find(({ name }) => name === ATTEMPTS)?.value;
+  if (attempts !== undefined && Number(limit) !== attempts) {
+    await changeGroupConfigs(cluster, groupId, { [ATTEMPTS]: String(attempts) });
+  }
+  if (deadLetterTopic !== false) await setUpDeadLetters(context, deadLetterTopic, entries);
+}
+
+async function setUpDeadLetters(
+  context: MemberContext,
+  deadLetterTopic: string | undefined,
+  entries: readonly GroupConfigEntry[],
+): Promise<void> {
+  const { cluster, groupId, topics, logger } = context;
   const present = entries.find(({ name }) => name === TOPIC_NAME)?.value || undefined;
   const topic = deadLetterTopic ?? present ?? usualTopicOf(groupId);
   if (topics.includes(topic)) {
@@ -27,7 +40,7 @@ export async function setUpDeadLetters(context: MemberContext): Promise<void> {
       `Group ${groupId} cannot subscribe to ${topic}: its own dead letters would come back to it.`,
     );
   }
-  if (topic === present) return;
+  if (topic === present) return recreateIfDeleted(context, topic);
   const hasIsolation = entries.some(({ name, source }) => name === ISOLATION && source === 'group');
   const configs = {
     // Like every reader of this client, a new queue should not see aborted transactions.
@@ -38,15 +51,29 @@ export async function setUpDeadLetters(context: MemberContext): Promise<void> {
   const change = () => changeGroupConfigs(cluster, groupId, configs);
   // The configs come first, so that a missing right or a forbidden name leaves no topic behind.
   if (await explained(groupId, 'change its configs', lacksTopic(change()))) {
-    const wanted = [{ topic, numPartitions: 1, configEntries: TOPIC_CONFIGS }];
-    await explained(
-      groupId,
-      `create the topic ${topic}`,
-      createTopics(cluster, { topics: wanted, waitForLeaders: false }),
-    );
+    await explained(groupId, `create the topic ${topic}`, createTopic(context, topic));
     await explained(groupId, 'change its configs', change());
   }
   logger.info('The group has a topic for dead letters now', { groupId, topic });
+}
+
+async function createTopic({ cluster, topics }: MemberContext, topic: string): Promise<void> {
+  const configs = deadLetterTopicConfigs(await largestBatchOf(cluster, topics));
+  const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
+  await createTopics(cluster, {
+    topics: [{ topic, numPartitions: 1, configEntries }],
+    waitForLeaders: false,
+  });
+}
+
+/** An administrator may own the topic, so a worker that cannot create it starts anyway. Its dead letters wait. */
+async function recreateIfDeleted(context: MemberContext, topic: string): Promise<void> {
+  const { cluster, logger, groupId } = context;
+  const [found] = await cluster.request('Metadata', (broker) => broker.describeTopics([topic]));
+  if (found?.error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') return;
+  await createTopic(context, topic).catch((error: unknown) =>
+    logger.warn(`The topic for dead letters is missing: ${String(error)}`, { groupId, topic }),
+  );
 }
 
 function usualTopicOf(groupId: string): string {

@@ -1,0 +1,85 @@
+/** The fetches of a worker over one connection, one at a time. */
+import type { FetchResponse } from '../../share/requests.ts';
+import { typeOf } from '../consumer/error-type.ts';
+import type { FlotillaConnection } from '../open-connection.ts';
+import { askShare } from './ask.ts';
+import { lockMsOf, type MemberContext } from './context.ts';
+
+const FETCH_BYTES_MAX = 8 * 1024 * 1024;
+/** A broker acquires no more of a partition in any case. */
+const RECORDS_MAX = 10_000;
+const WAIT_MS_MAX = 5000;
+
+export interface Wanted {
+  readonly recordsMax: number;
+  readonly aheadMax: number;
+  readonly fetchNumber: number;
+}
+
+export class Fetcher {
+  /** Set by the worker, from the request until it has taken over the records. */
+  isBusy = false;
+  private readonly context: MemberContext;
+  private readonly connection: FlotillaConnection;
+  private isAwaiting = false;
+  private isClosed = false;
+
+  constructor(context: MemberContext, connection: FlotillaConnection) {
+    this.context = context;
+    this.connection = connection;
+    void connection.closed.then(() => (this.isClosed = true));
+  }
+
+  get isOpen(): boolean {
+    return !this.isClosed;
+  }
+
+  /** Undefined if `release` came first: the broker has then taken the records back. */
+  async fetch({ recordsMax, aheadMax, fetchNumber }: Wanted): Promise<FetchResponse | undefined> {
+    const { cluster, groupId, memberId, topics } = this.context;
+    const request = {
+      kind: 'fetch',
+      groupId,
+      memberId,
+      topics,
+      recordsMax: Math.min(recordsMax, RECORDS_MAX),
+      aheadMax: Math.min(aheadMax, RECORDS_MAX),
+      fetchNumber,
+      bytesMax: FETCH_BYTES_MAX,
+      waitMsMax: WAIT_MS_MAX,
+      lockMs: lockMsOf(this.context),
+      prefersCommitted: true,
+      keepsLocks: true,
+    } as const;
+    this.isAwaiting = true;
+    try {
+      const response = await cluster.send('ShareFetch', this.connection, (broker) =>
+        askShare<'fetch'>(broker, request),
+      );
+      return this.isAwaiting ? response : undefined;
+    } catch (error) {
+      // It may hold records of which it does not know. Only the end of the connection frees them for sure.
+      if (typeOf(error) === 'REQUEST_TIMED_OUT') void this.connection.close();
+      throw error;
+    } finally {
+      this.isAwaiting = false;
+    }
+  }
+
+  /** Ends a fetch that waits, and detaches the worker's locks from this connection. A broker that stops waits for it. Never rejects. */
+  async release(): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const { cluster, groupId, memberId } = this.context;
+    const request = {
+      kind: 'release',
+      groupId,
+      memberId,
+      ignoresLastFetch: this.isAwaiting,
+    } as const;
+    this.isAwaiting = false;
+    await cluster
+      .send('ShareAcknowledge', this.connection, (broker) => askShare(broker, request))
+      .catch(() => this.connection.close());
+  }
+}

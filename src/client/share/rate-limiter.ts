@@ -1,0 +1,81 @@
+/** Gets permission to start jobs from the group's coordinator, so that the limit holds for all workers together. */
+import type { Timer } from '../../platform/clock.ts';
+import {
+  RATE_MAX,
+  RATE_PERIOD_MS_MAX,
+  RateWindow,
+  type RateLimit,
+} from '../../share/rate-window.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { type MemberContext, pauseMs } from './context.ts';
+import type { ShareMembership } from './membership.ts';
+
+export class RateLimiter {
+  private readonly context: MemberContext;
+  private readonly limit: RateLimit;
+  private readonly membership: ShareMembership;
+  /** Starts the jobs for which `take` now returns true. */
+  private readonly proceed: () => void;
+  /** An older coordinator grants no permits. Each worker then keeps to the limit by itself. */
+  private readonly fallback = new RateWindow();
+  private permits = 0;
+  private failures = 0;
+  private isWaiting = false;
+  private isStopped = false;
+  private timer: Timer | undefined;
+
+  constructor(
+    context: MemberContext,
+    limit: RateLimit,
+    { membership, proceed }: { membership: ShareMembership; proceed: () => void },
+  ) {
+    if (limit.max > RATE_MAX || limit.perMs > RATE_PERIOD_MS_MAX) {
+      throw new KafkaJSNonRetriableError(
+        `rateLimit allows at most ${RATE_MAX} jobs, in at most 24 hours.`,
+      );
+    }
+    this.context = context;
+    this.limit = limit;
+    this.membership = membership;
+    this.proceed = proceed;
+  }
+
+  /** Whether one of `wanted` jobs may start now. If not, it asks for them. */
+  take(wanted: number): boolean {
+    if (this.permits > 0) {
+      this.permits -= 1;
+      return true;
+    }
+    if (!this.isWaiting) void this.ask(wanted);
+    return false;
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.timer?.cancel();
+  }
+
+  private async ask(count: number): Promise<void> {
+    const { clock } = this.context.platform;
+    const wanted = { ...this.limit, count };
+    this.isWaiting = true;
+    let permits;
+    try {
+      permits =
+        (await this.membership.askPermits(wanted)) ?? this.fallback.take(wanted, clock.monotonic());
+      this.failures = 0;
+    } catch {
+      this.failures += 1;
+      permits = { granted: 0, waitMs: pauseMs(this.failures) };
+    }
+    if (this.isStopped) return;
+    this.permits = permits.granted;
+    this.proceed();
+    // A permit that was saved for later would start its job in another period than the one that counted it.
+    this.permits = 0;
+    this.timer = clock.setTimer(permits.waitMs, () => {
+      this.isWaiting = false;
+      this.proceed();
+    });
+  }
+}

@@ -1,0 +1,52 @@
+/** `admin.retryDeadLetters`: what `flotilla group dead-letters retry` does, for programs. */
+import { checkName, checkNames } from '../admin/checks.ts';
+import { groupEntries } from '../admin/group-configs.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { decompressBatch } from '../codecs/batch-compression.ts';
+import { openLetters, topicsRead } from '../dead-letters/letters.ts';
+import { putBack } from '../dead-letters/settle.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { Admin } from '../types/admin.ts';
+import type { RetriedDeadLetters } from '../types/share.ts';
+import { askShare } from './ask.ts';
+
+export async function retryDeadLetters(
+  cluster: Cluster,
+  { groupId, ids, trustCopies = false }: Parameters<Admin['retryDeadLetters']>[0],
+): Promise<RetriedDeadLetters> {
+  checkName('groupId', groupId);
+  if (ids !== undefined) checkNames('id', ids);
+  const entries = await groupEntries(cluster, groupId);
+  const topic = entries.find(({ name }) => name === 'errors.deadletterqueue.topic.name')?.value;
+  if (!topic) throw new KafkaJSNonRetriableError(`Group ${groupId} has no topic for dead letters.`);
+  const { clock, toBytes } = cluster.options.platform;
+  const mailbox = {
+    groupId,
+    topic,
+    trustsCopies: trustCopies,
+    now: () => Math.floor(clock.now()),
+    decompress: (batch: Uint8Array) => decompressBatch(batch, toBytes),
+  };
+  const [all, { partitions }] = await cluster.request('Fetch', (broker) =>
+    Promise.all([
+      openLetters(broker, mailbox),
+      askShare<'offsets'>(broker, { kind: 'offsets', groupId }),
+    ]),
+  );
+  const wanted = ids && new Set(ids);
+  const letters = all.filter(({ id }) => wanted?.has(id) ?? true);
+  const read = topicsRead(partitions);
+  const outcome: RetriedDeadLetters = { retried: [], skipped: [] };
+  const skip = (id: string, reason: RetriedDeadLetters['skipped'][number]['reason']): void =>
+    void outcome.skipped.push({ id, reason });
+  for (const { id, source } of letters) if (!read.has(source.topic)) skip(id, 'foreign');
+  const own = letters.filter(({ source }) => read.has(source.topic));
+  // No retry: a step that failed may have written its records.
+  for await (const step of putBack(await cluster.connection(), mailbox, own)) {
+    for (const { id } of step.settled) outcome.retried.push(id);
+    for (const reason of ['lacking', 'unverified', 'mismatched'] as const) {
+      for (const { id } of step[reason]) skip(id, reason);
+    }
+  }
+  return outcome;
+}

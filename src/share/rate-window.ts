@@ -1,0 +1,46 @@
+/** Admits at most `max` jobs in any period of `perMs`. The coordinator keeps one for a group whose workers have a rate limit. */
+export interface RateLimit {
+  readonly max: number;
+  readonly perMs: number;
+}
+
+export interface PermitsWanted extends RateLimit {
+  readonly count: number;
+}
+
+export interface Permits {
+  /** So many jobs may start now. */
+  readonly granted: number;
+  /** If that is fewer than wanted: when to ask again. */
+  readonly waitMs: number;
+}
+
+/** The window remembers each grant, so this also bounds its memory. */
+export const RATE_MAX = 100_000;
+export const RATE_PERIOD_MS_MAX = 86_400_000;
+
+export class RateWindow {
+  /** The oldest first, from `first` on. */
+  private grants: { readonly atMs: number; readonly count: number }[] = [];
+  private first = 0;
+  private used = 0;
+
+  take({ count, max, perMs }: PermitsWanted, nowMs: number): Permits {
+    this.forgetUpTo(nowMs - perMs);
+    const granted = Math.max(0, Math.min(count, max - this.used));
+    if (granted > 0) this.grants.push({ atMs: nowMs, count: granted });
+    this.used += granted;
+    if (granted === count) return { granted, waitMs: 0 };
+    return { granted, waitMs: Math.ceil(this.grants[this.first]!.atMs + perMs - nowMs) };
+  }
+
+  private forgetUpTo(ms: number): void {
+    while ((this.grants[this.first]?.atMs ?? Infinity) <= ms) {
+      this.used -= this.grants[this.first]!.count;
+      this.first += 1;
+    }
+    if (2 * this.first <= this.grants.length) return;
+    this.grants = this.grants.slice(this.first);
+    this.first = 0;
+  }
+}

@@ -1,0 +1,158 @@
+// Goal: no job disappears without a dead letter, or at least a log line, a metric and a finding; and nothing locks a queue for good.
+// Method: simulated brokers, and members that the test moves step by step.
+import { gzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { explanationOf } from '../../src/broker/groups/explanation.ts';
+import { PromMeter } from '../../src/nodejs/meter.ts';
+import { installRecordCodecs } from '../../src/nodejs/record-codecs.ts';
+import { BATCH_HEADER_BYTES, replaceRecords } from '../../src/record/batch-header.ts';
+import { errorOf } from '../support/group-member.ts';
+import {
+  LETTERS,
+  numbered,
+  onShareStage,
+  QUEUE,
+  seen,
+  type ShareStage,
+} from '../support/share-stage.ts';
+import { batchOf } from '../support/sim-broker.ts';
+import { A, type Stage } from '../support/transaction-stage.ts';
+
+interface Watched {
+  readonly lines: string[];
+  readonly lost: () => Promise<string[] | null>;
+  readonly finding: (kind: string) => Promise<string | undefined>;
+}
+
+function watching(script: (queue: ShareStage, stage: Stage, watched: Watched) => Promise<void>) {
+  const meter = new PromMeter({ processMetrics: false });
+  const lines: string[] = [];
+  const settings = { 'default.replication.factor': 1, 'log.cleaner.backoff.ms': 200 };
+  const options = {
+    brokers: 1,
+    settings,
+    meterOf: () => meter,
+    onLogLine: (line: string) => lines.push(line),
+  };
+  return onShareStage(options, (queue, stage) =>
+    script(queue, stage, {
+      lines,
+      lost: async () =>
+        (await meter.metricsText()).match(/^flotilla_share_records_lost_total\{.*/gm),
+      finding: async (kind) => {
+        const { findings } = (await explanationOf(stage.broker, QUEUE))!;
+        return findings.find((one) => one.kind === kind)?.text;
+      },
+    }),
+  );
+}
+
+it('reports the jobs that left the log before they were done, before and after a member notices', () =>
+  watching(async (queue, stage, { lines, lost, finding }) => {
+    await queue.add(numbered(100));
+    const member = await queue.join('ann');
+    const jobs = await member.fetch(10);
+    await member.tell('accept', jobs.slice(2));
+    await member.tell('release', jobs.slice(0, 2));
+    await stage.broker.deleteRecords({ ...A, beforeOffset: 100 });
+    expect(await finding('records-removed')).toContain('removed up to 92 records of orders/0');
+    expect(await member.fetch()).toEqual([]);
+    expect(await finding('records-removed')).toContain('removed up to 92 records of orders/0');
+    expect(await lost()).toEqual(['flotilla_share_records_lost_total{how="removed"} 92']);
+    expect(lines.filter((line) => line.includes('share-records-removed'))).toEqual([
+      expect.stringContaining('"firstOffset":0,"count":92'),
+    ]);
+  }));
+
+it('logs and counts a job that is dropped for lack of a dead-letter topic', () =>
+  watching(async (queue, _, { lines, lost }) => {
+    await queue.add(numbered(2));
+    const member = await queue.join('ann');
+    await member.tell('reject', (await member.fetch()).slice(1));
+    expect(await lost()).toEqual(['flotilla_share_records_lost_total{how="dropped"} 1']);
+    expect(lines.join()).toMatch(/share-record-dropped.*"firstOffset":1/);
+  }));
+
+it('warns of a queue on a compacted topic', () =>
+  watching(async (queue, stage, { finding }) => {
+    await stage.broker.alterTopicConfig(A.topic, { 'cleanup.policy': 'compact' });
+    await (await queue.join('ann')).fetch();
+    expect(await finding('queue-compacted')).toContain('compaction removes a waiting job');
+  }));
+
+it('tells an administrator to keep dead letters for ever', () =>
+  watching(async (queue) => {
+    const named = queue.configure({ 'errors.deadletterqueue.topic.name': LETTERS.topic });
+    await expect(named).rejects.toThrow(/--config retention\.ms=-1 --config message\.timestamp/);
+  }));
+
+it('writes the dead letter of a compressed job that is larger than the topic allows', () =>
+  watching(async (queue, stage) => {
+    installRecordCodecs();
+    await queue.useDeadLetters();
+    const plain = batchOf('mail '.repeat(280_000));
+    const records = replaceRecords(plain, gzipSync(plain.subarray(BATCH_HEADER_BYTES)), 1);
+    await stage.broker.produce({ ...A, acks: -1, timeoutMs: 5000, records });
+    const member = await queue.join('ann');
+    await member.tell('reject', await member.fetch());
+    await stage.until(
+      async () => (await queue.letters()).map(({ value }) => value!.length),
+      [1_400_000],
+    );
+  }));
+
+it('writes the dead letters that a previous leader left, when an operator looks at the group', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.useDeadLetters();
+    const allow = (text: string) =>
+      stage.broker.alterTopicConfig(LETTERS.topic, { 'errors.deadletterqueue.group.enable': text });
+    await allow('false');
+    await queue.add(['job']);
+    const member = await queue.join('ann');
+    await member.tell('reject', await member.fetch());
+    await member.leave();
+    await stage.lead(A, 1);
+    await allow('true');
+    await stage.until(async () => (await queue.progress())?.unfinished, 0);
+    expect(await queue.letters()).toHaveLength(1);
+  }));
+
+it('leaves its locks to a member that falls silent, because its job may block the event loop', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.add(['heavy']);
+    const [busy, other] = [await queue.join('busy'), await queue.join('other')];
+    const jobs = await busy.fetch(1, { keepsLocks: true, lockMs: 60_000 });
+    busy.connection.abort('silent');
+    await stage.pause(30_000);
+    expect(await other.fetch()).toEqual([]);
+    busy.reconnect();
+    expect(await busy.tell('accept', jobs)).toBeUndefined();
+  }));
+
+it('lets a worker drain a queue whose failed jobs have filled the coordinator', () => {
+  const settings = {
+    'peer.frame.max.bytes': 256 * 1024,
+    'frame.max.bytes': 128 * 1024,
+    'message.max.bytes': 64 * 1024,
+  };
+  return onShareStage({ brokers: 1, settings }, async (queue, stage) => {
+    await stage.broker.addPartitions(A.topic, 6);
+    const member = await queue.join('ann');
+    for (let partition = 0; partition < 6; partition += 1) {
+      await queue.add(numbered(40), { ...A, partition });
+    }
+    await member.heartbeat();
+    const jobs = [];
+    while (jobs.length < 240) jobs.push(...(await member.fetch(240)));
+    // In one step, so that the coordinator is full only afterwards.
+    await Promise.all(
+      jobs.map((job, at) => member.tell('release', [job], { reason: String(at).padEnd(500, '!') })),
+    );
+    await member.leave();
+    const partitions = [{ ...A, offset: 39 }];
+    const seek = stage.broker.share({ kind: 'set-offsets', groupId: QUEUE, partitions });
+    expect(await errorOf(seek)).toBe('no error');
+    const repaired = await queue.join('repaired');
+    expect(seen(await repaired.fetch(1))).toHaveLength(1);
+  });
+});
