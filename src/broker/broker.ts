@@ -44,7 +44,7 @@ import { PartitionPlaces } from './leaders/partition-places.ts';
 import { receiptOfNothing, type PartitionService } from './replicas/partition-service.ts';
 import type { ProducerIds } from './metadata/producer-ids.ts';
 import { answerBroker, askBroker, askEach } from './operations/ask-brokers.ts';
-import type { AnsweringBroker, ProgramView } from './operations/answering-broker.ts';
+import type { AnsweringBroker, BrokerQuestion, ProgramView } from './operations/answering-broker.ts';
 import type { Operation } from './operations/operation.ts';
 import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
@@ -82,6 +82,7 @@ export interface BrokerModules {
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
   readonly shares: ShareRouter;
+  readonly scheduling: AnsweringBroker['scheduling'];
   readonly producerIds: ProducerIds;
   readonly balance: LeaderBalance;
   readonly authorizer: AclAuthorizer;
@@ -408,6 +409,10 @@ export class Broker implements LocalBroker {
 
   ask<Request, Answer>(operation: Operation<Request, Answer>, request: Request): Promise<Answer> {
     return operation.carryOut(this.answering, request);
+  }
+
+  askBroker<Asked, Own>(to: NodeId, question: BrokerQuestion<Asked, Own>, asked: Asked): Promise<Own> {
+    return askBroker(this.answering, to, question, asked);
   }
 
   initProducerId(): Promise<api.ProducerIdentity> {

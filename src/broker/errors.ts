@@ -1,7 +1,7 @@
 import { shellOperand } from '../base/shell-word.ts';
 import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, topicNameFault } from '../model/topic-partition.ts';
-import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
+import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
 
 /** How much of a name a message shows. */
 const SHOWN_CHARACTERS_MAX = 60;
@@ -36,6 +36,21 @@ export function refuseWriteToOwnTopic(name: string): void {
       `Clients may not write to ${TRANSACTIONS_TOPIC}; use a transactional producer instead.`,
     );
   }
+  if (name === SCHEDULE_TOPIC) {
+    throw new BrokerError(
+      'INVALID_TOPIC_EXCEPTION',
+      `Clients may not write to ${SCHEDULE_TOPIC}; use producer.schedule instead.`,
+    );
+  }
+}
+
+/** It holds records of all topics, so reading it would bypass their permissions. */
+export function rejectReadOfScheduleTopic(name: string): void {
+  if (name !== SCHEDULE_TOPIC) return;
+  throw new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `Clients may not read ${SCHEDULE_TOPIC}; list pending records with: npx flotilla scheduled list TOPIC`,
+  );
 }
 
 /** Undefined when a topic may have this name. */

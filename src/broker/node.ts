@@ -57,6 +57,7 @@ import { WantedPartitions } from './replicas/wanted-partitions.ts';
 import { ClientQuotas } from './guard/quotas/client-quotas.ts';
 import { RecentTraffic } from './traffic/recent-traffic.ts';
 import { ProducerIds } from './metadata/producer-ids.ts';
+import { Schedulers } from './schedule/schedulers.ts';
 import { BrokerShards } from './shards/broker-shards.ts';
 import { hostShares } from './share/host-shares.ts';
 import type { ShareRouter } from './share/share-router.ts';
@@ -125,6 +126,7 @@ export class BrokerNode {
   private readonly groups: GroupRouter;
   private readonly transactions: TransactionRouter;
   private readonly shares: ShareRouter;
+  private readonly schedulers: Schedulers;
   private readonly admit: Admit = async (question) =>
     (await this.transactions.route({ ...question, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
@@ -181,6 +183,7 @@ export class BrokerNode {
     this.transactions = this.hostTransactions(producerIds);
     const fetches = observeFetches(modules.meter, traffic);
     this.shares = this.hostShares(fetches);
+    this.schedulers = this.hostSchedulers(producerIds);
     this.tasks = this.backgroundTasks();
     this.users = new MetadataUsers({
       image: () => this.metadata.image,
@@ -209,6 +212,7 @@ export class BrokerNode {
         groups: this.groups,
         transactions: this.transactions,
         shares: this.shares,
+        scheduling: this.schedulers,
         producerIds,
         balance: this.tasks.balance,
         history,
@@ -315,6 +319,20 @@ export class BrokerNode {
       broker: () => this.broker,
       replicaOf: (tp) => this.broker.own.replicaOf(tp),
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+    });
+  }
+
+  private hostSchedulers(producerIds: ProducerIds): Schedulers {
+    const { config, meta, host, metadata, lookup, admin } = this;
+    return new Schedulers(config, meta.voters.length, {
+      ...this.modules,
+      host,
+      metadata,
+      lookup,
+      admin,
+      takeProducerId: () => producerIds.take(),
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      askBroker: (to, question, asked) => this.broker.askBroker(to, question, asked),
     });
   }
 
@@ -431,6 +449,7 @@ export class BrokerNode {
     this.history.tell('broker-stopping');
     await this.host.resign(RESIGN_MS_MAX);
     this.shares.stop();
+    this.schedulers.stop();
     await this.assignment.stop();
     await this.host.stop();
     await this.history.close();
@@ -454,5 +473,6 @@ export class BrokerNode {
     this.groups.metadataChanged();
     this.assignment.update();
     this.tasks.metadataChanged();
+    this.schedulers.metadataChanged();
   }
 }

@@ -28,4 +28,5 @@ export { openTransactions } from './operations/open-transactions.ts';
 export { describePartitionHistory } from './operations/partition-history.ts';
 export { describeRaftGroup } from './operations/raft-group.ts';
 export { registerBroker } from './operations/register-broker.ts';
+export { cancelScheduled, listScheduled, scheduleRecords } from './operations/scheduled-records.ts';
 export { setBrokerState } from './operations/set-broker-state.ts';

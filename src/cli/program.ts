@@ -12,6 +12,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Register>>> = {
   topic: async () => (await import('./commands/topic.ts')).registerTopic,
   group: async () => (await import('./commands/group.ts')).registerGroup,
   txn: async () => (await import('./commands/txn.ts')).registerTxn,
+  scheduled: async () => (await import('./commands/scheduled.ts')).registerScheduled,
   parked: async () => (await import('./commands/parked.ts')).registerParked,
   quota: async () => (await import('./commands/quota.ts')).registerQuota,
   acl: async () => (await import('./commands/acl.ts')).registerAcl,

@@ -307,6 +307,11 @@ export const SETTINGS = {
     unit: 'ms',
     doc: 'How long a coordinator keeps a transactional id after its last transaction. A producer that was idle for longer has to connect again.',
   },
+  'scheduled.records.max': {
+    schema: z.int().min(0).max(60_000_000),
+    default: 3_000_000,
+    doc: 'The maximum number of pending scheduled records in the cluster. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 60 bytes of memory per record.',
+  },
   'transaction.state.log.num.partitions': {
     schema: z.int().min(1).max(1000),
     default: 6,

@@ -1,7 +1,8 @@
 import { BrokerError } from '../model/errors.ts';
-import { isOwnTopic } from '../model/topic-partition.ts';
+import { isOwnTopic, SCHEDULE_TOPIC } from '../model/topic-partition.ts';
 import type { MetadataImage } from './image.ts';
 import type { Topic } from './entities.ts';
+import { SCHEDULING_LEVEL } from './level.ts';
 
 const SHOWN_CHARACTERS_MAX = 60;
 
@@ -9,7 +10,7 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  if (isOwnTopic(name)) {
+  if (isOwnTopic(name) && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
       `The topic ${shown} is reserved for the broker; clients may not change it.`,
@@ -20,4 +21,9 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
     throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic "${shown}".`);
   }
   return topic;
+}
+
+/** Older versions did not reserve the name, so a topic that has it before the upgrade is finalized belongs to a client. */
+export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
+  return name === SCHEDULE_TOPIC && image.level < SCHEDULING_LEVEL && image.topic(name) !== undefined;
 }

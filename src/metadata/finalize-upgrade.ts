@@ -1,6 +1,8 @@
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId } from '../model/ids.ts';
+import { SCHEDULE_TOPIC } from '../model/topic-partition.ts';
 import type { MetadataContext, MetadataDecision } from './decision.ts';
+import { isClientsScheduleTopic } from './existing-topic.ts';
 import type { MetadataImage } from './image.ts';
 import { METADATA_LEVEL } from './level.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
@@ -22,6 +24,13 @@ export function finalizeUpgrade(
     throw new BrokerError(
       'UNSUPPORTED_VERSION',
       `${brokers} ${behind.join(', ')} did not register with this version yet; upgrade and start them, then try again.`,
+    );
+  }
+  // The brokers would deliver its records without any permission check.
+  if (isClientsScheduleTopic(image, SCHEDULE_TOPIC)) {
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `This version reserves the topic name ${SCHEDULE_TOPIC}; delete that topic, then try again.`,
     );
   }
   return raisedTo(METADATA_LEVEL);

@@ -4,12 +4,13 @@
  * records in a journal, which older ones would not read. Level 3: data directories say that older versions must not open
  * them. Level 4: a topic can keep its records for compaction. Older brokers would delete them by age. Level 5: transactions.
  * Older brokers would halt at their markers. Level 6: the new consumer protocol, share groups and the configs of groups. Older
- * brokers would halt at their records.
+ * brokers would halt at their records. Level 7: scheduled records. Older brokers would not deliver them, and would let clients
+ * read and write their internal topic.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
 /** The level that this version writes at most. */
-export const METADATA_LEVEL = 6;
+export const METADATA_LEVEL = 7;
 
 /** From this level on, no broker goes back to a version that does not read the journal. */
 export const JOURNAL_LEVEL = 2;
@@ -25,6 +26,9 @@ export const TRANSACTIONS_LEVEL = 5;
 
 /** From this level on, groups can use the new consumer protocol, be share groups, and have configs. */
 export const GROUPS_LEVEL = 6;
+
+/** From this level on, producers can schedule records. */
+export const SCHEDULING_LEVEL = 7;
 
 /** The format that data directories have at a level: no broker goes back to a version that does not read it. */
 export function formatOfLevel(level: number): number {

@@ -43,8 +43,11 @@ export const GROUPS_TOPIC = '__consumer_offsets';
 /** Where the coordinators of transactions keep their state; Kafka's name for it. */
 export const TRANSACTIONS_TOPIC = '__transaction_state';
 
+/** Where scheduled records wait for their time. */
+export const SCHEDULE_TOPIC = '__flotilla_scheduled';
+
 /** Kept for the broker, as in Kafka. */
-const OWN_TOPICS: ReadonlySet<string> = new Set([METADATA_TOPIC, GROUPS_TOPIC, TRANSACTIONS_TOPIC]);
+const OWN_TOPICS: ReadonlySet<string> = new Set([METADATA_TOPIC, GROUPS_TOPIC, TRANSACTIONS_TOPIC, SCHEDULE_TOPIC]);
 
 /** Other names that begin with "__" are for everyone: Debezium, Confluent's and Spring's tools use some. */
 export function isOwnTopic(name: string): boolean {

@@ -168,6 +168,11 @@ export class Producers {
     return this.table.lastFrom(sequence);
   }
 
+  /** True if the log may have had batches of this producer that the table no longer knows. */
+  mayHaveForgotten(producerId: number): boolean {
+    return !this.table.knows(producerId) && !this.table.isComplete;
+  }
+
   /** Call this when this replica becomes leader or stops being leader. */
   officeChanged(): void {
     this.newcomers.clear();

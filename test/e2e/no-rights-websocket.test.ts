@@ -5,6 +5,7 @@ import {
   brokerDisk,
   brokerSettings,
   changeGroupConfigs,
+  cancelScheduled,
   changeQuotas,
   changeUsers,
   createAcls,
@@ -19,10 +20,12 @@ import {
   listLags,
   listMoves,
   listQuotas,
+  listScheduled,
   listUsers,
   movePartitions,
   openTransactions,
   registerBroker,
+  scheduleRecords,
   setBrokerState,
 } from '../../src/broker/operations.ts';
 import { groupHistory } from '../../src/broker/operations/group-history.ts';
@@ -146,6 +149,11 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'change-group-configs': (client, { group: groupId }) =>
     client.ask(changeGroupConfigs, { groupId, changes: {} }),
   'list-configured-groups': (client) => client.ask(listConfiguredGroups, {}),
+  'schedule-records': (client, { topic }) =>
+    client.ask(scheduleRecords, { topic, requestId: '', time: { delayMs: 0 }, messages: [] }),
+  'cancel-scheduled': (client, { topic }) =>
+    client.ask(cancelScheduled, { topic, requestId: '', ids: ['a'] }),
+  'list-scheduled': (client, { topic }) => client.ask(listScheduled, { topic, limit: 1 }),
   'group-history': (client, { group }) => groupHistory(client, group),
 };
 

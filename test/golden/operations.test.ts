@@ -8,6 +8,7 @@ import {
   brokerDisk,
   brokerSettings,
   changeGroupConfigs,
+  cancelScheduled,
   changeQuotas,
   changeUsers,
   createAcls,
@@ -23,10 +24,12 @@ import {
   listLoads,
   listMoves,
   listQuotas,
+  listScheduled,
   listUsers,
   movePartitions,
   openTransactions,
   registerBroker,
+  scheduleRecords,
   setBrokerState,
 } from '../../src/broker/operations.ts';
 import { RemoteBroker } from '../../src/broker/forwarding.ts';
@@ -386,6 +389,36 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     {
       ask: (broker) => broker.ask(listConfiguredGroups, {}),
       answer: { configuredGroups: { groupIds: ['billing', 'mails'] } },
+    },
+  ],
+  'schedule-records': [{ atMs: 1_700_000_000_000 }, { delayMs: 0 }].map((time) => ({
+    ask: (broker) =>
+      broker.ask(scheduleRecords, {
+        topic: 'mails',
+        requestId: 'r1',
+        time,
+        messages: [
+          { id: 'a', partition: 2, key: Uint8Array.of(1), value: new Uint8Array(), headers: [] },
+          { id: 'b', partition: 0, key: null, value: null, headers: [{ key: 'h', value: null }] },
+        ],
+      }),
+    answer: { changed: {} },
+  })),
+  'cancel-scheduled': [
+    {
+      ask: (broker) => broker.ask(cancelScheduled, { topic: 'mails', requestId: 'r2', ids: ['a', 'b'] }),
+      answer: { cancelledIds: { ids: ['a'] } },
+    },
+  ],
+  'list-scheduled': [
+    {
+      ask: (broker) => broker.ask(listScheduled, { topic: 'mails', limit: 1 }),
+      answer: {
+        pendingRecords: {
+          total: 2,
+          records: [{ id: 'a', dueMs: 1_700_000_000_000, partition: 2, valueBytes: 5 }],
+        },
+      },
     },
   ],
   'describe-self': [

@@ -1,5 +1,6 @@
 /**
- * A topic where coordinators store their state: `__consumer_offsets` or `__transaction_state`. It is created when first needed.
+ * A topic where coordinators store their state: `__consumer_offsets`, `__transaction_state` or `__flotilla_scheduled`.
+ * It is created when first needed.
  * Its number of partitions never changes, because the partition of a group or transactional id follows from that number.
  */
 import { BrokerError } from '../../model/errors.ts';
@@ -23,6 +24,7 @@ export interface StateTopicOptions {
   /** Lower if the cluster has fewer brokers. */
   readonly replicationFactor: number;
   readonly segmentBytes: number;
+  readonly configs?: Readonly<Record<string, string>>;
   /** The expected number of brokers, even if some are not registered yet. */
   readonly brokersExpected: number;
 }
@@ -68,13 +70,13 @@ export class StateTopic {
   private async make(): Promise<Topic> {
     const found = await this.find();
     if (found !== undefined) return found;
-    const { name, partitionCount, segmentBytes } = this.options;
+    const { name, partitionCount, segmentBytes, configs } = this.options;
     await this.modules.admin
       .createInternalTopic({
         name,
         partitionCount,
         replicationFactor: this.replicationFactor(),
-        configs: { 'segment.bytes': String(segmentBytes) },
+        configs: { ...configs, 'segment.bytes': String(segmentBytes) },
       })
       .catch((error: unknown) => {
         const isMade = error instanceof BrokerError && error.errorName === 'TOPIC_ALREADY_EXISTS';

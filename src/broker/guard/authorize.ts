@@ -124,7 +124,7 @@ export function guardedApi(
       if (operation.name === changeGroupConfigs.name) {
         await checkDeadLetterChange(access, broker, request as GroupConfigsChange);
       }
-      const answer = await broker.ask(operation, request);
+      const answer = await broker.ask(operation, operation.restrict?.(request, access) ?? request);
       const changes = operation.changesIn?.(request, answer) ?? [];
       for (const [event, details] of changes) access.changed(event, details);
       return answer;

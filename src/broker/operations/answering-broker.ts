@@ -16,6 +16,7 @@ import type { TransactionRequestOf, TransactionResponseOf } from '../../transact
 import type { AclAuthorizer } from '../guard/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../history/history-reader.ts';
 import type { Offices } from '../history/offices.ts';
+import type { SchedulerHost } from '../schedule/requests.ts';
 import type { RecentTraffic } from '../traffic/recent-traffic.ts';
 import type { BrokerAnswer } from './broker-answer.ts';
 import type { PartialForm, PeerAnswer, PeerRequest } from './wire-form.ts';
@@ -34,6 +35,7 @@ export interface AnsweringBroker {
   readonly offices: Pick<Offices, 'of'>;
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
+  readonly scheduling: SchedulerHost;
   /** Why it is not ready, one sentence each. */
   readonly readiness: () => readonly string[];
   /** Its own. */

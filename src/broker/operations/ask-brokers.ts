@@ -4,11 +4,13 @@ import type { NodeId } from '../../model/ids.ts';
 import { RemoteBroker } from '../forwarding.ts';
 import { UNREADABLE, type BrokerAnswer } from './broker-answer.ts';
 import * as operations from '../operations.ts';
+import { appendOnce } from '../schedule/append-once.ts';
+import { schedulerCall } from '../schedule/scheduler-call.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import type { Operation } from './operation.ts';
 import type { PeerAnswer, PeerRequest } from './wire-form.ts';
 
-const QUESTIONS = Object.values<Operation>(operations).flatMap(({ question }) => question ?? []);
+const QUESTIONS: readonly BrokerQuestion[] = [...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []), schedulerCall, appendOnce];
 const ANSWER_MS_MAX = 1000;
 /** Whoever watches asks several times a second, and wants to see the others meanwhile. */
 const WATCHED_MS_MAX = 400;

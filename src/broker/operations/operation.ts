@@ -5,7 +5,7 @@
  */
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
-import type { Operation as Right, Resource } from '../guard/access.ts';
+import type { Access, Operation as Right, Resource } from '../guard/access.ts';
 import type { AuditDetails, AuditEvent } from '../guard/audit.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import type { PartialForm, WireAnswer, WireForm, WireRequest } from './wire-form.ts';
@@ -20,6 +20,8 @@ export interface Definition<Request, Answer> {
   subjectOf?(request: NoInfer<Request>): Resource;
   readonly request: PartialForm<WireRequest, Request>;
   readonly answer: WireForm<WireAnswer, Answer>;
+  /** Adds the limits of the caller's token to the request, for operations on single records. */
+  restrict?(request: NoInfer<Request>, access: Access): NoInfer<Request>;
   /** What was changed, for the audit. Undefined: nothing ever is. */
   changesIn?(request: NoInfer<Request>, answer: NoInfer<Answer>): readonly AuditedChange[];
   /** On the broker that was asked, once it is clear that the client may ask. */

@@ -386,7 +386,7 @@ function batchLimits(
  * A new leader counts no replica as in sync before it has heard from it. Its term-start is committed only when a
  * majority is in sync. So until then, do not reject a write that needs no more replicas than a majority.
  */
-function refuseWhenTooFewInSync(replica: Replica, replicasMin: number): void {
+export function refuseWhenTooFewInSync(replica: Replica, replicasMin: number): void {
   if (replicasMin <= 1) return;
   const majority = Math.floor(replica.raft.configuration.voters.length / 2) + 1;
   if (!replica.isServing && replicasMin <= majority) return;

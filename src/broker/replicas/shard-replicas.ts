@@ -28,7 +28,7 @@ import type {
 } from '../api.ts';
 import { deleteRecordsOf } from './delete-records.ts';
 import { entriesHere } from './entries-elsewhere.ts';
-import { refuseWriteToOwnTopic } from '../errors.ts';
+import { refuseWriteToOwnTopic, rejectReadOfScheduleTopic } from '../errors.ts';
 import type {
   KnownSequence,
   LeaderCheck,
@@ -87,17 +87,22 @@ export class ShardReplicas<Modules extends ShardReplicasModules = ShardReplicasM
   }
 
   async fetch(request: FetchRequest): Promise<FetchResult> {
+    rejectReadOfScheduleTopic(request.topic);
     return this.modules.partitions.fetch(this.find(request).replica, request);
   }
 
   async fetchKnown(request: FetchRequest): Promise<FetchResult | undefined> {
+    rejectReadOfScheduleTopic(request.topic);
     const { host, partitions, places } = this.modules;
     const replica = host.replica(partitionKey(places.locate(request).id));
     return replica && partitions.fetchKnown(replica, request);
   }
 
   read(request: ReadRequest): Promise<readonly ReadOutcome[]> {
-    return this.modules.partitions.readSeveral(request, (read) => this.leader(read));
+    return this.modules.partitions.readSeveral(request, (read) => {
+ rejectReadOfScheduleTopic(read.topic);
+ return this.leader(read);
+});
   }
 
   openReader(rights?: ReaderRights): StandingReader {
@@ -165,6 +170,7 @@ export class ShardReplicas<Modules extends ShardReplicasModules = ShardReplicasM
 
   /** A reader that names the topic by its id must not get records of another one. */
   leaderOf(read: PartitionRead): Replica {
+    rejectReadOfScheduleTopic(read.topic);
     const { topicId } = read;
     const isGone = topicId !== undefined && this.topicName(topicId) !== read.topic;
     if (isGone) throw new BrokerError('UNKNOWN_TOPIC_ID');

@@ -6,6 +6,7 @@ import { ownLoad, type Load } from '../operations/list-loads.ts';
 import { ownSizes, type OwnSizes, type TopicSize } from '../operations/log-sizes.ts';
 import { oldestOf, ownOpen } from '../operations/open-transactions.ts';
 import { ownServer } from '../operations/raft-group.ts';
+import { appendOnce } from '../schedule/append-once.ts';
 
 export type SplitQuestion<Asked = unknown, Own = unknown> = {
   readonly name: string;
@@ -26,6 +27,7 @@ const QUESTIONS = [
   split({ name: 'sizes', question: ownSizes, join: joinSizes }),
   split({ name: 'open', question: ownOpen, join: (parts) => oldestOf(parts.flat()) }),
   split({ name: 'server', question: ownServer, partitionOf: (tp) => tp }),
+  split({ name: 'append-scheduled', question: appendOnce, partitionOf: (request) => request }),
 ];
 
 /** Undefined if the main thread knows the whole answer. */

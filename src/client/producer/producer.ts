@@ -10,6 +10,7 @@ import { bytesInside } from './encode-message.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
 import { RecordSender } from './record-sender.ts';
+import type * as Schedule from './schedule.ts';
 import { Transactions } from './transaction/transactions.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
@@ -23,6 +24,8 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     disconnect: () => producer.disconnect(),
     send: (record) => producer.checked.send(record),
     sendBatch: (batch) => producer.checked.sendBatch(batch),
+    schedule: (record) => producer.scheduling((all, sending) => all.schedule(sending, record)),
+    cancelScheduled: (request) => producer.scheduling((all, sending) => all.cancel(sending, request)),
     flush: () => producer.flush(),
     get ready() {
       return producer.sender.buffer.ready();
@@ -44,6 +47,9 @@ class FlotillaProducer {
   readonly sender: RecordSender;
   readonly checked: CheckedSender;
   private readonly transactions: Transactions | undefined;
+  private readonly partitioner: Partitioner;
+  /** Calls of `schedule` and `cancelScheduled` that have not ended. */
+  private readonly scheduled = new Set<Promise<unknown>>();
   private disconnecting: Promise<void> | undefined;
   private state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected';
 
@@ -59,6 +65,7 @@ class FlotillaProducer {
       custom === undefined
         ? defaultPartitioner(random)
         : ({ message, ...args }) => custom({ ...args, message: bytesInside(message, toBytes) });
+    this.partitioner = partitioner;
     const { settings } = this;
     const { cluster } = this.parts;
     this.sender = new RecordSender(cluster, settings, partitioner);
@@ -99,7 +106,8 @@ class FlotillaProducer {
     const { platform, requestTimeoutMs } = cluster.options;
     await new Promise<void>((resolve) => {
       const timer = platform.clock.setTimer(requestTimeoutMs, resolve);
-      void Promise.all([this.sender.flush(), this.transactions?.finish()]).then(() => {
+      const scheduled = Promise.allSettled(this.scheduled);
+      void Promise.all([this.sender.flush(), this.transactions?.finish(), scheduled]).then(() => {
         timer.cancel();
         resolve();
       });
@@ -125,7 +133,20 @@ class FlotillaProducer {
   }
 
   async flush(): Promise<void> {
-    await Promise.all([this.sender.flush(), this.transactions?.flush()]);
+    const scheduled = Promise.allSettled(this.scheduled);
+    await Promise.all([this.sender.flush(), this.transactions?.flush(), scheduled]);
+  }
+
+  /** A page loads the code of scheduled records with its first call. */
+  async scheduling<Result>(
+    call: (all: typeof Schedule, sending: Schedule.Sending) => Promise<Result>,
+  ): Promise<Result> {
+    this.checkState();
+    const { parts, settings, partitioner } = this;
+    const sending = { cluster: parts.cluster, settings, partitioner };
+    const result = import('./schedule.ts').then((all) => call(all, sending));
+    this.scheduled.add(result);
+    return result.finally(() => this.scheduled.delete(result));
   }
 
   private checkState(): void {

@@ -1,3 +1,4 @@
+import type { Duration } from '../../model/duration.ts';
 import type { ProduceTrace } from '../../model/produce-trace.ts';
 import type { CompressionTypes } from '../constants.ts';
 import type { Bytes, BytesLike, GivenNumber } from './bytes.ts';
@@ -188,6 +189,17 @@ export interface Sender {
 export type ProducerEvents = ClientEventsOf<'producer'>;
 type ProducerPayloads = ClientPayloadsOf<'producer'>;
 
+export interface ScheduledMessage extends Omit<Message, 'timestamp'> {
+  /** Unique within the topic; scheduling it again replaces the pending record. The default is a random id. */
+  id?: string;
+}
+
+export type ScheduleRecord = { topic: string; messages: ScheduledMessage[] } & (
+  | { delay: Duration; at?: undefined }
+  /** A date, or milliseconds since 1970. A time in the past is due at once. */
+  | { at: Date | number; delay?: undefined }
+);
+
 export interface Producer extends Sender {
   connect(options?: Abortable): Promise<void>;
   /** Sends what is still queued first, and aborts an open transaction. */
@@ -206,6 +218,10 @@ export interface Producer extends Sender {
   ): Promise<Result>;
   logger(): Logger;
 
+  /** Ours: the brokers append the messages to the topic when they are due. Resolves with their ids once they are stored. */
+  schedule(record: ScheduleRecord): Promise<{ ids: string[] }>;
+  /** Ours: resolves with the ids that were still pending. */
+  cancelScheduled(request: { topic: string; ids: string[] }): Promise<{ cancelled: string[] }>;
   /** Ours: when everything that was sent before has its answer, good or bad. Cuts lingering short. */
   flush(): Promise<void>;
   /** Ours: when there is room in the buffer. */

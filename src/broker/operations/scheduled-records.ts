@@ -1,0 +1,58 @@
+/** Schedules, cancels and lists records that the brokers append to a topic later (../schedule/). */
+import { topicOf, type Access } from '../guard/access.ts';
+import {
+  cancelFromWire,
+  cancelToWire,
+  listFromWire,
+  listRequestFromWire,
+  listRequestToWire,
+  listToWire,
+  scheduleFromWire,
+  scheduleToWire,
+} from '../schedule/codec.ts';
+import { operation } from './operation.ts';
+import { answerIn, DONE, requestIn } from './wire-form.ts';
+
+/** Like produce requests, changes of scheduled records are data and do not appear in the audit log. */
+export const scheduleRecords = operation({
+  name: 'schedule-records',
+  needs: 'write',
+  subjectOf: topicOf,
+  request: requestIn('scheduleRecords', scheduleFromWire, scheduleToWire),
+  answer: DONE,
+  restrict: (request, access) => withKeyPrefixes(request, access, 'write'),
+  carryOut: (broker, request) => broker.scheduling.schedule(request),
+});
+
+/** Responds with the ids that were pending. */
+export const cancelScheduled = operation({
+  name: 'cancel-scheduled',
+  needs: 'write',
+  subjectOf: topicOf,
+  request: requestIn('cancelScheduled', cancelFromWire, cancelToWire),
+  answer: answerIn(
+    'cancelledIds',
+    ({ ids }): readonly string[] => ids ?? [],
+    (ids) => ({ ids: [...ids] }),
+  ),
+  restrict: (request, access) => withKeyPrefixes(request, access, 'write'),
+  carryOut: (broker, request) => broker.scheduling.cancel(request),
+});
+
+export const listScheduled = operation({
+  name: 'list-scheduled',
+  needs: 'read',
+  subjectOf: topicOf,
+  request: requestIn('listScheduled', listRequestFromWire, listRequestToWire),
+  answer: answerIn('pendingRecords', listFromWire, listToWire),
+  restrict: (request, access) => withKeyPrefixes(request, access, 'read'),
+  carryOut: (broker, request) => broker.scheduling.list(request),
+});
+
+function withKeyPrefixes<Request extends { readonly topic: string }>(
+  request: Request,
+  access: Access,
+  right: 'read' | 'write',
+): Request {
+  return { ...request, keyPrefixes: access.keyPrefixes(right, request.topic) };
+}

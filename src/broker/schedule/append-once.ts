@@ -1,0 +1,121 @@
+/**
+ * The leader of a target partition appends a claimed batch unless its log already has it. Each claim has its own pair of
+ * producer id and epoch, so the producer state usually decides. That state expires, and then the log itself is searched.
+ */
+import { topicConfigOf } from '../../metadata/topic-configs.ts';
+import { idFromWire, idToWire } from '../../metadata/wire.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
+import type { Sequence } from '../../partition/producer-table.ts';
+import { readNow } from '../../partition/reader.ts';
+import { refuseUnlessLeader, refuseWithoutRoom } from '../../partition/refusals.ts';
+import type { Replica } from '../../partition/replica.ts';
+import {
+  producerEpochAt,
+  producerIdAt,
+  recordsCountAt,
+  stampLogAppendTime,
+} from '../../record/batch-header.ts';
+import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import type { AnsweringShard, ShardQuestion } from '../operations/answering-broker.ts';
+import { refuseWhenTooFewInSync } from '../replicas/partition-service.ts';
+
+export interface AppendRequest extends TopicPartition, PartitionId {
+  readonly fromOffset: number;
+  /** Empty: only check that the partition accepts writes. */
+  readonly batch: Uint8Array;
+}
+
+export interface AppendResponse {
+  /** True if the batch is committed, by this request or an earlier one. */
+  readonly isWritten: boolean;
+  /**
+   * Otherwise, the `fromOffset` to use next. For a batch, this means that the partition cannot tell whether it had the batch
+   * below this offset: it has forgotten producers, and retention or compaction has removed records.
+   */
+  readonly fromOffset: number;
+}
+
+const APPEND_MS_MAX = 2000;
+const SEARCH_BYTES = 1024 * 1024;
+const WRITTEN: AppendResponse = { isWritten: true, fromOffset: 0 };
+
+export const appendOnce: ShardQuestion<AppendRequest, AppendResponse> = {
+  waitMsMax: APPEND_MS_MAX,
+  asked: {
+    toWire: (request) => ({ appendScheduled: { ...request, topicId: idToWire(request.topicId) } }),
+    fromWire: ({ appendScheduled: wire }) =>
+      wire == null
+        ? undefined
+        : {
+            topic: wire.topic ?? '',
+            topicId: idFromWire(wire.topicId),
+            partition: wire.partition ?? 0,
+            fromOffset: wire.fromOffset ?? 0,
+            batch: wire.batch ?? new Uint8Array(),
+          },
+  },
+  own: {
+    toWire: (response) => ({ appendScheduled: response }),
+    fromWire: ({ appendScheduled: wire }) =>
+      wire == null
+        ? undefined
+        : { isWritten: wire.isWritten ?? false, fromOffset: wire.fromOffset ?? 0 },
+  },
+  answer: append,
+};
+
+async function append(shard: AnsweringShard, request: AppendRequest): Promise<AppendResponse> {
+  const topic = shard.image().topicById(request.topicId);
+  if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_ID');
+  const replica = shard.replicaOf(request);
+  const config = topicConfigOf(topic.configs, shard.config);
+  refuseUnlessLeader(replica);
+  refuseWithoutRoom(replica);
+  refuseWhenTooFewInSync(replica, config.minInsyncReplicas);
+  if (request.batch.length === 0) return { isWritten: false, fromOffset: replica.highWatermark };
+
+  // The leader stamps the batch in place, and the request may be a view of the scheduler's log.
+  const bytes = new Uint8Array(request.batch);
+  const sequence: Sequence = {
+    producerId: producerIdAt(bytes),
+    producerEpoch: producerEpochAt(bytes),
+    baseSequence: 0,
+    count: recordsCountAt(bytes),
+  };
+  const producers = replica.producers!;
+  // The search ends at the high watermark, which a new leader does not know yet.
+  if (!replica.isServing) throw new BrokerError('LEADER_NOT_AVAILABLE');
+  // Nothing is awaited between the last check and the append. The producer state never forgets an uncommitted batch.
+  for (let next = request.fromOffset; producers.mayHaveForgotten(sequence.producerId); ) {
+    if (next < intactFrom(replica)) return { isWritten: false, fromOffset: intactFrom(replica) };
+    if (next >= replica.highWatermark) break;
+    const wanted = { offset: next, bytesMax: SEARCH_BYTES, readUncommitted: true };
+    const { batches } = await readNow(replica, wanted);
+    if (batches.some((batch) => isSameOrLater(batch, sequence))) return WRITTEN;
+    if (next >= intactFrom(replica)) next = endOffsetOf(batches.at(-1)!);
+  }
+  const deadlineMs = shard.clock.monotonic() + APPEND_MS_MAX;
+  const wait = { deadlineMs, replicasMin: config.minInsyncReplicas };
+  // `append` would accept sequence 0 again from a producer that has expired.
+  const earlier = producers.lastFrom(sequence);
+  if (earlier !== undefined) await replica.awaitWritten(earlier, wait);
+  else {
+    if (config.messageTimestampType === 'LogAppendTime') {
+      stampLogAppendTime(bytes, shard.clock.now());
+    }
+    await replica.append({ bytes, offsetCount: sequence.count, sequence, wait }).committed;
+  }
+  return WRITTEN;
+}
+
+/** From this offset on, the log has every batch that was committed. */
+function intactFrom({ log, compaction }: Replica): number {
+  const { passedTo } = log.rewriter.compacted;
+  return Math.max(log.logStartOffset, compaction.cleanEnd, passedTo);
+}
+
+/** A scheduler uses a later epoch for a partition only after the earlier batch is committed. */
+function isSameOrLater(batch: Uint8Array, { producerId, producerEpoch }: Sequence): boolean {
+  return producerIdAt(batch) === producerId && producerEpochAt(batch) >= producerEpoch;
+}

@@ -1,0 +1,75 @@
+/** The requests and responses of scheduled records (docs/scheduling.md). codec.ts translates them to protobuf. */
+import type { RecordHeader } from '../../record/record-cursor.ts';
+
+export interface ScheduledMessage {
+  /** Unique within the topic. */
+  readonly id: string;
+  readonly partition: number;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly RecordHeader[];
+}
+
+interface TopicRequest {
+  readonly topic: string;
+  /** Set by the guard, never by a client: the caller is limited to keys with one of these prefixes. */
+  readonly keyPrefixes?: readonly string[] | undefined;
+}
+
+interface ChangeRequest extends TopicRequest {
+  /** Random, and the same in every retry, so that the change is applied once. Empty: retries are not detected. */
+  readonly requestId: string;
+}
+
+export interface ScheduleRequest extends ChangeRequest {
+  /** A delay counts from the broker's clock, because the client's may be wrong. */
+  readonly time: { readonly atMs: number } | { readonly delayMs: number };
+  readonly messages: readonly ScheduledMessage[];
+}
+
+export interface CancelRequest extends ChangeRequest {
+  readonly ids: readonly string[];
+}
+
+export interface ListRequest extends TopicRequest {
+  readonly limit: number;
+}
+
+export interface PendingRecord {
+  readonly id: string;
+  readonly dueMs: number;
+  readonly partition: number;
+  readonly key: Uint8Array | null;
+  readonly valueBytes: number;
+}
+
+export interface PendingList {
+  /** Undefined for a caller that may read only some keys. */
+  readonly total: number | undefined;
+  /** The earliest first. */
+  readonly records: readonly PendingRecord[];
+}
+
+export interface Scheduling {
+  schedule(request: ScheduleRequest): Promise<void>;
+  /** Resolves with the ids that were pending. */
+  cancel(request: CancelRequest): Promise<readonly string[]>;
+  list(request: ListRequest): Promise<PendingList>;
+}
+
+/** The part of a request that belongs to one partition of the internal topic. */
+export type SchedulerCall = { readonly partition: number; readonly topicId: string } & (
+  | { readonly kind: 'schedule'; readonly request: ScheduleRequest }
+  | { readonly kind: 'cancel'; readonly request: CancelRequest }
+  | { readonly kind: 'list'; readonly request: ListRequest }
+);
+
+export interface SchedulerResponse {
+  readonly cancelled?: readonly string[] | undefined;
+  readonly list?: PendingList | undefined;
+}
+
+export interface SchedulerHost extends Scheduling {
+  /** Runs the call on this broker's replica. */
+  handle(call: SchedulerCall): Promise<SchedulerResponse>;
+}

@@ -1,0 +1,71 @@
+/** Forwards the part of a request to the leader of its partition of the internal topic. */
+import { flotilla } from '../../protocol/generated/cluster.js';
+import { guarded } from '../../protocol/client-frame.ts';
+import type { BrokerQuestion } from '../operations/answering-broker.ts';
+import {
+  cancelFromWire,
+  cancelToWire,
+  listFromWire,
+  listRequestFromWire,
+  listRequestToWire,
+  listToWire,
+  scheduleFromWire,
+  scheduleToWire,
+} from './codec.ts';
+import type { SchedulerCall, SchedulerResponse } from './requests.ts';
+import { COMMIT_MS_MAX } from './scheduler-log.ts';
+
+const { SchedulerCall: WireCall, SchedulerResponse: WireResponse } = flotilla.cluster.v1;
+
+export const schedulerCall: BrokerQuestion<SchedulerCall, SchedulerResponse> = {
+  // The leader may have to finish loading before it can commit.
+  waitMsMax: 2 * COMMIT_MS_MAX,
+  asked: {
+    toWire: (call) => ({ scheduler: encodeCall(call) }),
+    fromWire: ({ scheduler }) => (scheduler == null ? undefined : decodeCall(scheduler)),
+  },
+  own: {
+    toWire: ({ cancelled = [], list }) => ({
+      scheduler: WireResponse.encode({
+        cancelled: [...cancelled],
+        list: list === undefined ? null : listToWire(list),
+      }).finish(),
+    }),
+    fromWire: ({ scheduler }) => {
+      if (scheduler == null) return undefined;
+      const { cancelled, list } = guarded('a response', () => WireResponse.decode(scheduler));
+      return { cancelled, list: list == null ? undefined : listFromWire(list) };
+    },
+  },
+  answer: (broker, call) => broker.scheduling.handle(call),
+};
+
+function encodeCall(call: SchedulerCall): Uint8Array {
+  const { keyPrefixes } = call.request;
+  return WireCall.encode({
+    partition: call.partition,
+    topicId: call.topicId,
+    allowsAllKeys: keyPrefixes === undefined,
+    keyPrefixes: [...(keyPrefixes ?? [])],
+    schedule: call.kind === 'schedule' ? scheduleToWire(call.request) : null,
+    cancel: call.kind === 'cancel' ? cancelToWire(call.request) : null,
+    list: call.kind === 'list' ? listRequestToWire(call.request) : null,
+  }).finish();
+}
+
+function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
+  const wire = guarded('a request', () => WireCall.decode(bytes));
+  const { partition, topicId, schedule, cancel, list } = wire;
+  const keyPrefixes = wire.allowsAllKeys ? undefined : wire.keyPrefixes;
+  if (schedule != null) {
+    const request = { ...scheduleFromWire(schedule), keyPrefixes };
+    return { kind: 'schedule', partition, topicId, request };
+  }
+  if (cancel != null) {
+    const request = { ...cancelFromWire(cancel), keyPrefixes };
+    return { kind: 'cancel', partition, topicId, request };
+  }
+  if (list == null) return undefined;
+  const request = { ...listRequestFromWire(list), keyPrefixes };
+  return { kind: 'list', partition, topicId, request };
+}

@@ -1,0 +1,250 @@
+/** The leader of one partition of the internal topic, for one term. It schedules, cancels and lists records. */
+import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { Random } from '../../platform/random.ts';
+import { Signal } from '../transactions/signal.ts';
+import { Dispatcher, type DispatcherModules } from './dispatcher.ts';
+import type {
+  CancelRequest,
+  ListRequest,
+  PendingList,
+  PendingRecord,
+  ScheduledMessage,
+  SchedulerCall,
+  ScheduleRequest,
+  SchedulerResponse,
+} from './requests.ts';
+import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log.ts';
+import { SchedulerState } from './scheduler-state.ts';
+import { decodeStored, encodeStored, messageOf, pendingKey } from './stored.ts';
+import { COUNT_MAX, keyFilter, messageBytesMax } from './validate.ts';
+
+export interface SchedulerModules extends DispatcherModules {
+  readonly random: Random;
+  /** The limit of pending records in this partition. */
+  readonly recordsMax: number;
+}
+
+/** Reading one record reads its whole batch, so batches are small. */
+const BATCH_BYTES = 16 * 1024;
+const LOAD_RETRY_MS = 1000;
+const KEY_CHECKS_MAX = 5;
+const LISTED_KEY_BYTES_MAX = 256;
+
+export class Scheduler {
+  readonly log: SchedulerLog;
+  private readonly modules: SchedulerModules;
+  private readonly loaded: Signal;
+  private state: SchedulerState;
+  /** Undefined until the log is loaded. */
+  private dispatcher: Dispatcher | undefined;
+
+  constructor(replica: Replica, modules: SchedulerModules) {
+    this.modules = modules;
+    this.log = new SchedulerLog(replica, modules.clock);
+    this.loaded = new Signal(modules.clock);
+    this.state = this.emptyState();
+    // The replica is still in the middle of its change of role.
+    void Promise.resolve().then(() => this.load());
+  }
+
+  get pending(): number {
+    return this.state.index.size;
+  }
+
+  /** How long the earliest record has been due. */
+  get overdueMs(): number {
+    const { index, targets } = this.state;
+    const nowMs = this.modules.clock.now();
+    return targets.reduce((max, { heap }) => Math.max(max, nowMs - index.nextDueMs(heap)), 0);
+  }
+
+  stop(): void {
+    this.log.close();
+    this.dispatcher?.stop();
+    this.loaded.fire();
+  }
+
+  metadataChanged(): void {
+    const image = this.modules.image();
+    for (const target of this.state.targets) {
+      if (image.topicById(target.topicId as Uuid) === undefined) this.dispatcher?.wake(target);
+    }
+  }
+
+  async handle(call: SchedulerCall): Promise<SchedulerResponse> {
+    if (this.dispatcher === undefined) {
+      await this.loaded.until(this.modules.clock.monotonic() + COMMIT_MS_MAX);
+    }
+    if (this.dispatcher === undefined) {
+      throw new BrokerError(
+        'LEADER_NOT_AVAILABLE',
+        `The leader of ${this.log.replica.options.name} is still loading; try again.`,
+      );
+    }
+    if (call.kind === 'list') return { list: await this.list(call.topicId, call.request) };
+    if (call.kind === 'cancel') return { cancelled: await this.cancel(call.topicId, call.request) };
+    await this.schedule(call.topicId, call.request);
+    return {};
+  }
+
+  private emptyState(): SchedulerState {
+    return new SchedulerState(this.log, new SipHash(this.modules.random.bytes(SIP_KEY_BYTES)));
+  }
+
+  private async load(): Promise<void> {
+    const { clock, logger } = this.modules;
+    const partition = this.log.replica.options.name;
+    const startedMs = clock.monotonic();
+    if (!this.log.isActive) return;
+    try {
+      await this.state.load();
+    } catch (error) {
+      this.state = this.emptyState();
+      if (!this.log.isActive) return;
+      logger.warn('scheduled-records-not-loaded', { partition, reason: String(error) });
+      clock.setTimer(LOAD_RETRY_MS, () => void this.load());
+      return;
+    }
+    const ms = Math.round(clock.monotonic() - startedMs);
+    logger.info('scheduled-records-loaded', { partition, records: this.pending, ms });
+    this.dispatcher = new Dispatcher(this.log, this.state, this.modules);
+    for (const target of this.state.targets) this.dispatcher.wake(target);
+    this.loaded.fire();
+  }
+
+  private async schedule(topicId: string, request: ScheduleRequest): Promise<void> {
+    const { topic, requestId, time, messages, keyPrefixes } = request;
+    const { state } = this;
+    const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
+    await this.withForeignIds(keys, keyPrefixes, (foreign) => {
+      // A retry skips what its first attempt wrote, because those records may have been delivered already.
+      const batches = inBatches(messages)
+        .map((batch, at) => ({ batch, token: requestId === '' ? '' : `${requestId}/${at}` }))
+        .filter(({ token }) => !state.hasToken(token));
+      const ids = new Set(batches.flatMap(({ batch }) => batch.map(({ id }) => id)));
+      const taken = [...ids].find((id) => foreign.has(id));
+      if (taken !== undefined) {
+        throw new BrokerError(
+          'TOPIC_AUTHORIZATION_FAILED',
+          `This token may not use the id "${taken}" in ${topic}; begin ids with the token's key prefix.`,
+        );
+      }
+      this.checkRoom([...ids].map((id) => keys.get(id)!));
+      const dueMs = 'atMs' in time ? time.atMs : Math.ceil(this.modules.clock.now()) + time.delayMs;
+      for (const { batch, token } of batches) {
+        state.write(
+          batch.map((message, at) => ({
+            key: keys.get(message.id)!,
+            value: encodeStored({ dueMs, topic, token: at === 0 ? token : '' }, message),
+          })),
+        );
+        for (const partition of new Set(batch.map((message) => message.partition))) {
+          this.dispatcher!.wake(state.target(topicId, partition));
+        }
+      }
+    });
+    await this.log.committed();
+  }
+
+  private checkRoom(keys: readonly Uint8Array[]): void {
+    const { index } = this.state;
+    const { recordsMax, config } = this.modules;
+    if (index.size + keys.length <= recordsMax) return;
+    const added = keys.filter((key) => index.find(key) === undefined).length;
+    if (added === 0 || index.size + added <= recordsMax) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The cluster has no room for more scheduled records; cancel some, or raise scheduled.records.max, which is ${config.scheduledRecordsMax}.`,
+    );
+  }
+
+  private async cancel(topicId: string, request: CancelRequest): Promise<readonly string[]> {
+    const { state } = this;
+    const { requestId, ids, keyPrefixes } = request;
+    const keys = new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+    // A deposed leader would not find the records that its successor has accepted.
+    await this.log.replica.confirmLeadership();
+    const cancelled = await this.withForeignIds(keys, keyPrefixes, (foreign) => {
+      // A delayed first attempt must not cancel what was scheduled after its retry.
+      if (state.hasToken(requestId)) return [];
+      const found = [...keys].filter(([id, key]) => !foreign.has(id) && state.index.find(key));
+      if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null })));
+      state.addToken(requestId);
+      return found.map(([id]) => id);
+    });
+    await this.log.committed();
+    return cancelled;
+  }
+
+  /** Calls `change` with the ids whose pending records have a key outside the prefixes, in a turn in which that is true. */
+  private async withForeignIds<Result>(
+    keys: ReadonlyMap<string, Uint8Array>,
+    keyPrefixes: readonly string[] | undefined,
+    change: (foreign: ReadonlySet<string>) => Result,
+  ): Promise<Result> {
+    const foreign = new Set<string>();
+    if (keyPrefixes === undefined) return change(foreign);
+    const isAllowed = keyFilter(keyPrefixes);
+    const checkedOffsets = new Set<number>();
+    for (let round = 0; round < KEY_CHECKS_MAX; round += 1) {
+      const unchecked = [...keys].flatMap(([id, key]) => {
+        const offset = this.state.index.find(key)?.offset;
+        if (offset === undefined) foreign.delete(id);
+        return offset === undefined || checkedOffsets.has(offset) ? [] : [{ id, offset }];
+      });
+      if (unchecked.length === 0) return change(foreign);
+      for await (const [{ id, offset }, record] of this.log.read(unchecked)) {
+        checkedOffsets.add(offset);
+        const isOwn = record?.value == null || isAllowed(messageOf(decodeStored(record.value)).key);
+        if (isOwn) foreign.delete(id);
+        else foreign.add(id);
+      }
+    }
+    throw new BrokerError(
+      'THROTTLING_QUOTA_EXCEEDED',
+      'Other requests keep changing these ids; try again later.',
+    );
+  }
+
+  private async list(topicId: string, { limit, keyPrefixes }: ListRequest): Promise<PendingList> {
+    await this.log.replica.confirmLeadership();
+    const heaps = this.state.targetsOf(topicId).map(({ heap }) => heap);
+    const total = heaps.reduce((sum, { size }) => sum + size, 0);
+    const entries = this.state.index.earliest(heaps, keyPrefixes ? COUNT_MAX : limit);
+    const isAllowed = keyFilter(keyPrefixes);
+    const records: PendingRecord[] = [];
+    for await (const [, record] of this.log.read(entries)) {
+      if (record?.value == null) continue;
+      const stored = decodeStored(record.value);
+      const { id, partition, key, value } = messageOf(stored);
+      if (!isAllowed(key)) continue;
+      records.push({
+        id,
+        dueMs: stored.dueMs,
+        partition,
+        key: key && new Uint8Array(key.subarray(0, LISTED_KEY_BYTES_MAX)),
+        valueBytes: value?.length ?? 0,
+      });
+    }
+    return { total, records };
+  }
+}
+
+/** Depends only on the messages, so a retry is divided in the same way. */
+function inBatches(messages: readonly ScheduledMessage[]): ScheduledMessage[][] {
+  const batches: ScheduledMessage[][] = [];
+  let bytes = Infinity;
+  for (const message of messages) {
+    const size = messageBytesMax(message) + 2 * message.id.length;
+    bytes += size;
+    if (bytes > BATCH_BYTES) {
+      batches.push([]);
+      bytes = size;
+    }
+    batches.at(-1)!.push(message);
+  }
+  return batches;
+}

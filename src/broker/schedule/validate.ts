@@ -1,0 +1,136 @@
+/** The limits of scheduled records, and the checks that the target topic would otherwise make when they are due. */
+import { isCompacted } from '../../metadata/cleanup-policy.ts';
+import type { TopicConfig } from '../../metadata/topic-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { BatchBuilder, recordBytesMax } from '../../record/batch-builder.ts';
+import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
+import type { ScheduledMessage, ScheduleRequest } from './requests.ts';
+
+/** Applies to the messages of a request, the ids of a cancellation and the length of a list. */
+export const COUNT_MAX = 1000;
+const ID_LENGTH_MAX = 255;
+const REQUEST_ID_LENGTH_MAX = 32;
+const DELAY_DAYS_MAX = 366;
+const DAY_MS = 86_400_000;
+const RECORD_BYTES_MAX = 1024 * 1024;
+/** Well below the limit of a request between brokers. */
+const REQUEST_BYTES_MAX = 4 * 1024 * 1024;
+
+const encoder = new TextEncoder();
+
+export function checkIds(requestId: string, ids: readonly string[]): void {
+  if (requestId.length > REQUEST_ID_LENGTH_MAX) {
+    throw invalid(`The request id is longer than ${REQUEST_ID_LENGTH_MAX} characters.`);
+  }
+  if (ids.length > COUNT_MAX) {
+    throw invalid(`The request has ${ids.length} records; the maximum is ${COUNT_MAX}.`);
+  }
+  for (const id of ids) {
+    if (id.length === 0 || id.length > ID_LENGTH_MAX) {
+      throw invalid(
+        `The id of a scheduled record must have 1 to ${ID_LENGTH_MAX} characters, not ${id.length}.`,
+      );
+    }
+    // Two ids with unpaired surrogates could be encoded as the same bytes.
+    if (/\p{Surrogate}/u.test(id)) throw invalid('The id is not well-formed text.');
+  }
+}
+
+export function checkListLimit(limit: number): void {
+  if (Number.isInteger(limit) && limit >= 1 && limit <= COUNT_MAX) return;
+  throw invalid(`The limit of a list must be between 1 and ${COUNT_MAX}.`);
+}
+
+export function checkSchedule(
+  { topic, requestId, time, messages, keyPrefixes }: ScheduleRequest,
+  target: { readonly partitionCount: number; readonly config: TopicConfig },
+  nowMs: number,
+): void {
+  checkIds(
+    requestId,
+    messages.map(({ id }) => id),
+  );
+  checkTime(time, nowMs);
+  const isAllowed = keyFilter(keyPrefixes);
+  let bytes = 0;
+  for (const message of messages) {
+    const { partition } = message;
+    if (!isAllowed(message.key)) {
+      throw new BrokerError(
+        'TOPIC_AUTHORIZATION_FAILED',
+        `This token is for keys of ${topic} that begin with ${keyPrefixes?.join(' or ')}.`,
+      );
+    }
+    if (!Number.isInteger(partition) || partition < 0 || partition >= target.partitionCount) {
+      throw new BrokerError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        `Topic ${topic} has ${target.partitionCount} partitions; there is no partition ${partition}.`,
+      );
+    }
+    const rejection = rejectionOf(message, target.config);
+    if (rejection !== undefined) throw rejection;
+    bytes += messageBytesMax(message);
+  }
+  if (bytes > REQUEST_BYTES_MAX) {
+    throw new BrokerError(
+      'MESSAGE_TOO_LARGE',
+      `The request has more than ${REQUEST_BYTES_MAX} bytes; schedule fewer records at once.`,
+    );
+  }
+}
+
+function checkTime(time: ScheduleRequest['time'], nowMs: number): void {
+  const [given, delayMs] =
+    'atMs' in time ? [time.atMs, time.atMs - nowMs] : [time.delayMs, time.delayMs];
+  if (!Number.isSafeInteger(given) || given < 0) {
+    throw invalid('The time must be a whole, non-negative number of milliseconds.');
+  }
+  if (delayMs > DELAY_DAYS_MAX * DAY_MS) {
+    throw new BrokerError(
+      'INVALID_TIMESTAMP',
+      `A record can be scheduled at most ${DELAY_DAYS_MAX} days ahead.`,
+    );
+  }
+}
+
+/** Undefined if a topic with this config accepts the record. */
+export function rejectionOf(
+  message: ScheduledMessage,
+  config: TopicConfig,
+): BrokerError | undefined {
+  if (message.key === null && isCompacted(config)) {
+    return new BrokerError(
+      'INVALID_RECORD',
+      `The record "${message.id}" has no key, but the topic is compacted.`,
+    );
+  }
+  const bytesMax = Math.min(config.maxMessageBytes, RECORD_BYTES_MAX);
+  if (BATCH_HEADER_BYTES + messageBytesMax(message) <= bytesMax) return undefined;
+  const builder = new BatchBuilder();
+  builder.append({ ...message, timestampMs: 0 });
+  if (builder.sizeBytes <= bytesMax) return undefined;
+  const limit = bytesMax < RECORD_BYTES_MAX ? 'max.message.bytes' : 'the limit of scheduled records';
+  return new BrokerError(
+    'MESSAGE_TOO_LARGE',
+    `The record "${message.id}" takes ${builder.sizeBytes} bytes, but ${limit} is ${bytesMax}.`,
+  );
+}
+
+/** An upper bound of its size in a batch. */
+export function messageBytesMax({ key, value, headers }: ScheduledMessage): number {
+  return recordBytesMax({ key, value, headers, timestampMs: 0 });
+}
+
+/** Without prefixes every key is allowed. */
+export function keyFilter(
+  prefixes: readonly string[] | undefined,
+): (key: Uint8Array | null) => boolean {
+  if (prefixes === undefined) return () => true;
+  const encoded = prefixes.map((prefix) => encoder.encode(prefix));
+  return (key) =>
+    key !== null && encoded.some((prefix) => prefix.every((byte, at) => key[at] === byte));
+}
+
+function invalid(message: string): BrokerError {
+  return new BrokerError('INVALID_REQUEST', message);
+}

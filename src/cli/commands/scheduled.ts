@@ -1,0 +1,81 @@
+/** `scheduled list` and `cancel`: the records that are waiting to be appended to a topic. */
+import type { Command } from 'commander';
+import { cancelScheduled, listScheduled } from '../../broker/operations/scheduled-records.ts';
+import { COUNT_MAX } from '../../broker/schedule/validate.ts';
+import { parseInteger } from '../arguments.ts';
+import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { CliError } from '../cli-error.ts';
+import { newId } from '../new-id.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printRows,
+  readFromCluster,
+  type ReadingOptions,
+} from '../reading.ts';
+import { tell } from '../stdout.ts';
+import { oneLine, type Column } from '../table.ts';
+
+interface Row {
+  readonly id: string;
+  readonly due: string;
+  readonly partition: number;
+  readonly key: string | null;
+  readonly valueBytes: number;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { head: 'ID', cell: (row) => row.id },
+  { head: 'DUE', cell: (row) => row.due },
+  { head: 'PARTITION', cell: (row) => row.partition },
+  { head: 'KEY', cell: (row) => row.key ?? undefined },
+  { head: 'BYTES', cell: (row) => row.valueBytes },
+];
+
+export function registerScheduled(program: Command): void {
+  const scheduled = program.command('scheduled').description('list and cancel scheduled records');
+  addReadingOptions(
+    scheduled
+      .command('list')
+      .description('list the pending records of a topic, the earliest first')
+      .argument('<topic>')
+      .option('--limit <count>', 'how many to show', parseInteger(1, COUNT_MAX), 100),
+  ).action(list);
+  addBrokerOption(
+    scheduled
+      .command('cancel')
+      .description('cancel pending records')
+      .argument('<topic>')
+      .argument('<id...>'),
+  ).action(cancel);
+}
+
+async function list(topic: string, options: ReadingOptions & { limit: number }): Promise<void> {
+  const { total, records } = await readFromCluster(options, (broker) =>
+    broker.ask(listScheduled, { topic, limit: options.limit }),
+  );
+  const decoder = new TextDecoder();
+  const rows = records.map(({ id, dueMs, partition, key, valueBytes }) => ({
+    id,
+    due: new Date(dueMs).toISOString(),
+    partition,
+    key: key && decoder.decode(key),
+    valueBytes,
+  }));
+  await printRows(options.format, COLUMNS, rows);
+  if (total !== undefined && total > rows.length) {
+    tell(`Showing the first ${rows.length} of ${total} pending records.`);
+  }
+}
+
+async function cancel(topic: string, ids: string[], options: BrokerOption): Promise<void> {
+  const request = { topic, requestId: newId(), ids };
+  const cancelled = await changeCluster(options, (broker) => broker.ask(cancelScheduled, request));
+  tell(`Cancelled ${cancelled.length} scheduled ${cancelled.length === 1 ? 'record' : 'records'}.`);
+  const missing = ids.filter((id) => !cancelled.includes(id));
+  if (missing.length === 0) return;
+  throw new CliError(
+    `These ids are not pending in ${topic}: ${oneLine(missing.join(', '))}.`,
+    `see what is pending with: npx flotilla scheduled list ${topic}`,
+  );
+}
