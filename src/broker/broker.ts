@@ -44,7 +44,11 @@ import { PartitionPlaces } from './leaders/partition-places.ts';
 import { receiptOfNothing, type PartitionService } from './replicas/partition-service.ts';
 import type { ProducerIds } from './metadata/producer-ids.ts';
 import { answerBroker, askBroker, askEach } from './operations/ask-brokers.ts';
-import type { AnsweringBroker, BrokerQuestion, ProgramView } from './operations/answering-broker.ts';
+import type {
+  AnsweringBroker,
+  BrokerQuestion,
+  ProgramView,
+} from './operations/answering-broker.ts';
 import type { Operation } from './operations/operation.ts';
 import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
@@ -411,7 +415,11 @@ export class Broker implements LocalBroker {
     return operation.carryOut(this.answering, request);
   }
 
-  askBroker<Asked, Own>(to: NodeId, question: BrokerQuestion<Asked, Own>, asked: Asked): Promise<Own> {
+  askBroker<Asked, Own>(
+    to: NodeId,
+    question: BrokerQuestion<Asked, Own>,
+    asked: Asked,
+  ): Promise<Own> {
     return askBroker(this.answering, to, question, asked);
   }
 

@@ -38,7 +38,9 @@ function readOnly(broker: BrokerApi & Partial<ShareApi>): BrokerApi & ShareApi {
         ? broker.transaction(request)
         : refuse(),
     ask: (operation, request) =>
-      operation.needs.startsWith('describe') ? broker.ask(operation, request) : refuse(),
+      operation.needs === 'read' || operation.needs.startsWith('describe')
+        ? broker.ask(operation, request)
+        : refuse(),
     produce: refuse,
     createTopic: refuse,
     deleteTopic: refuse,

@@ -4,7 +4,12 @@
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';
-import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
+import {
+  isOwnTopic,
+  partitionKey,
+  type PartitionId,
+  type PartitionKey,
+} from '../model/topic-partition.ts';
 import type { Position } from '../model/position.ts';
 import type { Replica } from '../partition/replica.ts';
 import type { Disk } from '../platform/disk.ts';
@@ -190,7 +195,8 @@ export class Host extends Shard {
 
   /** Undefined also for a replica that opens on another thread. */
   override addReplica(spec: PartitionSpec, applied?: Position): Promise<Replica | undefined> {
-    const isOwn = this.others === undefined || spec.stateMachine !== undefined;
+    const isOwn =
+      this.others === undefined || spec.stateMachine !== undefined || isOwnTopic(spec.topic);
     return isOwn ? super.addReplica(spec, applied) : this.addElsewhere(spec);
   }
 

@@ -25,5 +25,7 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
 
 /** Older versions did not reserve the name, so a topic that has it before the upgrade is finalized belongs to a client. */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
-  return name === SCHEDULE_TOPIC && image.level < SCHEDULING_LEVEL && image.topic(name) !== undefined;
+  return (
+    name === SCHEDULE_TOPIC && image.level < SCHEDULING_LEVEL && image.topic(name) !== undefined
+  );
 }

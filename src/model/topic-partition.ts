@@ -47,7 +47,12 @@ export const TRANSACTIONS_TOPIC = '__transaction_state';
 export const SCHEDULE_TOPIC = '__flotilla_scheduled';
 
 /** Kept for the broker, as in Kafka. */
-const OWN_TOPICS: ReadonlySet<string> = new Set([METADATA_TOPIC, GROUPS_TOPIC, TRANSACTIONS_TOPIC, SCHEDULE_TOPIC]);
+const OWN_TOPICS: ReadonlySet<string> = new Set([
+  METADATA_TOPIC,
+  GROUPS_TOPIC,
+  TRANSACTIONS_TOPIC,
+  SCHEDULE_TOPIC,
+]);
 
 /** Other names that begin with "__" are for everyone: Debezium, Confluent's and Spring's tools use some. */
 export function isOwnTopic(name: string): boolean {

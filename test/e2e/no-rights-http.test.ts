@@ -36,6 +36,7 @@ const OUTCOMES: Readonly<Record<string, string>> = {
   '/v1/topics/TOPIC/groups': EMPTY,
   '/v1/schemas/7': 'TOPIC_AUTHORIZATION_FAILED',
   '/v1/transactions': 'CLUSTER_AUTHORIZATION_FAILED',
+  '/v1/topics/TOPIC/scheduled': 'TOPIC_AUTHORIZATION_FAILED',
   '/v1/topics/TOPIC/transactions': 'TOPIC_AUTHORIZATION_FAILED',
   '/v1/moves': 'CLUSTER_AUTHORIZATION_FAILED',
   '/v1/partitions/TOPIC/0': 'TOPIC_AUTHORIZATION_FAILED',

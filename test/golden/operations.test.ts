@@ -406,7 +406,8 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
   })),
   'cancel-scheduled': [
     {
-      ask: (broker) => broker.ask(cancelScheduled, { topic: 'mails', requestId: 'r2', ids: ['a', 'b'] }),
+      ask: (broker) =>
+        broker.ask(cancelScheduled, { topic: 'mails', requestId: 'r2', ids: ['a', 'b'] }),
       answer: { cancelledIds: { ids: ['a'] } },
     },
   ],

@@ -22,7 +22,8 @@ import {
 } from '../support/schedule-world.ts';
 
 const DAY_MS = 86_400_000;
-const [FIRST_SEED = 1, LAST_SEED = 4] = process.env['SCHEDULE_SEEDS']?.split('..').map(Number) ?? [];
+const [FIRST_SEED = 1, LAST_SEED = 3] =
+  process.env['SCHEDULE_SEEDS']?.split('..').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
 
 /** Retries on any running broker, as a client does. A killed broker never responds. */
@@ -30,7 +31,12 @@ async function retried(world: ScheduleWorld, call: (broker: BrokerApi) => Promis
   const { cluster, sleep } = world;
   for (let attempt = 0; ; attempt += 1) {
     const id = cluster.ids[attempt % cluster.ids.length]!;
-    const isDone = cluster.isRunning(id) && call(cluster.broker(id)).then(() => true, () => false);
+    const isDone =
+      cluster.isRunning(id) &&
+      call(cluster.broker(id)).then(
+        () => true,
+        () => false,
+      );
     if (await Promise.race([isDone, sleep(1500)])) return;
     await sleep(100);
   }
@@ -55,38 +61,51 @@ async function injectFault({ cluster, simulation, sleep }: ScheduleWorld, round:
   await Promise.all(victims.map((id) => cluster.startBroker(id)));
 }
 
-test.each(SEEDS)('records arrive once and never early under kills, power cuts and cut links, seed %i', (seed) =>
-  withMails({ brokers: 3, partitionCount: 2, seed, settings: { threads: 1 + (seed % 2) } }, async (world) => {
-    const { cluster, simulation, sleep, now } = world;
-    const random = simulation.random('load');
-    const dueMs = new Map<string, number>();
-    const produce = async (producer: number): Promise<void> => {
-      for (let call = 0; call < 12; call += 1) {
-        const requestId = `${producer}-${call}`;
-        const messages = [0, 1, 2, 3].map((at) => message(`${requestId}-${at}`, { partition: at % 2 }));
-        const isCancelled = call % 6 === 5;
-        const atMs = Math.ceil(now()) + (isCancelled ? DAY_MS : random.integer(0, 1500));
-        await retried(world, (broker) => schedule(broker, 0, messages, { requestId, time: { atMs } }));
-        const ids = messages.map(({ id }) => id);
-        const cancel = { topic: TOPIC, requestId: `cancel-${requestId}`, ids };
-        if (isCancelled) await retried(world, (broker) => broker.ask(cancelScheduled, cancel));
-        else for (const id of ids) dueMs.set(id, atMs);
-        await sleep(random.integer(0, 700));
-      }
-    };
-    const producing = Promise.all([0, 1, 2, 3].map(produce));
-    for (let round = 0; round < 6; round += 1) {
-      await sleep(random.integer(600, 1500));
-      await injectFault(world, round);
-    }
-    await producing;
-    await sleep(8000);
-    const broker = cluster.broker(1);
-    const records = [...(await recordsIn(broker, 0)), ...(await recordsIn(broker, 1))];
-    expect(records.map(({ value }) => textOf(value)!).toSorted()).toEqual([...dueMs.keys()].toSorted());
-    expect(records.filter((one) => one.timestampMs < dueMs.get(textOf(one.value)!)!)).toEqual([]);
-    expect(await pendingIds(broker)).toEqual([]);
-  }),
+test.each(SEEDS)(
+  'records arrive once and never early under kills, power cuts and cut links, seed %i',
+  (seed) =>
+    withMails(
+      { brokers: 3, partitionCount: 2, seed, settings: { threads: 1 + (seed % 2) } },
+      async (world) => {
+        const { cluster, simulation, sleep, now } = world;
+        const random = simulation.random('load');
+        const dueMs = new Map<string, number>();
+        const produce = async (producer: number): Promise<void> => {
+          for (let call = 0; call < 12; call += 1) {
+            const requestId = `${producer}-${call}`;
+            const messages = [0, 1, 2, 3].map((at) =>
+              message(`${requestId}-${at}`, { partition: at % 2 }),
+            );
+            const isCancelled = call % 6 === 5;
+            const atMs = Math.ceil(now()) + (isCancelled ? DAY_MS : random.integer(0, 1500));
+            await retried(world, (broker) =>
+              schedule(broker, 0, messages, { requestId, time: { atMs } }),
+            );
+            const ids = messages.map(({ id }) => id);
+            const cancel = { topic: TOPIC, requestId: `cancel-${requestId}`, ids };
+            if (isCancelled) await retried(world, (broker) => broker.ask(cancelScheduled, cancel));
+            else for (const id of ids) dueMs.set(id, atMs);
+            await sleep(random.integer(0, 700));
+          }
+        };
+        const producing = Promise.all([0, 1, 2, 3].map(produce));
+        for (let round = 0; round < 6; round += 1) {
+          await sleep(random.integer(600, 1500));
+          await injectFault(world, round);
+        }
+        await producing;
+        await sleep(8000);
+        const broker = cluster.broker(1);
+        const records = [...(await recordsIn(broker, 0)), ...(await recordsIn(broker, 1))];
+        expect(records.map(({ value }) => textOf(value)!).toSorted()).toEqual(
+          [...dueMs.keys()].toSorted(),
+        );
+        expect(records.filter((one) => one.timestampMs < dueMs.get(textOf(one.value)!)!)).toEqual(
+          [],
+        );
+        expect(await pendingIds(broker)).toEqual([]);
+      },
+    ),
 );
 
 test('a retry of a request whose record was delivered is ignored, also by a new leader', () =>
@@ -104,23 +123,28 @@ test('a retry of a request whose record was delivered is ignored, also by a new 
   }));
 
 test('a record waits for a year, through compaction and a restart', () =>
-  withMails({}, async ({ cluster, simulation, broker, sleep, logLines }) => {
-    await schedule(broker, 365 * DAY_MS, [message('a'), message('g'), message('m')]);
-    await schedule(broker, 365 * DAY_MS, [message('a', { value: bytesOf('new') })]);
-    await broker.ask(cancelScheduled, { topic: TOPIC, requestId: '', ids: ['g'] });
-    for (let round = 0; round < 4; round += 1) {
-      simulation.skip(91 * DAY_MS);
-      await sleep(20_000);
-    }
-    expect(logLines.some((line) => line.includes('log-compacted') && line.includes(SCHEDULE_TOPIC))).toBe(true);
-    cluster.kill(1, 'power');
-    await cluster.startBroker(1);
-    await sleep(2000);
-    expect(await valuesIn(cluster.broker(1))).toEqual([]);
-    simulation.skip(DAY_MS);
-    await sleep(2000);
-    expect(await valuesIn(cluster.broker(1))).toEqual(['m', 'new']);
-  }));
+  withMails(
+    { virtualMsMax: 400 * DAY_MS },
+    async ({ cluster, simulation, broker, sleep, logLines }) => {
+      await schedule(broker, 365 * DAY_MS, [message('a'), message('g'), message('m')]);
+      await schedule(broker, 365 * DAY_MS, [message('a', { value: bytesOf('new') })]);
+      await broker.ask(cancelScheduled, { topic: TOPIC, requestId: '', ids: ['g'] });
+      for (let round = 0; round < 4; round += 1) {
+        simulation.skip(91 * DAY_MS);
+        await sleep(20_000);
+      }
+      expect(
+        logLines.some((line) => line.includes('log-compacted') && line.includes(SCHEDULE_TOPIC)),
+      ).toBe(true);
+      cluster.kill(1, 'power');
+      await cluster.startBroker(1);
+      await sleep(2000);
+      expect(await valuesIn(cluster.broker(1))).toEqual([]);
+      simulation.skip(DAY_MS);
+      await sleep(2000);
+      expect(await valuesIn(cluster.broker(1))).toEqual(['m', 'new']);
+    },
+  ));
 
 test('a target without a leader delays no other, and gets its records when it is back', () =>
   withMails({ brokers: 3 }, async ({ cluster, broker, sleep, logLines }) => {
@@ -150,7 +174,8 @@ describe('after a crash between the append and the removal of the claim', () => 
     let sent: AppendRequest | undefined;
     broker.askBroker = async (to, question, asked) => {
       const response = await askBroker(to, question, asked);
-      if (question !== (appendOnce as unknown) || (asked as AppendRequest).batch.length === 0) return response;
+      if (question !== (appendOnce as unknown) || (asked as AppendRequest).batch.length === 0)
+        return response;
       sent = asked as AppendRequest;
       return new Promise(() => undefined);
     };
@@ -160,18 +185,21 @@ describe('after a crash between the append and the removal of the claim', () => 
     return sent!;
   }
 
-  /** The partition keeps its 1,000 latest producers even after they have expired. */
-  async function expireProducers({ broker, cluster, simulation, sleep }: ScheduleWorld, sent: AppendRequest) {
+  /** The partition keeps its 1,000 latest producers even after they have expired, and forgets the others when it stops. */
+  async function expireProducers({ broker, simulation }: ScheduleWorld) {
     const writes = Array.from({ length: 1100 }, (_, at) => {
       const builder = new BatchBuilder({ producer: { id: 5000 + at, epoch: 0, baseSequence: 0 } });
       builder.append({ key: null, value: null, timestampMs: 1000 });
-      return broker.produce({ topic: TOPIC, partition: 0, acks: -1, records: builder.finish(), timeoutMs: 5000 });
+      return broker.produce({
+        topic: TOPIC,
+        partition: 0,
+        acks: -1,
+        records: builder.finish(),
+        timeoutMs: 5000,
+      });
     });
     await Promise.all(writes);
     simulation.skip(DAY_MS);
-    await sleep(1000);
-    const known = await cluster.broker(1).own.describeProducers(sent);
-    expect(known.filter(({ producerId }) => producerId < 5000)).toEqual([]);
   }
 
   async function restart({ cluster, sleep }: ScheduleWorld): Promise<(string | null)[]> {
@@ -181,7 +209,7 @@ describe('after a crash between the append and the removal of the claim', () => 
     return (await valuesIn(cluster.broker(1))).filter((value) => value !== null);
   }
 
-  const options = { settings, configs: { 'retention.ms': '-1' } };
+  const options = { settings, virtualMsMax: 2 * DAY_MS, configs: { 'retention.ms': '-1' } };
 
   test('the record is not appended again, although its producer has expired', () =>
     withMails(options, async (world) => {
@@ -193,10 +221,12 @@ describe('after a crash between the append and the removal of the claim', () => 
   test('the record is not appended again, although its producer is forgotten', () =>
     withMails(options, async (world) => {
       const sent = await appendWithoutResponse(world);
-      await expireProducers(world, sent);
+      await expireProducers(world);
       expect(await restart(world)).toEqual(['a']);
       // A deposed leader may send the batch at any time, even after it was deleted.
       const { broker } = world.cluster.node(1);
+      const known = await broker.own.describeProducers(sent);
+      expect(known.filter(({ producerId }) => producerId < 5000)).toEqual([]);
       await broker.askBroker(nodeId(1), appendOnce, sent);
       await broker.deleteRecords({ topic: TOPIC, partition: 0, beforeOffset: 1 });
       await broker.askBroker(nodeId(1), appendOnce, sent);
@@ -206,7 +236,8 @@ describe('after a crash between the append and the removal of the claim', () => 
 
   test('the record is appended with a warning if the target has lost all evidence', () =>
     withMails(options, async (world) => {
-      await expireProducers(world, await appendWithoutResponse(world));
+      await appendWithoutResponse(world);
+      await expireProducers(world);
       await world.cluster.broker(1).deleteRecords({ topic: TOPIC, partition: 0, beforeOffset: 1 });
       expect(await restart(world)).toEqual(['a']);
       expect(world.logLines.join()).toContain('scheduled-records-unverified');

@@ -39,32 +39,34 @@ function cancel(broker: BrokerApi, ...ids: string[]) {
 }
 
 describe('the producer', () => {
-  test.each([1, 2])('schedules a record that arrives whole and on time, with %i threads', (threads) =>
-    withMails({ brokers: 3, partitionCount: 4, settings: { threads } }, async (world) => {
-      const { broker, sleep, now } = world;
-      const producer = await producerIn(world);
-      const at = new Date(now() + 5000);
-      const messages = [0, 1, 2, 3].map((partition) => ({
-        partition,
-        key: '',
-        value: partition === 0 ? null : 'hello',
-        headers: { kind: 'welcome' },
-      }));
-      const { ids } = await producer.schedule({ topic: TOPIC, at, messages });
-      expect((await pendingIds(broker)).toSorted()).toEqual(ids.toSorted());
-      await sleep(at.getTime() - now() - 50);
-      expect(await valuesIn(broker, 1)).toEqual([]);
-      await sleep(500);
-      for (const { partition, value } of messages) {
-        const found = (await recordsIn(broker, partition)).map((record) => [
-          textOf(record.key),
-          textOf(record.value),
-          record.headers.map((header) => [header.key, textOf(header.value)]),
-        ]);
-        expect(found).toEqual([['', value, [['kind', 'welcome']]]]);
-      }
-      expect(await pendingIds(broker)).toEqual([]);
-    }),
+  test.each([1, 2])(
+    'schedules a record that arrives whole and on time, with %i threads',
+    (threads) =>
+      withMails({ brokers: 3, partitionCount: 4, settings: { threads } }, async (world) => {
+        const { broker, sleep, now } = world;
+        const producer = await producerIn(world);
+        const at = new Date(now() + 5000);
+        const messages = [0, 1, 2, 3].map((partition) => ({
+          partition,
+          key: '',
+          value: partition === 0 ? null : 'hello',
+          headers: { kind: 'welcome' },
+        }));
+        const { ids } = await producer.schedule({ topic: TOPIC, at, messages });
+        expect((await pendingIds(broker)).toSorted()).toEqual(ids.toSorted());
+        await sleep(at.getTime() - now() - 50);
+        expect(await valuesIn(broker, 1)).toEqual([]);
+        await sleep(500);
+        for (const { partition, value } of messages) {
+          const found = (await recordsIn(broker, partition)).map((record) => [
+            textOf(record.key),
+            textOf(record.value),
+            record.headers.map((header) => [header.key, textOf(header.value)]),
+          ]);
+          expect(found).toEqual([['', value, [['kind', 'welcome']]]]);
+        }
+        expect(await pendingIds(broker)).toEqual([]);
+      }),
   );
 
   test('replaces and cancels pending records', () =>
@@ -80,14 +82,19 @@ describe('the producer', () => {
       expect(await valuesIn(world.broker)).toEqual(['c']);
       await world.sleep(2000);
       expect(await valuesIn(world.broker)).toEqual(['c', 'new']);
-      expect(await producer.cancelScheduled({ topic: TOPIC, ids: ['a'] })).toEqual({ cancelled: [] });
+      expect(await producer.cancelScheduled({ topic: TOPIC, ids: ['a'] })).toEqual({
+        cancelled: [],
+      });
     }));
 
   test('divides a large call, and finishes it before it disconnects', () =>
     withMails({}, async (world) => {
       const producer = await producerIn(world);
       const messages = Array.from({ length: 2500 }, (_, at) => ({ value: String(at) }));
-      await Promise.all([producer.schedule({ topic: TOPIC, delay: 0, messages }), producer.disconnect()]);
+      await Promise.all([
+        producer.schedule({ topic: TOPIC, delay: 0, messages }),
+        producer.disconnect(),
+      ]);
       await world.sleep(1000);
       const values = await valuesIn(world.broker);
       expect([values.length, new Set(values).size]).toEqual([2500, 2500]);
@@ -109,7 +116,9 @@ describe('the producer', () => {
         [{ delay: 1, messages: [{ value: 'x', id: '' }] }, '1 to 255 characters'],
         [{ delay: 1, messages: [{ value: 'x', partition: 1 }] }, 'no partition 1'],
       ] as const) {
-        await expect(producer.schedule({ topic: TOPIC, messages, ...fields } as never)).rejects.toMatchObject({
+        await expect(
+          producer.schedule({ topic: TOPIC, messages, ...fields } as never),
+        ).rejects.toMatchObject({
           message: expect.stringContaining(text) as string,
           retriable: false,
         });
@@ -126,22 +135,33 @@ describe('the broker', () => {
     }));
 
   test('rejects what the topic would reject later, and stores none of the request', () =>
-    withMails({ configs: { 'cleanup.policy': 'compact', 'max.message.bytes': '2000' } }, async ({ broker }) => {
-      const key = bytesOf('k');
-      const attempt = (fields: object) =>
-        errorOf(schedule(broker, 1000, [message('good', { key }), message('bad', { key, ...fields })]));
-      expect(await attempt({ key: null })).toBe('INVALID_RECORD');
-      expect(await attempt({ value: new Uint8Array(1950) })).toBe('MESSAGE_TOO_LARGE');
-      expect(await attempt({ partition: 1 })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
-      expect(await attempt({ id: 'x'.repeat(256) })).toBe('INVALID_REQUEST');
-      expect(await errorOf(schedule(broker, 0, [], { topic: 'other' }))).toBe('UNKNOWN_TOPIC_OR_PARTITION');
-      expect(await pendingIds(broker)).toEqual([]);
-      expect(await attempt({ value: new Uint8Array(1920) })).toBe('no error');
-    }));
+    withMails(
+      { configs: { 'cleanup.policy': 'compact', 'max.message.bytes': '2000' } },
+      async ({ broker }) => {
+        const key = bytesOf('k');
+        const attempt = (fields: object) =>
+          errorOf(
+            schedule(broker, 1000, [message('good', { key }), message('bad', { key, ...fields })]),
+          );
+        expect(await attempt({ key: null })).toBe('INVALID_RECORD');
+        expect(await attempt({ value: new Uint8Array(1950) })).toBe('MESSAGE_TOO_LARGE');
+        expect(await attempt({ partition: 1 })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+        expect(await attempt({ id: 'x'.repeat(256) })).toBe('INVALID_REQUEST');
+        expect(await errorOf(schedule(broker, 0, [], { topic: 'other' }))).toBe(
+          'UNKNOWN_TOPIC_OR_PARTITION',
+        );
+        expect(await pendingIds(broker)).toEqual([]);
+        expect(await attempt({ value: new Uint8Array(1920) })).toBe('no error');
+      },
+    ));
 
   test('rejects new ids at the limit, but still replaces pending ones', () =>
     withMails({ settings: { 'scheduled.records.max': 6 } }, async ({ broker }) => {
-      await schedule(broker, DAY_MS, ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => message(id)));
+      await schedule(
+        broker,
+        DAY_MS,
+        ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => message(id)),
+      );
       expect(await errorOf(schedule(broker, DAY_MS, [message('g')]))).toBe('POLICY_VIOLATION');
       await schedule(broker, DAY_MS, [message('a')]);
       await cancel(broker, 'a');
@@ -152,9 +172,11 @@ describe('the broker', () => {
     withMails({}, async ({ broker, sleep, logLines }) => {
       await schedule(broker, 3000, [message('old')]);
       await broker.deleteTopic(TOPIC);
-      await broker.createTopic({ name: TOPIC, partitionCount: 1 });
+      await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 1 });
       await sleep(500);
-      expect(logLines.filter((line) => /scheduled-records-dropped.*mails.*old/.test(line))).toHaveLength(1);
+      expect(
+        logLines.filter((line) => /scheduled-records-dropped.*mails.*old/.test(line)),
+      ).toHaveLength(1);
       await sleep(4000);
       expect(await valuesIn(broker)).toEqual([]);
     }));
@@ -226,7 +248,9 @@ describe('permissions', () => {
       expect(await errorOf(broker.fetch(fetch))).toBe(DENIED);
       expect(await errorOf(broker.own.fetchKnown(fetch))).toBe(DENIED);
       const rejected = [{ errorName: DENIED }];
-      expect(await broker.own.read({ ...fetch, first: 0, partitions: [fetch] })).toMatchObject(rejected);
+      expect(await broker.own.read({ ...fetch, first: 0, partitions: [fetch] })).toMatchObject(
+        rejected,
+      );
       const write = { ...place, acks: -1, records: batchOf('x'), timeoutMs: 1000 } as const;
       for (const attempt of [
         () => broker.produce(write),

@@ -18,6 +18,7 @@ export interface ScheduleWorld extends World {
 
 interface Options extends Partial<SimClusterOptions> {
   readonly seed?: number;
+  readonly virtualMsMax?: number;
   readonly partitionCount?: number;
   readonly configs?: Readonly<Record<string, string>>;
 }
@@ -26,7 +27,7 @@ export function withMails(options: Options, script: (world: ScheduleWorld) => Pr
   const { brokers = 1, partitionCount = 1, configs = {} } = options;
   const logLines: string[] = [];
   const onLogLine = (line: string): void => void logLines.push(line);
-  return inWorld({ ...options, brokers, onLogLine, virtualMsMax: 400 * 86_400_000 }, async (world) => {
+  return inWorld({ ...options, brokers, onLogLine }, async (world) => {
     const broker = world.cluster.broker(1);
     await broker.createTopic({ name: TOPIC, partitionCount, replicationFactor: brokers, configs });
     const clock = world.simulation.clock('test');

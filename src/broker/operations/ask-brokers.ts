@@ -10,7 +10,11 @@ import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import type { Operation } from './operation.ts';
 import type { PeerAnswer, PeerRequest } from './wire-form.ts';
 
-const QUESTIONS: readonly BrokerQuestion[] = [...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []), schedulerCall, appendOnce];
+const QUESTIONS: readonly BrokerQuestion[] = [
+  ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
+  schedulerCall,
+  appendOnce,
+];
 const ANSWER_MS_MAX = 1000;
 /** Whoever watches asks several times a second, and wants to see the others meanwhile. */
 const WATCHED_MS_MAX = 400;

@@ -100,9 +100,9 @@ export class ShardReplicas<Modules extends ShardReplicasModules = ShardReplicasM
 
   read(request: ReadRequest): Promise<readonly ReadOutcome[]> {
     return this.modules.partitions.readSeveral(request, (read) => {
- rejectReadOfScheduleTopic(read.topic);
- return this.leader(read);
-});
+      rejectReadOfScheduleTopic(read.topic);
+      return this.leader(read);
+    });
   }
 
   openReader(rights?: ReaderRights): StandingReader {

@@ -87,7 +87,7 @@ async function append(shard: AnsweringShard, request: AppendRequest): Promise<Ap
   // The search ends at the high watermark, which a new leader does not know yet.
   if (!replica.isServing) throw new BrokerError('LEADER_NOT_AVAILABLE');
   // Nothing is awaited between the last check and the append. The producer state never forgets an uncommitted batch.
-  for (let next = request.fromOffset; producers.mayHaveForgotten(sequence.producerId); ) {
+  for (let next = request.fromOffset; producers.mayHaveForgotten(sequence.producerId);) {
     if (next < intactFrom(replica)) return { isWritten: false, fromOffset: intactFrom(replica) };
     if (next >= replica.highWatermark) break;
     const wanted = { offset: next, bytesMax: SEARCH_BYTES, readUncommitted: true };

@@ -46,7 +46,7 @@ export class SchedulerLog {
     const { replica } = this;
     await replica.confirmLeadership();
     await this.committed();
-    for (let next: number = replica.log.logStartOffset; next < replica.highWatermark; ) {
+    for (let next: number = replica.log.logStartOffset; next < replica.highWatermark;) {
       const batches = await this.batchesFrom(next, REPLAY_BYTES);
       for (const batch of batches) {
         for (const record of iterateRecords(batch)) if (record.offset >= next) visit(record);

@@ -109,7 +109,8 @@ export function rejectionOf(
   const builder = new BatchBuilder();
   builder.append({ ...message, timestampMs: 0 });
   if (builder.sizeBytes <= bytesMax) return undefined;
-  const limit = bytesMax < RECORD_BYTES_MAX ? 'max.message.bytes' : 'the limit of scheduled records';
+  const limit =
+    bytesMax < RECORD_BYTES_MAX ? 'max.message.bytes' : 'the limit of scheduled records';
   return new BrokerError(
     'MESSAGE_TOO_LARGE',
     `The record "${message.id}" takes ${builder.sizeBytes} bytes, but ${limit} is ${bytesMax}.`,

@@ -26,6 +26,15 @@ export async function administer(
   return ClusterResponse.encode(operation.answer.toWire(answer)).finish();
 }
 
+/** Such a request counts against the quota of producers. A malformed one is rejected by `administer`. */
+export function isScheduleRequest(bytes: Uint8Array): boolean {
+  try {
+    return ClusterRequest.decode(bytes).scheduleRecords != null;
+  } catch {
+    return false;
+  }
+}
+
 export function readOperation(bytes: Uint8Array): Asked {
   try {
     const wire = guarded('a request to the cluster', () => ClusterRequest.decode(bytes));

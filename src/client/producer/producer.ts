@@ -25,7 +25,8 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     send: (record) => producer.checked.send(record),
     sendBatch: (batch) => producer.checked.sendBatch(batch),
     schedule: (record) => producer.scheduling((all, sending) => all.schedule(sending, record)),
-    cancelScheduled: (request) => producer.scheduling((all, sending) => all.cancel(sending, request)),
+    cancelScheduled: (request) =>
+      producer.scheduling((all, sending) => all.cancel(sending, request)),
     flush: () => producer.flush(),
     get ready() {
       return producer.sender.buffer.ready();

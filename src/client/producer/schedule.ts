@@ -24,13 +24,17 @@ export interface Sending {
 const REQUEST_RECORDS_MAX = 1000;
 const REQUEST_BYTES = 512 * 1024;
 
-export async function schedule(sending: Sending, record: ScheduleRecord): Promise<{ ids: string[] }> {
+export async function schedule(
+  sending: Sending,
+  record: ScheduleRecord,
+): Promise<{ ids: string[] }> {
   const { cluster, partitioner } = sending;
   const { topic, messages } = checkTopic(record);
   const time = timeOf(record);
   if (!Array.isArray(messages)) throw invalid('messages must be an array.');
   const encoded = messages.map((message) => {
-    if (message?.value === undefined) throw invalid('Each message needs a value, which may be null.');
+    if (message?.value === undefined)
+      throw invalid('Each message needs a value, which may be null.');
     return { id: checkId(message.id ?? randomId(cluster)), record: encodeMessage(message, 0) };
   });
   if (messages.length === 0) return { ids: [] };

@@ -8,6 +8,7 @@ import { bytes, counted } from '../text.ts';
 import { contentsOf, messagesIn } from '../topics/contents.ts';
 import { Partitions } from '../topics/partitions.tsx';
 import { ReadBy, ReadersTable, useReaders, type Readers } from '../topics/readers.tsx';
+import { Scheduled } from '../topics/scheduled.tsx';
 import { Settings } from '../topics/settings.tsx';
 import type { TopicView } from '../topics/shapes.ts';
 import { TopicActions } from '../topics/topic-actions.tsx';
@@ -77,6 +78,7 @@ function TopicTabs({ topic, readers }: { readonly topic: TopicView; readonly rea
             label: 'Groups',
             content: () => <ReadersTable topic={name} readers={readers} />,
           },
+          { id: 'scheduled', label: 'Scheduled', content: () => <Scheduled topic={topic} /> },
           { id: 'settings', label: 'Settings', content: () => <Settings topic={topic} /> },
         ]}
       />

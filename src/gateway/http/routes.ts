@@ -16,6 +16,7 @@ import { consoleFile, frontPage } from './front-page.ts';
 import { showTopic, showTopicSummaries } from '../../broker/topic-views.ts';
 import { explain, showGroup } from './groups.ts';
 import type { NamedRoute, Route, RouteModules } from './route.ts';
+import { SCHEDULED_ROUTE } from './scheduled.ts';
 import { SCHEMA_ROUTE } from './schema-route.ts';
 import { showTransactions } from './transactions.ts';
 
@@ -119,6 +120,7 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
     path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/transactions$/,
     routeTo: (topic) => async (modules) => json(200, await showTransactions(modules, topic)),
   },
+  SCHEDULED_ROUTE,
   ...OF_ONE_BROKER,
   SCHEMA_ROUTE,
   {

@@ -16,6 +16,7 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import type { Authorizer } from '../../broker/guard/access.ts';
 import type { ClientQuotas } from '../../broker/guard/quotas/client-quotas.ts';
+import { isScheduleRequest } from '../../broker/wire/operations.ts';
 import { guardedApi } from '../../broker/guard/authorize.ts';
 import { partitionFromWire } from '../../broker/wire/requests.ts';
 import * as responses from '../../broker/wire/responses.ts';
@@ -312,6 +313,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.modules.meter.requested(kind);
     let fetchBytes = 0;
     let countsAs = kind;
+    let isScheduling = false;
     let partition: TopicPartition | undefined;
     let answer: Promise<Answer>;
     const startedMs = this.modules.clock.monotonic();
@@ -321,6 +323,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (kind === 'addCredit') return this.subscriptions.addCredit(frame);
       fetchBytes = this.admitFetch(frame);
       if (frame.produce) partition = partitionFromWire(frame.produce);
+      if (kind === 'administer') isScheduling = isScheduleRequest(frame.administer!);
       if (kind === 'share') {
         const request = this.shares.admit(frame.share!);
         if (request.kind === 'fetch') [countsAs, fetchBytes] = ['fetch', request.bytesMax];
@@ -336,7 +339,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     answer.then(
       (chunks) => {
         this.inFlight.carriedOut(correlationId);
-        this.throttle.hold(this.clientName, usedBy(countsAs, size, { chunks, takenMs }), () =>
+        const used = usedBy(isScheduling ? 'produce' : countsAs, size, { chunks, takenMs });
+        this.throttle.hold(this.clientName, used, () =>
           this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
         );
       },

@@ -27,6 +27,7 @@ import { showPictures } from './pictures.ts';
 import { showPowerCuts } from './power-cut.ts';
 import { showQueue } from './queue/show.ts';
 import { showRollingRestart } from './rolling-restart.ts';
+import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
 import { showSlowSubscriber } from './slow-subscriber.ts';
 import { showStart } from './start.ts';
@@ -57,6 +58,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'rolling-restart': showRollingRestart,
   queue: showQueue,
   deploys: showDeploys,
+  scheduled: showScheduled,
   'kafka-group': showKafkaGroup,
   'kafka-failover': showKafkaFailover,
   'kafka-idempotent': showKafkaIdempotent,
