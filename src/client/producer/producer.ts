@@ -1,12 +1,14 @@
 /** kafkajs's producer. */
+import { durationMsOf } from '../../model/duration.ts';
 import type { ClientContext, ClientParts } from '../context.ts';
 import { createParts } from '../context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../events.ts';
+import { wholeNumber } from '../numbers.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
 import { CheckedSender } from './checked-sender.ts';
-import { bytesInside } from './encode-message.ts';
+import { bytesInside, encodeMessage } from './encode-message.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
 import { RecordSender } from './record-sender.ts';
@@ -48,7 +50,6 @@ class FlotillaProducer {
   readonly sender: RecordSender;
   readonly checked: CheckedSender;
   private readonly transactions: Transactions | undefined;
-  private readonly partitioner: Partitioner;
   /** Calls of `schedule` and `cancelScheduled` that have not ended. */
   private readonly scheduled = new Set<Promise<unknown>>();
   private disconnecting: Promise<void> | undefined;
@@ -66,7 +67,6 @@ class FlotillaProducer {
       custom === undefined
         ? defaultPartitioner(random)
         : ({ message, ...args }) => custom({ ...args, message: bytesInside(message, toBytes) });
-    this.partitioner = partitioner;
     const { settings } = this;
     const { cluster } = this.parts;
     this.sender = new RecordSender(cluster, settings, partitioner);
@@ -143,8 +143,18 @@ class FlotillaProducer {
     call: (all: typeof Schedule, sending: Schedule.Sending) => Promise<Result>,
   ): Promise<Result> {
     this.checkState();
-    const { parts, settings, partitioner } = this;
-    const sending = { cluster: parts.cluster, settings, partitioner };
+    const {
+      parts: { cluster },
+      sender,
+    } = this;
+    const sending = {
+      cluster,
+      sender,
+      encodeMessage,
+      durationMsOf,
+      wholeNumber,
+      Invalid: KafkaJSNonRetriableError,
+    };
     const result = import('./schedule.ts').then((all) => call(all, sending));
     this.scheduled.add(result);
     return result.finally(() => this.scheduled.delete(result));

@@ -42,7 +42,7 @@ export class RecordSender {
   readonly buffer: SendBuffer;
   private readonly cluster: Cluster;
   private readonly settings: ProducerSettings;
-  private readonly partitioner: Partitioner;
+  readonly partitioner: Partitioner;
   private readonly lanes: Lanes;
   /** The queues of topics for which records wait. */
   private readonly queues = new Map<string, SendQueue<Sending>>();
@@ -200,7 +200,7 @@ export class RecordSender {
     return this.dispatch(sending, assignment);
   }
 
-  private partitionsOf(topic: string): Promise<PartitionMetadata[]> {
+  partitionsOf(topic: string): Promise<PartitionMetadata[]> {
     const { allowAutoTopicCreation: create, retry: options } = this.settings;
     const retries = Math.min(options.retries, TOPIC_RETRIES_MAX);
     const { signal } = this.life;

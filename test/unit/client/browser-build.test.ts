@@ -12,7 +12,7 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 60.5 * KIB,
+  light: 61 * KIB,
   browser: 80 * KIB,
 };
 
