@@ -45,6 +45,7 @@ export async function simulate(
   // A consumer could not load it in virtual time.
   await import('../client/consumer/by-record.ts');
   await import('../client/share/index.ts');
+  await import('../client/producer/schedule.ts');
   for (const seed of seedsOf(options)) {
     try {
       await runOnce(options, seed, test);

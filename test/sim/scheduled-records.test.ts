@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { cancelScheduled, finalizeUpgrade, listScheduled } from '../../src/broker/operations.ts';
 import type { Producer } from '../../src/client/types.ts';
+import { encodeMetadataRequest } from '../../src/metadata/requests.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { errorOf } from '../support/group-member.ts';
 import { userWith } from '../support/guarded-users.ts';
@@ -21,8 +23,9 @@ import {
 } from '../support/schedule-world.ts';
 import { batchOf } from '../support/sim-broker.ts';
 import { clientIn, openDoorOf } from '../support/sim-clients.ts';
-// The producer loads this lazily, which takes real time that the simulation would not wait for.
-import '../../src/client/producer/schedule.ts';
+
+// Nothing can be loaded in virtual time.
+await import('../../src/client/producer/schedule.ts');
 
 const DAY_MS = 86_400_000;
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
@@ -195,10 +198,24 @@ describe('the broker', () => {
       expect(await valuesIn(broker)).toHaveLength(2);
     }));
 
+  test("does not finalize an upgrade while a client's topic has the reserved name", () =>
+    withMails({ metadataLevel: 6 }, async ({ broker, cluster }) => {
+      // An older version would have created it for any client.
+      const topicId = uuid('AAAAAAAAAAAAAAAAAAAABA');
+      const topic = { name: SCHEDULE_TOPIC, topicId, replicationFactor: 1, isInternal: true };
+      await cluster
+        .node(1)
+        .broker.forwarded.changeMetadata(encodeMetadataRequest({ kind: 'create-topic', ...topic }));
+      const finalize = () => errorOf(broker.ask(finalizeUpgrade, { isAutomatic: false }));
+      expect(await finalize()).toBe('POLICY_VIOLATION');
+      await broker.deleteTopic(SCHEDULE_TOPIC);
+      expect(await finalize()).toBe('no error');
+    }));
+
   test('schedules nothing until the upgrade is finalized', () =>
     withMails({ metadataLevel: 6 }, async ({ broker }) => {
       expect(await errorOf(schedule(broker, 0, [message('a')]))).toBe('UNSUPPORTED_VERSION');
-      await broker.ask(finalizeUpgrade, {});
+      await broker.ask(finalizeUpgrade, { isAutomatic: false });
       await schedule(broker, 0, [message('a')]);
     }));
 });
@@ -248,9 +265,14 @@ describe('permissions', () => {
       expect(await errorOf(broker.fetch(fetch))).toBe(DENIED);
       expect(await errorOf(broker.own.fetchKnown(fetch))).toBe(DENIED);
       const rejected = [{ errorName: DENIED }];
-      expect(await broker.own.read({ ...fetch, first: 0, partitions: [fetch] })).toMatchObject(
-        rejected,
-      );
+      expect(
+        await broker.own.read({
+          ...fetch,
+          first: 0,
+          signal: new AbortController().signal,
+          partitions: [fetch],
+        }),
+      ).toMatchObject(rejected);
       const write = { ...place, acks: -1, records: batchOf('x'), timeoutMs: 1000 } as const;
       for (const attempt of [
         () => broker.produce(write),

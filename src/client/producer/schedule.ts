@@ -101,7 +101,7 @@ async function send(cluster: Cluster, request: flotilla.cluster.v1.ClusterReques
 
 async function partitionsOf({ cluster, sender }: Sending, { topic, messages }: ScheduleRecord) {
   const known = await sender.partitionsOf(topic);
-  if (messages.every(({ partition }) => Number(partition ?? 0) < known.length)) return known;
+  if (messages.every(({ partition }) => (partition ?? 0) < known.length)) return known;
   // The topic may have been given more partitions.
   cluster.topics.forget(topic);
   return sender.partitionsOf(topic);

@@ -7,7 +7,7 @@ const ID = 'mail<img src=x onerror=alert(1)>';
 
 export const cases: ConsoleCases = (rig) => {
   it('lists the scheduled messages of a topic, and cancels one after a question', async () => {
-    await using cluster = await startCluster({ brokers: 1, settings: { 'console.writes': true } });
+    await using cluster = await startCluster({ brokers: 1, config: { 'console.writes': true } });
     const broker = await cluster.client();
     await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 1 });
     await schedule(broker, 3_600_000, [message(ID), message('other')]);

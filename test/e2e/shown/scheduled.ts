@@ -117,7 +117,11 @@ async function fill(producer: Producer): Promise<number> {
   const work = async (): Promise<void> => {
     while (next < PENDING) {
       const length = Math.min(1000, PENDING - next);
-      const messages = Array.from({ length }, () => ({ id: `welcome-${next++}`, value: VALUE }));
+      const messages = Array.from({ length }, (_, at) => ({
+        id: `welcome-${next + at}`,
+        value: VALUE,
+      }));
+      next += length;
       await producer.schedule({ topic: 'later', delay: '24h', messages });
     }
   };

@@ -44,6 +44,15 @@ async function requests(): Promise<readonly Seed[]> {
     groupId: 'billing',
     changes: { 'share.delivery.count.limit': '3', 'share.isolation.level': null },
   });
+  const value = Uint8Array.of(1, 2);
+  await ask(operations.scheduleRecords, {
+    topic: 'mails',
+    requestId: 'r1',
+    time: { atMs: 1_700_000_000_000 },
+    messages: [{ id: 'a', partition: 1, key: null, value, headers: [{ key: 'h', value }] }],
+  });
+  await ask(operations.cancelScheduled, { topic: 'mails', requestId: 'r2', ids: ['a', 'b'] });
+  await ask(operations.listScheduled, { topic: 'mails', limit: 10 });
   await ask(operations.listUsers, {});
   await ask(operations.changeUsers, { set: [], removed: [ADA] });
   await ask(operations.listQuotas, {});

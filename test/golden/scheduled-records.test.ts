@@ -1,0 +1,36 @@
+// Goal: stored scheduled records stay readable for a year and across upgrades. Method: their bytes, written out by hand.
+import { expect, test } from 'vitest';
+import {
+  claimKey,
+  decodeClaim,
+  decodeStored,
+  encodeClaim,
+  encodeStored,
+  messageOf,
+  pendingKey,
+} from '../../src/broker/schedule/stored.ts';
+
+const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABA';
+const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
+
+test('the keys of the internal topic', () => {
+  expect(Buffer.from(pendingKey(TOPIC_ID, 'a')).toString()).toBe(`p:${TOPIC_ID}:a`);
+  expect(Buffer.from(claimKey(TOPIC_ID, 12)).toString()).toBe(`c:${TOPIC_ID}:12`);
+});
+
+test('a pending record', () => {
+  const bytes = bytesOf('08e807 1002 1a0174 2203722f30 2a0f 0a0161 1002 1a00 220107 2a030a0168');
+  const fields = { dueMs: 1000, topic: 't', token: 'r/0' };
+  const headers = [{ key: 'h', value: null }];
+  const message = { id: 'a', partition: 2, key: bytesOf(''), value: bytesOf('07'), headers };
+  expect(new Uint8Array(encodeStored(fields, message))).toEqual(bytes);
+  expect(decodeStored(bytes)).toMatchObject(fields);
+  expect(messageOf(decodeStored(bytes))).toEqual(message);
+});
+
+test('a claim', () => {
+  const bytes = bytesOf('0a0174 1002 1809 2202abcd');
+  const claim = { topic: 't', partition: 2, fromOffset: 9, batch: bytesOf('abcd') };
+  expect(new Uint8Array(encodeClaim(claim))).toEqual(bytes);
+  expect(decodeClaim(bytes)).toMatchObject(claim);
+});
