@@ -310,7 +310,7 @@ export const SETTINGS = {
   'scheduled.records.max': {
     schema: z.int().min(0).max(60_000_000),
     default: 3_000_000,
-    doc: 'The maximum number of pending scheduled records in the cluster. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 60 bytes of memory per record.',
+    doc: 'The maximum number of pending scheduled records in the cluster. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 50 bytes of memory per record.',
   },
   'transaction.state.log.num.partitions': {
     schema: z.int().min(1).max(1000),

@@ -13,44 +13,31 @@ export interface Entry {
 
 /** The records of one target partition. Only the index changes it. */
 export class DueHeap {
+  id = NONE;
   slots = new Int32Array(4);
   size = 0;
 }
 
 const NONE = -1;
-const HASH_WORDS = 3;
-const CAPACITY_MIN = 64;
-const GROWTH = 1.5;
-
-class Columns {
-  readonly hashes: Uint32Array;
-  readonly dueMs: Float64Array;
-  readonly offsets: Float64Array;
-  /** The next slot of the same bucket, or the next free slot. */
-  readonly next: Int32Array;
-  readonly positions: Int32Array;
-  readonly heaps: (DueHeap | undefined)[];
-
-  constructor(capacity: number, from?: Columns) {
-    this.hashes = new Uint32Array(HASH_WORDS * capacity);
-    this.dueMs = new Float64Array(capacity);
-    this.offsets = new Float64Array(capacity).fill(NONE);
-    this.next = new Int32Array(capacity);
-    this.positions = new Int32Array(capacity);
-    this.heaps = from?.heaps ?? [];
-    if (from === undefined) return;
-    this.hashes.set(from.hashes);
-    this.dueMs.set(from.dueMs);
-    this.offsets.set(from.offsets);
-    this.positions.set(from.positions);
-  }
-}
+/** The integer fields of a slot. NEXT is the next slot of the same bucket, or the next free slot. */
+const [HASH, HASH_2, HASH_3, NEXT, HEAP, POSITION, INTS] = [0, 1, 2, 3, 4, 5, 6];
+const [DUE_MS, OFFSET, FLOATS] = [0, 1, 2];
+/** Slots are allocated in pages, because the allocator keeps the memory of arrays that were outgrown. */
+const PAGE_BITS = 10;
+const PAGE_SLOTS = 1 << PAGE_BITS;
+const BUCKETS_MIN = 64;
 
 export class DueIndex {
   size = 0;
   private readonly hasher: KeyedHash;
-  private columns = new Columns(0);
-  private buckets = new Int32Array(1).fill(NONE);
+  /** The heaps that are not empty, by id. */
+  private readonly heaps = new Map<number, DueHeap>();
+  private nextHeapId = 0;
+  private ints: Int32Array[] = [];
+  private floats: Float64Array[] = [];
+  private buckets = new Int32Array(BUCKETS_MIN).fill(NONE);
+  /** The number of slots that are in use or on the free list. */
+  private allocated = 0;
   private free = NONE;
 
   constructor(hasher: KeyedHash) {
@@ -63,7 +50,7 @@ export class DueIndex {
   }
 
   isCurrent({ slot, offset }: Entry): boolean {
-    return this.columns.offsets[slot] === offset;
+    return slot < this.allocated && this.float(slot, OFFSET) === offset;
   }
 
   /** Adds the record, or replaces the one with the same key. */
@@ -71,8 +58,8 @@ export class DueIndex {
     let slot = this.slotOf(key);
     if (slot === NONE) slot = this.allocate();
     else this.leaveHeap(slot);
-    this.columns.dueMs[slot] = dueMs;
-    this.columns.offsets[slot] = offset;
+    this.setFloat(slot, DUE_MS, dueMs);
+    this.setFloat(slot, OFFSET, offset);
     this.enterHeap(heap, slot);
   }
 
@@ -80,122 +67,125 @@ export class DueIndex {
   remove(entry: Entry): void {
     if (!this.isCurrent(entry)) return;
     const { slot } = entry;
-    const { next, offsets, heaps } = this.columns;
     this.leaveHeap(slot);
-    const bucket = this.bucketOf(slot);
+    const bucket = this.bucketOf(this.int(slot, HASH));
     let before = this.buckets[bucket]!;
-    if (before === slot) this.buckets[bucket] = next[slot]!;
+    if (before === slot) this.buckets[bucket] = this.int(slot, NEXT);
     else {
-      while (next[before] !== slot) before = next[before]!;
-      next[before] = next[slot]!;
+      while (this.int(before, NEXT) !== slot) before = this.int(before, NEXT);
+      this.setInt(before, NEXT, this.int(slot, NEXT));
     }
-    offsets[slot] = NONE;
-    heaps[slot] = undefined;
-    next[slot] = this.free;
+    this.setFloat(slot, OFFSET, NONE);
+    this.setInt(slot, NEXT, this.free);
     this.free = slot;
     this.size -= 1;
-    if (this.size === 0 && next.length > CAPACITY_MIN) this.rebuild(new Columns(CAPACITY_MIN));
+    if (this.size > 0 || this.allocated <= PAGE_SLOTS) return;
+    [this.ints, this.floats, this.allocated, this.free] = [[], [], 0, NONE];
+    this.rehash(BUCKETS_MIN);
   }
 
   postpone({ slot }: Entry, dueMs: number): void {
-    const { heaps, positions } = this.columns;
-    this.columns.dueMs[slot] = dueMs;
-    this.settle(heaps[slot]!, slot, positions[slot]!);
+    const heap = this.leaveHeap(slot);
+    this.setFloat(slot, DUE_MS, dueMs);
+    this.enterHeap(heap, slot);
   }
 
   nextDueMs(heap: DueHeap): number {
-    return heap.size === 0 ? Infinity : this.columns.dueMs[heap.slots[0]!]!;
+    return heap.size === 0 ? Infinity : this.float(heap.slots[0]!, DUE_MS);
   }
 
   /** Up to `count` records of these heaps that are due by `untilMs`, the earliest first. They stay in the index. */
   earliest(heaps: readonly DueHeap[], count: number, untilMs = Infinity): Entry[] {
-    const taken: number[] = [];
+    const taken: [number, DueHeap][] = [];
     while (taken.length < count) {
       let first: DueHeap | undefined;
       for (const heap of heaps) {
         if (first === undefined || this.nextDueMs(heap) < this.nextDueMs(first)) first = heap;
       }
       if (first === undefined || first.size === 0 || this.nextDueMs(first) > untilMs) break;
-      taken.push(first.slots[0]!);
-      this.leaveHeap(first.slots[0]!);
+      const slot = first.slots[0]!;
+      taken.push([slot, this.leaveHeap(slot)]);
     }
-    for (const slot of taken) this.enterHeap(this.columns.heaps[slot]!, slot);
-    return taken.map((slot) => this.entryAt(slot));
+    for (const [slot, heap] of taken) this.enterHeap(heap, slot);
+    return taken.map(([slot]) => this.entryAt(slot));
   }
 
   private entryAt(slot: number): Entry {
-    return { slot, offset: this.columns.offsets[slot]! };
+    return { slot, offset: this.float(slot, OFFSET) };
   }
 
   /** Leaves the hash of the key in the hasher, for `allocate`. */
   private slotOf(key: Uint8Array): number {
     this.hasher.of(key, 0, key.length);
     const { hash } = this.hasher;
-    const { hashes, next } = this.columns;
-    let slot = this.buckets[hash[0]! & (this.buckets.length - 1)]!;
-    for (; slot !== NONE; slot = next[slot]!) {
-      const at = HASH_WORDS * slot;
-      if (hashes[at] === hash[0] && hashes[at + 1] === hash[1] && hashes[at + 2] === hash[2]) break;
+    let slot = this.buckets[this.bucketOf(hash[0]!)]!;
+    for (; slot !== NONE; slot = this.int(slot, NEXT)) {
+      if (this.int(slot, HASH) !== (hash[0]! | 0)) continue;
+      if (this.int(slot, HASH_2) !== (hash[1]! | 0)) continue;
+      if (this.int(slot, HASH_3) === (hash[2]! | 0)) break;
     }
     return slot;
   }
 
   private allocate(): number {
-    if (this.free === NONE) {
-      const capacity = Math.max(CAPACITY_MIN, Math.ceil(GROWTH * this.size));
-      this.rebuild(new Columns(capacity, this.columns));
+    let slot = this.free;
+    if (slot !== NONE) this.free = this.int(slot, NEXT);
+    else {
+      if (this.allocated >= 2 * this.buckets.length) this.rehash(2 * this.buckets.length);
+      if (this.allocated % PAGE_SLOTS === 0) {
+        this.ints.push(new Int32Array(INTS * PAGE_SLOTS));
+        this.floats.push(new Float64Array(FLOATS * PAGE_SLOTS));
+      }
+      slot = this.allocated;
+      this.allocated += 1;
     }
-    const slot = this.free;
-    const { hashes, next } = this.columns;
-    this.free = next[slot]!;
-    for (let i = 0; i < HASH_WORDS; i += 1) hashes[HASH_WORDS * slot + i] = this.hasher.hash[i]!;
+    for (let word = HASH; word <= HASH_3; word += 1)
+      this.setInt(slot, word, this.hasher.hash[word]!);
     this.link(slot);
     this.size += 1;
     return slot;
   }
 
-  /** The first `size` slots are in use, because this runs only when the index is full or empty. */
-  private rebuild(columns: Columns): void {
-    const capacity = columns.next.length;
-    this.columns = columns;
-    this.buckets = new Int32Array(2 ** Math.floor(Math.log2(capacity))).fill(NONE);
-    for (let slot = 0; slot < this.size; slot += 1) this.link(slot);
-    for (let slot = this.size; slot < capacity; slot += 1) columns.next[slot] = slot + 1;
-    columns.next[capacity - 1] = NONE;
-    this.free = this.size;
+  /** The free list must be empty. */
+  private rehash(bucketCount: number): void {
+    this.buckets = new Int32Array(bucketCount).fill(NONE);
+    for (let slot = 0; slot < this.allocated; slot += 1) this.link(slot);
   }
 
   private link(slot: number): void {
-    const bucket = this.bucketOf(slot);
-    this.columns.next[slot] = this.buckets[bucket]!;
+    const bucket = this.bucketOf(this.int(slot, HASH));
+    this.setInt(slot, NEXT, this.buckets[bucket]!);
     this.buckets[bucket] = slot;
   }
 
-  private bucketOf(slot: number): number {
-    return this.columns.hashes[HASH_WORDS * slot]! & (this.buckets.length - 1);
+  private bucketOf(hash: number): number {
+    return hash & (this.buckets.length - 1);
   }
 
   private enterHeap(heap: DueHeap, slot: number): void {
+    if (heap.id === NONE) heap.id = this.nextHeapId++;
+    if (heap.size === 0) this.heaps.set(heap.id, heap);
     if (heap.size === heap.slots.length) {
-      const grown = new Int32Array(Math.ceil(GROWTH * heap.size));
+      const grown = new Int32Array(2 * heap.size);
       grown.set(heap.slots);
       heap.slots = grown;
     }
-    this.columns.heaps[slot] = heap;
+    this.setInt(slot, HEAP, heap.id);
     heap.size += 1;
     this.settle(heap, slot, heap.size - 1);
   }
 
-  private leaveHeap(slot: number): void {
-    const heap = this.columns.heaps[slot]!;
-    const position = this.columns.positions[slot]!;
+  private leaveHeap(slot: number): DueHeap {
+    const heap = this.heaps.get(this.int(slot, HEAP))!;
+    const position = this.int(slot, POSITION);
     heap.size -= 1;
+    if (heap.size === 0) this.heaps.delete(heap.id);
     if (position < heap.size) this.settle(heap, heap.slots[heap.size]!, position);
+    return heap;
   }
 
   /** Sifts the slot up or down from `start` until the heap is in order. */
   private settle({ slots, size }: DueHeap, slot: number, start: number): void {
-    const { positions } = this.columns;
     let at = start;
     for (;;) {
       let to = (at - 1) >> 1;
@@ -205,15 +195,31 @@ export class DueIndex {
         if (to >= size || !this.isBefore(slots[to]!, slot)) break;
       }
       slots[at] = slots[to]!;
-      positions[slots[at]!] = at;
+      this.setInt(slots[at]!, POSITION, at);
       at = to;
     }
     slots[at] = slot;
-    positions[slot] = at;
+    this.setInt(slot, POSITION, at);
   }
 
   private isBefore(a: number, b: number): boolean {
-    const { dueMs, offsets } = this.columns;
-    return dueMs[a] === dueMs[b] ? offsets[a]! < offsets[b]! : dueMs[a]! < dueMs[b]!;
+    const difference = this.float(a, DUE_MS) - this.float(b, DUE_MS);
+    return difference === 0 ? this.float(a, OFFSET) < this.float(b, OFFSET) : difference < 0;
+  }
+
+  private int(slot: number, field: number): number {
+    return this.ints[slot >> PAGE_BITS]![INTS * (slot % PAGE_SLOTS) + field]!;
+  }
+
+  private setInt(slot: number, field: number, value: number): void {
+    this.ints[slot >> PAGE_BITS]![INTS * (slot % PAGE_SLOTS) + field] = value;
+  }
+
+  private float(slot: number, field: number): number {
+    return this.floats[slot >> PAGE_BITS]![FLOATS * (slot % PAGE_SLOTS) + field]!;
+  }
+
+  private setFloat(slot: number, field: number, value: number): void {
+    this.floats[slot >> PAGE_BITS]![FLOATS * (slot % PAGE_SLOTS) + field] = value;
   }
 }

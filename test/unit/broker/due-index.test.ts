@@ -19,7 +19,7 @@ test('the index agrees with a plain map', () => {
     model.delete(id);
   };
   for (let offset = 1; offset <= 9000; offset += 1) {
-    const [id, dueMs] = [random.integer(0, 600), random.integer(0, 100)];
+    const [id, dueMs] = [random.integer(0, 2500), random.integer(0, 100)];
     const heap = heaps[random.integer(0, 2)]!;
     const before = index.find(keyOf(id));
     if (offset % 4 === 0) remove(id);
