@@ -42,6 +42,17 @@ async function retried(world: ScheduleWorld, call: (broker: BrokerApi) => Promis
   }
 }
 
+/** Resolves when a follower of the topic has received a batch, so that the next fault interrupts a delivery. */
+async function untilDelivering({ cluster, sleep }: ScheduleWorld): Promise<void> {
+  const followed = (): number =>
+    cluster.ids
+      .flatMap((id) => cluster.replicas(id))
+      .filter((replica) => replica.options.name.startsWith(TOPIC) && !replica.isLeader)
+      .reduce((sum, replica) => sum + replica.logEndOffset, 0);
+  const before = followed();
+  for (let ms = 0; ms < 1000 && followed() === before; ms += 1) await sleep(1);
+}
+
 async function injectFault({ cluster, simulation, sleep }: ScheduleWorld, round: number) {
   const random = simulation.random('faults');
   const victim = random.integer(1, 3);
@@ -89,8 +100,9 @@ test.each(SEEDS)(
           }
         };
         const producing = Promise.all([0, 1, 2, 3].map(produce));
-        for (let round = 0; round < 6; round += 1) {
-          await sleep(random.integer(600, 1500));
+        for (let round = 0; round < 8; round += 1) {
+          await sleep(random.integer(400, 1000));
+          await untilDelivering(world);
           await injectFault(world, round);
         }
         await producing;

@@ -1,10 +1,12 @@
 /** The records of the internal topic (docs/formats/scheduled-records.md). A tombstone removes either kind. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
+import { flotilla as storage } from '../../protocol/generated/schedule.js';
 import { messageFromWire, messageToWire } from './codec.ts';
 import type { ScheduledMessage } from './requests.ts';
 
-const { ScheduledMessage: WireMessage, StoredClaim, StoredSchedule } = flotilla.cluster.v1;
+const { ScheduledMessage: WireMessage } = flotilla.cluster.v1;
+const { StoredClaim, StoredSchedule } = storage.schedule.v1;
 
 /** A pending record. `message` stays encoded, because a new leader only needs the other fields. */
 export interface Stored {
