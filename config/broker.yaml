@@ -451,7 +451,7 @@
 # transactional.id.expiration.ms: 604800000
 
 # The maximum number of pending scheduled records in the cluster. Each of the six partitions of
-# __flotilla_scheduled takes a sixth, and its leader needs about 60 bytes of memory per record.
+# __flotilla_scheduled takes a sixth, and its leader needs about 50 bytes of memory per record.
 # scheduled.records.max: 3000000
 
 # Number of partitions of __transaction_state, and so the number of coordinators that share the
