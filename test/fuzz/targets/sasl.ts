@@ -82,7 +82,7 @@ export const saslMessages: Target = {
 const UNTOUCHED = new Proxy({} as LocalBroker, {
   get: (_, part) => {
     if (part === 'own') return UNTOUCHED;
-    if (part === 'hasModernGroups') return () => true;
+    if (part === 'hasModernGroups' || part === 'hasTransactions') return () => true;
     return () => {
       throw new Finding('differential', `a stranger reached ${String(part)}`);
     };
