@@ -16,7 +16,8 @@ const HOST = 'kafka-client';
 /** The number of a writer that no raw writer has. */
 const WRITER = 50;
 const ANSWER_MS_MAX = 9000;
-const PRODUCE_VERSION = 9;
+/** The versions of kafkajs, by which the broker recognizes it and forwards its fetches. */
+const PRODUCE_VERSION = 7;
 const FETCH_VERSION = 11;
 
 /** Writes and reads by turns, through one broker as long as it is there. */
