@@ -1,8 +1,9 @@
 /**
  * A share group beside BullMQ with Redis: `npx tsx bench/queue.ts [ROUNDS] [JOBS]`. Jobs do nothing, so only the queue counts. They are
- * added one by one, 100 at a time, and then handled until the last acknowledgement is stored. The systems take turns in each
- * round, so a machine that changes its speed changes no ratio much. The first round only warms up.
+ * added one by one, 100 at a time, and then handled until the last acknowledgement is stored. Then delayed jobs show how
+ * late an idle worker starts them. The systems take turns in each round, so a machine that changes its speed changes no ratio much. The first round only warms up.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '../src/client/index.ts';
 import { median, showCount } from '../test/e2e/shown/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
@@ -17,12 +18,20 @@ const LOADS = [
   { concurrency: 1, count: Math.ceil(JOBS / 20) },
 ] as const;
 
-type Load = (typeof LOADS)[number];
+const DELAYED = { concurrency: 100, count: 200 };
+const DELAY_MS = 1500;
+const DELAYED_EVERY_MS = 5;
+
+interface Load {
+  readonly concurrency: number;
+  readonly count: number;
+}
 
 interface Queue extends AsyncDisposable {
   add(job: number): Promise<unknown>;
+  addFor(job: number, dueMs: number): Promise<unknown>;
   /** Resolves when the queue knows that all are done. */
-  work(load: Load, handle: () => Promise<void>): Promise<void>;
+  work(load: Load, handle: (job: number) => Promise<void>): Promise<void>;
 }
 
 interface System {
@@ -40,6 +49,8 @@ function flotilla(name: string, promise: string, cluster: ClusterProcesses): Sys
     await producer.connect();
     return {
       add: (job) => producer.send({ topic, messages: [{ value: String(job) }] }),
+      addFor: (job, dueMs) =>
+        producer.schedule({ topic, at: new Date(dueMs), messages: [{ value: String(job) }] }),
       work: async ({ concurrency, count }, handle) => {
         // Its end waits for the acknowledgements.
         await using worker = kafka.shareConsumer({ groupId: topic, concurrency });
@@ -47,7 +58,7 @@ function flotilla(name: string, promise: string, cluster: ClusterProcesses): Sys
         const left = new Set(Array.from({ length: count }, (_, job) => job));
         await new Promise<void>((resolve, reject) => {
           const running = worker.run(async ({ value }) => {
-            await handle();
+            await handle(Number(value));
             left.delete(Number(value));
             if (left.size === 0) resolve();
           });
@@ -65,6 +76,7 @@ function bullMq(name: string, promise: string, bull: BullMqOnRedis): System {
     const queue = bull.queue(queueName);
     return {
       add: (job) => queue.add('job', job),
+      addFor: (job, dueMs) => queue.add('job', job, { delay: dueMs - Date.now() }),
       work: (load, handle) => bull.work(queue, load, handle),
       [Symbol.asyncDispose]: () => queue.close(),
     };
@@ -72,7 +84,23 @@ function bullMq(name: string, promise: string, bull: BullMqOnRedis): System {
   return { name, promise, open };
 }
 
-/** Jobs a second, by what was measured. */
+/** The milliseconds from the due time of each job to the start of its handler, in ascending order. */
+async function measureLateness(system: System, round: number): Promise<number[]> {
+  await using queue = await system.open(`delayed-${round}`);
+  const dueMs: number[] = [];
+  const lateMs: number[] = [];
+  const work = queue.work(DELAYED, async (job) => void lateMs.push(Date.now() - dueMs[job]!));
+  const added = [];
+  for (let job = 0; job < DELAYED.count; job += 1) {
+    dueMs.push(Date.now() + DELAY_MS);
+    added.push(queue.addFor(job, dueMs[job]!));
+    await sleep(DELAYED_EVERY_MS);
+  }
+  await Promise.all([work, ...added]);
+  return lateMs.toSorted((a, b) => a - b);
+}
+
+/** The figures of one round, by what was measured. */
 async function measure(system: System, round: number): Promise<Map<string, number>> {
   const rates = new Map<string, number>();
   for (const load of LOADS) {
@@ -85,11 +113,15 @@ async function measure(system: System, round: number): Promise<Map<string, numbe
     };
     const addingMs = performance.now();
     await Promise.all(Array.from({ length: ADDING_AT_ONCE }, add));
-    if (load === LOADS[0]) rates.set(`adding, ${ADDING_AT_ONCE} at a time`, rateSince(addingMs));
+    if (load === LOADS[0])
+      rates.set(`adding, ${ADDING_AT_ONCE} at a time, jobs/s`, rateSince(addingMs));
     let firstMs = 0;
     await queue.work(load, async () => void (firstMs ||= performance.now()));
-    rates.set(`handling, ${concurrency} at a time`, rateSince(firstMs));
+    rates.set(`handling, ${concurrency} at a time, jobs/s`, rateSince(firstMs));
   }
+  const lateMs = await measureLateness(system, round);
+  rates.set('lateness of delayed jobs, median, ms', median(lateMs));
+  rates.set('lateness of delayed jobs, worst, ms', lateMs.at(-1)!);
   return rates;
 }
 
@@ -97,7 +129,7 @@ function report(systems: readonly System[], rounds: readonly Map<string, number>
   const spread = (values: number[], show: (value: number) => string): string =>
     `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
   for (const what of rounds[0]![0]!.keys()) {
-    console.log(`${what}: jobs/s, and the ratio to the last system; median (least to most)`);
+    console.log(`${what}, and the ratio to the last system; median (least to most)`);
     for (const [at, { name }] of systems.entries()) {
       const rates = rounds.map((round) => round[at]!.get(what)!);
       const ratios = rounds.map((round, i) => rates[i]! / round.at(-1)!.get(what)!);

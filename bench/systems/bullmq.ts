@@ -20,7 +20,7 @@ interface BullMq {
 
 interface BullQueue {
   readonly name: string;
-  add(name: string, data: number): Promise<unknown>;
+  add(name: string, data: number, options?: { delay: number }): Promise<unknown>;
   addBulk(jobs: readonly { name: string; data: number }[]): Promise<unknown>;
   close(): Promise<void>;
 }
