@@ -87,6 +87,24 @@ describe('setting the dead-letter topic of a group', () => {
     }),
   );
 
+  test('needs read to turn on copying, also while a concurrent request restores the topic', () =>
+    onShareStage(ONE_BROKER, async (queue, stage) => {
+      await queue.useDeadLetters();
+      await queue.configure({ [COPY]: 'false' });
+      const member = await queue.join('ann');
+      const permissions = [`alter-configs group ${QUEUE}`, `read topic ${LETTERS.topic}`];
+      const { broker } = await userWith(stage, 'eve', permissions);
+      const [copying] = await Promise.all([
+        configure(broker, QUEUE, { [TOPIC_NAME]: null, [COPY]: 'true' }),
+        configure(broker, QUEUE, { [TOPIC_NAME]: LETTERS.topic }),
+      ]);
+      await queue.add(['secret']);
+      await member.tell('reject', await member.fetch());
+      await stage.until(async () => (await queue.letters()).length, 1);
+      expect(await queue.letters()).toMatchObject([{ value: '' }]);
+      expect(copying).toBe(DENIED);
+    }));
+
   test('needs nothing more if the topic stays the same or is unset', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await queue.useDeadLetters();

@@ -26,22 +26,27 @@ export async function checkDeadLetterChange(
   const entries = await broker.ask(groupConfigs, { groupId });
   const current = (name: string) => valueOf(name, entries.find((one) => one.name === name)?.value);
   const topic = wantedTopic === undefined ? current(TOPIC_NAME) : valueOf(TOPIC_NAME, wantedTopic);
-  if (typeof topic !== 'string' || topic === '') return;
   const startsCopying = valueOf(COPY, wantedCopy) === true && current(COPY) !== true;
-  if (topic === current(TOPIC_NAME) && !startsCopying) return;
+  const hasTopic = typeof topic === 'string' && topic !== '';
+  // Copying is checked even without a topic, because a concurrent request may restore the current one unchecked.
+  if (!startsCopying && (!hasTopic || topic === current(TOPIC_NAME))) return;
 
-  checkWholeWrite(access, { topic });
-  // With errors.deadletterqueue.auto.create.topics.enable, the broker would create it.
-  const [described] = await broker.describeTopics([topic]);
-  if (described?.error !== undefined && !access.allows('create', { kind: 'cluster' })) {
-    access.check('create', { kind: 'topic', name: topic });
-  }
+  if (hasTopic) await checkDestination(access, broker, topic);
   if ((await topicsOfGroup(broker, groupId)).every((one) => mayReadWhole(access, one))) return;
   // The client may not be allowed to see the names of those topics.
   throw new BrokerError(
     'TOPIC_AUTHORIZATION_FAILED',
     `Dead letters contain the records of group "${groupId}", so changing where they go needs read permission on all topics of the group.`,
   );
+}
+
+async function checkDestination(access: Access, broker: Broker, topic: string): Promise<void> {
+  checkWholeWrite(access, { topic });
+  // With errors.deadletterqueue.auto.create.topics.enable, the broker would create it.
+  const [described] = await broker.describeTopics([topic]);
+  if (described?.error !== undefined && !access.allows('create', { kind: 'cluster' })) {
+    access.check('create', { kind: 'topic', name: topic });
+  }
 }
 
 /** Parsed as the broker parses it, so that spaces or capitals cannot hide a change. Undefined if it is unset or invalid. */
