@@ -19,20 +19,21 @@ interface ConnectionModules {
   readonly clock: Clock;
   /** Closes the connection once its requests are answered. */
   readonly drain: (reason: string) => void;
+  /** The name of the user who is logged in. */
+  readonly user: () => string;
 }
 
 /** The newest connection on which each producer has sent one kind of request. */
 class NewestConnections {
   private readonly byProducer = new Map<string, number>();
 
-  note(producer: ProducerIdentity, connection: number): void {
-    const key = keyOf(producer);
+  note(key: string, connection: number): void {
     const newest = Math.max(connection, this.byProducer.get(key) ?? 0);
     setRecent(this.byProducer, key, newest, PRODUCERS_MAX);
   }
 
-  hasNewer(producer: ProducerIdentity, connection: number): boolean {
-    return connection < (this.byProducer.get(keyOf(producer)) ?? 0);
+  hasNewer(key: string, connection: number): boolean {
+    return connection < (this.byProducer.get(key) ?? 0);
   }
 }
 
@@ -46,12 +47,9 @@ export class LateRequests {
   private readonly newest = { adding: new NewestConnections(), writing: new NewestConnections() };
 
   /** Call this once for each connection, when it opens. */
-  open(
-    { clock }: { readonly clock: Clock },
-    drain: ConnectionModules['drain'],
-  ): ConnectionTransactions {
+  open(modules: ConnectionModules): ConnectionTransactions {
     this.connections += 1;
-    return new ConnectionTransactions(this.connections, this.newest, { clock, drain });
+    return new ConnectionTransactions(this.connections, this.newest, modules);
   }
 }
 
@@ -71,8 +69,8 @@ export class ConnectionTransactions {
 
   /** A coordinator of an older version reports no number. */
   added(producer: ProducerIdentity, transactionNumber: number | undefined): void {
-    this.newest.adding.note(producer, this.connection);
     const key = keyOf(producer);
+    this.newest.adding.note(key, this.connection);
     if (transactionNumber === undefined) this.numbers.delete(key);
     else setRecent(this.numbers, key, transactionNumber, PRODUCERS_OF_CONNECTION_MAX);
   }
@@ -83,13 +81,15 @@ export class ConnectionTransactions {
   }
 
   isLateEnd(producer: ProducerIdentity): boolean {
-    return this.newest.adding.hasNewer(producer, this.connection);
+    return this.newest.adding.hasNewer(keyOf(producer), this.connection);
   }
 
   /** Notes the write, unless its producer has already written on a newer connection. */
   isLateWrite(producer: ProducerIdentity): boolean {
-    this.newest.writing.note(producer, this.connection);
-    return this.newest.writing.hasNewer(producer, this.connection);
+    // The write is not authorized yet, so it must not affect the connections of other users.
+    const key = `${keyOf(producer)} ${this.modules.user()}`;
+    this.newest.writing.note(key, this.connection);
+    return this.newest.writing.hasNewer(key, this.connection);
   }
 
   /**

@@ -181,7 +181,11 @@ export class KafkaSession implements ConnectionHandlers {
       bytesLeast: limits.fetchBytesLeast,
     });
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
-    this.transactions = modules.lateRequests.open(modules, (reason) => this.drain(reason));
+    this.transactions = modules.lateRequests.open({
+      clock,
+      drain: (reason) => this.drain(reason),
+      user: () => this.access.principal.name,
+    });
     const outboxLimits = { ...limits, pushBytesMax: 0 };
     this.outbox = new Outbox(connection, clock, outboxLimits, {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),

@@ -8,10 +8,12 @@ import type { LocalBroker } from '../../../../src/broker/local-api.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { SERVED } from '../../../../src/gateway/kafka/answer-request.ts';
 import { byAddress } from '../../../../src/gateway/kafka/brokers.ts';
+import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
 import type { KafkaLimits } from '../../../../src/gateway/kafka/limits.ts';
 import { KafkaSessions } from '../../../../src/gateway/kafka/sessions.ts';
 import { APIS } from '../../../../src/protocol/kafka/registry.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
+import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import { batchOf, RECEIPT, recordingLogger, silentMeter } from '../broker.ts';
 import { ManualClock, RecordingConnection, settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
@@ -282,5 +284,37 @@ describe('a login that expires', () => {
     await settle();
     expect(other.take<'SaslHandshake'>()[0]!.body.errorCode).toBe(34);
     expect(other.isEnded).toBe(true);
+  });
+});
+
+describe('a transactional write on a newer connection', () => {
+  /** Logs in with the request versions of kafkajs, and returns a function that writes as producer 7. */
+  async function connect(user: string, lateRequests: LateRequests) {
+    const authentication = sayingNames(() => world.clock);
+    const world: SessionWorld = new SessionWorld(localBroker(), { lateRequests }, authentication);
+    world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
+    world.ask('SaslAuthenticate', 1, { authBytes: utf8(user) });
+    await settle();
+    return async (): Promise<'open' | 'closed'> => {
+      const producer = { id: 7, epoch: 0, baseSequence: 0 };
+      const builder = new BatchBuilder({ kind: 'transactional', producer });
+      builder.append({ key: null, value: utf8('payment'), timestampMs: 1 });
+      const partitionData = [{ index: 0, records: builder.finish() }];
+      const topicData = [{ name: 'orders', partitionData }];
+      world.ask('Produce', 7, { transactionalId: 'pay', acks: -1, timeoutMs: 5000, topicData });
+      await settle();
+      return world.closeReason === undefined ? 'open' : 'closed';
+    };
+  }
+
+  it.each([
+    ['ann', 'closed'],
+    ['eve', 'open'],
+  ])("by %s leaves ann's older connection %s at its next write", async (user, state) => {
+    const lateRequests = new LateRequests();
+    const writeOnOlder = await connect('ann', lateRequests);
+    const writeOnNewer = await connect(user, lateRequests);
+    await writeOnNewer();
+    expect(await writeOnOlder()).toBe(state);
   });
 });

@@ -90,6 +90,7 @@ export class SessionWorld {
       /** Other sessions may share it. */
       readonly memory?: AnswerMemory;
       readonly fetchSessions?: FetchSessions;
+      readonly lateRequests?: LateRequests;
       readonly hasByteQuota?: true;
       /** Of the client. */
       readonly host?: string;
@@ -101,6 +102,7 @@ export class SessionWorld {
       hasByteQuota,
       memory = new AnswerMemory(1e9),
       fetchSessions,
+      lateRequests = new LateRequests(),
       host,
       ...others
     } = limits;
@@ -118,7 +120,7 @@ export class SessionWorld {
         memory: this.memory,
         fetchSessions: fetchSessions ?? new FetchSessions(KAFKA_LIMITS, this.clock),
         shareSessions: new ShareSessions(KAFKA_LIMITS),
-        lateRequests: new LateRequests(),
+        lateRequests,
         fetches: new SharedFetches(broker, this.clock),
         strangers: new Strangers(1_000_000),
         refusals: new RefusalLog(this),
