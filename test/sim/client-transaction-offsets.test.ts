@@ -351,6 +351,25 @@ test.each(['has committed', 'is open'])(
     }, ONE),
 );
 
+test('a seek lowers an offset that a producer of another Kafka object has committed', () =>
+  withTopics(async (world) => {
+    const producer = await producerOf(clientIn(world));
+    await producer.send(to(IN, 'a', 'b', 'c', 'd', 'e'));
+    const consumer = await running(world.kafka, {
+      eachBatchAutoResolve: false,
+      eachBatch: async (payload) => {
+        await copy(producer, 'all five', '4');
+        payload.pause();
+      },
+    });
+    await until(world, async () => (await committed(world)) === 5);
+    await pause(world.simulation, 1000);
+    consumer.seek({ ...IN, offset: '2' });
+    await pause(world.simulation, 1000);
+    await consumer.disconnect();
+    expect(await committed(world)).toBe(2);
+  }, ONE));
+
 test('a new owner on the same Kafka object waits for the slow handler of the old one', () =>
   withTopics(
     async (world) => {

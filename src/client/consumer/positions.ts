@@ -23,6 +23,8 @@ interface Entry {
   transaction: object | undefined;
   /** What a transaction has committed. The consumer commits nothing below it. */
   floor: number;
+  /** A seek is not committed yet. The group's offset may be higher than `committed`, if another client has sent it. */
+  hasSought: boolean;
 }
 
 export class Positions {
@@ -41,6 +43,7 @@ export class Positions {
       noting: 0,
       transaction: undefined,
       floor: 0,
+      hasSought: false,
     });
   }
 
@@ -116,6 +119,7 @@ export class Positions {
       entry.countedFrom = committed.offset;
       entry.note = committed.metadata;
       entry.noted = entry.noting;
+      if (!committed.onlyForward) entry.hasSought = false;
     }
   }
 
@@ -134,20 +138,21 @@ export class Positions {
     entry.committed = committed;
     entry.countedFrom = committed;
     entry.floor = committed;
+    entry.hasSought = false;
   }
 
   /** The application seeks, so its position may lie before what a transaction has committed. */
   mayGoBack(tp: TopicPartition): void {
     const entry = this.entries.get(tp);
-    if (entry) entry.floor = 0;
+    if (entry) Object.assign(entry, { floor: 0, hasSought: true });
   }
 
   /** What the consumer may commit by itself. Only a commit that is meant to go back, as after a seek, may lower the offset. */
   toCommit(): OffsetToCommit[] {
     return this.uncommitted().flatMap((one): OffsetToCommit[] => {
-      const { transaction, committed = 0 } = this.entries.get(one)!;
+      const { transaction, committed = 0, hasSought } = this.entries.get(one)!;
       if (transaction !== undefined) return [];
-      return [one.offset >= committed ? { ...one, onlyForward: true } : one];
+      return [one.offset >= committed && !hasSought ? { ...one, onlyForward: true } : one];
     });
   }
 
