@@ -405,6 +405,31 @@ test('a new owner on the same Kafka object waits for the slow handler of the old
     { ...ONE, partitionCount: 2 },
   ));
 
+test('a hung handler does not block the new owner of its partition for good', () =>
+  withTopics(
+    async ({ kafka, simulation }) => {
+      const producer = await producerOf(kafka);
+      for (const partition of [0, 1]) await producer.send(to({ ...IN, partition }, 'job'));
+      const handled: number[] = [];
+      const start = async (handle: (partition: number) => Promise<unknown>): Promise<void> => {
+        const times = { sessionTimeout: 6000, heartbeatInterval: 500, rebalanceTimeout: 4000 };
+        const consumer = kafka.consumer({ groupId: GROUP, ...times });
+        await consumer.connect();
+        await consumer.subscribe({ topics: ['in'], fromBeginning: true });
+        await consumer.run({
+          partitionsConsumedConcurrently: 2,
+          eachMessage: async ({ partition }) => void (await handle(partition)),
+        });
+      };
+      await start(() => deferred().promise);
+      await pause(simulation, 3000);
+      await start(async (partition) => handled.push(partition));
+      await pause(simulation, 100_000);
+      expect(handled).not.toEqual([]);
+    },
+    { ...ONE, partitionCount: 2 },
+  ));
+
 test('a member of the new protocol that was removed during its handler rejoins', () =>
   withTopics(async (world) => {
     const { kafka, simulation } = world;

@@ -3,6 +3,7 @@
  * with the classic protocol, else as long as it is a member, or runs. At most `concurrency` partitions are with the
  * application at a time; the others wait their turn.
  */
+import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
@@ -10,6 +11,9 @@ import { PartitionFeed, type FeedStart } from './partition-feed.ts';
 import { PartitionMap } from './partition-map.ts';
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 import { Positions } from './positions.ts';
+
+/** A hung handler of another consumer must not block the partition for good. */
+const OTHER_HANDLERS_WAIT_MS = 60_000;
 
 export interface ConsumptionOptions {
   readonly concurrency: number;
@@ -49,6 +53,7 @@ export class Consumption {
   readonly positions = new Positions();
   private readonly context: ConsumerContext;
   private readonly options: ConsumptionOptions;
+  private readonly waitTimers = new Set<Timer>();
   private readonly workers = new PartitionMap<Worker>();
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
@@ -126,6 +131,7 @@ export class Consumption {
     this.queue.clear();
     this.urgent.clear();
     for (const worker of this.workers.values()) worker.stop();
+    for (const timer of this.waitTimers) timer.cancel();
     return this.ended([...this.handling], waitMsMax);
   }
 
@@ -189,9 +195,20 @@ export class Consumption {
       partition,
     );
     this.workers.set(tp, worker);
-    const earlier = [...(options.running.get(tp) ?? []), ...options.runningElsewhere(tp)];
+    const earlier = [...(options.running.get(tp) ?? [])];
+    const elsewhere = options.runningElsewhere(tp);
+    if (elsewhere.length > 0) earlier.push(this.endOrTimeout(elsewhere));
     if (earlier.length > 0) worker.hold(Promise.all(earlier));
     return worker;
+  }
+
+  private async endOrTimeout(handlers: readonly Promise<void>[]): Promise<void> {
+    const timedOut = deferred<void>();
+    const timer = this.context.platform.clock.setTimer(OTHER_HANDLERS_WAIT_MS, timedOut.resolve);
+    this.waitTimers.add(timer);
+    await Promise.race([Promise.all(handlers), timedOut.promise]);
+    timer.cancel();
+    this.waitTimers.delete(timer);
   }
 
   private openFeed(

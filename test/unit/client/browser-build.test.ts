@@ -13,7 +13,7 @@ const KIB = 1024;
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
   light: 61 * KIB,
-  browser: 80 * KIB,
+  browser: 81 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
