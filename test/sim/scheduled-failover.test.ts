@@ -7,6 +7,7 @@ import { appendOnce, type AppendRequest } from '../../src/broker/schedule/append
 import { nodeId } from '../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
+import { producerIdAt } from '../../src/record/batch-header.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import {
   bytesOf,
@@ -174,6 +175,23 @@ test('a target without a leader delays no other, and gets its records when it is
     await sleep(4000);
     const end = await broker.listOffsets({ topic: 'lonely', partition: 0, at: { kind: 'latest' } });
     expect(end.offset).toBe(1);
+  }));
+
+test("delivery continues after a client has written with the scheduler's producer id", () =>
+  withMails({}, async ({ broker, sleep, logLines }) => {
+    await schedule(broker, 0, [message('a')]);
+    await sleep(500);
+    const place = { topic: TOPIC, partition: 0 };
+    const limits = { bytesMin: 1, bytesMax: 1000, waitMsMax: 0 };
+    const { batches } = await broker.fetch({ ...place, ...limits, offset: 0 });
+    const producer = { id: producerIdAt(batches[0]!), epoch: 100, baseSequence: 0 };
+    const builder = new BatchBuilder({ producer });
+    builder.append({ key: null, value: bytesOf('client'), timestampMs: 1000 });
+    await broker.produce({ ...place, acks: -1, records: builder.finish(), timeoutMs: 1000 });
+    await schedule(broker, 0, [message('a', { value: bytesOf('second') })]);
+    await sleep(2000);
+    expect(await valuesIn(broker)).toEqual(['a', 'client', 'second']);
+    expect(logLines.join()).toContain('scheduled-records-unverified');
   }));
 
 describe('after a crash between the append and the removal of the claim', () => {

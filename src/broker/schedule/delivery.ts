@@ -11,6 +11,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
+import { BrokerError } from '../../model/errors.ts';
 import type { ProducerIdentity } from '../../model/transactions.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -19,6 +20,7 @@ import {
   BATCH_HEADER_BYTES,
   PRODUCER_EPOCH_MAX,
   recordsCountAt,
+  stampProducer,
   type BatchProducer,
 } from '../../record/batch-header.ts';
 import type { AppendRequest, AppendResponse } from './append-once.ts';
@@ -82,16 +84,26 @@ export class Delivery {
     if (claim === undefined) return;
     const { partition, batch } = claim;
     const place = { topic: topic.name, topicId: topic.topicId, partition };
-    const response = await append({ ...place, fromOffset: claim.fromOffset, batch });
+    const response = await append({ ...place, fromOffset: claim.fromOffset, batch }).catch(
+      (error: unknown) => {
+        if (error instanceof BrokerError && error.errorName === 'INVALID_PRODUCER_EPOCH')
+          return 'fenced' as const;
+        throw error;
+      },
+    );
     const key = claimKey(target.topicId, partition);
     const records = recordsCountAt(batch);
-    if (response.isWritten) {
+    if (response !== 'fenced' && response.isWritten) {
       this.state.write([{ key, value: null }]);
       count('delivered', records);
       return;
     }
     // A possible duplicate is better than a possible loss. The new claim has to commit first, which stops a deposed leader.
-    const renewed = { topic: topic.name, partition, batch, fromOffset: response.fromOffset };
+    const changes =
+      response === 'fenced'
+        ? { batch: await this.withNewProducerId(batch), fromOffset }
+        : { batch, fromOffset: response.fromOffset };
+    const renewed = { topic: topic.name, partition, ...changes };
     this.state.write([{ key, value: encodeClaim(renewed) }]);
     await this.log.committed();
     logger.warn('scheduled-records-unverified', { topic: topic.name, partition, records });
@@ -187,6 +199,14 @@ export class Delivery {
       return decodeClaim(record.value);
     }
     return undefined;
+  }
+
+  /** Unless this leader is deposed, a fenced claim means that a client has written with the scheduler's producer id. */
+  private async withNewProducerId(batch: Uint8Array): Promise<Uint8Array> {
+    this.producer.epoch = PRODUCER_EPOCH_MAX;
+    const copy = new Uint8Array(batch);
+    stampProducer(copy, await this.nextProducer());
+    return copy;
   }
 
   /** A new epoch for each claim: every batch starts at sequence 0, and a later one fences the earlier ones. */
