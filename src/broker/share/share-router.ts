@@ -44,6 +44,8 @@ export interface ShareRouterModules extends WorkerModules {
 }
 
 const WORKERS_OF_CONNECTION_MAX = 1000;
+/** A renewal needs no write, so a healthy leader responds at once. */
+const RENEW_MS_MAX = 1000;
 const WAIT_MS_MAX = 300_000;
 /** The answer says how long the locks last. */
 const LOCK_MS_MAX = 86_400_000;
@@ -149,7 +151,8 @@ export class ShareRouter {
       ask: async (leader, some) => {
         worker?.renewsAt(leader);
         const asked = { ...request, ...renewal, partitions: some };
-        return (await this.modules.leaderAt(leader).acknowledge(asked)).partitions;
+        const response = this.modules.leaderAt(leader).acknowledge(asked);
+        return (await (onlyRenews(asked) ? this.renewedInTime(response) : response)).partitions;
       },
       failed: ({ topic, partition }, error): PartitionOutcome => ({
         topic,
@@ -159,6 +162,16 @@ export class ShareRouter {
     });
     const lockMs = this.modules.configOf(request.groupId).recordLockDurationMs;
     return { kind: 'acknowledge', lockMs, partitions };
+  }
+
+  /** One unresponsive leader must not delay the other partitions' renewals until the worker aborts all its jobs. */
+  private renewedInTime<Response>(response: Promise<Response>): Promise<Response> {
+    return new Promise((resolve, reject) => {
+      const timer = this.modules.clock.setTimer(RENEW_MS_MAX, () =>
+        reject(new BrokerError('REQUEST_TIMED_OUT', 'The leader did not renew the locks in time.')),
+      );
+      void response.then(resolve, reject).finally(() => timer.cancel());
+    });
   }
 
   private async measure(groupId: string, stored: OffsetsResponse): Promise<OffsetsResponse> {
@@ -235,6 +248,12 @@ export class ShareRouter {
     signal.addEventListener('abort', end, { once: true });
     return workers;
   }
+}
+
+function onlyRenews({ partitions }: AcknowledgeRequest): boolean {
+  return partitions.every(({ acknowledgements }) =>
+    acknowledgements.every(({ types }) => types.every((type) => type === 'renew')),
+  );
 }
 
 function withoutRepeats(partitions: readonly SharedPartition[]): SharedPartition[] {

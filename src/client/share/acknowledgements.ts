@@ -2,7 +2,7 @@
  * Tells the brokers what became of the records that a worker has acquired. What comes while a request is under way
  * travels with the next. An acknowledgement is repeated until it is stored, or until its lock is known to be lost.
  */
-import { ERRORS } from '../../model/errors.ts';
+import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type {
   AcknowledgeType,
@@ -134,11 +134,26 @@ export class Acknowledgements {
         askShare<'acknowledge'>(broker, request),
       );
       problems = groups.map((_, at) => refusalOf(answer.partitions[at]!.error));
+      for (const [at, entries] of groups.entries()) {
+        if (connection !== cluster.currentConnection()) break;
+        this.reportRenewal(entries[0]!, answer.partitions[at]!.error);
+      }
     } catch (error) {
       const refusal = { name: typeOf(error), message: String(error), passes: isRetriable(error) };
       problems = groups.map(() => refusal);
     }
     for (const [at, entries] of groups.entries()) this.answered(entries, problems[at], failures);
+  }
+
+  /** The client switches to another broker if this one keeps failing to reach a leader, while the locks can still be renewed. */
+  private reportRenewal(entry: Entry, problem: Problem | undefined): void {
+    if (entry.verdict.type !== 'renew') return;
+    const { cluster, platform } = this.context;
+    const about = keyOf(entry.partition);
+    // Counted from the first failure, so that an ordinary failover does not make the client switch.
+    const startedMs = platform.clock.monotonic();
+    if (problem === undefined || !ERRORS[problem.name].retriable) cluster.pushed(about);
+    else cluster.refused(new BrokerError(problem.name, problem.message), { startedMs, about });
   }
 
   private answered(entries: Entry[], refusal: Refusal | undefined, failures: number): void {
