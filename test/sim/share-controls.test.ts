@@ -124,6 +124,19 @@ describe('a worker', () => {
       for (const worker of workers) await worker.stop();
     }));
 
+  it('keeps to the rate limit when it restarts as the only worker of its group', () =>
+    withQueue(async (world) => {
+      await world.send(...numbers(10));
+      let started = 0;
+      const worker = await world.worker({ rateLimit: { max: 3, per: '1m' } });
+      for (let run = 0; run < 2; run += 1) {
+        await worker.run(() => (started += 1));
+        await world.cluster.sleep('2s');
+        await worker.stop();
+      }
+      expect(started).toBe(3);
+    }));
+
   it('creates the topic of the dead letters again if somebody has deleted it', () =>
     withQueue(async (world) => {
       const worker = await world.worker();

@@ -3,7 +3,6 @@
  * each member gets the new assignment with its next heartbeat. The log has the members, and this has their signs of life.
  */
 import { BrokerError } from '../../model/errors.ts';
-import { RateWindow } from '../../share/rate-window.ts';
 import type {
   HeartbeatRequest,
   HeartbeatResponse,
@@ -29,7 +28,6 @@ export class ShareMembership {
   /** No session ends before it. */
   wakeAtMs: number;
   private readonly present = new Map<string, Presence>();
-  private readonly rate = new RateWindow();
   private assigned: { epoch: number; shares: ReturnType<typeof assignShares> } | undefined;
 
   /** A new coordinator gives every member a new session. */
@@ -59,8 +57,7 @@ export class ShareMembership {
     this.wakeAtMs = Math.min(this.wakeAtMs, nowMs + sessionTimeoutMs);
     const assignment =
       isKnown && request.topics === undefined ? undefined : this.sharesOf(share, memberId);
-    const permits = request.permits && this.rate.take(request.permits, nowMs);
-    return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment, permits };
+    return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment };
   }
 
   /** What is left when the turn gets long is due at once. */

@@ -9,6 +9,7 @@ import {
   type CoordinatorAnswer,
   type CoordinatorCall,
 } from '../../share/coordinator-calls.ts';
+import { RateWindow } from '../../share/rate-window.ts';
 import type { HeartbeatRequest } from '../../share/requests.ts';
 import { Alarms } from '../alarms.ts';
 import type { GroupDescription, GroupListing, MemberSigns } from '../requests.ts';
@@ -38,6 +39,8 @@ export class ShareGroups implements OtherGroups {
   private readonly surroundings: ShareSurroundings;
   /** Only groups with members. */
   private readonly memberships = new Map<string, ShareMembership>();
+  /** A window outlives the members of its group, so that restarting the workers does not reset their rate limit. */
+  private readonly rates = new Map<string, RateWindow>();
   private readonly alarms = new Alarms();
   private readonly deletedTopics: { readonly groupId: string; readonly topic: string }[] = [];
 
@@ -125,6 +128,7 @@ export class ShareGroups implements OtherGroups {
   delete(turn: Turn, groupId: string): ErrorName | undefined {
     try {
       removeShareGroup(this.turnOf(turn, groupId));
+      this.rates.delete(groupId);
       return undefined;
     } catch (error) {
       if (error instanceof BrokerError) return error.errorName;
@@ -165,7 +169,10 @@ export class ShareGroups implements OtherGroups {
       this.memberships.get(groupId) ?? new ShareMembership(groupId, [], turn.nowMs);
     const answer = membership.heartbeat(share, request);
     this.keep(membership);
-    return answer;
+    if (request.permits === undefined || request.memberEpoch < 0) return answer;
+    const rate = this.rates.get(groupId) ?? new RateWindow();
+    this.rates.set(groupId, rate);
+    return { ...answer, permits: rate.take(request.permits, turn.nowMs) };
   }
 
   private keep(membership: ShareMembership): void {
