@@ -205,8 +205,8 @@ export class Delivery {
     for (const [offset, { state }] of this.entries) {
       if (offset >= logStart) break;
       if (state === 'archiving') continue;
-      // A member that holds the record has it in memory.
-      if (state !== 'acquired') [first, count] = [Math.min(first, offset), count + 1];
+      // A running job counts too: if it fails or is postponed, it cannot be delivered again.
+      [first, count] = [Math.min(first, offset), count + 1];
       this.finish(offset);
     }
     this.skipTo(logStart);

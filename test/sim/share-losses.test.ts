@@ -64,6 +64,17 @@ it('reports the jobs that left the log before they were done, before and after a
     ]);
   }));
 
+it('reports a job that left the log while it ran, because it cannot be tried again', () =>
+  watching(async (queue, stage, { lost }) => {
+    await queue.add(numbered(1));
+    const member = await queue.join('ann');
+    const jobs = await member.fetch();
+    await stage.broker.deleteRecords({ ...A, beforeOffset: 1 });
+    expect(await member.fetch()).toEqual([]);
+    await member.tell('release', jobs);
+    expect(await lost()).toEqual(['flotilla_share_records_lost_total{how="removed"} 1']);
+  }));
+
 it('logs and counts a job that is dropped for lack of a dead-letter topic', () =>
   watching(async (queue, _, { lines, lost }) => {
     await queue.add(numbered(2));
