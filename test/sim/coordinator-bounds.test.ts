@@ -69,6 +69,31 @@ describe.each(Object.entries(JOINS))('a %s group with large subscriptions', (_, 
     }));
 });
 
+test('a consumer group does not count the subscriptions of members that have left', () =>
+  onStage(SMALL, async (stage) => {
+    const join = JOINS['consumer']!;
+    const { errorName } = await joinUntilRejected(stage, join, 'busy');
+    expect(errorName).toBe('GROUP_MAX_SIZE_REACHED');
+    await stage.broker.group({
+      kind: 'consumer-heartbeat',
+      groupId: 'busy',
+      memberId: 'member-0',
+      ...CLIENT,
+      memberEpoch: -1,
+    });
+    expect(await errorOf(join(stage, 'busy', 'replacement'))).toBe('no error');
+  }));
+
+test('a share group rejects a member whose own subscription would exceed the group limit', () =>
+  onShareStage(SMALL, async (queue) => {
+    // Each subscription takes about 200 KB, and the limit is 512 KiB.
+    const topics = names(800);
+    await queue.join('ann', 1, { topics });
+    await queue.join('bob', 1, { topics });
+    expect(await errorOf(queue.join('cat', 1, { topics }))).toBe('GROUP_MAX_SIZE_REACHED');
+    expect(await errorOf(queue.join('cat'))).toBe('no error');
+  }));
+
 test('a coordinator whose state is full says so in bytes', () =>
   onStage(SMALL, async (stage) => {
     for (const groupId of ['a', 'b', 'c']) await joinUntilRejected(stage, JOINS['share']!, groupId);

@@ -1,6 +1,7 @@
 // Goal: a delayed or repeated request of a client with one epoch for all its transactions neither tears a transaction nor
 // loses or adds a record. Method: simulated brokers, and connections that send the request versions of real clients.
 import { describe, expect, test } from 'vitest';
+import { BrokerError } from '../../src/model/errors.ts';
 import { ProfiledClient } from '../support/kafka-client-profiles.ts';
 import { A, B, onStage, STATES } from '../support/transaction-stage.ts';
 
@@ -56,6 +57,34 @@ test('kafkajs, which never repeats an EndTxn, commits at a coordinator that has 
     }
     expect(await first.end(producer, 'commit')).toBe('ok');
     expect(await stage.values(A)).toEqual(['a']);
+  }));
+
+test('kafkajs commits on the connection of an earlier transaction after the coordinator returns', () =>
+  onStage(CLUSTER, async (stage) => {
+    const first = await ProfiledClient.connect(stage, 'kafkajs');
+    const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+    const producer = await first.start();
+    await first.add(producer, A);
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    await stage.lead(STATES, 2);
+    await second.add(producer, A);
+    await second.write(producer, A, 'a');
+    await stage.lead(STATES, 1);
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    expect(await stage.values(A)).toEqual(['a']);
+  }));
+
+test('kafkajs keeps its connection while the coordinator is being elected', () =>
+  onStage(CLUSTER, async (stage) => {
+    const client = await ProfiledClient.connect(stage, 'kafkajs');
+    const producer = await client.start();
+    await client.add(producer, A);
+    await client.write(producer, A, 'a');
+    // Without a quorum, the election cannot finish.
+    for (const id of [2, 3]) stage.cluster.kill(id, 'power');
+    await stage.pause(30_000);
+    await expect(stage.broker.findTransactionCoordinator('pay')).rejects.toThrow(BrokerError);
+    expect(client.raw.isClosed).toBe(false);
   }));
 
 describe('a batch with the sequence numbers of an aborted one', () => {

@@ -87,6 +87,17 @@ describe('setting the dead-letter topic of a group', () => {
     }),
   );
 
+  test('needs read on a subscribed topic in which the group has no offsets yet', () =>
+    onShareStage(ONE_BROKER, async (queue, stage) => {
+      await createLetterTopic(stage, 'dlq.eve');
+      await queue.join('ann', 1, { topics: ['not-created-yet'] });
+      const permissions = [`alter-configs group ${QUEUE}`, 'all topic dlq.eve'];
+      const { broker } = await userWith(stage, 'eve', permissions);
+      expect(await configure(broker, QUEUE, { [TOPIC_NAME]: 'dlq.eve' })).toBe(DENIED);
+      await userWith(stage, 'eve', ['read topic not-created-yet']);
+      expect(await configure(broker, QUEUE, { [TOPIC_NAME]: 'dlq.eve' })).toBe('no error');
+    }));
+
   test('needs read to turn on copying, also while a concurrent request restores the topic', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await queue.useDeadLetters();
@@ -128,6 +139,8 @@ test('a token for some keys neither sees nor skips the jobs of other keys', () =
       ['all topic *', 'all group *'],
       [
         { operations: ['read'], topic: A.topic, keyPrefix: 'c17/' },
+        // Permission to write all keys must not count as permission to read them.
+        { operations: ['write'], topic: A.topic },
         { operations: ['read', 'delete'], group: QUEUE },
       ],
     );

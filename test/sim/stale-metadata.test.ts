@@ -1,6 +1,6 @@
 // Goal: a broker deletes and compacts records only under a topic config that the controller has confirmed as current.
 // Method: whole simulated brokers. One follower of the partition cannot reach the controller while the config changes.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
@@ -35,7 +35,7 @@ async function isolateFollower({ cluster, simulation }: World, configs: Configs)
   });
   await pause(simulation, 500);
   simulation.network.partition(hostOf(controller!), hostOf(stale));
-  return { leader, stale };
+  return { leader, stale, controller: controller! };
 }
 
 async function write({ cluster }: World, broker: number, keyOf: (n: number) => string) {
@@ -107,6 +107,32 @@ describe.each([1, 2])('a broker with %i threads that cannot reach the controller
       await pause(world.simulation, 10_000);
       expect((await readFromNewLeader(world, stale)).length).toBeLessThan(RECORDS / 2);
     });
+  });
+});
+
+test('a delayed confirmation does not let retention delete records that were written after it', async () => {
+  await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
+    const { cluster, simulation } = world;
+    const configs = { 'retention.ms': '-1', 'retention.bytes': '2048' };
+    const { leader, stale, controller } = await isolateFollower(world, configs);
+    simulation.network.heal();
+    // The controller confirms the old config, but the retention check resumes only after the writes.
+    const { own } = cluster.broker(stale);
+    const confirm = own.metadataCaughtUp.bind(own);
+    let resume!: () => void;
+    const resumed = new Promise<void>((resolve) => (resume = resolve));
+    vi.spyOn(own, 'metadataCaughtUp').mockImplementation(async () => {
+      await confirm();
+      await resumed;
+    });
+    await pause(simulation, 3000);
+    simulation.network.partition(hostOf(controller), hostOf(stale));
+    await cluster.broker(leader).alterTopicConfig(TOPIC, { 'retention.bytes': '1000000' });
+    await write(world, leader, String);
+    await pause(simulation, SETTLED_MS);
+    resume();
+    await pause(simulation, 1000);
+    expect(await readFromNewLeader(world, stale)).toHaveLength(RECORDS);
   });
 });
 
