@@ -1,5 +1,9 @@
 /** What becomes of records whose handler failed. */
-import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
+import {
+  KafkaJSError,
+  KafkaJSNonRetriableError,
+  KafkaJSNumberOfRetriesExceeded,
+} from '../errors.ts';
 
 export interface RetryRules {
   readonly retriesMax: number;
