@@ -15,7 +15,7 @@ test('alterConfigs replaces the configs of a group, and describeConfigs shows th
       resources: [{ ...GROUP, configEntries: [{ name, value }] }],
     });
   try {
-    await set('share.isolation.level', 'read_committed');
+    await set('share.record.lock.duration.ms', '20000');
     await set('share.delivery.count.limit', '3');
     await expect(set('share.delivery.count.limit', '0')).rejects.toMatchObject({
       type: 'INVALID_CONFIG',

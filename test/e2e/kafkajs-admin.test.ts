@@ -12,6 +12,8 @@ const TOPIC = 'there';
 const GROUP = 'group-there';
 const BUSY_GROUP = 'group-with-a-member';
 const RECORDS = 10;
+/** Recent, because a test lowers `retention.ms`, which deletes expired records at once. */
+const FIRST_MS = Date.now();
 const ANY = 1;
 const MATCH = 2;
 const ACL = {
@@ -42,7 +44,7 @@ beforeAll(async () => {
   const messages = Array.from({ length: RECORDS }, (_, at) => ({
     partition: 0,
     value: String(at),
-    timestamp: String(1000 + at),
+    timestamp: String(FIRST_MS + at),
   }));
   await producer.send({ topic: TOPIC, messages });
   await producer.disconnect();
@@ -136,7 +138,9 @@ const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unk
   [
     'fetchTopicOffsetsByTimestamp',
     async (at) =>
-      (await at.fetchTopicOffsetsByTimestamp(TOPIC, 1006)).find(({ partition }) => partition === 0),
+      (await at.fetchTopicOffsetsByTimestamp(TOPIC, FIRST_MS + 6)).find(
+        ({ partition }) => partition === 0,
+      ),
     { partition: 0, offset: '6' },
   ],
   [

@@ -49,12 +49,14 @@ it('names each right that dead letters need, and works without them if told so',
   await expect(start()).rejects.toMatchObject({ type: 'GROUP_AUTHORIZATION_FAILED' });
   await allow('read group workers');
   await start({ deadLetterTopic: false });
-  for (const [step, right] of [
-    ['read its configs', 'describe-configs group workers'],
-    ['change its configs', 'alter-configs group workers'],
-    ['create the topic dlq.workers', 'create topic dlq.workers'],
-  ] as const) {
-    await expect(start()).rejects.toThrow(new RegExp(`must ${step}.*deadLetterTopic: false`));
+  for (const right of [
+    'describe-configs group workers',
+    'alter-configs group workers',
+    'write topic dlq.workers',
+    'create topic dlq.workers',
+  ]) {
+    const advice = new RegExp(`acl add User:ANONYMOUS ${right}.*deadLetterTopic: false`);
+    await expect(start()).rejects.toThrow(advice);
     await allow(right);
   }
   await start();
