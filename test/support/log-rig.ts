@@ -245,8 +245,16 @@ export class LogRig {
     const { rewriter } = this.log;
     const before = this.content;
     const upTo = (to: Position): LogContent => rewritten(before, { ...stretch, to }, keptOf);
+    // A rewrite does not wait for a truncation behind its stretch, so the disk may have the rewrite and still the longer log.
+    const head = before.entries.filter(({ end }) => isAtOrBefore(end, stretch.to));
+    const uncut = this.history.filter(
+      (state) => !isPrefixOf(state, before) && isPrefixOf({ ...before, entries: head }, state),
+    );
     for (const { to } of rewriter.closed) {
-      if (isBefore(stretch.from, to) && isAtOrBefore(to, stretch.to)) this.history.push(upTo(to));
+      if (!isBefore(stretch.from, to) || !isAtOrBefore(to, stretch.to)) continue;
+      for (const state of [...uncut, before]) {
+        this.history.push(rewritten(state, { ...stretch, to }, keptOf));
+      }
     }
     const end = await rewriter.rewrite(stretch, keptOf);
     if (end !== undefined) this.remember(upTo(end));
