@@ -71,13 +71,12 @@ export function encodeDelivery(stored: StoredDelivery, { withReasons = true } = 
       dueInMs: range.dueInMs ?? null,
     };
   });
-  const hasDelays = unfinished.some(({ dueInMs }) => dueInMs !== undefined);
   const wire = {
     nextOffset,
     unfinished: ranges,
     reasons: [...reasons.keys()],
     members: [...members.keys()],
-    writtenAtMs: hasDelays ? (stored.writtenAtMs ?? null) : null,
+    writtenAtMs: hasDelays(unfinished) ? (stored.writtenAtMs ?? null) : null,
     removed: removed?.count ?? null,
     removedAtMs: removed?.atMs ?? null,
   };
@@ -105,7 +104,12 @@ export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
     throw new MalformedBytes('the unfinished records of a share group are out of bounds');
   }
   const removed = wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined;
-  return { nextOffset, unfinished, writtenAtMs: wire.writtenAtMs || undefined, removed };
+  const writtenAtMs = (hasDelays(unfinished) && wire.writtenAtMs) || undefined;
+  return { nextOffset, unfinished, writtenAtMs, removed };
+}
+
+function hasDelays(ranges: readonly StoredRange[]): boolean {
+  return ranges.some(({ dueInMs }) => dueInMs !== undefined);
 }
 
 export function countOf(ranges: readonly OffsetRange[]): number {
