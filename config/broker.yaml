@@ -274,9 +274,7 @@
 # log.cleaner.dedupe.buffer.size: 134217728
 
 # How much compaction reads and writes at most in a second, for all logs of the broker together.
-# The default keeps up with at least 20 MB/s of writes to compacted topics. A higher limit
-# shortens a pass, but raises the latency of producers while it runs.
-# log.cleaner.io.max.bytes.per.second: 157286400
+# log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
 # When a record counts as written: after it is synced to disk. An acknowledged record survives
 # even if all brokers lose power at once. Acknowledging from the page cache is not supported yet.

@@ -83,9 +83,9 @@ export const LOG_SETTINGS = {
   },
   'log.cleaner.io.max.bytes.per.second': {
     schema: z.int().min(1024),
-    default: 150 * 1024 * 1024,
+    default: Number.MAX_SAFE_INTEGER,
     unit: 'bytes',
-    doc: 'How much compaction reads and writes at most in a second, for all logs of the broker together. The default keeps up with at least 20 MB/s of writes to compacted topics. A higher limit shortens a pass, but raises the latency of producers while it runs.',
+    doc: 'How much compaction reads and writes at most in a second, for all logs of the broker together.',
   },
   'log.durability': {
     schema: z.enum(['fsync']),
