@@ -414,7 +414,8 @@ export class Peers {
     const { from, reason, cause } = error.theirs;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
-    else if (from !== undefined) this.absent.set(from, reason);
+    // A connected peer has passed the same check, so the rejection comes from a process that it replaced.
+    else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
   }
 
   private async outdated(peer: NodeId): Promise<Refusal> {

@@ -128,10 +128,11 @@ test(
     const successor = await Copy.start(cluster, 3);
     await cluster.until('it takes the place of the first', () => successor.isReady());
     // One that knows only the first would refuse the second, and both would end.
-    await cluster.until('both others know it', async () => {
-      const seen = [1, 2].map((id) => cluster.ask((client) => client.clusterHealth(), id));
-      return (await Promise.all(seen)).every(({ isHealthy }) => isHealthy);
+    await cluster.until('both others know it', () => {
+      const files = [1, 2].map((id) => readFileSync(join(cluster.place(id).dataPath, 'starts')));
+      return Promise.resolve(files.every((file) => file.includes('seen 3 2 ')));
     });
+    await cluster.waitHealthy([1, 2]);
     const ended = cluster.endOf(3);
     cluster.signal(3, 'SIGCONT');
     expect(await ended).toBe('exit code 1');

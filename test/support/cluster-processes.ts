@@ -320,9 +320,9 @@ export class ClusterProcesses implements AsyncDisposable {
   }
 
   /** Until all brokers that run say that all is well, whichever of them is asked. */
-  async waitHealthy(): Promise<void> {
+  async waitHealthy(asked?: readonly number[]): Promise<void> {
     await this.until('the cluster is healthy', async () => {
-      for (const nodeId of this.running.keys()) {
+      for (const nodeId of asked ?? this.running.keys()) {
         const { isHealthy, reasons } = await this.ask((client) => client.clusterHealth(), nodeId);
         if (!isHealthy) throw new Error(reasons.join(' '));
       }
