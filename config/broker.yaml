@@ -290,9 +290,8 @@
 # as much is free. With 0 there is no such file, and somebody has to make room by hand.
 # disk.reserve.bytes: 16777216
 
-# How many threads run the partitions of topics. With 1, the broker's only thread does. With more,
-# these come beside the main thread, which keeps connections, metadata, groups and transactions.
-# The number may change at each start.
+# Has no effect: a broker runs one thread, and logs a warning if this is above 1. To use more
+# cores, run several brokers on the machine with flotilla broker start --brokers N.
 # threads: 1
 
 # How many log files are synced at the same time. A value above the number of libuv threads (4, or

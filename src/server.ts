@@ -36,7 +36,6 @@ import { LoopLag } from './nodejs/loop-lag.ts';
 import { PromMeter } from './nodejs/meter.ts';
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
 import { NodeRandom } from './nodejs/random.ts';
-import { NodeThreads } from './nodejs/threads.ts';
 import { packageVersion } from './nodejs/version.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
@@ -69,8 +68,8 @@ export class StartRefused extends Error {
 }
 
 /**
- * `end` must end the process before it writes anything more: another process may use the data directory, or a thread has
- * failed. The reason is a sentence without its full stop.
+ * `end` must end the process before it writes anything more, because another process may use the data directory.
+ * The reason is a sentence without its full stop.
  */
 export async function startBroker(
   config: BrokerConfig,
@@ -94,11 +93,7 @@ export async function startBroker(
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
     await warnOfOpenData(config.dataDir, logger);
-    const threads = new NodeThreads((reason) => {
-      logger.error('thread-failed', { reason });
-      end(`${reason.split('\n')[0]}; start the broker again`);
-    });
-    return await open(await withinOpenFiles(config, logger), meta, { disk, lock, logger, threads });
+    return await open(await withinOpenFiles(config, logger), meta, { disk, lock, logger });
   } catch (error) {
     await lock.release();
     throw error;
@@ -114,9 +109,9 @@ async function warnOfOpenData(directory: string, logger: Logger): Promise<void> 
 async function open(
   config: BrokerConfig,
   meta: MetaProperties,
-  opened: { disk: NodeDisk; lock: DiskLock; logger: Logger; threads: NodeThreads },
+  opened: { disk: NodeDisk; lock: DiskLock; logger: Logger },
 ): Promise<RunningBroker> {
-  const { disk, lock, logger, threads } = opened;
+  const { disk, lock, logger } = opened;
   // A request of the greatest size is still to be passed on, with a header before it.
   const frameBytesMax = config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX;
   const kafkaFrameRoom = frameRoomOf(config);
@@ -136,7 +131,6 @@ async function open(
     logger,
     clock,
     meter,
-    threads,
     network: tls?.forPeers(peerNetwork) ?? peerNetwork,
     tls,
     kafkaNetwork: new TcpNetwork({ ...kafkaConnectionOptions(config, kafkaFrameRoom), logger }),

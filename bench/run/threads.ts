@@ -5,15 +5,13 @@ import { TICK_MS } from './processes.ts';
 export interface ThreadTimes {
   readonly mainUserMs: number;
   readonly mainKernelMs: number;
-  /** The further threads of a broker. */
-  readonly shardsMs: number;
   /** Compilers and helpers of the garbage collector. */
   readonly v8Ms: number;
   /** libuv's threads, which read and write files. */
   readonly diskMs: number;
 }
 
-const NOTHING: ThreadTimes = { mainUserMs: 0, mainKernelMs: 0, shardsMs: 0, v8Ms: 0, diskMs: 0 };
+const NOTHING: ThreadTimes = { mainUserMs: 0, mainKernelMs: 0, v8Ms: 0, diskMs: 0 };
 
 /** Of all these processes together. */
 export function threadTimes(pids: readonly number[]): ThreadTimes {
@@ -27,7 +25,6 @@ export function threadTimes(pids: readonly number[]): ThreadTimes {
       (sum, one) => ({
         mainUserMs: sum.mainUserMs + one.mainUserMs,
         mainKernelMs: sum.mainKernelMs + one.mainKernelMs,
-        shardsMs: sum.shardsMs + one.shardsMs,
         v8Ms: sum.v8Ms + one.v8Ms,
         diskMs: sum.diskMs + one.diskMs,
       }),
@@ -43,7 +40,6 @@ function parseThread(stat: string, isMain: boolean): ThreadTimes {
     .split(' ')
     .slice(11, 13)
     .map((ticks) => Number(ticks) * TICK_MS) as [number, number];
-  if (name.startsWith('shard-')) return { ...NOTHING, shardsMs: userMs + kernelMs };
   if (isMain) return { ...NOTHING, mainUserMs: userMs, mainKernelMs: kernelMs };
   if (name === 'libuv-worker') return { ...NOTHING, diskMs: userMs + kernelMs };
   return { ...NOTHING, v8Ms: userMs + kernelMs };

@@ -2,20 +2,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MessageChannel } from 'node:worker_threads';
 import { median } from '../../src/cli/bench/result-line.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { fromBuild } from '../run/from-build.ts';
 import { schedulerMs } from './thread-time.ts';
 
-/** Microseconds of the thread that does it. Sender and receiver each pay this for sockets and hops. */
+/** Microseconds of the thread that does it. Sender and receiver each pay this for sockets. */
 export interface Costs {
   /** A write to a socket, or a read. */
   readonly socketUs: number;
   readonly frameUs: number;
   readonly kibUs: number;
-  /** A message between threads. */
-  readonly hopUs: number;
   /** To hand an operation to the threads for files, and to hear of its end. */
   readonly fileUs: number;
 }
@@ -26,7 +23,7 @@ const ROUND_MS = 100;
 const FRAMES = 32;
 
 export async function measureCosts(): Promise<Costs> {
-  return { ...(await socketCosts()), hopUs: await hopCost(), fileUs: await fileCost() };
+  return { ...(await socketCosts()), fileUs: await fileCost() };
 }
 
 /** Microseconds of this thread for one call. */
@@ -68,20 +65,6 @@ async function socketCosts(): Promise<Pick<Costs, 'socketUs' | 'frameUs' | 'kibU
   await listener.close();
   const frameUs = Math.max(0, many - one) / (FRAMES - 1);
   return { socketUs: one - frameUs, frameUs, kibUs: (large - many) / (FRAMES * 16) };
-}
-
-async function hopCost(): Promise<number> {
-  const { port1, port2 } = new MessageChannel();
-  let done = (): void => undefined;
-  port2.on('message', () => setImmediate(done));
-  const send = (resolve: () => void): void => {
-    const buffer = new ArrayBuffer(64);
-    done = resolve;
-    port1.postMessage(buffer, [buffer]);
-  };
-  const us = await timeOf(() => new Promise(send));
-  port1.close();
-  return us / 2;
 }
 
 async function fileCost(): Promise<number> {

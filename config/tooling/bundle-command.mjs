@@ -14,11 +14,8 @@ const NEEDED = [
   ...['jsonfile', 'tdigest', 'universalify'],
 ];
 
-/** The command, and what it forks beside itself (src/cli/bench/fork-script.ts) or runs in threads (src/nodejs/threads.ts). */
-const ENTRIES = [
-  ...['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/ceil/replica.js'],
-  'nodejs/shard-thread.js',
-];
+/** The command, and what it forks beside itself (src/cli/bench/fork-script.ts). */
+const ENTRIES = ['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/ceil/replica.js'];
 
 /** `modules`: the directory that has the packages. */
 export async function bundleCommand(dist, modules = 'node_modules') {

@@ -1,7 +1,6 @@
 /** What a broker does without being asked: for each task the reason stands in its own file. */
 import type { BrokerConfig } from '../config/values.ts';
 import type { Host } from '../host/host.ts';
-import type { Shard } from '../host/shard.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { formatOfLevel, JOURNAL_LEVEL } from '../metadata/level.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -28,8 +27,6 @@ export interface BackgroundTasksModules {
   readonly deleteThere: DeletionSpreadModules['deleteThere'];
   readonly describe: ReplicaRenewalModules['describe'];
   readonly canLead: LeaderBalanceModules['canLead'];
-  /** See moves/copy-pace.ts. */
-  readonly copiers?: (() => number) | undefined;
 }
 
 export class BackgroundTasks {
@@ -42,9 +39,24 @@ export class BackgroundTasks {
   private readonly modules: BackgroundTasksModules;
 
   constructor(self: NodeId, config: BrokerConfig, modules: BackgroundTasksModules) {
-    const { admin } = modules;
+    const { host, admin, image } = modules;
     this.modules = modules;
-    this.balance = leaderBalanceOf(self, config, modules);
+    this.balance = new LeaderBalance(
+      { self, checkIntervalMs: 1000 * config.leaderImbalanceCheckIntervalSeconds },
+      {
+        ...modules,
+        replicas: () => host.allReplicas(),
+        isConnected: (broker) => host.peers.isConnected(broker),
+        isDraining: () => host.hasLostGuide || image().brokerState(self) === 'draining',
+        preferredLeader: (id) => {
+          // The image is no longer true then, and nobody here hears where the partition goes.
+          if (host.hasLostGuide) return anotherLeader(host, id, this.balance.unable);
+          return config.autoLeaderRebalanceEnable || image().brokerState(self) === 'draining'
+            ? preferredLeader(image(), id)
+            : undefined;
+        },
+      },
+    );
     this.deletions = new DeletionSpread(modules);
     this.moves = new PartitionMoves({
       ...modules,
@@ -63,10 +75,6 @@ export class BackgroundTasks {
       isAutomatic: config.autoBalance,
       change: (plan) => admin.changeAsPlanned(plan),
     });
-  }
-
-  get isCopying(): boolean {
-    return this.moves.isPacing;
   }
 
   start(): void {
@@ -100,37 +108,9 @@ export class BackgroundTasks {
   }
 }
 
-/** For the replicas of one shard. */
-export function leaderBalanceOf(
-  self: NodeId,
-  config: BrokerConfig,
-  modules: Pick<BackgroundTasksModules, 'clock' | 'logger' | 'image' | 'canLead'> & {
-    readonly host: Shard;
-  },
-): LeaderBalance {
-  const { host, image } = modules;
-  const balance: LeaderBalance = new LeaderBalance(
-    { self, checkIntervalMs: 1000 * config.leaderImbalanceCheckIntervalSeconds },
-    {
-      ...modules,
-      replicas: () => host.allReplicas(),
-      isConnected: (broker) => host.peers.isConnected(broker),
-      isDraining: () => host.hasLostGuide || image().brokerState(self) === 'draining',
-      preferredLeader: (id) => {
-        // The image is no longer true then, and nobody here hears where the partition goes.
-        if (host.hasLostGuide) return anotherLeader(host, id, balance.unable);
-        return config.autoLeaderRebalanceEnable || image().brokerState(self) === 'draining'
-          ? preferredLeader(image(), id)
-          : undefined;
-      },
-    },
-  );
-  return balance;
-}
-
 /** Brokers that were `unable` come last; otherwise one of them would keep the others from being asked. */
 function anotherLeader(
-  host: Shard,
+  host: Host,
   id: PartitionId,
   unable: ReadonlySet<NodeId>,
 ): NodeId | undefined {

@@ -27,6 +27,7 @@ import type { BrokerHistory } from './history/broker-history.ts';
 import { copyRateChange } from './moves/copy-rate.ts';
 import { deleteRecords } from './replicas/delete-records.ts';
 import { refuseWriteToOwnTopic } from './errors.ts';
+import { entriesHere } from './replicas/entries-elsewhere.ts';
 import { RemoteBroker, type ForwardedOperations } from './forwarding.ts';
 import { clockAheadMs } from './health/clock-differences.ts';
 import { clusterHealthOf, type BrokerState } from './health/health.ts';
@@ -39,7 +40,7 @@ import type { MetadataAdmin } from './metadata/metadata-admin.ts';
 import { MetadataCatchUp } from './metadata/metadata-catch-up.ts';
 import { METADATA_PARTITION, type MetadataPartition } from './metadata/metadata-partition.ts';
 import { withForwarding } from './forwarded-trace.ts';
-import { LocalReplicas, type LocalReplicasModules } from './replicas/local-replicas.ts';
+import { LocalReplicas } from './replicas/local-replicas.ts';
 import { PartitionPlaces } from './leaders/partition-places.ts';
 import { receiptOfNothing, type PartitionService } from './replicas/partition-service.ts';
 import type { ProducerIds } from './metadata/producer-ids.ts';
@@ -53,9 +54,6 @@ import type { Operation } from './operations/operation.ts';
 import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
 import type { RecentTraffic } from './traffic/recent-traffic.ts';
-import type { BrokerShards } from './shards/broker-shards.ts';
-import { ShardedReplicas } from './shards/sharded-replicas.ts';
-import { boundUnawaited } from './shards/unawaited-batches.ts';
 import type { ShareRouter } from './share/share-router.ts';
 import type { TopicSettings } from './metadata/topic-settings.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
@@ -76,8 +74,6 @@ export interface BrokerModules {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly host: Host;
-  /** Undefined if the broker has one thread. */
-  readonly shards: BrokerShards | undefined;
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
   readonly partitions: PartitionService;
@@ -121,17 +117,12 @@ export class Broker implements LocalBroker {
       ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
     });
     const catchUp = new MetadataCatchUp(self, leaderWaitMs, modules);
-    const { shards } = modules;
-    const own: LocalReplicasModules = {
+    this.own = new LocalReplicas(options, {
       ...modules,
       places: this.places,
       metadataCaughtUp: () => catchUp.run(),
       deleteEverywhere: (request) => this.deleteRecords(request),
-    };
-    this.own =
-      shards === undefined
-        ? new LocalReplicas(options, own)
-        : new ShardedReplicas(options, { ...own, clock: modules.clock, shards });
+    });
   }
 
   private answeringBroker(): AnsweringBroker {
@@ -162,7 +153,7 @@ export class Broker implements LocalBroker {
 
   /** Handles a request that another broker forwarded. It must run on a replica here and is never forwarded again. */
   readonly forwarded: ForwardedOperations = {
-    produce: boundUnawaited((request) => this.own.produce(request)),
+    produce: (request) => this.own.produce(request),
     fetch: (request) => this.own.fetch(request),
     listOffsets: (request) => this.own.listOffsets(request),
     describeReplica: (tp) => this.own.describeReplica(tp),
@@ -174,7 +165,7 @@ export class Broker implements LocalBroker {
     callEnded: async (call) => this.modules.groups.forwardedCallEnded(call),
     deleteRecords: (tp, before) => this.own.deleteRecordsHere(tp, before),
     question: (request) => answerBroker(this.answering, request),
-    entries: (id, stretch) => this.own.entries(id, stretch),
+    entries: (id, stretch) => entriesHere(this.modules.host, id, stretch),
   };
 
   describeCluster(): Promise<api.ClusterDescription> {

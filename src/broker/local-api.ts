@@ -65,7 +65,7 @@ export interface OwnReplicas extends ShareApi {
   topicName(topicId: Uuid): string | undefined;
   /** Resolves when this broker has all metadata that was committed before the call. */
   metadataCaughtUp(): Promise<void>;
-  /** The batches of a partition keep the order of the calls. */
+  /** Appends before it returns, so the batches of a partition keep the order of the calls. */
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
   /**
    * Returns at once what the local replica knows to be committed, whether it leads or not. Undefined if there is no
@@ -84,7 +84,7 @@ export interface OwnReplicas extends ShareApi {
   /** The producers whose last batch is committed. */
   describeProducers(tp: TopicPartition): Promise<readonly KnownSequence[]>;
   /** Covers all local replicas, whether they lead or not. */
-  describeLogs(): Promise<LogDirectory>;
+  describeLogs(): LogDirectory;
   /** The configs that a new topic has if its creator sets these. */
   describeNewTopic(name: string, configs: Readonly<Record<string, string>>): readonly ConfigEntry[];
   /** The settings of this broker. */

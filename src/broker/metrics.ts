@@ -1,7 +1,6 @@
 /** The numbers of a broker. Names are Prometheus's: unit last, `_total` for counters. */
 import type { ReplicaObserver } from '../partition/replica.ts';
 import type { Host } from '../host/host.ts';
-import type { Shard } from '../host/shard.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { partitionKey } from '../model/topic-partition.ts';
 import { compactionOf, type CompactionView } from './operations/compaction-view.ts';
@@ -15,7 +14,7 @@ import type { Replica } from '../partition/replica.ts';
 
 export function observeReplicas(
   meter: Meter,
-  traffic: Pick<RecentTraffic, 'appended'>,
+  traffic: RecentTraffic,
 ): ReplicaObserver & { synced(seconds: number): void } {
   const elections = meter.counter(
     'flotilla_raft_elections_total',
@@ -74,10 +73,7 @@ export function observeReplicas(
   };
 }
 
-export function observeFetches(
-  meter: Meter,
-  traffic: Pick<RecentTraffic, 'fetched'>,
-): FetchObserver {
+export function observeFetches(meter: Meter, traffic: RecentTraffic): FetchObserver {
   const bytes = meter.counter(
     'flotilla_log_fetched_bytes_total',
     'Bytes of record batches that this broker, as leader, read for consumers.',
@@ -96,7 +92,7 @@ export function observeFetches(
 }
 
 /** Read at scrape time. */
-export function observeHost(meter: Meter, host: Shard): void {
+export function observeHost(meter: Meter, host: Host): void {
   const perPartition = (value: (replica: Replica) => number) => (): GaugeSample[] =>
     [...host.allReplicas()].map((replica) => ({
       labels: labelsOf(replica.options.name),
@@ -145,7 +141,7 @@ export function observeHost(meter: Meter, host: Shard): void {
 }
 
 /** Only of partitions that are compacted, on each of their brokers. */
-function observeCompaction(meter: Meter, host: Shard): void {
+function observeCompaction(meter: Meter, host: Host): void {
   const perPartition = (value: (view: CompactionView) => number | undefined) => (): GaugeSample[] =>
     [...host.allReplicas()].flatMap((replica) => {
       const view = compactionOf(replica);
@@ -198,7 +194,16 @@ export function observeTroubles(meter: Meter, host: Host, image: () => MetadataI
     'Replicas on this broker that neither serve nor vote: they failed, or their disk is full.',
     () => host.failures.count,
   );
-  observeUnderReplicated(meter, host);
+  count(
+    'flotilla_under_replicated_partitions',
+    'Partitions that this broker leads and that have fewer replicas in sync than they should.',
+    () =>
+      [...host.allReplicas()].filter(
+        (replica) =>
+          replica.isLeader &&
+          replica.inSyncReplicas().length < replica.raft.configuration.voters.length,
+      ).length,
+  );
   count(
     'flotilla_leaderless_partitions',
     'Partitions without a leader, as the broker sees it that leads the metadata; 0 on the others.',
@@ -207,16 +212,5 @@ export function observeTroubles(meter: Meter, host: Host, image: () => MetadataI
       if (!isController) return 0;
       return unwellPartitions(image(), host).filter(({ hasLeader }) => !hasLeader).length;
     },
-  );
-}
-
-export function observeUnderReplicated(meter: Meter, host: Shard): void {
-  const isShort = (replica: Replica): boolean =>
-    replica.isLeader && replica.inSyncReplicas().length < replica.raft.configuration.voters.length;
-  meter.gauge(
-    'flotilla_under_replicated_partitions',
-    'Partitions that this broker leads and that have fewer replicas in sync than they should.',
-    [],
-    () => [{ labels: {}, value: [...host.allReplicas()].filter(isShort).length }],
   );
 }

@@ -2,7 +2,6 @@
  * A whole broker without its doors: what `server.ts` puts behind HTTP and WebSocket, what the simulator runs many of,
  * and what `flotilla/testing` starts in a process. Everything that touches the world comes in as a module.
  */
-import { invariant } from '../base/invariant.ts';
 import { METADATA_TOPIC } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/values.ts';
 import { Host, type HostLimits } from '../host/host.ts';
@@ -15,14 +14,13 @@ import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/meter.ts';
 import type { Address, Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
-import type { Threads } from '../platform/threads.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 import type { StorageRefused } from '../storage/storage-refused.ts';
 import { answerForwarded } from './forwarding.ts';
 import { Assignment } from './replicas/assignment.ts';
 import { Audit } from './guard/audit.ts';
 import { authorizerFor, type AclAuthorizer } from './guard/acl/acl-authorizer.ts';
-import { BackgroundTasks, type BackgroundTasksModules } from './background-tasks.ts';
+import { BackgroundTasks } from './background-tasks.ts';
 import { Broker } from './broker.ts';
 import { brokersInLog } from './metadata/brokers-in-log.ts';
 import { LogCleaning } from './replicas/log-cleaning.ts';
@@ -58,7 +56,6 @@ import { ClientQuotas } from './guard/quotas/client-quotas.ts';
 import { RecentTraffic } from './traffic/recent-traffic.ts';
 import { ProducerIds } from './metadata/producer-ids.ts';
 import { Schedulers } from './schedule/schedulers.ts';
-import { BrokerShards } from './shards/broker-shards.ts';
 import { hostShares } from './share/host-shares.ts';
 import type { ShareRouter } from './share/share-router.ts';
 import { hostTransactions } from './transactions/host-transactions.ts';
@@ -76,8 +73,6 @@ export interface BrokerNodeModules {
   /** Used by a simulation to see what every replica does. */
   readonly watcher?: ReplicaWatcher<Replica> | undefined;
   readonly program?: ProgramView;
-  /** Needed if `threads` is above 1. */
-  readonly threads?: Threads;
 }
 
 /** Not settings: nobody but a simulation has a reason to change them. */
@@ -94,7 +89,6 @@ const SWAP_INTERVAL_MS = 1000;
 
 interface BrokerNodeParts {
   readonly host: Host;
-  readonly shards: BrokerShards | undefined;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
   readonly skippedTime: SkippedTime;
@@ -116,7 +110,6 @@ export class BrokerNode {
   private readonly meta: MetaProperties;
   private readonly modules: BrokerNodeModules;
   private readonly host: Host;
-  private readonly shards: BrokerShards | undefined;
   private readonly metadata: MetadataPartition;
   private readonly admin: MetadataAdmin;
   private readonly settings: TopicSettings;
@@ -141,7 +134,7 @@ export class BrokerNode {
   private constructor(
     config: BrokerConfig,
     meta: MetaProperties,
-    { host, shards, history, traffic, skippedTime, swapIntervalMs }: BrokerNodeParts,
+    { host, history, traffic, skippedTime, swapIntervalMs }: BrokerNodeParts,
     modules: BrokerNodeModules,
   ) {
     const { clock, logger } = modules;
@@ -151,10 +144,8 @@ export class BrokerNode {
     this.meta = meta;
     this.modules = modules;
     this.host = host;
-    this.shards = shards;
     this.lookup = new LeaderLookup(host.leadership, clock, (key) => host.failures.of(key));
     this.metadata = new MetadataPartition(clock, () => this.metadataContext());
-    shards?.follow(host, this.metadata);
     this.audit = new Audit(modules);
     this.quotas = new ClientQuotas(() => this.metadata.image, clock);
     this.authorizer = authorizerFor(config, () => this.metadata.image, this.audit);
@@ -204,7 +195,6 @@ export class BrokerNode {
         config,
         clock,
         host,
-        shards,
         metadata: this.metadata,
         lookup: this.lookup,
         settings: this.settings,
@@ -236,11 +226,12 @@ export class BrokerNode {
         this.assignment.caughtUp();
       },
     });
-    this.cleaning = new LogCleaning(
-      config,
-      { swapIntervalMs, threads: 1 },
-      { ...modules, host, skippedTime, settings: this.settings },
-    );
+    this.cleaning = new LogCleaning(config, swapIntervalMs, {
+      ...modules,
+      host,
+      skippedTime,
+      settings: this.settings,
+    });
     this.excluded = host.excluded.then(async (refusal) => {
       const error = exclusion(refusal, config.dataDir);
       this.exclusion = error.message;
@@ -251,30 +242,21 @@ export class BrokerNode {
   }
 
   private backgroundTasks(): BackgroundTasks {
-    const { config, meta, host, admin, shards } = this;
-    const calls: Pick<BackgroundTasksModules, 'metadataCaughtUp' | 'canLead' | 'deleteThere'> = {
+    const { config, meta, host, admin } = this;
+    return new BackgroundTasks(meta.nodeId, config, {
+      ...this.modules,
+      host,
+      admin,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
       deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
-    };
-    const tasks = new BackgroundTasks(meta.nodeId, config, {
-      ...{ ...this.modules, ...calls, host, admin },
       image: () => this.metadata.image,
-      copiers: shards && (() => shards.copiers),
       describe: async (tp) => {
         // A leader that has lost its majority does not know it at once, so it has to confirm that it leads.
         await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
         return this.broker.describePartition(tp);
       },
     });
-    if (shards === undefined) return tasks;
-    shards.isCopying = () => tasks.isCopying;
-    shards.serve({
-      ...calls,
-      admit: this.admit,
-      completeMoves: (done) => admin.completeMoves(done),
-    });
-    return tasks;
   }
 
   private hostGroups(): GroupRouter {
@@ -300,11 +282,16 @@ export class BrokerNode {
   }
 
   private hostTransactions(producerIds: ProducerIds): TransactionRouter {
-    const { config, meta, host, shards, metadata, lookup, admin, groups } = this;
+    const { config, meta, host, metadata, lookup, admin, groups } = this;
     return hostTransactions(
       { self: meta.nodeId, config, brokersExpected: meta.voters.length },
       {
-        ...{ ...this.modules, host, shards, metadata, lookup, admin, groups },
+        ...this.modules,
+        host,
+        metadata,
+        lookup,
+        admin,
+        groups,
         skippedSince: this.skippedTime.since,
         takeProducerId: () => producerIds.take(),
         metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -313,9 +300,14 @@ export class BrokerNode {
   }
 
   private hostShares(fetches: FetchObserver): ShareRouter {
-    const { config, meta, host, shards, metadata, lookup, groups } = this;
+    const { config, meta, host, metadata, lookup, groups } = this;
     return hostShares(meta.nodeId, config, {
-      ...{ ...this.modules, host, shards, metadata, lookup, groups, fetches },
+      ...this.modules,
+      host,
+      metadata,
+      lookup,
+      groups,
+      fetches,
       broker: () => this.broker,
       replicaOf: (tp) => this.broker.own.replicaOf(tp),
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -343,7 +335,6 @@ export class BrokerNode {
     modules: BrokerNodeModules,
     limits: BrokerNodeLimits = {},
   ): Promise<BrokerNode> {
-    invariant(config.threads === 1 || modules.threads !== undefined, 'a broker can start threads');
     const traffic = new RecentTraffic(modules.clock);
     const observer = observeReplicas(modules.meter, traffic);
     const options = hostOptions(config, meta, limits.host);
@@ -352,22 +343,15 @@ export class BrokerNode {
     const watcher = history.replicas;
     const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
     const parts = { history, traffic, skippedTime, swapIntervalMs };
-    const shards =
-      config.threads === 1
-        ? undefined
-        : new BrokerShards(config, { ...modules, ...parts, threads: modules.threads! });
-    const meter = shards?.meter ?? modules.meter;
-    const hosting = { ...modules, observer, watcher, shards: shards?.forHost };
-    const host = await Host.start(options, hosting);
+    const host = await Host.start(options, { ...modules, observer, watcher });
     try {
-      observeHost(meter, host);
+      observeHost(modules.meter, host);
       history.tell('broker-started');
-      const node = new BrokerNode(config, meta, { ...parts, host, shards }, { ...modules, meter });
-      observeTroubles(meter, host, () => node.metadata.image);
+      const node = new BrokerNode(config, meta, { ...parts, host }, modules);
+      observeTroubles(modules.meter, host, () => node.metadata.image);
       await node.join(limits.metadataSegmentBytes ?? METADATA_LOG.segmentBytes);
       return node;
     } catch (error) {
-      shards?.stopTasks();
       await host.stop();
       await history.close();
       throw error;
@@ -443,7 +427,6 @@ export class BrokerNode {
     this.stopped = true;
     this.cleaning.stop();
     this.tasks.stop();
-    this.shards?.stopTasks();
     this.registration.stop();
     this.audit.stop();
     this.history.tell('broker-stopping');

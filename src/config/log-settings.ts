@@ -107,7 +107,7 @@ export const LOG_SETTINGS = {
   threads: {
     schema: z.int().min(1).max(64),
     default: 1,
-    doc: "How many threads run the partitions of topics. With 1, the broker's only thread does. With more, these come beside the main thread, which keeps connections, metadata, groups and transactions. The number may change at each start.",
+    doc: 'Has no effect: a broker runs one thread, and logs a warning if this is above 1. To use more cores, run several brokers on the machine with `flotilla broker start --brokers N`.',
   },
   'flush.concurrency': {
     schema: z.int().min(1).max(128),

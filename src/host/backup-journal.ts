@@ -15,19 +15,19 @@ import { recoverDirectory } from '../storage/recovery.ts';
 import { decodePartitionIdentity } from '../storage/seal.ts';
 import { INDEX_INTERVAL_BYTES } from '../storage/segmented-log.ts';
 import { namesIn, readOwner } from './partition-directory.ts';
-import { journalHome } from './shards/further-journals.ts';
+import { journalHome } from './thread-journals.ts';
 
 const NOTHING: FilesEnd = { end: ORIGIN, term: term(0) };
 
 export async function fitJournal(disk: Disk, data: string): Promise<void> {
   const { journals = [] } = await readMetaProperties(disk, data);
-  const further = journals.map((name) => journalHome(data, name).directory);
-  for (const home of further) {
+  const ofThreads = journals.map((name) => journalHome(data, name).directory);
+  for (const home of ofThreads) {
     if ((await namesIn(disk, home)) === undefined) throw notWhole(home);
   }
-  for (const home of [data, ...further]) await requireJournal(disk, home);
+  for (const home of [data, ...ofThreads]) await requireJournal(disk, home);
   const directories = await partitionDirectories(disk, data);
-  for (const home of [data, ...further]) {
+  for (const home of [data, ...ofThreads]) {
     await dropBehindGaps(
       disk,
       { data: home, directory: `${home}/${JOURNAL}` },

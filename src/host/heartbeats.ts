@@ -14,7 +14,7 @@ import { BeatsFrom, type Heard } from './beats-from.ts';
 import { BeatsTo, type BeatList } from './beats-to.ts';
 import type { Beat, PeerItem } from './peer-item.ts';
 
-export type BeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;
+type BeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;
 
 export interface HeartbeatsModules {
   /** The ticks so far. */
@@ -32,8 +32,6 @@ export interface HeartbeatsModules {
 export interface HeartbeatsOptions {
   readonly heartbeatTicks: number;
   readonly electionTicksMin: number;
-  /** For one of several shards, whose answers leave as one. */
-  readonly answersAtOnce?: boolean;
 }
 
 /** After so many heartbeats without an answer, a beat counts as lost. */
@@ -113,7 +111,7 @@ export class Heartbeats {
     const refused = leader.received(beats, this.modules.ticks());
     // A leader with shorter heartbeats than ours must not take us for silent.
     const mayWait = refused === undefined && !this.unhurried.has(from);
-    if (mayWait && this.options.answersAtOnce !== true) this.unhurried.set(from, sequence);
+    if (mayWait) this.unhurried.set(from, sequence);
     else this.answer(from, sequence, refused);
   }
 

@@ -25,8 +25,6 @@ export interface HostOptions {
   readonly reserveBytes: number;
   readonly producerExpirationMs: number;
   readonly limits: HostLimits;
-  /** The shards on other threads, which run all partitions without a state machine. Absent: there is none. */
-  readonly shards?: number;
   /** The partition that names the brokers of the cluster. Its leader may be unknown here (guests.ts). */
   readonly guide?: PartitionId;
 }

@@ -169,20 +169,6 @@ export class PeerLink {
     return true;
   }
 
-  /** For a frame of Raft messages that a shard has encoded. It is dropped as they would be. */
-  sendEncoded(frame: Uint8Array): void {
-    const { connection } = this;
-    if (connection === undefined || this.waitingBytes > this.options.bufferedBytesMax) {
-      this.dropped += 1;
-      return;
-    }
-    // What the shard said before must not come after it.
-    this.flush();
-    this.largestItemBytes = Math.max(this.largestItemBytes, frame.length + itemBytes(NO_PIECE));
-    this.hasSpoken = true;
-    connection.send([frame]);
-  }
-
   /**
    * Takes over the connection after the greeting. A newer connection replaces an older one. But if both brokers have
    * dialed, both keep the connection of the lower id, whichever came first.

@@ -1,4 +1,6 @@
 /** The other brokers of the cluster: a link to each, their identities, and the requests that were forwarded to them. */
+import { MalformedBytes } from '../base/byte-reader.ts';
+import { InvariantViolation } from '../base/invariant.ts';
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
@@ -16,7 +18,6 @@ import {
   type GreetingModules,
   type Refusal,
 } from './greeting.ts';
-import { meansMalformed } from './malformed.ts';
 import { decodePeerFrame, encodePeerFrame } from './peer-codec.ts';
 import { Guests, type Guide } from './guests.ts';
 import type { Hello } from './peer-hello.ts';
@@ -65,8 +66,6 @@ export interface PeersModules {
   readonly starts: StartHistory;
   /** Gets every item except requests and responses. */
   readonly received: (from: NodeId, item: PartitionItem) => void;
-  /** True if another thread takes the frame as it is. */
-  readonly passesOn?: ((from: NodeId, frame: Uint8Array) => boolean) | undefined;
   readonly opened: (peer: NodeId) => void;
   readonly closed: (peer: NodeId) => void;
   /** See guests.ts. */
@@ -253,16 +252,6 @@ export class Peers {
 
   send(to: NodeId, item: PeerItem): void {
     (this.links.get(to) ?? this.guests.get(to))?.send(item);
-  }
-
-  sendEncoded(to: NodeId, frame: Uint8Array): void {
-    this.links.get(to)?.sendEncoded(frame);
-  }
-
-  /** Whoever sends what is malformed is disconnected. */
-  refuseFrame(from: NodeId, reason: string): void {
-    this.modules.logger.error('peer-frame-malformed', { peer: from, reason });
-    (this.links.get(from) ?? this.guests.get(from))?.hangUp(`a frame was malformed: ${reason}`);
   }
 
   queueLengths(): readonly QueueLength[] {
@@ -462,7 +451,6 @@ export class Peers {
 
   private receivedFrame(from: NodeId, frame: Uint8Array): void {
     const isGuest = !this.links.has(from);
-    if (!isGuest && this.modules.passesOn?.(from, frame) === true) return;
     for (const item of this.understood(from, () => decodePeerFrame(frame)) ?? []) {
       if (isGuest && !this.guests.mayBring(item)) continue;
       if (item.kind === 'request') this.receivedRequest(from, item);
@@ -479,12 +467,17 @@ export class Peers {
     if (frame !== undefined) this.receivedFrame(from, frame);
   }
 
+  /** Whoever sends what is malformed is disconnected. */
   private understood<T>(from: NodeId, read: () => T): T | undefined {
     try {
       return read();
     } catch (error) {
-      if (!meansMalformed(error)) throw error;
-      this.refuseFrame(from, error.message);
+      // Impossible numbers violate invariants of the model. They too mean that the frame is malformed.
+      if (!(error instanceof MalformedBytes || error instanceof InvariantViolation)) throw error;
+      this.modules.logger.error('peer-frame-malformed', { peer: from, reason: error.message });
+      (this.links.get(from) ?? this.guests.get(from))?.hangUp(
+        `a frame was malformed: ${error.message}`,
+      );
       return undefined;
     }
   }

@@ -9,7 +9,7 @@ import type { Replica } from '../partition/replica.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import { DiskFault } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import type { Votes } from '../storage/hard-state.ts';
+import type { HardStateStore } from '../storage/hard-state.ts';
 import type { LogSettings } from '../storage/log.ts';
 import type { Failures } from './failures.ts';
 import type { PartitionSpec } from './host-options.ts';
@@ -17,7 +17,7 @@ import type { PartitionSpec } from './host-options.ts';
 export interface ReopeningModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly hardState: Votes;
+  readonly hardState: HardStateStore;
   readonly failures: Failures;
   /** `applied`: what its state machine has already. */
   readonly open: (spec: PartitionSpec, applied: Position | undefined) => Promise<unknown>;

@@ -15,7 +15,7 @@ import {
   type ReplicaLogsModules,
 } from './replica-logs.ts';
 import type { ReplicaMarks } from './replica-marks.ts';
-import { FurtherJournals } from './shards/further-journals.ts';
+import { ThreadJournals } from './thread-journals.ts';
 
 export interface ReplicaFilesModules extends ReplicaLogsModules {
   readonly hardState: HardStateStore;
@@ -23,7 +23,8 @@ export interface ReplicaFilesModules extends ReplicaLogsModules {
 }
 
 interface SharedFiles {
-  readonly further: FurtherJournals | undefined;
+  /** Defined only if an earlier version left the journals of its threads here. */
+  readonly threadJournals: ThreadJournals | undefined;
   readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
   /** Undefined if an older version can have been at work here, of which it could not know. */
@@ -31,12 +32,10 @@ interface SharedFiles {
 }
 
 export class ReplicaFiles {
-  /** Undefined if this broker has one thread, and has had. */
-  readonly further: FurtherJournals | undefined;
-  usesJournal = false;
   private readonly options: HostOptions;
   private readonly modules: ReplicaFilesModules;
   private readonly logs: ReplicaLogs;
+  private readonly threadJournals: ThreadJournals | undefined;
   private readonly format: DirectoryFormat;
   private readonly directories: PartitionDirectories;
   private readonly buried: BuriedPartitions;
@@ -45,13 +44,13 @@ export class ReplicaFiles {
   private constructor(
     options: HostOptions,
     modules: ReplicaFilesModules,
-    { logs, further, format, leftovers }: SharedFiles,
+    { logs, threadJournals, format, leftovers }: SharedFiles,
   ) {
     const { hardState, reserve } = modules;
     this.options = options;
     this.modules = modules;
     this.logs = logs;
-    this.further = further;
+    this.threadJournals = threadJournals;
     this.format = format;
     this.leftovers = leftovers;
     this.buried = new BuriedPartitions(hardState);
@@ -65,19 +64,18 @@ export class ReplicaFiles {
     const home = { directory: options.data, hasBounds: format.isExact };
     const logs = await ReplicaLogs.open(options, modules, home);
     format.prepare(() => logs.journal.keepBounds());
-    const hasFurther = options.shards !== undefined || format.journals.length > 0;
-    const further = hasFurther ? await FurtherJournals.open(options, modules, format) : undefined;
+    const threadJournals =
+      format.journals.length > 0 ? await ThreadJournals.open(options, modules, format) : undefined;
     const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
     const leftovers = format.isExact
       ? await Leftovers.open(options.data, { ...modules, hasTakenPart })
       : undefined;
-    return new ReplicaFiles(options, modules, { logs, further, format, leftovers });
+    return new ReplicaFiles(options, modules, { logs, threadJournals, format, leftovers });
   }
 
   /** No broker of this cluster goes back to a version that does not read the journal. */
   useJournal(): void {
-    this.usesJournal = this.options.journalBytes > 0;
-    if (this.usesJournal) this.logs.journal.allow();
+    if (this.options.journalBytes > 0) this.logs.journal.allow();
   }
 
   /** Nor to one that does not read this format of the directory. */
@@ -93,7 +91,7 @@ export class ReplicaFiles {
   async close(): Promise<void> {
     await this.format.close();
     await this.logs.journal.close();
-    await this.further?.close();
+    await this.threadJournals?.close();
   }
 
   releaseIdleCaches(): void {
@@ -113,13 +111,6 @@ export class ReplicaFiles {
   async open(spec: PartitionSpec, logger: Logger): Promise<OpenedLog | undefined> {
     const place = await this.prepare(spec, logger);
     return place && this.logs.open(spec, place, { logger, mark: () => this.mark(spec) });
-  }
-
-  /** The first part of `open`, for a log that opens on another thread. */
-  async prepareElsewhere(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
-    const place = this.isGone(spec) ? undefined : await this.prepare(spec, logger);
-    if (place !== undefined) await this.logs.handOver(spec, place, logger);
-    return place;
   }
 
   private async prepare(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
@@ -148,12 +139,12 @@ export class ReplicaFiles {
     if (!isSuccessor && hardState.read(key) !== undefined) await requireLog(disk, directory);
     const isClosedToOlder = this.format.isExact;
     const place = { directory, generation, isGuide, isSuccessor, isClosedToOlder };
-    await this.further?.handOver(spec, place, logger);
+    await this.threadJournals?.handOver(spec, place, logger);
     return place;
   }
 
   /** A successor has its log. */
-  mark(spec: ReplicaName): Promise<void> {
+  private mark(spec: ReplicaName): Promise<void> {
     return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
   }
 
@@ -188,7 +179,7 @@ export class ReplicaFiles {
   /** The journal first, or a later log of this partition would go on with what it has. */
   private async deleteLog(topic: string, id: PartitionId): Promise<void> {
     await this.logs.forget(id);
-    await this.further?.forget(id);
+    await this.threadJournals?.forget(id);
     await this.directories.delete(topic, id);
   }
 
@@ -210,7 +201,7 @@ export class ReplicaFiles {
     const isNeeded = (id: PartitionId): boolean =>
       isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id);
     await this.logs.journal.forgetAllBut(isNeeded);
-    await this.further?.forgetAllBut(isNeeded);
+    await this.threadJournals?.forgetAllBut(isNeeded);
     return left.map(({ id, topic }) => {
       const { generation } = this.modules.marks.get(partitionKey(id));
       if (generation === 0) return { id, topic };

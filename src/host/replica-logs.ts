@@ -1,4 +1,4 @@
-/** The logs of one shard, and what they share: the journal, the places for syncs, open files and the cache. */
+/** Opens logs with the resources that they share: a journal, the flush scheduler, open files and the cache. */
 import type { PartitionId } from '../model/topic-partition.ts';
 import { Producers } from '../partition/producers.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -51,8 +51,6 @@ export interface OpenedLog {
 
 /** Bounds the files that all logs together have open for reading; each has one more for writing. */
 const READ_FILES_MAX = 256;
-/** For each of many shards. */
-const READ_FILES_MIN = 16;
 
 export class ReplicaLogs {
   readonly journal: Journal;
@@ -73,10 +71,7 @@ export class ReplicaLogs {
     this.flush = flush;
     this.journal = journal;
     this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
-    this.readHandles = new ReadHandles(
-      modules.disk,
-      Math.max(READ_FILES_MIN, Math.floor(READ_FILES_MAX / (1 + (options.shards ?? 0)))),
-    );
+    this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
   }
 
   static async open(
@@ -143,14 +138,14 @@ export class ReplicaLogs {
   }
 
   /**
-   * For a partition whose log is to open with another journal: what this one has of it goes to the log's own files. The
-   * journal forgets it for good, or a later start would bring back entries that were cut in the other one.
+   * Moves a partition's entries from this journal to its own files, before its log opens with another journal. The journal
+   * must forget them permanently, or a later start would restore entries that were truncated in the meantime.
    */
   async handOver(spec: PartitionSpec, place: LogPlace, logger: Logger): Promise<void> {
     const identity = encodePartitionIdentity(spec.id);
     if (this.journal.has(identity)) await (await this.openLog(spec, place, logger)).close();
     if (this.journal.has(identity)) {
-      const reason = 'cannot take its latest records from the journal of another number of threads';
+      const reason = 'cannot recover its latest records from the journal of a former thread';
       const { directory } = place;
       throw this.modules.reserve.isFull
         ? new DiskFault('no-space', directory, `the disk is full, so ${directory} ${reason}`)

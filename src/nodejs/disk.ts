@@ -19,10 +19,8 @@ export class NodeDisk implements Disk {
   private confirmLock: (() => void) | undefined;
   private readonly beforeChange = (): void => this.confirmLock?.();
 
-  /** `confirmLock` runs right before each change. It is for a thread whose lock another thread holds. */
-  constructor(platform = process.platform, confirmLock?: () => void) {
+  constructor(platform = process.platform) {
     this.platform = platform;
-    this.confirmLock = confirmLock;
   }
 
   async makeDirectory(path: string): Promise<void> {

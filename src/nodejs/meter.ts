@@ -15,7 +15,6 @@ export class PromMeter implements Meter {
   private readonly histograms = new Map<string, Buckets>();
   private readonly gauges = new Map<string, Gauge>();
   private readonly loopLag: LoopLag | undefined;
-  private prepare: (() => Promise<void>) | undefined;
 
   /** Process metrics (heap, CPU, collections) start observers that live as long as the process. */
   constructor(options: { readonly processMetrics?: boolean; readonly loopLag?: LoopLag } = {}) {
@@ -32,13 +31,7 @@ export class PromMeter implements Meter {
     return this.registry.contentType;
   }
 
-  /** Replaces an earlier one. */
-  beforeScrape(prepare: () => Promise<void>): void {
-    this.prepare = prepare;
-  }
-
   async metricsText(): Promise<string> {
-    await this.prepare?.();
     const others = await this.registry.metrics();
     const texts = [others];
     if (this.loopLag !== undefined) texts.push(await this.loopLag.render());

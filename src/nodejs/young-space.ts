@@ -8,11 +8,9 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import type { ResourceLimits } from 'node:worker_threads';
 
 /** What fits between two collections. The space has two halves of that size, and a little of each is not for objects. */
-const HALF_MIB = 4;
-const HALF_BYTES = HALF_MIB * 1024 * 1024;
+const HALF_BYTES = 4 * 1024 * 1024;
 const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;
 
 /**
@@ -20,7 +18,8 @@ const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;
  * again.
  */
 export function limitYoungSpace(): void {
-  if (isSizedByFlags()) return;
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
+  if (/semi[-_]space/.test(flags)) return;
   let mayGrow = true;
   const look = (): void => {
     const space = getHeapSpaceStatistics().find((one) => one.space_name === 'new_space');
@@ -32,18 +31,4 @@ export function limitYoungSpace(): void {
   };
   new PerformanceObserver(look).observe({ entryTypes: ['gc'] });
   look();
-}
-
-/**
- * Call this before each worker thread starts, and give it the result as its resource limits. V8's flags apply to all threads,
- * so a thread cannot grow its space while the main thread holds the factor at 1. It starts at its full size instead.
- */
-export function youngSpaceOfThreads(): ResourceLimits {
-  if (!isSizedByFlags()) setFlagsFromString(`--min-semi-space-size=${HALF_MIB}`);
-  // V8 makes two halves of a third each.
-  return { maxYoungGenerationSizeMb: 3 * HALF_MIB };
-}
-
-function isSizedByFlags(): boolean {
-  return /semi[-_]space/.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '));
 }

@@ -10,7 +10,7 @@ import type { Logger } from '../platform/logger.ts';
 import type { Effect } from '../raft/effects.ts';
 import type { Message } from '../raft/messages.ts';
 import type { RaftOptions } from '../raft/options.ts';
-import type { Votes } from '../storage/hard-state.ts';
+import type { HardStateStore } from '../storage/hard-state.ts';
 import type { Log } from '../storage/log.ts';
 import type { Backlog } from './backlog.ts';
 import type { GatherElsewhere } from './mending.ts';
@@ -39,7 +39,7 @@ export interface ReplicaModules<Self> {
   readonly log: Log;
   readonly backlog?: Backlog;
   readonly turn: Turn;
-  readonly hardState: Votes;
+  readonly hardState: HardStateStore;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly send: (to: NodeId, message: Message) => void;

@@ -10,8 +10,6 @@ export interface Meter {
     labels: readonly string[],
     read: () => readonly GaugeSample[],
   ): void;
-  /** A scrape waits for this before it reads anything. */
-  beforeScrape?(prepare: () => Promise<void>): void;
 }
 
 export interface GaugeSample {

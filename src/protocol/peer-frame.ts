@@ -14,7 +14,7 @@ import { flotilla } from './generated/peer.js';
 
 const { PeerFrame } = flotilla.peer.v1;
 
-export const PREFIX_BYTES = 8;
+const PREFIX_BYTES = 8;
 /** A header has some tens of bytes for each partition, so two brokers never need this much in one turn. */
 export const PEER_HEADER_BYTES_MAX = 8 * 1024 * 1024;
 

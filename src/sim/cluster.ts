@@ -11,7 +11,6 @@ import { refuseCopies } from '../broker/metadata/first-contacts.ts';
 import { BrokerNode, type BrokerNodeLimits } from '../broker/node.ts';
 import { resolveBrokerConfig } from '../config/broker-config.ts';
 import type { BrokerConfig } from '../config/values.ts';
-import type { Shard } from '../host/shard.ts';
 import { METADATA_LEVEL } from '../metadata/level.ts';
 import { nodeId, uuid, type Uuid } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
@@ -20,7 +19,6 @@ import type { Clock } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Meter } from '../platform/meter.ts';
 import type { Network } from '../platform/network.ts';
-import type { Threads } from '../platform/threads.ts';
 import {
   FORMAT_VERSION,
   formatDirectory,
@@ -32,14 +30,12 @@ import { KAFKA_PORT, openDoors, WEB_SOCKET_PORT, type Doors } from './doors.ts';
 import type { PowerCut } from './disk-tree.ts';
 import { noMeter, traceLogger } from './observers.ts';
 import type { Simulation } from './simulation.ts';
-import { SimThreads } from './threads.ts';
 import type { Replica } from '../partition/replica.ts';
 
 export interface SimPlatform {
   readonly clock: Clock;
   readonly disk: Disk;
   readonly network: Network;
-  readonly threads: Threads;
 }
 
 export interface SimClusterOptions {
@@ -77,8 +73,6 @@ export class SimCluster {
   private readonly simulation: Simulation;
   private readonly options: SimClusterOptions;
   private readonly running = new Map<number, BrokerNode>();
-  /** Those of each broker's latest life. */
-  private readonly threads = new Map<number, SimThreads>();
   private readonly doors = new Map<number, Doors>();
   /** The ports for other brokers that are not the usual one. */
   private readonly ports = new Map<number, number>();
@@ -127,15 +121,13 @@ export class SimCluster {
       ...this.options.platformOf?.(id),
     };
     await refuseCopies(DATA_DIRECTORY, meta, modules);
-    const threads = new SimThreads(modules);
-    const node = await BrokerNode.start(config, meta, { threads, ...modules }, this.options.limits);
+    const node = await BrokerNode.start(config, meta, modules, this.options.limits);
     node.register({
       host: config.advertisedHost ?? name,
       httpPort: WEB_SOCKET_PORT,
       kafkaPort: KAFKA_PORT,
     });
     this.running.set(id, node);
-    this.threads.set(id, threads);
     if (this.options.hasDoors !== true) return;
     this.doors.set(id, await openDoors(name, { ...modules, broker: node.broker }));
   }
@@ -166,20 +158,12 @@ export class SimCluster {
     return node;
   }
 
-  /** All shards of a broker, that of its main thread first. */
-  shards(id: number): readonly Shard[] {
-    return [this.node(id).replicas, ...this.threads.get(id)!.shards];
-  }
-
-  /** The replicas of a broker, whichever thread runs them. */
   replicas(id: number): Replica[] {
-    return this.shards(id).flatMap((shard) => [...shard.allReplicas()]);
+    return [...this.node(id).replicas.allReplicas()];
   }
 
   replica(id: number, key: PartitionKey): Replica | undefined {
-    return this.shards(id)
-      .find((shard) => shard.replica(key))
-      ?.replica(key);
+    return this.node(id).replicas.replica(key);
   }
 
   broker(id: number): LocalBroker {

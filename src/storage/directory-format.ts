@@ -63,7 +63,7 @@ export class DirectoryFormat {
     return this.meta.formatVersion >= GAPS_FORMAT;
   }
 
-  /** The journals of further threads. */
+  /** The thread journals that an earlier version left here. */
   get journals(): readonly string[] {
     return this.meta.journals ?? [];
   }

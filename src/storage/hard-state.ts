@@ -16,6 +16,3 @@ export interface HardStateStore {
   readonly obstacle: string | undefined;
   close(): Promise<void>;
 }
-
-/** What replicas use of the store. */
-export type Votes = Pick<HardStateStore, 'read' | 'write'>;

@@ -16,7 +16,7 @@ export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
 /** What this version writes. It reads all before it, and allows the versions at work that read those (directory-format.ts). */
 export const FORMAT_VERSION = 5;
-/** Added to the version while there are further journals: a version that would overlook them refuses the directory. */
+/** Added to the version while there are thread journals: a version that would overlook them refuses the directory. */
 const WITH_JOURNALS = 1000;
 const PORT_MAX = 65_535;
 
@@ -33,7 +33,7 @@ export interface MetaProperties {
   readonly others?: readonly MetaContact[];
   /** What the brokers of this cluster understood when it was made (metadata/level.ts). Absent: 0. */
   readonly metadataLevel?: number;
-  /** The journals of further threads, which may have acknowledged records (host/shards/further-journals.ts). */
+  /** Thread journals of an earlier version, which may hold acknowledged records (host/thread-journals.ts). */
   readonly journals?: readonly string[];
 }
 

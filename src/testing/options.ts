@@ -120,11 +120,6 @@ function askedOf(options: Pick<ClusterOptions, 'config'>): NonNullable<ClusterOp
   if (decided !== undefined) {
     throw new TestingError(`startCluster decides ${decided} by itself; leave it out of config.`);
   }
-  if (Number(asked['threads'] ?? 1) !== 1) {
-    throw new TestingError(
-      "The brokers of a test cluster share the test's thread, so they have no further ones; leave threads out of config.",
-    );
-  }
   return asked;
 }
 

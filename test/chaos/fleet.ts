@@ -15,13 +15,9 @@ export class Fleet {
   readonly complaints: string[] = [];
   private readonly cluster: ClusterProcesses;
   private readonly mayEnd = new Set<number>();
-  private readonly threads: readonly number[];
-  private starts = 0;
   private isOver = false;
 
-  /** `threads`: see RunOptions. */
-  constructor(cluster: ClusterProcesses, threads: readonly number[] = []) {
-    this.threads = threads;
+  constructor(cluster: ClusterProcesses) {
     this.cluster = cluster;
   }
 
@@ -39,9 +35,7 @@ export class Fleet {
   start(nodeId: number, env?: Readonly<Record<string, string>>): void {
     if (this.cluster.isRunning(nodeId)) return;
     this.mayEnd.delete(nodeId);
-    const threads = this.threads[this.starts++ % this.threads.length];
-    const setting = threads === undefined ? {} : { FLOTILLA_CONFIG_THREADS: String(threads) };
-    this.cluster.startBroker(nodeId, { ...env, ...setting });
+    this.cluster.startBroker(nodeId, env);
   }
 
   async kill(nodeId: number): Promise<void> {

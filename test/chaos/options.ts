@@ -8,8 +8,6 @@ export interface RunOptions {
   readonly forMs: number;
   readonly faults: readonly FaultName[];
   readonly pace: Pace;
-  /** Each start of a broker has the next of these numbers of threads. Empty: the default. */
-  readonly threads: readonly number[];
 }
 
 const MINUTES = 5;
@@ -18,7 +16,7 @@ const SMOKE_MS = 45_000;
 const PACE: Pace = { holdMs: [1000, 8000], quietMs: [500, 4000] };
 const SMOKE_PACE: Pace = { holdMs: [500, 1500], quietMs: [100, 500] };
 
-export const USAGE = `npm run chaos [-- --minutes N] [--seed S] [--faults a,b] [--threads 2,3] [--smoke]
+export const USAGE = `npm run chaos [-- --minutes N] [--seed S] [--faults a,b] [--smoke]
 npm run chaos -- check HISTORY    checks a history that was kept
 
 Faults: ${FAULT_NAMES.join(', ')}`;
@@ -28,7 +26,6 @@ export function parseOptions(args: readonly string[], anySeed: number): RunOptio
   let seed = anySeed;
   let minutes: number | undefined;
   let faults: readonly FaultName[] = FAULT_NAMES;
-  let threads: readonly number[] = [];
   let isSmoke = false;
   for (let at = 0; at < args.length; at += 1) {
     const name = args[at]!;
@@ -53,12 +50,8 @@ export function parseOptions(args: readonly string[], anySeed: number): RunOptio
         return `There is no fault "${stranger}". Choose from: ${FAULT_NAMES.join(', ')}.`;
       }
       faults = wanted as FaultName[];
-    } else if (name === '--threads') {
-      if (!/^[1-9](,[1-9])*$/.test(value))
-        return `--threads wants numbers such as 2,3, not "${value}".`;
-      threads = value.split(',').map(Number);
     } else return `"${name}" is not understood.`;
   }
   const forMs = minutes === undefined ? (isSmoke ? SMOKE_MS : MINUTES * 60_000) : minutes * 60_000;
-  return { seed, forMs, faults, threads, pace: isSmoke ? SMOKE_PACE : PACE };
+  return { seed, forMs, faults, pace: isSmoke ? SMOKE_PACE : PACE };
 }

@@ -98,9 +98,9 @@ class Run {
     { tools, tell }: { tools: Tools; tell: Tell },
   ): Promise<Run> {
     const { seed } = options;
-    const world = await openWorld(directory, tools, options);
+    const world = await openWorld(directory, tools, seed);
     const { cluster, fleet } = world;
-    for (const nodeId of cluster.nodeIds) world.fleet.start(nodeId);
+    cluster.startAll();
     await cluster.waitReady();
     const history = new History(join(directory, 'history.ndjson'));
     const around = {
@@ -204,11 +204,7 @@ class Run {
   }
 }
 
-async function openWorld(
-  directory: string,
-  tools: Tools,
-  { seed, threads }: RunOptions,
-): Promise<World> {
+async function openWorld(directory: string, tools: Tools, seed: number): Promise<World> {
   const hasNamespaces = tools.whyNot(['root', 'ip', 'nsenter']) === undefined;
   const hasDisks = tools.whyNot(['root', 'mount']) === undefined;
   const namespaces = hasNamespaces ? new Namespaces(directory, BROKERS) : undefined;
@@ -234,7 +230,7 @@ async function openWorld(
           }),
     }),
   });
-  const fleet = new Fleet(cluster, threads);
+  const fleet = new Fleet(cluster);
   parts.fleet = fleet;
   const network = await FaultyNetwork.start(cluster.places, seed);
   return { directory, cluster, fleet, network, namespaces, disks, topics: TOPICS };

@@ -140,7 +140,7 @@ export function answeringBroker(clock: Clock): LocalBroker {
       deleteRecords: () => Promise.resolve(offset(3)),
       describeProducers: () =>
         Promise.resolve([{ producerId: 7, producerEpoch: 0, lastSequence: 5, seenMs: 9 }]),
-      describeLogs: async () => ({
+      describeLogs: () => ({
         path: '/data',
         logs: [{ topic: 'demo', partition: 0, sizeBytes: 9, lag: 0, isLeader: true }],
       }),

@@ -25,7 +25,6 @@ export const LONG: readonly string[] = [
   'test/sim/returning-broker.test.ts',
   'test/sim/share-deploys.test.ts',
   'test/sim/swarm.test.ts',
-  'test/sim/threads.test.ts',
   'test/sim/transaction-events.test.ts',
   'test/sim/workers.test.ts',
   'test/unit/bench/ceil.test.ts',

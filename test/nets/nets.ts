@@ -28,13 +28,7 @@ export const NETS: Readonly<Record<string, Net>> = {
   sim: {
     finds: 'broken promises in a hundred random lives of a simulated cluster',
     takes: '7 min',
-    scripts: [
-      'sim -- --seeds 1..90',
-      'sim -- --seeds 40008..40031',
-      'sim -- --seeds 50000..50019',
-      'sim -- --seeds 1040008..1040015',
-      'sim -- --seeds 1050000..1050007',
-    ],
+    scripts: ['sim -- --seeds 1..90', 'sim -- --seeds 40008..40031', 'sim -- --seeds 50000..50019'],
   },
   interop: {
     finds: 'Kafka clients of other people that are refused or misled',

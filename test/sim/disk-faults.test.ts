@@ -107,8 +107,7 @@ describe('old places that cannot be read', () => {
       await spoil(world, 1, 1500);
       await lead(world, 1);
       // As with brokers of an earlier version.
-      for (const shard of cluster.shards(1))
-        shard.gatherElsewhere = () => Promise.reject(new Error('not known'));
+      cluster.node(1).replicas.gatherElsewhere = () => Promise.reject(new Error('not known'));
       await expect(readAll(cluster.broker(1), TOPIC)).rejects.toThrow('Reading orders/0 failed');
       await pause(simulation, 500);
       expect(await leaderOf(cluster.broker(1), TOPIC)).not.toBe(1);

@@ -76,49 +76,44 @@ async function injectFault({ cluster, simulation, sleep }: ScheduleWorld, round:
 test.each(SEEDS)(
   'records arrive once and never early under kills, power cuts and cut links, seed %i',
   (seed) =>
-    withMails(
-      { brokers: 3, partitionCount: 2, seed, settings: { threads: 1 + (seed % 2) } },
-      async (world) => {
-        const { cluster, simulation, sleep, now } = world;
-        const random = simulation.random('load');
-        const dueMs = new Map<string, number>();
-        const produce = async (producer: number): Promise<void> => {
-          for (let call = 0; call < 12; call += 1) {
-            const requestId = `${producer}-${call}`;
-            const messages = [0, 1, 2, 3].map((at) =>
-              message(`${requestId}-${at}`, { partition: at % 2 }),
-            );
-            const isCancelled = call % 6 === 5;
-            const atMs = Math.ceil(now()) + (isCancelled ? DAY_MS : random.integer(0, 1500));
-            await retried(world, (broker) =>
-              schedule(broker, 0, messages, { requestId, time: { atMs } }),
-            );
-            const ids = messages.map(({ id }) => id);
-            const cancel = { topic: TOPIC, requestId: `cancel-${requestId}`, ids };
-            if (isCancelled) await retried(world, (broker) => broker.ask(cancelScheduled, cancel));
-            else for (const id of ids) dueMs.set(id, atMs);
-            await sleep(random.integer(0, 700));
-          }
-        };
-        const producing = Promise.all([0, 1, 2, 3].map(produce));
-        for (let round = 0; round < 8; round += 1) {
-          await sleep(random.integer(400, 1000));
-          await untilDelivering(world);
-          await injectFault(world, round);
+    withMails({ brokers: 3, partitionCount: 2, seed }, async (world) => {
+      const { cluster, simulation, sleep, now } = world;
+      const random = simulation.random('load');
+      const dueMs = new Map<string, number>();
+      const produce = async (producer: number): Promise<void> => {
+        for (let call = 0; call < 12; call += 1) {
+          const requestId = `${producer}-${call}`;
+          const messages = [0, 1, 2, 3].map((at) =>
+            message(`${requestId}-${at}`, { partition: at % 2 }),
+          );
+          const isCancelled = call % 6 === 5;
+          const atMs = Math.ceil(now()) + (isCancelled ? DAY_MS : random.integer(0, 1500));
+          await retried(world, (broker) =>
+            schedule(broker, 0, messages, { requestId, time: { atMs } }),
+          );
+          const ids = messages.map(({ id }) => id);
+          const cancel = { topic: TOPIC, requestId: `cancel-${requestId}`, ids };
+          if (isCancelled) await retried(world, (broker) => broker.ask(cancelScheduled, cancel));
+          else for (const id of ids) dueMs.set(id, atMs);
+          await sleep(random.integer(0, 700));
         }
-        await producing;
-        await sleep(8000);
-        const broker = cluster.broker(1);
-        const records = [...(await recordsIn(broker, 0)), ...(await recordsIn(broker, 1))];
-        expect(records.map(({ value }) => textOf(value)!).toSorted()).toEqual(
-          [...dueMs.keys()].toSorted(),
-        );
-        expect(records.filter((one) => one.timestampMs < dueMs.get(textOf(one.value)!)!)).toEqual(
-          [],
-        );
-        expect(await pendingIds(broker)).toEqual([]);
-      },
-    ),
+      };
+      const producing = Promise.all([0, 1, 2, 3].map(produce));
+      for (let round = 0; round < 8; round += 1) {
+        await sleep(random.integer(400, 1000));
+        await untilDelivering(world);
+        await injectFault(world, round);
+      }
+      await producing;
+      await sleep(8000);
+      const broker = cluster.broker(1);
+      const records = [...(await recordsIn(broker, 0)), ...(await recordsIn(broker, 1))];
+      expect(records.map(({ value }) => textOf(value)!).toSorted()).toEqual(
+        [...dueMs.keys()].toSorted(),
+      );
+      expect(records.filter((one) => one.timestampMs < dueMs.get(textOf(one.value)!)!)).toEqual([]);
+      expect(await pendingIds(broker)).toEqual([]);
+    }),
 );
 
 test('a retry of a request whose record was delivered is ignored, also by a new leader', () =>

@@ -42,35 +42,32 @@ function cancel(broker: BrokerApi, ...ids: string[]) {
 }
 
 describe('the producer', () => {
-  test.each([1, 2])(
-    'schedules a record that arrives whole and on time, with %i threads',
-    (threads) =>
-      withMails({ brokers: 3, partitionCount: 4, settings: { threads } }, async (world) => {
-        const { broker, sleep, now } = world;
-        const producer = await producerIn(world);
-        const at = new Date(now() + 5000);
-        const messages = [0, 1, 2, 3].map((partition) => ({
-          partition,
-          key: '',
-          value: partition === 0 ? null : 'hello',
-          headers: { kind: 'welcome' },
-        }));
-        const { ids } = await producer.schedule({ topic: TOPIC, at, messages });
-        expect((await pendingIds(broker)).toSorted()).toEqual(ids.toSorted());
-        await sleep(at.getTime() - now() - 50);
-        expect(await valuesIn(broker, 1)).toEqual([]);
-        await sleep(500);
-        for (const { partition, value } of messages) {
-          const found = (await recordsIn(broker, partition)).map((record) => [
-            textOf(record.key),
-            textOf(record.value),
-            record.headers.map((header) => [header.key, textOf(header.value)]),
-          ]);
-          expect(found).toEqual([['', value, [['kind', 'welcome']]]]);
-        }
-        expect(await pendingIds(broker)).toEqual([]);
-      }),
-  );
+  test('schedules a record that arrives whole and on time', () =>
+    withMails({ brokers: 3, partitionCount: 4 }, async (world) => {
+      const { broker, sleep, now } = world;
+      const producer = await producerIn(world);
+      const at = new Date(now() + 5000);
+      const messages = [0, 1, 2, 3].map((partition) => ({
+        partition,
+        key: '',
+        value: partition === 0 ? null : 'hello',
+        headers: { kind: 'welcome' },
+      }));
+      const { ids } = await producer.schedule({ topic: TOPIC, at, messages });
+      expect((await pendingIds(broker)).toSorted()).toEqual(ids.toSorted());
+      await sleep(at.getTime() - now() - 50);
+      expect(await valuesIn(broker, 1)).toEqual([]);
+      await sleep(500);
+      for (const { partition, value } of messages) {
+        const found = (await recordsIn(broker, partition)).map((record) => [
+          textOf(record.key),
+          textOf(record.value),
+          record.headers.map((header) => [header.key, textOf(header.value)]),
+        ]);
+        expect(found).toEqual([['', value, [['kind', 'welcome']]]]);
+      }
+      expect(await pendingIds(broker)).toEqual([]);
+    }));
 
   test('replaces and cancels pending records', () =>
     withMails({}, async (world) => {

@@ -53,8 +53,7 @@ test('a leader with a slow disk takes no more than its limit, and another one le
 
 test('a broker with a slow disk takes no more for all its partitions than its limit', async () => {
   const limits = { host: { unsyncedBytesMax: LIMIT, appendBytesMax: LIMIT / 4 } };
-  // Each of several threads has at least what one partition may use, which is more than this.
-  await inWorld({ brokers: 3, limits, settings: { threads: 1 } }, async (world) => {
+  await inWorld({ brokers: 3, limits }, async (world) => {
     const { cluster, simulation } = world;
     const placed = Array.from({ length: 3 }, () => [2, 3, 1]);
     await cluster.broker(1).createTopic({ name: 't', placed });

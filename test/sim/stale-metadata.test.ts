@@ -55,8 +55,8 @@ async function readFromNewLeader({ cluster, simulation }: World, id: number): Pr
   return readAll(broker, TOPIC, 0, offset);
 }
 
-describe.each([1, 2])('a broker with %i threads that cannot reach the controller', (threads) => {
-  const options = { brokers: 3, settings: { ...SETTINGS, threads } };
+describe('a broker that cannot reach the controller', () => {
+  const options = { brokers: 3, settings: SETTINGS };
   const sameKey = (): string => 'key';
 
   test.each<[string, Configs, Configs, (n: number) => string]>([

@@ -12,9 +12,6 @@ export interface World {
   readonly cluster: SimCluster;
 }
 
-/** The variable that also gives threads to the brokers that tests start as processes. */
-const THREADS = Number(process.env['FLOTILLA_CONFIG_THREADS'] ?? 1);
-
 export function batchOf(...values: readonly string[]): Uint8Array {
   return keyedBatchOf(...values.map((value): [null, string] => [null, value]));
 }
@@ -40,10 +37,7 @@ export async function inWorld<T>(
   script: (world: World) => Promise<T>,
 ): Promise<T> {
   const simulation = new Simulation({ seed: options.seed ?? 1, settle });
-  const cluster = new SimCluster(simulation, {
-    ...options,
-    settings: { threads: THREADS, ...options.settings },
-  });
+  const cluster = new SimCluster(simulation, options);
   const run = async (): Promise<T> => {
     await cluster.start();
     while (cluster.nodes.some((node) => node.readiness().length > 0)) await pause(simulation, 20);

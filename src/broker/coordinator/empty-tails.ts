@@ -3,16 +3,13 @@
  * offset behind their last record. Such a group has read everything, and must not seem to fall behind for ever.
  */
 import type { Host } from '../../host/host.ts';
-import type { ReplicaSummary } from '../../host/shards/shard-calls.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import {
   partitionKey,
   TRANSACTIONS_TOPIC,
-  type PartitionKey,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { markersFrom } from '../../partition/transactions/markers-from.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { BrokerApi } from '../api.ts';
 
@@ -32,8 +29,6 @@ interface Tail {
   dueMs: number;
 }
 
-type KnownEnd = Pick<ReplicaSummary, 'highWatermark' | 'markersFrom'>;
-
 /** A group that goes on within this time costs no question. */
 const STANDING_MS = 1000;
 const ASK_AGAIN_MS = 5000;
@@ -43,7 +38,7 @@ const ASKED_AT_ONCE = 64;
 export class EmptyTails {
   private readonly modules: EmptyTailsModules;
   private readonly tails = new Map<string, Tail>();
-  private readonly ends = new WeakMap<Replica, KnownEnd>();
+  private readonly markers = new WeakMap<Replica, { end: number; from: number }>();
   private asking = 0;
 
   constructor(modules: EmptyTailsModules) {
@@ -53,34 +48,31 @@ export class EmptyTails {
   /** The offsets from `from` to `end`, or 0 if none of them is known to have a record. Never waits. */
   lag(tp: TopicPartition, from: number, end: number): number {
     if (from >= end) return 0;
-    const { metadata } = this.modules;
+    const { metadata, host } = this.modules;
     const topicId = metadata.image.topic(tp.topic)?.topicId;
     if (topicId === undefined || metadata.image.topic(TRANSACTIONS_TOPIC) === undefined) {
       return end - from;
     }
     const key = partitionKey({ topicId, partition: tp.partition });
-    const known = this.knownEnd(key);
-    if (known?.highWatermark === end) {
-      if (known.markersFrom === undefined) return end - from;
-      if (from >= known.markersFrom) return 0;
+    const replica = host.replica(key);
+    if (replica !== undefined && replica.highWatermark === end) {
+      if (replica.producers?.transactions.isEmpty === true) return end - from;
+      if (from >= this.markersFrom(replica)) return 0;
     }
     return this.isEmptyAtLeader(`${key} ${from}`, tp, { from, end }) ? 0 : end - from;
   }
 
-  /** Undefined if this broker has no replica. */
-  private knownEnd(key: PartitionKey): KnownEnd | undefined {
-    const { host } = this.modules;
-    const replica = host.replica(key);
-    if (replica === undefined) {
-      const summary = host.others?.summaryOf(key);
-      return summary?.isOpen === true ? summary : undefined;
-    }
-    const { highWatermark } = replica;
-    const known = this.ends.get(replica);
-    if (known?.highWatermark === highWatermark && known.markersFrom !== undefined) return known;
-    const end = { highWatermark, markersFrom: markersFrom(replica) };
-    this.ends.set(replica, end);
-    return end;
+  /** From here on the log has only markers. */
+  private markersFrom(replica: Replica): number {
+    const end = replica.highWatermark;
+    const known = this.markers.get(replica);
+    if (known?.end === end) return known.from;
+    const last = replica.producers?.transactions.markers.values() ?? [];
+    const offsets = new Set<number>(Array.from(last, ({ offset }) => offset));
+    let from: number = end;
+    while (offsets.has(from - 1)) from -= 1;
+    this.markers.set(replica, { end, from });
+    return from;
   }
 
   private isEmptyAtLeader(

@@ -178,7 +178,7 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
         recordsOf(request),
       ),
     describeProducers: (tp) => allow('read', topicOf(tp), () => own.describeProducers(tp)),
-    describeLogs: async () => {
+    describeLogs: () => {
       access.check('describe', CLUSTER);
       return own.describeLogs();
     },

@@ -49,7 +49,7 @@ export function readinessOf({
     // One sentence says it for all.
     if (damage !== undefined && damage === diskObstacle) continue;
     if (damage !== undefined) reasons.push(`${name} has failed on this broker: ${damage}.`);
-    else if (!host.isOpen(key)) reasons.push(`${name} is still opening.`);
+    else if (host.replica(key) === undefined) reasons.push(`${name} is still opening.`);
     else if (lookup.known(spec.id) === undefined) reasons.push(`${name} has no leader.`);
   }
   return reasons;

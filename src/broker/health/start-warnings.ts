@@ -1,4 +1,5 @@
 /** What a broker logs at its start because its settings are accepted, but may not do what somebody expects. */
+import { ignoredThreads } from '../../config/ignored-threads.ts';
 import { isLoopback } from '../../config/hosts.ts';
 import { idleProtection } from '../../config/idle-protection.ts';
 import { listenersOf } from '../../config/listeners.ts';
@@ -34,6 +35,7 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
     logger.warn('certificates-not-required', { listeners: silent, ...SILENT_CLIENTS });
   }
   warnOfJoinedSuperUsers(config.superUsers, logger);
+  if (config.threads > 1) logger.warn('threads-ignored', ignoredThreads(config.threads));
 }
 
 /** Clients of other machines come in and are then sent to their own, unless somebody has chosen that address. */

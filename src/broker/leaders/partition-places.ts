@@ -18,7 +18,7 @@ export interface PartitionPlace {
 
 export interface PartitionPlacesModules {
   readonly metadata: MetadataPartition;
-  readonly lookup: Pick<LeaderLookup, 'known'>;
+  readonly lookup: LeaderLookup;
 }
 
 export class PartitionPlaces {

@@ -39,8 +39,6 @@ const QUEUED_MAX = 1000;
 const COMMIT_MS_MAX = 15_000;
 
 export class MetadataPartition implements StateMachine {
-  /** Gets each change of the image at once, for the copies on other threads. */
-  mirror: Pick<MetadataPartition, 'apply' | 'restore'> | undefined;
   private readonly clock: Clock;
   private readonly context: () => MetadataContext;
   private readonly listeners = new Set<() => void>();
@@ -92,17 +90,10 @@ export class MetadataPartition implements StateMachine {
   }
 
   apply(batch: Uint8Array): void {
-    try {
-      for (const { value, timestampMs } of iterateRecords(batch)) {
-        const change = this.current.replay(value!, timestampMs);
-        if (change.kind === 'topic-deleted') this.deleted(change.topic);
-      }
-    } catch (error) {
-      // The replica stops at this record. The broker goes on with those before it.
-      this.mirror?.restore(this.snapshot());
-      throw error;
+    for (const { value, timestampMs } of iterateRecords(batch)) {
+      const change = this.current.replay(value!, timestampMs);
+      if (change.kind === 'topic-deleted') this.deleted(change.topic);
     }
-    this.mirror?.apply(batch);
     this.changed();
   }
 
@@ -113,7 +104,6 @@ export class MetadataPartition implements StateMachine {
   restore(state: Uint8Array): void {
     const before = this.current;
     this.current = MetadataImage.fromSnapshot(state);
-    this.mirror?.restore(state);
     for (const topic of before.topics) {
       if (this.current.topicById(topic.topicId) === undefined) this.deleted(topic);
     }

@@ -20,19 +20,12 @@ const LATE_MS_MAX = 200;
 
 export class CopyPace {
   private readonly clock: Clock;
-  private readonly copiers: () => number;
   private copies: readonly Copy[] = [];
   private timer: Timer | undefined;
   private sinceMs = 0;
 
-  /** `copiers`: the threads that copy at the moment. They divide the rate. */
-  constructor(clock: Clock, copiers: () => number = () => 1) {
+  constructor(clock: Clock) {
     this.clock = clock;
-    this.copiers = copiers;
-  }
-
-  get isPacing(): boolean {
-    return this.timer !== undefined;
   }
 
   /** All partitions that this broker leads and that move, at each look. */
@@ -68,8 +61,7 @@ export class CopyPace {
 
   private turn(): void {
     const nowMs = this.clock.monotonic();
-    const seconds =
-      Math.min(nowMs - this.sinceMs, LATE_MS_MAX) / 1000 / Math.max(1, this.copiers());
+    const seconds = Math.min(nowMs - this.sinceMs, LATE_MS_MAX) / 1000;
     this.sinceMs = nowMs;
     const waiting = learnersOf(this.copies).filter(({ allowance = 0 }) => allowance <= 0);
     for (const learner of waiting) allow(learner, (learner.rate * seconds) / waiting.length);

@@ -8,7 +8,7 @@ import type { ReachedTarget } from '../../metadata/membership-requests.ts';
 import type { CopyRate, PartitionMove } from '../../metadata/entities.ts';
 import type { Membership, ReplicaId } from '../../model/log-entry.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { Shard } from '../../host/shard.ts';
+import type { Host } from '../../host/host.ts';
 import { nextMembership } from '../../partition/next-membership.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -18,7 +18,7 @@ import { CopyPace, type Copy } from './copy-pace.ts';
 export interface PartitionMovesModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Shard;
+  readonly host: Host;
   readonly image: () => MetadataImage;
   /** Resolves when the image has all that was committed before the call. */
   readonly caughtUp: () => Promise<void>;
@@ -26,8 +26,6 @@ export interface PartitionMovesModules {
   readonly defaultRate: () => CopyRate;
   /** Tells the leader of the metadata partition that these partitions have arrived. */
   readonly complete: (reached: readonly ReachedTarget[]) => Promise<void>;
-  /** See copy-pace.ts. */
-  readonly copiers?: (() => number) | undefined;
 }
 
 /** While something moves. */
@@ -48,17 +46,12 @@ export class PartitionMoves {
 
   constructor(modules: PartitionMovesModules) {
     this.modules = modules;
-    this.pace = new CopyPace(modules.clock, modules.copiers);
+    this.pace = new CopyPace(modules.clock);
     modules.host.leadership.onNews(({ id }) => {
       const move = modules.image().move(id.topicId, id.partition);
       const replica = move && modules.host.replica(partitionKey(id));
       if (replica?.isLeader === true) this.pace.begin({ replica, rate: this.rateOf(move!) });
     });
-  }
-
-  /** Whether it copies at a rate. */
-  get isPacing(): boolean {
-    return this.pace.isPacing;
   }
 
   private rateOf({ rate }: PartitionMove): CopyRate {

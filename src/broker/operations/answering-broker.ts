@@ -1,7 +1,6 @@
 /** What operations use of the broker that carries them out, and what they may ask the others. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Host } from '../../host/host.ts';
-import type { Shard } from '../../host/shard.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRequest } from '../../metadata/requests.ts';
@@ -26,10 +25,7 @@ export interface AnsweringBroker {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly randomBytes: (length: number) => Uint8Array;
-  /** With several threads it has only the broker's own topics. A question about replicas is a `ShardQuestion`. */
   readonly host: Host;
-  /** Undefined if it has one thread. */
-  readonly shards: AnsweringShards | undefined;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;
   readonly offices: Pick<Offices, 'of'>;
@@ -41,7 +37,7 @@ export interface AnsweringBroker {
   /** Its own. */
   readonly describeSettings: () => readonly ConfigEntry[];
   /** What lies in its own data directory. */
-  readonly describeLogs: () => Promise<LogDirectory>;
+  readonly describeLogs: () => LogDirectory;
   readonly image: () => MetadataImage;
   /** Resolves when the image has all that was committed before the call. Rejects if the metadata has no leader. */
   readonly caughtUp: () => Promise<void>;
@@ -74,15 +70,6 @@ export interface AnsweringBroker {
   ) => Promise<readonly BrokerAnswer<Own>[]>;
 }
 
-interface AnsweringShards {
-  /** For the whole broker. */
-  answer<Asked, Own>(
-    broker: AnsweringBroker,
-    question: BrokerQuestion<Asked, Own>,
-    asked: Asked,
-  ): Promise<Own>;
-}
-
 /** What only the program around the broker knows. */
 export interface ProgramView {
   readonly version: string;
@@ -110,15 +97,4 @@ export interface BrokerQuestion<Asked = unknown, Own = unknown> {
   readonly waitMsMax?: number;
   /** Such as: `keeps no history`. */
   readonly olderVersion?: string;
-}
-
-/** What a question about replicas may use. */
-export type AnsweringShard = { readonly host: Shard } & Pick<
-  AnsweringBroker,
-  'config' | 'clock' | 'image' | 'offices' | 'traffic' | 'replicaOf' | 'describeReplica'
->;
-
-/** Each shard answers for its replicas. shards/shard-questions.ts lists these, and joins the answers. */
-export interface ShardQuestion<Asked = unknown, Own = unknown> extends BrokerQuestion<Asked, Own> {
-  answer(shard: AnsweringShard, asked: Asked): Promise<Own>;
 }

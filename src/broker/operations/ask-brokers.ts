@@ -27,16 +27,8 @@ export function askBroker<Asked, Own>(
   asked: Asked,
 ): Promise<Own> {
   return to === broker.self
-    ? answerHere(broker, question, asked)
+    ? question.answer(broker, asked)
     : askThere(broker, to, question, asked);
-}
-
-function answerHere<Asked, Own>(
-  broker: AnsweringBroker,
-  question: BrokerQuestion<Asked, Own>,
-  asked: Asked,
-): Promise<Own> {
-  return broker.shards?.answer(broker, question, asked) ?? question.answer(broker, asked);
 }
 
 async function askThere<Asked, Own>(
@@ -98,7 +90,7 @@ export async function answerBroker(
 ): Promise<PeerAnswer | undefined> {
   for (const question of QUESTIONS) {
     const asked = question.asked.fromWire(request);
-    if (asked !== undefined) return question.own.toWire(await answerHere(broker, question, asked));
+    if (asked !== undefined) return question.own.toWire(await question.answer(broker, asked));
   }
   return undefined;
 }

@@ -19,7 +19,7 @@ const ownDisk: BrokerQuestion<Empty, BrokerDisk> = {
   answer: async ({ describeLogs, program }) => {
     const space = await program?.diskSpace?.();
     return {
-      ...(await describeLogs()),
+      ...describeLogs(),
       space: space === undefined ? null : { size: space.size, available: space.available },
     };
   },

@@ -2,7 +2,7 @@
 import type { Uuid } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { logEndOffset } from '../../partition/vocabulary.ts';
-import type { ShardQuestion } from './answering-broker.ts';
+import type { BrokerQuestion } from './answering-broker.ts';
 import { saidIn } from './broker-answer.ts';
 import { operation } from './operation.ts';
 import { answerIn, emptyIn, readJson, textIn, type Empty } from './wire-form.ts';
@@ -13,7 +13,7 @@ export type BrokerLags = Readonly<Record<string, number>>;
 
 const PARTITIONS_MAX = 10_000;
 
-export const ownLags: ShardQuestion<Empty, ReplicaLags> = {
+const ownLags: BrokerQuestion<Empty, ReplicaLags> = {
   isWatched: true,
   asked: { toWire: () => ({ lags: {} }), fromWire: ({ lags }) => (lags == null ? undefined : {}) },
   own: textIn('lags'),

@@ -2,7 +2,7 @@
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi, BrokerDescription } from '../api.ts';
 import type { RecentTraffic, TrafficBySecond } from '../traffic/recent-traffic.ts';
-import type { ShardQuestion } from './answering-broker.ts';
+import type { BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';
 import { listBrokers, type BrokerEntry } from './list-brokers.ts';
 import { operation } from './operation.ts';
@@ -32,7 +32,7 @@ export interface Load {
   readonly timeMs?: number;
 }
 
-export const ownLoad: ShardQuestion<Empty, Load> = {
+export const ownLoad: BrokerQuestion<Empty, Load> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),

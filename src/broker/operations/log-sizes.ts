@@ -1,7 +1,7 @@
 /** How much there is in topics, as the leaders of their partitions say. */
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../api.ts';
-import type { AnsweringShard, ShardQuestion } from './answering-broker.ts';
+import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import {
   answersFromWire,
   answersToWire,
@@ -44,9 +44,9 @@ export interface TopicSize {
 }
 
 /** The sizes of what one broker leads. */
-export type OwnSizes = readonly (PartitionSize | TopicSize)[];
+type OwnSizes = readonly (PartitionSize | TopicSize)[];
 
-export const ownSizes: ShardQuestion<LogSizesRequest, OwnSizes> = {
+const ownSizes: BrokerQuestion<LogSizesRequest, OwnSizes> = {
   olderVersion: 'does not tell sizes',
   asked: {
     toWire: ({ topic = '' }) => ({ logSizes: topic }),
@@ -116,7 +116,7 @@ function sizesIn(answers: readonly BrokerAnswer<OwnSizes>[]): OwnSizes {
 
 type Led = readonly { readonly topic: string; readonly replica: Replica }[];
 
-function ledBy({ host, image }: AnsweringShard): Led {
+function ledBy({ host, image }: AnsweringBroker): Led {
   return [...host.allReplicas()].flatMap((replica) => {
     const topic = replica.isLeader
       ? image().topicById(replica.options.id.topicId)?.name

@@ -7,7 +7,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import type { ProducerIdentity } from '../../model/transactions.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TransactionPhase } from '../../transaction/requests.ts';
-import type { AnsweringBroker, AnsweringShard, ShardQuestion } from './answering-broker.ts';
+import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire, saidIn, type BrokerAnswer } from './broker-answer.ts';
 import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
@@ -45,7 +45,7 @@ const DESCRIBED_MAX = 100;
 /** Most transactions end sooner, and are not worth a question of their own. */
 const DESCRIBED_AFTER_MS = 1000;
 
-export const ownOpen: ShardQuestion<Question, readonly OpenInPartition[]> = {
+const ownOpen: BrokerQuestion<Question, readonly OpenInPartition[]> = {
   olderVersion: 'has no transactions',
   asked: {
     toWire: ({ topic = '', suspects }) => ({
@@ -157,7 +157,7 @@ async function deniedAmong(
 }
 
 async function openHere(
-  { host, image, clock }: AnsweringShard,
+  { host, image, clock }: AnsweringBroker,
   { topic: wanted, suspects }: Question,
 ): Promise<readonly OpenInPartition[]> {
   const producerIds = new Set(suspects);
@@ -177,12 +177,7 @@ async function openHere(
   };
   let replicas = [...host.allReplicas()];
   if (suspects.length > 0) replicas = await confirmed(replicas.filter((one) => openOf(one).length));
-  return oldestOf(replicas.flatMap(openOf));
-}
-
-/** As many as a broker shows. */
-export function oldestOf(open: readonly OpenInPartition[]): readonly OpenInPartition[] {
-  return open.toSorted(oldestFirst).slice(0, SHOWN_MAX);
+  return replicas.flatMap(openOf).toSorted(oldestFirst).slice(0, SHOWN_MAX);
 }
 
 /** A deposed leader does not know of the markers that the next one has written. */

@@ -8,7 +8,7 @@ import { topicOf } from '../guard/access.ts';
 import type { BrokerApi } from '../api.ts';
 import type { Office } from '../history/offices.ts';
 import { partitionFromWire, partitionRequest } from '../wire/requests.ts';
-import type { AnsweringShard, ShardQuestion } from './answering-broker.ts';
+import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';
 import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
@@ -38,7 +38,7 @@ export interface RaftServerState extends Omit<
   readonly messages: readonly SeenMessage[];
 }
 
-export const ownServer: ShardQuestion<TopicPartition, RaftServerState> = {
+const ownServer: BrokerQuestion<TopicPartition, RaftServerState> = {
   isWatched: true,
   olderVersion: 'does not show its Raft groups',
   asked: {
@@ -75,7 +75,7 @@ const EPOCHS_MAX = 100;
 function serverStateOf(
   replica: Replica,
   { votedFor, leader, followers, fault, ...state }: ReplicaState,
-  { host, offices, config }: AnsweringShard,
+  { host, offices, config }: AnsweringBroker,
 ): RaftServerState {
   const { raft, isLeader } = replica;
   // A quiet replica rests, and its timers with it. A look rouses it.

@@ -4,7 +4,7 @@
  * broker that knows of a deletion, leader or not, tells each replica, until the log there starts as late. The later
  * start of two replicas is right. Retention is not announced, because each replica does it by its own clock.
  */
-import type { Shard } from '../../host/shard.ts';
+import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Offset, Uuid } from '../../model/ids.ts';
@@ -20,7 +20,7 @@ import type { Logger } from '../../platform/logger.ts';
 export interface DeletionSpreadModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Shard;
+  readonly host: Host;
   readonly image: () => MetadataImage;
   /** On the replica of another broker, which may have committed less so far; gives where its log starts then. */
   readonly deleteThere: (

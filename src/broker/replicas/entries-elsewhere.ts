@@ -3,7 +3,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore } from '../../model/position.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { Shard } from '../../host/shard.ts';
+import type { Host } from '../../host/host.ts';
 import type { GatheredEntries } from '../../partition/gathered-entries.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { membersOf } from '../../raft/quorum.ts';
@@ -14,7 +14,7 @@ const ASK_MS_MAX = 5000;
 
 /** Rejects with OFFSET_OUT_OF_RANGE when every other replica has deleted them. */
 export async function gatherElsewhere(
-  { peers }: Shard,
+  { peers }: Host,
   { raft, options }: Replica,
   gathered: GatheredEntries,
 ): Promise<void> {
@@ -38,7 +38,7 @@ export async function gatherElsewhere(
 
 /** For another broker: what the replica here has, whether it leads or not. */
 export async function entriesHere(
-  host: Shard,
+  host: Host,
   id: PartitionId,
   { from, to }: Stretch,
 ): Promise<readonly LogEntry[]> {

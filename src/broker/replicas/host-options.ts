@@ -27,7 +27,6 @@ export function hostOptions(
     reserveBytes: config.diskReserveBytes,
     producerExpirationMs: config.producerIdExpirationMs,
     guide: METADATA_PARTITION,
-    ...(config.threads > 1 && { shards: config.threads }),
     limits: {
       appendBytesMax: 1024 * 1024,
       inflightBytesMax: 8 * 1024 * 1024,

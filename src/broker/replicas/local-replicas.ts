@@ -2,22 +2,75 @@
  * Runs requests on the replicas of this broker, whoever sent them: clients through `Broker`, other brokers that forward
  * requests, and Kafka clients, which find the leader themselves. Nothing here forwards.
  */
+import type { Host } from '../../host/host.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId, Offset, Uuid } from '../../model/ids.ts';
+import {
+  partitionKey,
+  METADATA_TOPIC,
+  showTopicPartition,
+  type PartitionKey,
+  type TopicPartition,
+} from '../../model/topic-partition.ts';
+import type { LogDirectory } from '../../model/log-directory.ts';
+import { endOfEpoch, type EpochEnd } from '../../partition/epoch-ends.ts';
+import type { KnownProducer } from '../../partition/producer-table.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { TransactionTable } from '../../partition/transactions/transaction-table.ts';
+import { SEQUENCE_COUNT } from '../../record/batch-header.ts';
+import type {
+  FetchRequest,
+  FetchResult,
+  GroupCallOptions,
+  ListedOffset,
+  ProduceReceipt,
+  ProduceRequest,
+  ReplicaState,
+} from '../api.ts';
+import { deleteRecordsOf } from './delete-records.ts';
+import { refuseWriteToOwnTopic, rejectReadOfScheduleTopic } from '../errors.ts';
+import type {
+  DeleteRecordsRequest,
+  KnownSequence,
+  LeaderCheck,
+  OwnListOffsetsRequest,
+  OwnReplicas,
+  PartitionRead,
+  ReaderRights,
+  ReadOutcome,
+  ReadRequest,
+  StandingReader,
+} from '../local-api.ts';
+import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { LeaderBalance } from '../moves/leader-balance.ts';
+import type { PartitionPlaces } from '../leaders/partition-places.ts';
+import type { PartitionService } from './partition-service.ts';
+import { describeReplica } from './replica-description.ts';
+import type { TopicSettings } from '../metadata/topic-settings.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../../group/requests.ts';
-import type { Offset } from '../../model/ids.ts';
 import type { ConfigEntry } from '../../model/topics.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
   TransactionResponseOf,
 } from '../../transaction/requests.ts';
-import type { GroupCallOptions } from '../api.ts';
 import type { GroupRouter } from '../coordinator/group-router.ts';
-import type { DeleteRecordsRequest, OwnReplicas } from '../local-api.ts';
 import type { ShareRouter } from '../share/share-router.ts';
 import type { TransactionRouter } from '../transactions/transaction-router.ts';
-import { ShardReplicas, type ShardReplicasModules } from './shard-replicas.ts';
 
-export interface LocalReplicasModules extends ShardReplicasModules {
+export interface LocalReplicasOptions {
+  readonly self: NodeId;
+  readonly tickMs: number;
+  readonly dataDirectory: string;
+}
+
+export interface LocalReplicasModules {
+  readonly host: Host;
+  readonly metadata: MetadataPartition;
+  readonly places: PartitionPlaces;
+  readonly partitions: PartitionService;
+  readonly settings: TopicSettings;
+  readonly balance: LeaderBalance;
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
   readonly shares: ShareRouter;
@@ -26,7 +79,109 @@ export interface LocalReplicasModules extends ShardReplicasModules {
   readonly deleteEverywhere: (request: DeleteRecordsRequest) => Promise<Offset>;
 }
 
-export class LocalReplicas extends ShardReplicas<LocalReplicasModules> implements OwnReplicas {
+export class LocalReplicas implements OwnReplicas {
+  private readonly options: LocalReplicasOptions;
+  private readonly modules: LocalReplicasModules;
+
+  constructor(options: LocalReplicasOptions, modules: LocalReplicasModules) {
+    this.options = options;
+    this.modules = modules;
+  }
+
+  topicName(topicId: Uuid): string | undefined {
+    return this.modules.metadata.image.topicById(topicId)?.name;
+  }
+
+  /** `receivedMs`: when the request reached this broker, for its trace. */
+  produce(request: ProduceRequest, receivedMs?: number): Promise<ProduceReceipt> {
+    const { partitions, settings } = this.modules;
+    try {
+      refuseWriteToOwnTopic(request.topic);
+      const { replica, topicId } = this.find(request);
+      return partitions.produce(replica, settings.writeRules(topicId), request, receivedMs);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  async fetch(request: FetchRequest): Promise<FetchResult> {
+    rejectReadOfScheduleTopic(request.topic);
+    return this.modules.partitions.fetch(this.find(request).replica, request);
+  }
+
+  async fetchKnown(request: FetchRequest): Promise<FetchResult | undefined> {
+    rejectReadOfScheduleTopic(request.topic);
+    const { host, partitions, places } = this.modules;
+    const replica = host.replica(partitionKey(places.locate(request).id));
+    return replica && partitions.fetchKnown(replica, request);
+  }
+
+  read(request: ReadRequest): Promise<readonly ReadOutcome[]> {
+    return this.modules.partitions.readSeveral(request, (read) => {
+      rejectReadOfScheduleTopic(read.topic);
+      return this.leader(read);
+    });
+  }
+
+  openReader(rights?: ReaderRights): StandingReader {
+    return this.modules.partitions.openReader((read) => this.leaderOf(read), rights);
+  }
+
+  async listOffsets({ at, ...tp }: OwnListOffsetsRequest): Promise<ListedOffset> {
+    const { partitions } = this.modules;
+    const replica = this.leader(tp);
+    if (at.kind === 'latest-timestamp')
+      return partitions.findLatestTimestamp(replica, tp.readCommitted);
+    return partitions.listOffsets(replica, { ...tp, at });
+  }
+
+  async endOfEpoch(tp: TopicPartition & LeaderCheck, epoch: number): Promise<EpochEnd | undefined> {
+    return endOfEpoch(this.leader(tp), epoch);
+  }
+
+  /** Rejects unless the replica leads. */
+  async requireReadable(tp: TopicPartition): Promise<void> {
+    this.find(tp).replica.refuseUnlessReadable();
+  }
+
+  /** Runs only on the local replica, whether it leads or not. */
+  async deleteRecordsHere(
+    tp: TopicPartition & { readonly topicId: Uuid },
+    before: Offset,
+  ): Promise<Offset> {
+    return deleteRecordsOf(this.find(tp).replica, before);
+  }
+
+  async describeProducers(tp: TopicPartition): Promise<readonly KnownSequence[]> {
+    const replica = this.leader(tp);
+    replica.refuseUnlessReadable();
+    const { producers } = replica;
+    return producers?.known().map((one) => knownSequence(one, producers.transactions)) ?? [];
+  }
+
+  async describeReplica(tp: TopicPartition): Promise<ReplicaState> {
+    const { replica } = this.find(tp);
+    const state = describeReplica(replica, this.options.tickMs);
+    if (state.fault === undefined) return state;
+    return { ...state, fault: `${state.fault}${this.remedyFor(replica.key)}` };
+  }
+
+  replicaOf(tp: TopicPartition): Replica {
+    return this.find(tp).replica;
+  }
+
+  async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
+    const { replica } = this.find(tp);
+    await replica.transferLeadership(to);
+    if (to === this.options.self) this.modules.balance.keep(replica);
+  }
+
+  describeLogs(): LogDirectory {
+    const { host, metadata } = this.modules;
+    const logs = [...host.allReplicas()].flatMap((replica) => logOf(replica, metadata) ?? []);
+    return { path: this.options.dataDirectory, logs };
+  }
+
   metadataCaughtUp(): Promise<void> {
     return this.modules.metadataCaughtUp();
   }
@@ -63,4 +218,95 @@ export class LocalReplicas extends ShardReplicas<LocalReplicasModules> implement
 
   readonly share: OwnReplicas['share'] = (request, options) =>
     this.modules.shares.handle(request, options);
+
+  /** A reader that names the topic by its id must not get records of another one. */
+  private leaderOf(read: PartitionRead): Replica {
+    rejectReadOfScheduleTopic(read.topic);
+    const { topicId } = read;
+    const isGone = topicId !== undefined && this.topicName(topicId) !== read.topic;
+    if (isGone) throw new BrokerError('UNKNOWN_TOPIC_ID');
+    return this.leader(read);
+  }
+
+  private leader(tp: TopicPartition & LeaderCheck): Replica {
+    const { replica } = this.find(tp);
+    refuseOtherEpoch(replica, tp);
+    return replica;
+  }
+
+  /** Throws NOT_LEADER_OR_FOLLOWER if this broker has no replica of the partition. */
+  private find(tp: TopicPartition & { readonly topicId?: Uuid }): {
+    replica: Replica;
+    topicId: Uuid;
+  } {
+    const { id } = this.modules.places.locate(tp);
+    const { host } = this.modules;
+    const key = partitionKey(id);
+    const replica = host.replica(key);
+    if (replica !== undefined) return { replica, topicId: id.topicId };
+    const damage = host.failures.ofOpening(key);
+    if (damage !== undefined) {
+      throw new BrokerError(
+        'KAFKA_STORAGE_ERROR',
+        `This replica of ${showTopicPartition(tp)} has failed: ${damage}${this.remedyFor(key)}`,
+      );
+    }
+    throw new BrokerError(
+      'NOT_LEADER_OR_FOLLOWER',
+      `This broker has no replica of ${showTopicPartition(tp)} yet.`,
+    );
+  }
+
+  /**
+   * The metadata partition tells its voters apart by the directories of their brokers, so a damaged one must not begin anew
+   * under the same id. While the others lead, another broker can take over.
+   */
+  private remedyFor(key: PartitionKey): string {
+    const { host } = this.modules;
+    if (key !== partitionKey(METADATA_PARTITION) || !host.failures.lostLogs.has(key)) return '';
+    if (host.leadership.get(key)?.leader === undefined) return '';
+    return `; let a new broker join and take the place of this one with: npx flotilla broker replace ${this.options.self} NEW_ID`;
+  }
+}
+
+function knownSequence(
+  { batches, committed, seenMs }: KnownProducer,
+  { open, markers }: TransactionTable,
+): KnownSequence {
+  const { producerId, producerEpoch, baseSequence, count } = batches[committed - 1]!;
+  const lastSequence = (baseSequence + count - 1) % SEQUENCE_COUNT;
+  const [openTransaction, marker] = [open.get(producerId), markers.get(producerId)];
+  return {
+    ...{ producerId, lastSequence, seenMs },
+    producerEpoch:
+      openTransaction?.producerEpoch ?? Math.max(producerEpoch, marker?.producerEpoch ?? 0),
+    ...(marker && { coordinatorEpoch: marker.coordinatorEpoch }),
+    ...(openTransaction && { openTransaction }),
+  };
+}
+
+/** Undefined if the topic was deleted; the replica will be deleted too. */
+function logOf(
+  replica: Replica,
+  { image }: MetadataPartition,
+): LogDirectory['logs'][number] | undefined {
+  const { topicId, partition } = replica.options.id;
+  const isMetadata = replica.key === partitionKey(METADATA_PARTITION);
+  const topic = isMetadata ? METADATA_TOPIC : image.topicById(topicId)?.name;
+  if (topic === undefined) return undefined;
+  const lag = Math.max(replica.highWatermark - replica.logEndOffset, 0);
+  const { log, isLeader } = replica;
+  return { topic, partition, sizeBytes: log.sizeBytes, lag, isLeader };
+}
+
+function refuseOtherEpoch(replica: Replica, tp: TopicPartition & LeaderCheck): void {
+  const { currentLeaderEpoch } = tp;
+  if (currentLeaderEpoch === undefined) return;
+  replica.refuseUnlessReadable();
+  const { currentTerm } = replica.raft;
+  if (currentLeaderEpoch === currentTerm) return;
+  throw new BrokerError(
+    currentLeaderEpoch < currentTerm ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH',
+    `The leader epoch of ${showTopicPartition(tp)} is ${currentTerm}, not ${currentLeaderEpoch}.`,
+  );
 }

@@ -1,37 +1,24 @@
-/** Retention and compaction for the replicas of one shard, with the settings of this broker. */
+/** Retention and compaction for the replicas of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
-import type { Shard } from '../../host/shard.ts';
+import type { Host } from '../../host/host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { Compaction, type CompactionModules } from './compaction.ts';
 import { Retention } from './retention.ts';
 
-export interface LogCleaningOptions {
-  readonly swapIntervalMs: number;
-  /** So many threads compact at once. They divide the memory and the rate. */
-  readonly threads: number;
-}
-
 export interface LogCleaningModules extends Omit<
   CompactionModules,
   'replicas' | 'settingsOf' | 'metadataCaughtUp'
 > {
-  readonly host: Shard;
+  readonly host: Host;
   readonly settings: TopicSettings;
 }
-
-/** The least that the setting may be: room for one key. */
-const MEMORY_BYTES_MIN = 24;
 
 export class LogCleaning {
   private readonly retention: Retention;
   private readonly compaction: Compaction;
 
-  constructor(
-    config: BrokerConfig,
-    { swapIntervalMs, threads }: LogCleaningOptions,
-    modules: LogCleaningModules,
-  ) {
+  constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleaningModules) {
     const { host, settings } = modules;
     const own = {
       ...modules,
@@ -48,11 +35,8 @@ export class LogCleaning {
     this.compaction = new Compaction(
       {
         backoffMs: config.logCleanerBackoffMs,
-        memoryBytes: Math.max(
-          MEMORY_BYTES_MIN,
-          Math.ceil(config.logCleanerDedupeBufferSize / threads),
-        ),
-        bytesPerSecond: config.logCleanerIoMaxBytesPerSecond / threads,
+        memoryBytes: config.logCleanerDedupeBufferSize,
+        bytesPerSecond: config.logCleanerIoMaxBytesPerSecond,
         swapIntervalMs,
       },
       {

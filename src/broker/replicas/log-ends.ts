@@ -52,12 +52,7 @@ export class LogEnds {
     const topic = metadata.image.topic(tp.topic);
     if (topic?.partitions[tp.partition] === undefined) return undefined;
     const { topicId } = topic;
-    const key = partitionKey({ topicId, partition: tp.partition });
-    const summary = host.others?.summaryOf(key);
-    if (summary?.isOpen === true && !summary.hasFailed) {
-      return end === 'latest' ? summary.highWatermark : summary.logStartOffset;
-    }
-    const replica = host.replica(key);
+    const replica = host.replica(partitionKey({ topicId, partition: tp.partition }));
     if (replica === undefined || replica.faultReason !== undefined) return undefined;
     return end === 'latest' ? replica.highWatermark : replica.log.logStartOffset;
   }

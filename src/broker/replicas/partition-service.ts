@@ -236,11 +236,7 @@ export class PartitionService {
     replicaOf: SeveralReadsModules['replicaOf'],
     rights: ReaderRights | undefined,
   ): StandingReader {
-    return this.counted(new SeveralReads({ replicaOf, clock: this.clock, rights }));
-  }
-
-  /** Holds a reader to the limits of this broker, and counts what it reads. */
-  counted(reader: StandingReader): StandingReader {
+    const reader = new SeveralReads({ replicaOf, clock: this.clock, rights });
     return {
       follow: (read) => reader.follow(read),
       move: (partition, read) => reader.move(partition, read),

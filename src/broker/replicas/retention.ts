@@ -1,5 +1,5 @@
 /**
- * Deletes expired segments from the replicas of one shard. A check runs at every interval, and also right after the retention
+ * Deletes expired segments from the replicas of this broker. A check runs at every interval, and also right after the retention
  * of a topic changes and while the disk is full, because an operator is waiting for the space then.
  */
 import type { Replica } from '../../partition/replica.ts';

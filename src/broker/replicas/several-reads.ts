@@ -37,8 +37,6 @@ export interface SeveralReadsModules {
   readonly clock: Clock;
   /** Undefined: the reader may read everything. */
   readonly rights?: ReaderRights | undefined;
-  /** Hears when something happens in one of its partitions, also between two reads. */
-  readonly onNews?: () => void;
 }
 
 /** One call of `read`. */
@@ -125,17 +123,11 @@ export class SeveralReads implements StandingReader {
   private readonly happened = (place: Place): void => {
     this.due.add(place);
     this.wake();
-    this.modules.onNews?.();
   };
 
   constructor(modules: SeveralReadsModules) {
     this.modules = modules;
     this.version = modules.rights?.version;
-  }
-
-  /** The next read has something to look at. */
-  get isDue(): boolean {
-    return this.due.size > 0;
   }
 
   follow(read: PartitionRead): Place {
@@ -333,12 +325,12 @@ async function readOne(
   }
 }
 
-export function refusal(error: unknown): BrokerError {
+function refusal(error: unknown): BrokerError {
   if (error instanceof BrokerError) return error;
   throw error;
 }
 
-export function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
+function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
   let left = room;
   const end = batches.findIndex((batch) => (left -= batch.length) < 0);
   return end === -1 ? batches : batches.slice(0, end);
@@ -364,6 +356,6 @@ export function isResult(outcome: ReadOutcome): outcome is FetchResult {
   return 'batches' in outcome;
 }
 
-export function bytesOf(outcome: ReadOutcome): number {
+function bytesOf(outcome: ReadOutcome): number {
   return isResult(outcome) ? sizeOf(outcome.batches) : 0;
 }

@@ -10,7 +10,7 @@
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
-import { SILENT_LOGGER, type Logger } from '../../platform/logger.ts';
+import type { Logger } from '../../platform/logger.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/checked-text.ts';
 import { readWholeFile, replaceFile } from '../../storage/framed-file.ts';
 import { LatestState } from '../../storage/latest-state.ts';
@@ -31,7 +31,7 @@ interface Skip {
   readonly agoMs: number;
 }
 
-export interface ClockFile {
+interface ClockFile {
   readonly dateMs: number;
   readonly skips: readonly Skip[];
 }
@@ -43,25 +43,21 @@ export interface SkippedTimeModules {
 }
 
 export class SkippedTime {
-  private readonly modules: Omit<SkippedTimeModules, 'disk'>;
+  private readonly modules: SkippedTimeModules;
   private skips: readonly Skip[];
   private dateMs: number;
   private monotonicMs: number;
   private storedMs = Number.NEGATIVE_INFINITY;
   private readonly state: LatestState;
 
-  private constructor(
-    file: ClockFile,
-    modules: Omit<SkippedTimeModules, 'disk'>,
-    write: (bytes: Uint8Array) => Promise<void>,
-  ) {
+  private constructor(directory: string, file: ClockFile, modules: SkippedTimeModules) {
     this.modules = modules;
     this.skips = file.skips;
     this.dateMs = file.dateMs;
     this.monotonicMs = modules.clock.monotonic();
     this.state = new LatestState(() => {
       const { dateMs, skips } = this;
-      return write(encodeClock({ dateMs, skips }));
+      return replaceFile(modules.disk, directory, CLOCK_FILE, encodeClock({ dateMs, skips }));
     });
     this.look();
   }
@@ -70,19 +66,7 @@ export class SkippedTime {
     const bytes = await readWholeFile(modules.disk, `${directory}/${CLOCK_FILE}`);
     const file = bytes && decodeClock(bytes);
     if (bytes !== undefined && file === undefined) modules.logger.warn('clock-file-unreadable');
-    return new SkippedTime(file ?? { dateMs: modules.clock.now(), skips: [] }, modules, (written) =>
-      replaceFile(modules.disk, directory, CLOCK_FILE, written),
-    );
-  }
-
-  /** For another thread, which must see a jump before it deletes anything. It stores and logs nothing. */
-  static copyOf(file: ClockFile, clock: Clock): SkippedTime {
-    return new SkippedTime(file, { clock, logger: SILENT_LOGGER }, () => Promise.resolve());
-  }
-
-  get file(): ClockFile {
-    this.look();
-    return { dateMs: this.dateMs, skips: this.skips };
+    return new SkippedTime(directory, file ?? { dateMs: modules.clock.now(), skips: [] }, modules);
   }
 
   /** How much of the time from this date until now does not count for an age. */

@@ -17,7 +17,7 @@ import {
   stampLogAppendTime,
 } from '../../record/batch-header.ts';
 import { endOffsetOf } from '../../storage/find-timestamp.ts';
-import type { AnsweringShard, ShardQuestion } from '../operations/answering-broker.ts';
+import type { AnsweringBroker, BrokerQuestion } from '../operations/answering-broker.ts';
 import { refuseWhenTooFewInSync } from '../replicas/partition-service.ts';
 
 export interface AppendRequest extends TopicPartition, PartitionId {
@@ -40,7 +40,7 @@ const APPEND_MS_MAX = 2000;
 const SEARCH_BYTES = 1024 * 1024;
 const WRITTEN: AppendResponse = { isWritten: true, fromOffset: 0 };
 
-export const appendOnce: ShardQuestion<AppendRequest, AppendResponse> = {
+export const appendOnce: BrokerQuestion<AppendRequest, AppendResponse> = {
   waitMsMax: APPEND_MS_MAX,
   asked: {
     toWire: (request) => ({ appendScheduled: { ...request, topicId: idToWire(request.topicId) } }),
@@ -65,11 +65,11 @@ export const appendOnce: ShardQuestion<AppendRequest, AppendResponse> = {
   answer: append,
 };
 
-async function append(shard: AnsweringShard, request: AppendRequest): Promise<AppendResponse> {
-  const topic = shard.image().topicById(request.topicId);
+async function append(broker: AnsweringBroker, request: AppendRequest): Promise<AppendResponse> {
+  const topic = broker.image().topicById(request.topicId);
   if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_ID');
-  const replica = shard.replicaOf(request);
-  const config = topicConfigOf(topic.configs, shard.config);
+  const replica = broker.replicaOf(request);
+  const config = topicConfigOf(topic.configs, broker.config);
   refuseUnlessLeader(replica);
   refuseWithoutRoom(replica);
   refuseWhenTooFewInSync(replica, config.minInsyncReplicas);
@@ -95,14 +95,14 @@ async function append(shard: AnsweringShard, request: AppendRequest): Promise<Ap
     if (batches.some((batch) => isSameOrLater(batch, sequence))) return WRITTEN;
     if (next >= intactFrom(replica)) next = endOffsetOf(batches.at(-1)!);
   }
-  const deadlineMs = shard.clock.monotonic() + APPEND_MS_MAX;
+  const deadlineMs = broker.clock.monotonic() + APPEND_MS_MAX;
   const wait = { deadlineMs, replicasMin: config.minInsyncReplicas };
   // `append` would accept sequence 0 again from a producer that has expired.
   const earlier = producers.lastFrom(sequence);
   if (earlier !== undefined) await replica.awaitWritten(earlier, wait);
   else {
     if (config.messageTimestampType === 'LogAppendTime') {
-      stampLogAppendTime(bytes, shard.clock.now());
+      stampLogAppendTime(bytes, broker.clock.now());
     }
     await replica.append({ bytes, offsetCount: sequence.count, sequence, wait }).committed;
   }

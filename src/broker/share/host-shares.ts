@@ -1,6 +1,6 @@
 /** Assembles the parts of share groups with the settings of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
-import type { Shard } from '../../host/shard.ts';
+import type { Host } from '../../host/host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -25,43 +25,36 @@ import { remoteLeader } from './remote-leader.ts';
 import { ShareRouter, type ShareRouterModules } from './share-router.ts';
 import { StateWrites } from './state-writes.ts';
 
-/** What share partitions need of the rest of the cluster. */
-export type ShareWays = Pick<LedSharesModules, 'askCoordinator' | 'postLetters'>;
-
-interface ShareLeadingModules {
+export interface ShareHostingModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: Meter;
-  readonly host: Shard;
+  readonly host: Host;
   readonly metadata: MetadataPartition;
+  readonly lookup: LeaderLookup;
+  readonly groups: GroupRouter;
   readonly fetches: FetchObserver;
+  readonly broker: LetterPostModules['broker'];
   readonly replicaOf: LedSharesModules['replicaOf'];
   readonly metadataCaughtUp: () => Promise<void>;
 }
 
-export interface ShareHostingModules extends ShareLeadingModules {
-  readonly lookup: LeaderLookup;
-  readonly groups: GroupRouter;
-  readonly broker: LetterPostModules['broker'];
-  /** With several threads: makes one leader of the shards and the main thread. */
-  readonly shards?:
-    { shares(own: LedShares, ways: ShareWays): ShareRouterModules['led'] } | undefined;
-}
-
-/** For the partitions of one shard. */
-export function leadShares(
+export function hostShares(
   self: NodeId,
   config: BrokerConfig,
-  modules: ShareLeadingModules & ShareWays,
-): LedShares {
-  const { clock, host, metadata } = modules;
+  modules: ShareHostingModules,
+): ShareRouter {
+  const { clock, host, metadata, groups } = modules;
+  const configOf = (groupId: string) => groupConfigOf(metadata.image, groupId, config).share;
+  const coordinators = coordinatorAccess(groups, clock);
+  const post = { config, image: () => metadata.image, broker: modules.broker };
   let stamp = 0;
   const led = new LedShares({
-    ...modules,
-    configOf: (groupId) => groupConfigOf(metadata.image, groupId, config).share,
-    writes: new StateWrites(clock, modules.askCoordinator),
+    ...{ ...modules, configOf, askCoordinator: coordinators.anywhere },
+    writes: new StateWrites(clock, coordinators.anywhere),
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
+    postLetters: (topic, from, records) => postLetters(post, topic, { from, records }),
     ended: countEndings(modules.meter),
     lost: countLosses(modules.meter),
     // With a last batch of any size, the answer must fit into a frame between brokers.
@@ -74,24 +67,6 @@ export function leadShares(
     led.releaseThrough((one) => one !== self && !host.peers.isConnected(one)),
   );
   showUnfinished(modules.meter, led);
-  return led;
-}
-
-export function hostShares(
-  self: NodeId,
-  config: BrokerConfig,
-  modules: ShareHostingModules,
-): ShareRouter {
-  const { clock, host, metadata, groups } = modules;
-  const configOf = (groupId: string) => groupConfigOf(metadata.image, groupId, config).share;
-  const coordinators = coordinatorAccess(groups, clock);
-  const post = { config, image: () => metadata.image, broker: modules.broker };
-  const ways: ShareWays = {
-    askCoordinator: coordinators.anywhere,
-    postLetters: (topic, from, records) => postLetters(post, topic, { from, records }),
-  };
-  const own = leadShares(self, config, { ...modules, ...ways });
-  const led = modules.shards?.shares(own, ways) ?? own;
   return new ShareRouter({
     ...{ ...modules, ...findLeaders(modules), self, led, configOf, coordinators },
     level: () => metadata.image.level,

@@ -28,13 +28,14 @@ import {
 import { checkFetch, checkHeartbeat, checkMember } from '../../share/validate.ts';
 import type { ShareCallOptions } from '../api.ts';
 import type { CoordinatorAccess } from './ask-coordinator.ts';
+import type { LedShares } from './led-shares.ts';
 import { answerLeaderCall } from './remote-leader.ts';
-import { problemOf, type ShareLeader } from './share-leader.ts';
+import { problemOf } from './share-leader.ts';
 import { Worker, type WorkerModules } from './worker.ts';
 
 export interface ShareRouterModules extends WorkerModules {
   readonly self: NodeId;
-  readonly led: ShareLeader & { stop(): void };
+  readonly led: LedShares;
   readonly level: () => number;
   readonly metadataCaughtUp: () => Promise<void>;
   readonly configOf: (groupId: string) => GroupConfig['share'];

@@ -11,7 +11,7 @@ import { StateTopic } from '../coordinator/state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
-import { MarkerPosts, type MarkingShards } from './marker-posts.ts';
+import { MarkerPosts } from './marker-posts.ts';
 import type { TransactionOfficeModules } from './transaction-office.ts';
 import { TransactionReplica } from './transaction-replica.ts';
 import { TransactionRouter } from './transaction-router.ts';
@@ -34,7 +34,6 @@ export interface TransactionHostingModules extends Pick<
   readonly lookup: LeaderLookup;
   readonly admin: MetadataAdmin;
   readonly groups: GroupRouter;
-  readonly shards: MarkingShards | undefined;
   readonly metadataCaughtUp: () => Promise<void>;
 }
 

@@ -1,6 +1,5 @@
 /** Brings the marker of a transaction to the leader of a partition, and writes it there. */
-import type { Shard } from '../../host/shard.ts';
-import type { Remote } from '../../host/shards/line.ts';
+import type { Host } from '../../host/host.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import {
@@ -36,18 +35,12 @@ export interface MarkerPostsOptions {
 
 export interface MarkerPostsModules {
   readonly clock: Clock;
-  readonly host: Shard;
+  readonly host: Host;
   readonly lookup: LeaderLookup;
   readonly metadata: MetadataPartition;
   readonly metadataCaughtUp: () => Promise<void>;
   /** For a partition of `__consumer_offsets` that this broker leads. */
   readonly markGroups: (partition: PartitionId, marker: TransactionMarker) => Promise<void>;
-  readonly shards?: MarkingShards | undefined;
-}
-
-/** The shards on other threads. */
-export interface MarkingShards {
-  having(id: PartitionId): Remote<{ writeMarker(write: MarkerWrite): Promise<void> }> | undefined;
 }
 
 export class MarkerPosts {
@@ -104,33 +97,16 @@ export class MarkerPosts {
     partition: TransactionPartition,
     request: MarkRequest | AbortHangingRequest,
   ): Promise<void> {
-    const { markGroups, shards } = this.modules;
+    const { clock, host, markGroups } = this.modules;
     if (request.kind === 'mark' && partition.topic === GROUPS_TOPIC) {
       return markGroups(partition, request.marker);
     }
-    const write = { partition, request, commitMsMax: this.options.commitMsMax };
-    return (
-      shards?.having(partition)?.ask('writeMarker', write) ?? writeMarkerHere(this.modules, write)
-    );
+    const replica = host.replica(partitionKey(partition));
+    if (replica === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+    const marker = request.kind === 'mark' ? request.marker : abortOf(request, replica);
+    const deadlineMs = clock.monotonic() + this.options.commitMsMax;
+    return writeMarker(replica, marker, { nowMs: clock.now(), deadlineMs });
   }
-}
-
-export interface MarkerWrite {
-  readonly partition: PartitionId;
-  readonly request: MarkRequest | AbortHangingRequest;
-  readonly commitMsMax: number;
-}
-
-/** In the shard that has the partition. */
-export function writeMarkerHere(
-  { clock, host }: Pick<MarkerPostsModules, 'clock' | 'host'>,
-  { partition, request, commitMsMax }: MarkerWrite,
-): Promise<void> {
-  const replica = host.replica(partitionKey(partition));
-  if (replica === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
-  const marker = request.kind === 'mark' ? request.marker : abortOf(request, replica);
-  const deadlineMs = clock.monotonic() + commitMsMax;
-  return writeMarker(replica, marker, { nowMs: clock.now(), deadlineMs });
 }
 
 function abortOf(request: AbortHangingRequest, { producers }: Replica): TransactionMarker {

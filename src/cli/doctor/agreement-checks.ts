@@ -5,7 +5,7 @@ import { ok, problem, type Check } from './check.ts';
 
 /** These may differ from broker to broker: they belong to its machine, which may allow fewer connections than the others. */
 const OWN_SETTINGS =
-  /^(?:node\.id|broker\.(?:id|rack)|connections\.max|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|leader\.replication\.throttled\.rate)$/;
+  /^(?:node\.id|broker\.(?:id|rack)|connections\.max|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|threads|leader\.replication\.throttled\.rate)$/;
 
 /** `upgrade`: undefined if the cluster cannot tell at the moment. */
 export function agreementChecks(

@@ -1,6 +1,7 @@
 /** What a broker says of itself, judged: its clock, disk and limits. */
 import { clockAheadMs } from '../../broker/health/clock-differences.ts';
 import type { SelfDescription } from '../../broker/operations/describe-self.ts';
+import { ignoredThreads } from '../../config/ignored-threads.ts';
 import { showBytes, showCount } from '../show.ts';
 import { ok, problem, type Check } from './check.ts';
 import { MetricsText } from './metrics-text.ts';
@@ -30,13 +31,22 @@ export interface AskedBroker {
 export function brokerChecks(asked: AskedBroker): Check[] {
   const { self } = asked;
   const metrics = new MetricsText(self.metrics);
+  const threads = self.settings.find(({ name }) => name === 'threads')?.value ?? 1;
   return [
     ...checkReady(self),
     checkClock(asked),
     ...diskSpace(self.nodeId, metrics),
     ...diskSpeed(self.nodeId, metrics),
     ...openFiles(self, metrics),
+    ...threadsChecks(Number(threads), self.nodeId),
   ];
+}
+
+export function threadsChecks(threads: number, broker?: number): Check[] {
+  if (threads <= 1) return [];
+  const { consequence, next } = ignoredThreads(threads);
+  if (broker === undefined) return [problem({ name: 'threads' }, `${consequence}.`, next)];
+  return [problem({ name: 'threads', broker }, `On broker ${broker}, ${consequence}.`, next)];
 }
 
 function checkReady({ nodeId: broker, notReady }: SelfDescription): Check[] {

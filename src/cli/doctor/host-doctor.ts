@@ -12,7 +12,7 @@ import { NodeDisk } from '../../nodejs/disk.ts';
 import { readMetaProperties } from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/broker-certificate.ts';
 import { splitStep } from '../split-step.ts';
-import { diskSpaceCheck } from './broker-checks.ts';
+import { diskSpaceCheck, threadsChecks } from './broker-checks.ts';
 import { ok, problem, type Check } from './check.ts';
 
 const NODE_OLDEST = [20, 19] as const;
@@ -38,6 +38,7 @@ export async function examineHost(readConfig: () => Promise<BrokerConfig>): Prom
     ...(await certificate(config)),
     ...(await certificateOfBroker(config)),
     ...silentClients(config),
+    ...threadsChecks(config.threads),
   ];
 }
 

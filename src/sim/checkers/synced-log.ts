@@ -44,7 +44,7 @@ export interface SyncedLogOptions {
   readonly directory: string;
   readonly id: PartitionId;
   /** What its disk has synced in the journal. */
-  readonly journal?: Pick<SyncedJournal, 'entriesOf'>;
+  readonly journal?: SyncedJournal;
   /** Called for each entry that is parsed. */
   readonly parsed?: (entry: SyncedEntry) => void;
 }

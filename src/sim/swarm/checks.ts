@@ -57,7 +57,6 @@ export class SwarmChecks {
     this.raft = new RaftCheckers(tallies, {
       diskOf: (broker) => simulation.disk(hostOf(broker)),
       data: DATA_DIRECTORY,
-      threadsMax: plan.hasThreads ? 3 : 1,
       isSpoiled: (broker, { topic, id }) =>
         // What nobody has read stays as it is on the disk.
         (plan.hasSickDisks && topic === TOPIC) ||

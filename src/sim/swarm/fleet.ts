@@ -127,7 +127,7 @@ export class Fleet {
   }
 
   queueLengths(id: number): readonly QueueLength[] {
-    return this.cluster.shards(id).flatMap((shard) => shard.queueLengths());
+    return this.cluster.node(id).replicas.queueLengths();
   }
 
   /** The partitions of the running brokers, with the highest base and the lowest commit position of each. */

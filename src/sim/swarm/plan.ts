@@ -74,8 +74,6 @@ export interface SwarmPlan {
   readonly hasShareGroup: boolean;
   /** `TOPIC` has fewer writers and readers, and quiet stretches are shorter. */
   readonly isLight: boolean;
-  /** Each start of a broker draws its number of threads. */
-  readonly hasThreads?: true;
   /** Runs alongside the ordinary faults (scenarios/scenario.ts). */
   readonly scenario?: ScenarioName;
 }
@@ -103,18 +101,11 @@ const FIRST_WITH_TRANSACTIONS = 40_000;
 const FIRST_WITH_GROUPS = 50_000;
 /** The shortest lives, each with one scenario. */
 const FIRST_WITH_SCENARIO = 900_000;
-/** From here on, all kinds of lives come once more, on brokers with several threads. */
-const FIRST_WITH_THREADS = 1_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
 /** `kinds`: those of which some are left out. */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
-  if (seed < FIRST_WITH_THREADS) return drawLife(seed, random, kinds);
-  return { ...drawLife(seed % FIRST_WITH_THREADS, random, kinds), seed, hasThreads: true };
-}
-
-function drawLife(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
   const usual = drawUsualPlan(seed, random, kinds);
   // Two that moved find each other through the others, and those may be away while only a majority is healed.
   const hasOthers = usual.damagedBroker === undefined && !usual.healsMajorityFirst;
@@ -311,7 +302,6 @@ export function showPlan(plan: SwarmPlan): string {
   if (plan.hasTable) parts.push(plan.hasCompaction ? 'compaction' : 'table');
   if (plan.hasTransactions) parts.push('transactions');
   if (plan.hasConsumerGroups) parts.push('consumer-groups');
-  if (plan.hasThreads) parts.push('threads');
   if (plan.hasShareGroup) parts.push('share-group');
   if (plan.abortedTransactionsMax !== undefined)
     parts.push(`aborted=${plan.abortedTransactionsMax}`);

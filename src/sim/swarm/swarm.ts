@@ -55,7 +55,6 @@ export const CHECKS_BEGIN = 'swarm: the checks begin';
 
 /** None, and some whose files come and go. Chosen by the seed alone. */
 const JOURNAL_BYTES = [0, 4000, 40_000, 64 * 1024 * 1024];
-const THREADS = [1, 2, 2, 2, 3, 3];
 const VIRTUAL_MS_MAX = 900_000;
 const SWAP_INTERVAL_MS = 50;
 /** So that deletions go in the short time of a life. */
@@ -206,10 +205,7 @@ async function begin(
       ...(hasGroups(plan) ? groupSettings(random) : {}),
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
-    settingsOf: (id) => ({
-      ...(plan.hasThreads && { threads: drawThreads(simulation) }),
-      ...scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
-    }),
+    settingsOf: (id) => scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
     hasDoors: plan.clients !== 'raw' || plan.scenario === 'delayed-requests',
     limits: limitsOf(plan),
     onLogLine: (line) => onLogLine(line),
@@ -254,11 +250,6 @@ async function begin(
   if (plan.hasConsumerGroups) await createConsumerTopic(world);
   world.scenario = await createScenario(world);
   return { world, resets: countResets(world) };
-}
-
-/** Mostly several. */
-function drawThreads(simulation: Simulation): number {
-  return THREADS[simulation.random('swarm/threads').integer(0, THREADS.length - 1)]!;
 }
 
 function both(

@@ -33,7 +33,6 @@ import { showSlowSubscriber } from './slow-subscriber.ts';
 import { showStart } from './start.ts';
 import { showStrangers } from './strangers.ts';
 import { showText } from './text.ts';
-import { showThreads } from './threads.ts';
 import { showUpgrade } from './upgrade.ts';
 
 type Item = (tell: (line: string) => void) => Promise<string>;
@@ -68,7 +67,6 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'big-move': showBigMove,
   upgrade: showUpgrade,
   'mixed-versions': showMixedVersions,
-  threads: showThreads,
   'many-partitions': showManyPartitions,
   'long-log': showLongLog,
   'large-table': showLargeTable,

@@ -12,7 +12,7 @@ test.skipIf(!existsSync('/proc/thread-self/schedstat'))('each thread has its cor
   const { Core, Cores } = await import('../../../bench/threads/cores.ts');
   const cores = new Cores();
   cores.simulation = new Simulation({ seed: 1, settle: cores.timed(settledTurns(settle)) });
-  const [main, shard] = [new Core(cores), new Core(cores)];
+  const [main, other] = [new Core(cores), new Core(cores)];
   const begun: Record<string, number> = {};
   const work = (core: typeof main, name: string, hours: number) => (): void => {
     begun[name] = Math.round(core.clock.monotonic() / HOUR_MS);
@@ -22,12 +22,12 @@ test.skipIf(!existsSync('/proc/thread-self/schedstat'))('each thread has its cor
   main.atEndOfTurn(work(main, 'end of the turn', 1));
   main.post(work(main, 'first', 2));
   main.post(work(main, 'second', 3));
-  shard.post(() => {
-    shard.charge(1000 * HOUR_MS);
+  other.post(() => {
+    other.charge(1000 * HOUR_MS);
     cores.after(0, () => main.post(work(main, 'next turn', 1)));
   });
-  shard.post(work(shard, 'beside', 1));
+  other.post(work(other, 'beside', 1));
   await cores.simulation.runFor(24 * HOUR_MS);
   expect(begun).toEqual({ first: 0, beside: 1, second: 2, 'end of the turn': 5, 'next turn': 6 });
-  expect([main, shard].map(({ busyMs }) => Math.round(busyMs / HOUR_MS))).toEqual([7, 2]);
+  expect([main, other].map(({ busyMs }) => Math.round(busyMs / HOUR_MS))).toEqual([7, 2]);
 });

@@ -150,3 +150,12 @@ test('of several listeners for Kafka clients, the one counts whose name the clie
   const told = { nodeId: nodeId(1), host: '10.0.0.1', httpPort: 2, peerPort: 9, isConnected: true };
   expect(kafkaAddressesFor({ brokers: [told] }, addresses).map(({ port }) => port)).toEqual([4]);
 });
+
+test('a broker that still sets threads is pointed to --brokers', () => {
+  const found = (threads: string) =>
+    brokerChecks(at(brokerOf(1, { threads }))).filter(({ name }) => name === 'threads');
+  expect(found('1')).toEqual([]);
+  expect(found('4')).toMatchObject([
+    { isOk: false, broker: 1, next: expect.stringContaining('broker start --brokers 4') },
+  ]);
+});

@@ -3,11 +3,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { warnOfRisks } from '../../../src/broker/health/start-warnings.ts';
 import { formatBroker } from '../../../src/cli/format-broker.ts';
 import { examineHost } from '../../../src/cli/doctor/host-doctor.ts';
 import { newId } from '../../../src/cli/new-id.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
+import { SILENT_LOGGER, type Logger } from '../../../src/platform/logger.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 
 const HOST = 'broker-1.example.org';
@@ -62,4 +64,15 @@ it('a certificate that names the address from before a move', async () => {
 it('clients without a certificate that could do everything before', async () => {
   const asks = { 'ssl.client.auth': 'requested', 'http.listeners': 'SSL://localhost:8443' };
   expect(await problemsOf([HOST], asks)).toEqual(['client-certificates']);
+});
+
+it('threads, which has no effect, in the doctor and in the log', async () => {
+  expect(await problemsOf([HOST], { 'advertised.host': HOST, threads: 2 })).toEqual(['threads']);
+  const warn = vi.fn<Logger['warn']>();
+  const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings: { threads: 2 } }]);
+  warnOfRisks(config, { ...SILENT_LOGGER, warn });
+  expect(warn).toHaveBeenCalledWith(
+    'threads-ignored',
+    expect.objectContaining({ next: expect.stringContaining('broker start --brokers 2') }),
+  );
 });

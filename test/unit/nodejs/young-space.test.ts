@@ -6,15 +6,6 @@ import { expect, test } from 'vitest';
 
 const MODULE = new URL('../../../src/nodejs/young-space.ts', import.meta.url).href;
 
-const CHURN = `
-  async function churn() {
-    const alive = [];
-    for (let n = 0; n < 500_000; n += 1) {
-      alive[n % 50_000] = { n, more: [n] };
-      if (n % 5000 === 0) await new Promise((turn) => setImmediate(turn));
-    }
-  }`;
-
 async function spaceMebibytes(isLimited: boolean): Promise<number> {
   const program = `
     import { getHeapSpaceStatistics } from 'node:v8';
@@ -35,24 +26,4 @@ test('the space grows to 8 MiB at most with the limit, and further without it', 
   const [limited, free] = await Promise.all([spaceMebibytes(true), spaceMebibytes(false)]);
   expect(limited).toBeLessThanOrEqual(8);
   expect(free).toBeGreaterThan(8);
-});
-
-test('a thread that starts after the main thread has stopped growing gets the full size', async () => {
-  const worker = `
-    const { getHeapSpaceStatistics } = require('node:v8');
-    ${CHURN}
-    churn().then(() => {
-      const space = getHeapSpaceStatistics().find((one) => one.space_name === 'new_space');
-      console.log(space.space_used_size + space.space_available_size);
-    });`;
-  const program = `
-    import { Worker } from 'node:worker_threads';
-    import { limitYoungSpace, youngSpaceOfThreads } from '${MODULE}';
-    limitYoungSpace();
-    ${CHURN}
-    await churn();
-    new Worker(${JSON.stringify(worker)}, { eval: true, execArgv: [], resourceLimits: youngSpaceOfThreads() });`;
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', program];
-  const { stdout } = await promisify(execFile)(process.execPath, args);
-  expect(Math.round(Number(stdout) / 2 ** 20)).toBe(4);
 });

@@ -12,7 +12,7 @@ export const describeLogDirs: Handler<'DescribeLogDirs'> = async (
 ) => {
   const refused = refusalOf(access, 'describe', { kind: 'cluster' });
   if (refused !== undefined) return { ...adminRefusal(refused), results: [] };
-  const { path, logs } = await broker.own.describeLogs();
+  const { path, logs } = broker.own.describeLogs();
   const isWanted = wanted(body.topics);
   const topics = Array.from(byTopic(logs.filter(isWanted)), ([name, partitions]) => ({
     name,

@@ -55,7 +55,7 @@ export function localBroker(
       endOfEpoch: refuse,
       deleteRecords: refuse,
       describeProducers: refuse,
-      describeLogs: async () => ({ path: '/data', logs: [] }),
+      describeLogs: () => ({ path: '/data', logs: [] }),
       describeNewTopic: () => [],
       describeConfig: () => [],
       checkTopicConfig: () => undefined,
