@@ -1,25 +1,39 @@
-/** `npm run bench`: Flotilla beside other systems, row by row (bench/rows/). docs/benchmarks.md says how to use it. */
-import { Command } from 'commander';
-import { renderError } from '../src/cli/render-error.ts';
+/** `npm run bench`: compares Flotilla with Apache Kafka, or with another build. See docs/benchmarks.md. */
+import { Command, InvalidArgumentError } from 'commander';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { parseInteger } from '../src/cli/arguments.ts';
+import { parseAmount } from '../src/cli/bench/arguments.ts';
+import { describeMachine } from '../src/cli/bench/machine.ts';
 import { CliError } from '../src/cli/cli-error.ts';
 import { interruption } from '../src/cli/interrupt.ts';
-import { parseAmount } from '../src/cli/bench/arguments.ts';
-import { parseInteger } from '../src/cli/arguments.ts';
-import { installPeers } from './peers/install.ts';
-import { publish } from './published/publish.ts';
+import { renderError } from '../src/cli/render-error.ts';
+import { ROOT } from '../test/support/built-command.ts';
+import { installPeers, kafkaVersion, missingKafka } from './peers/install.ts';
+import { assertPublishableSetup, publish, ROUNDS_MIN } from './published/publish.ts';
 import { renderMarkdown } from './published/table.ts';
-import { CHAPTERS } from './rows/index.ts';
-import { chooseRows, withoutMissing } from './run/choose.ts';
-import { latestPath, load, newDocument, newPath, type BenchDocument } from './run/document.ts';
-import { estimateSeconds, planSessions } from './run/plan.ts';
-import type { Pace } from './run/row.ts';
-import { runSuite } from './run/suite.ts';
+import {
+  FORMAT,
+  latestResultsPath,
+  newResultsPath,
+  readResults,
+  saveResults,
+  type Results,
+} from './run/results.ts';
+import { ROWS, selectRows, type Row } from './run/rows.ts';
+import { loadsToMeasure, remainingPairs, Suite } from './run/suite.ts';
+import { withTestbed } from './run/testbed.ts';
+import { missingForCloud } from './systems/cloud.ts';
 
 interface Flags {
   readonly rows?: readonly string[];
   readonly rounds: number;
   readonly seconds: number;
+  readonly warmup: number;
   readonly minutes: number;
+  readonly build?: string;
+  readonly against?: string;
+  readonly cpuProf?: string;
   readonly list?: true;
   readonly install?: true;
   readonly continue?: string | true;
@@ -27,23 +41,27 @@ interface Flags {
   readonly write?: true;
 }
 
-const WARMUP_MS_MAX = 4000;
-
-const tell = (line: string): void => console.error(line);
+const log = (line: string): void => console.error(line);
 
 const command = new Command('npm run bench --')
-  .description('Measures Flotilla beside other systems on this machine, one system at a time.')
-  .option('--rows <names>', 'only these, with commas between them; * ends a prefix', (text) =>
+  .description('Compares Flotilla with Apache Kafka on this machine.')
+  .option('--rows <names>', 'comma-separated rows; a trailing * matches a prefix', (text) =>
     text.split(','),
   )
-  .option('--seconds <s>', 'of each run, after its warm-up', parseAmount(1, 600), 10)
-  .option('--rounds <n>', 'of all rows', parseInteger(1, 100), 3)
-  .option('--minutes <n>', 'then no further system is started', parseAmount(1, 6000), 75)
-  .option('--list', 'show the rows and what is missing for them')
-  .option('--install', 'bring the systems that Flotilla is compared with')
-  .option('--continue [file]', 'go on with an interrupted run; default: the latest')
-  .option('--report [file]', 'only show the table of a run; default: the latest')
-  .option('--write', 'put the table into docs/benchmarks.md and the picture into the README')
+  .option('--seconds <s>', 'duration of each measurement', parseAmount(1, 600), 4)
+  .option('--rounds <n>', 'measurements per row and system', parseInteger(1, 100), ROUNDS_MIN)
+  .option('--warmup <s>', 'longest warm-up per system; 0 skips it', parseAmount(0, 7200), 900)
+  .option('--minutes <n>', 'start no measurement after this time', parseAmount(1, 6000), 75)
+  .option('--build <main.js>', 'measure this build instead of the checkout', parseBuild)
+  .option('--against <main.js>', 'compare with this build instead of Kafka', parseBuild)
+  .option('--cpu-prof <directory>', "write V8 CPU profiles of Flotilla's brokers", (path) =>
+    resolve(path),
+  )
+  .option('--list', 'list the rows and their missing prerequisites')
+  .option('--install', 'download the systems that Flotilla is compared with')
+  .option('--continue [file]', 'resume an interrupted run (default: the latest)')
+  .option('--report [file]', 'print the table of a run without measuring (default: the latest)')
+  .option('--write', 'write the table into docs/benchmarks.md and the chart into the README')
   .configureOutput({ outputError: () => undefined })
   .exitOverride()
   .action(act);
@@ -52,90 +70,118 @@ try {
   await command.parseAsync();
 } catch (error) {
   const { text, exitCode } = renderError(error, { helpCommand: 'npm run bench -- --help' });
-  if (text !== '') tell(text);
+  if (text !== '') log(text);
   process.exitCode = exitCode;
 }
 process.exit();
 
 async function act(flags: Flags): Promise<void> {
-  if (flags.install) return await installPeers(tell);
+  if (flags.install) return await installPeers(log);
   if (flags.list) return list();
-  if (flags.write && flags.rows !== undefined) {
-    throw new CliError(
-      '--write needs all rows: its table replaces the whole one.',
-      'leave out --rows.',
-    );
-  }
-  const document = flags.report === undefined ? await measure(flags) : load(pathOf(flags.report));
-  const rows = CHAPTERS.flat().filter(({ name }) => document.rows.includes(name));
-  console.log(`\n${renderMarkdown(rows, document)}`);
-  if (document.failures.length > 0) process.exitCode = 1;
-  if (flags.write) await publish(rows, document);
+  const results =
+    flags.report === undefined ? await measure(flags) : readResults(pathOf(flags.report));
+  console.log(`\n${renderMarkdown(results)}`);
+  if (remainingPairs(results).length > 0) process.exitCode = 1;
+  if (flags.write) publish(results, ROOT);
 }
 
 function list(): void {
-  const rows = CHAPTERS.flat();
-  const width = Math.max(...rows.map(({ name }) => name.length));
-  for (const { name, title, ours, theirs, peer = theirs.system.name } of rows) {
-    const missing = [ours, theirs].flatMap(({ system }) => system.missing() ?? []);
-    const systems = `${ours.system.name} / ${peer}`;
-    console.log(`${[name.padEnd(width), title].join('  ')} (${[systems, ...missing].join('; ')})`);
+  const skipped = skippedOf(ROWS);
+  const width = Math.max(...ROWS.map(({ name }) => name.length));
+  for (const { name, group, title } of ROWS) {
+    const note = skipped[name] === undefined ? '' : ` (skipped: ${skipped[name]})`;
+    console.log(`${name.padEnd(width)}  ${group}: ${title}${note}`);
   }
+  const missing = missingPrerequisite();
+  if (missing !== undefined) console.log(`\n${missing}`);
 }
 
-async function measure(flags: Flags): Promise<BenchDocument> {
+async function measure(flags: Flags): Promise<Results> {
+  const missing = missingPrerequisite();
+  if (missing !== undefined) throw new CliError(missing);
+  const path = flags.continue === undefined ? newResultsPath() : pathOf(flags.continue);
+  const results = await (flags.continue === undefined ? newResults(flags) : resume(path));
+  if (flags.write) assertPublishableSetup(results);
+  for (const [row, reason] of Object.entries(results.skipped)) log(`Skipping ${row}: ${reason}`);
+  if (remainingPairs(results).length === 0) return results;
+  saveResults(path, results);
+  log(`Starting the brokers. Results are saved in ${path}`);
   const signal = interruption();
-  const { path, begun } = flags.continue === undefined ? begin(flags) : goOn(flags.continue);
-  const { rounds, secondsPerRun, rows } = begun;
-  const pace = paceOf(secondsPerRun);
-  const sessions = planSessions({
-    chapters: chooseRows(CHAPTERS, rows),
-    rounds,
-    isDone: (round, name) =>
-      begun.runs.some((run) => run.round === round && run.contender === name),
-  });
-  const minutes = Math.ceil(estimateSeconds(sessions, pace) / 60);
-  for (const why of Object.values(begun.skipped)) tell(`skipped: ${why}`);
-  tell(`${rows.length} rows, ${rounds} rounds: about ${minutes} min. Results: ${path}`);
+  const needsCloud = loadsToMeasure(results).some(({ isCloud }) => isCloud);
+  const startMs = performance.now();
   try {
-    return await runSuite(sessions, begun, {
-      ...{ path, pace, signal, tell },
-      minutesMax: flags.minutes,
-    });
+    return await withTestbed(
+      { settings: results.settings, needsCloud, signal },
+      async (testbed) => {
+        const cloud = needsCloud && { cloudRoundTripMs: await testbed.measureCloudRoundTripMs() };
+        const suite = new Suite(
+          { ...results, ...cloud },
+          {
+            testbed,
+            signal,
+            warmUpSecondsMax: flags.warmup,
+            minutesMax: flags.minutes,
+            nowMs: () => performance.now(),
+            save: (latest) => saveResults(path, latest),
+            log: (line) => log(`${((performance.now() - startMs) / 1000).toFixed(0)} s: ${line}`),
+          },
+        );
+        return await suite.run();
+      },
+    );
   } catch (error) {
     if (!signal.aborted) throw error;
-    throw new CliError(
-      'It was interrupted.',
-      `go on with: npm run bench -- --continue ${path}`,
-      130,
-    );
+    const hint = `resume it with: npm run bench -- --continue ${path}`;
+    throw new CliError('The run was interrupted.', hint, 130);
   }
 }
 
-interface Begun {
-  readonly path: string;
-  readonly begun: BenchDocument;
-}
-
-function begin({ rows: names, rounds, seconds }: Flags): Begun {
-  const { chapters, skipped } = withoutMissing(chooseRows(CHAPTERS, names));
-  const rows = chapters.flat().map(({ name }) => name);
+async function newResults(flags: Flags): Promise<Results> {
+  const { rounds, seconds, build, against, cpuProf: profileDirectory } = flags;
+  const selected = selectRows(flags.rows);
+  const rows = selected.map(({ name }) => name);
   return {
-    path: newPath(),
-    begun: newDocument({ rows, rounds, secondsPerRun: seconds, skipped }),
+    format: FORMAT,
+    settings: { rows, rounds, seconds, build, against, profileDirectory },
+    machine: await describeMachine(),
+    names: {
+      ours: 'Flotilla',
+      theirs: against === undefined ? `Kafka ${kafkaVersion()}` : 'Baseline',
+    },
+    skipped: skippedOf(selected),
+    warmUps: [],
+    measurements: [],
+    failures: [],
   };
 }
 
-/** What had failed is tried again. */
-function goOn(file: string | true): Begun {
-  const path = pathOf(file);
-  return { path, begun: { ...load(path), failures: [] } };
+async function resume(path: string): Promise<Results> {
+  const results = readResults(path);
+  const { commit } = await describeMachine();
+  if (commit === results.machine.commit) return results;
+  throw new CliError(
+    `That run measured commit ${results.machine.commit}, but the checkout is at ${commit}.`,
+    'check out that commit, or start a new run.',
+  );
+}
+
+function missingPrerequisite(): string | undefined {
+  return process.platform === 'linux' ? missingKafka() : 'The benchmark requires Linux.';
+}
+
+function skippedOf(rows: readonly Row[]): Record<string, string> {
+  const cloudRows = rows.filter(({ load }) => load.isCloud);
+  const reason = cloudRows.length === 0 ? undefined : missingForCloud();
+  return reason === undefined
+    ? {}
+    : Object.fromEntries(cloudRows.map(({ name }) => [name, reason]));
 }
 
 function pathOf(file: string | true): string {
-  return file === true ? latestPath() : file;
+  return file === true ? latestResultsPath() : file;
 }
 
-function paceOf(seconds: number): Pace {
-  return { warmupMs: Math.min(WARMUP_MS_MAX, seconds * 400), measureMs: seconds * 1000 };
+function parseBuild(path: string): string {
+  if (path.endsWith('.js') && existsSync(path)) return resolve(path);
+  throw new InvalidArgumentError("It must be the path of a build's dist/command/main.js.");
 }

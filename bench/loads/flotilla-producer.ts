@@ -3,8 +3,6 @@ import { describeMachine, type MachineReport } from '../../src/cli/bench/machine
 import type { BenchOptions } from '../../src/cli/bench/run.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { fromBuild } from '../run/from-build.ts';
-import type { Figures, Load, Pace } from '../run/row.ts';
-import type { FlotillaPlace } from '../systems/flotilla.ts';
 
 export interface BatchLoad {
   readonly name: string;
@@ -15,22 +13,17 @@ export interface BatchLoad {
   readonly partitions?: number;
 }
 
-/** The suite has its own look at the machine once a round. */
-let machine: Promise<MachineReport> | undefined;
-
-export function flotillaProducer(shape: BatchLoad): Load<FlotillaPlace> {
-  return {
-    name: shape.name,
-    extraSeconds: 1,
-    async run(place, pace) {
-      const topic = `batches-${Date.now().toString(36)}`;
-      await place.createTopic(topic, shape.partitions ?? 1);
-      const figures = await produceBatches({ urls: place.urls, topic }, shape, pace);
-      await place.deleteTopic(topic);
-      return figures;
-    },
-  };
+interface Pace {
+  readonly warmupMs: number;
+  readonly measureMs: number;
 }
+
+type Figures = Readonly<
+  Partial<Record<'recordsPerSecond' | 'p50Ms' | 'p99Ms' | 'brokersCpuMicrosPerBatch', number>>
+>;
+
+/** Describing the machine takes over a second, so it is done once. */
+let machine: Promise<MachineReport> | undefined;
 
 export async function produceBatches(
   to: Pick<BenchOptions, 'urls' | 'topic'>,

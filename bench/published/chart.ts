@@ -1,78 +1,112 @@
-/**
- * The picture of the README: for each headline row, how many times better than its peer Flotilla is, on a logarithmic scale
- * with "the same" in the middle. The text takes the colour that the reader's light or dark screen asks for.
- */
-import type { BenchDocument } from '../run/document.ts';
-import type { Row } from '../run/row.ts';
-import { ratio } from './table.ts';
-import { judge, type Verdict } from './verdict.ts';
+/** The chart of the README: two bars per row, on a linear scale of that row, with the range over the rounds. */
+import type { Results, Side } from '../run/results.ts';
+import { selectRows } from '../run/rows.ts';
+import { formatNumber, formatRange, UNITS } from './format.ts';
+import { countRounds } from './table.ts';
+import { isLatency, judge, type Verdict } from './verdict.ts';
 
-const WIDTH = 760;
-const ROW = 30;
-const [TOP, BOTTOM] = [44, 12];
-/** Where a bar of the same speed would begin and end. */
-const ORIGIN = 420;
-const BAR = 16;
-/** Of the longest bar, to either side. */
-const REACH = 170;
-const REACH_LEFT = 60;
+const WIDTH = 860;
+const MARGIN = 16;
+const HEADER_HEIGHT = 76;
+const GROUP_HEIGHT = 34;
+const ROW_HEIGHT = 42;
+const BAR = { x: 256, widthMax: 190, height: 13, pitch: 16 };
+const SIDES: readonly Side[] = ['ours', 'theirs'];
 
+/** The chart has its own background, because a page's theme may differ from the system's color scheme. */
 const STYLE = `
-  text { font: 13px system-ui, sans-serif; fill: #24292f }
-  .quiet { fill: #57606a; font-size: 12px }
-  .better { fill: #1f7a8c } .worse { fill: #c2571a }
-  line { stroke: #57606a }
+  text { font: 13px system-ui, sans-serif; fill: #1f2328 }
+  .strong { font-weight: 600 } .note { fill: #59636e; font-size: 12px }
+  .page { fill: #ffffff } .rule { stroke: #d1d9e0 } .range { stroke: #1f2328; fill: none }
+  .ours { fill: #2f9bb0 } .theirs { fill: #e08a3c }
   @media (prefers-color-scheme: dark) {
-    text { fill: #e6edf3 } .quiet { fill: #9da7b3 } .better { fill: #4fb3c8 } .worse { fill: #f0883e }
-    line { stroke: #9da7b3 }
+    text { fill: #f0f6fc } .note { fill: #9ea7b3 }
+    .page { fill: #0d1117 } .rule { stroke: #3d444d } .range { stroke: #f0f6fc }
+    .ours { fill: #2a8fa3 } .theirs { fill: #c2702a }
   }`;
 
-export function renderChart(rows: readonly Row[], document: BenchDocument): string {
-  const verdicts = rows
-    .filter(({ isHeadline }) => isHeadline === true)
-    .flatMap((row) => judge(row, document) ?? []);
-  const height = TOP + verdicts.length * ROW + BOTTOM;
-  const most = Math.max(2, ...verdicts.map(timesBetter));
-  const bars = verdicts.map((verdict, at) => renderBar(verdict, TOP + at * ROW, most));
-  const summary = verdicts.map((verdict) => `${verdict.row.title}: ${words(verdict)}`).join('; ');
+export function renderChart(results: Results): string {
+  const verdicts = selectRows(results.settings.rows).flatMap((row) => judge(row, results) ?? []);
+  const parts = renderHeader(results);
+  let y = HEADER_HEIGHT;
+  for (const [i, verdict] of verdicts.entries()) {
+    if (verdict.row.group !== verdicts[i - 1]?.row.group) {
+      parts.push(
+        `<path class="rule" d="M${MARGIN} ${y + 4}H${WIDTH - MARGIN}"/>`,
+        text(MARGIN, y + 23, verdict.row.group, 'strong'),
+      );
+      y += GROUP_HEIGHT;
+    }
+    parts.push(...renderRow(verdict, y, results));
+    y += ROW_HEIGHT;
+  }
+  const footer =
+    `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. Overlapping ranges are a tie. ` +
+    'Each row has its own scale. Lower is better for ms.';
+  const height = y + 28;
+  const summary = verdicts.map((one) => `${one.row.title}: ${describe(one, results)}`).join('; ');
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img">
-<title>${escape(`Flotilla beside other systems. ${summary}`)}</title>
+<title>${escape(summary)}</title>
 <style>${STYLE}
 </style>
-<text class="quiet" x="${ORIGIN}" y="20" text-anchor="middle">the same</text>
-${bars.join('\n')}
-<line x1="${ORIGIN}" x2="${ORIGIN}" y1="28" y2="${height - BOTTOM + 4}"/>
+<rect class="page" width="${WIDTH}" height="${height}" rx="6"/>
+${parts.join('\n')}
+${text(MARGIN, y + 14, footer, 'note')}
 </svg>
 `;
 }
 
-/** Above 1 for the better, whichever direction is good. */
-export function timesBetter({ ratio: value, row }: Verdict): number {
-  return row.goal?.kind === 'at most' ? 1 / value : value;
-}
-
-function renderBar(verdict: Verdict, y: number, most: number): string {
-  const times = timesBetter(verdict);
-  const reach = times >= 1 ? REACH : REACH_LEFT;
-  const length = Math.max(2, Math.min(reach, (Math.abs(Math.log(times)) / Math.log(most)) * REACH));
-  const x = times >= 1 ? ORIGIN : ORIGIN - length;
-  const kind = times >= 1 ? 'better' : 'worse';
-  const label = times >= 1 ? x + length + 6 : ORIGIN + 6;
+function renderHeader({ names, machine }: Results): string[] {
+  const syncMs = formatNumber(machine.fdatasync.p50Ms);
+  const legend: Record<Side, string> = {
+    ours: `${names.ours} syncs every record before it acknowledges it. A sync takes ${syncMs} ms on this disk.`,
+    theirs: `${names.theirs} does not sync: it acknowledges from the page cache, which is its default.`,
+  };
+  const setup = `Three warm brokers each, three replicas, acks=all, and the same Java client, all on one machine with ${machine.cores} cores.`;
   return [
-    `<text x="8" y="${y + 13}">${escape(verdict.row.title.replaceAll('`', ''))}</text>`,
-    `<rect class="${kind}" x="${x.toFixed(1)}" y="${y}" width="${length.toFixed(1)}" height="${BAR}" rx="2"/>`,
-    `<text x="${label.toFixed(1)}" y="${y + 13}">${escape(words(verdict))}</text>`,
-  ].join('');
+    ...SIDES.flatMap((side, i) => [
+      `<rect class="${side}" x="${MARGIN}" y="${14 + 20 * i}" width="13" height="13" rx="2"/>`,
+      text(MARGIN + 20, 25 + 20 * i, legend[side]),
+    ]),
+    text(MARGIN, 66, setup, 'note'),
+  ];
 }
 
-function words(verdict: Verdict): string {
-  const { peer = verdict.row.theirs.system.name } = verdict.row;
-  const times = timesBetter(verdict);
-  return times >= 1
-    ? `${ratio(times)} × better than ${peer}`
-    : `${ratio(1 / times)} × worse than ${peer}`;
+function renderRow(verdict: Verdict, top: number, results: Results): string[] {
+  const { row, winner } = verdict;
+  const scale = BAR.widthMax / Math.max(verdict.ours.max, verdict.theirs.max);
+  const xOf = (value: number): string => (BAR.x + value * scale).toFixed(1);
+  const bars = SIDES.flatMap((side, i) => {
+    const spread = verdict[side];
+    const y = top + i * BAR.pitch;
+    const [from, to] = [xOf(spread.min), xOf(spread.max)];
+    const value = `${formatNumber(spread.median)} ${UNITS[row.figure]}`;
+    return [
+      `<rect class="${side}" x="${BAR.x}" y="${y}" width="${(spread.median * scale).toFixed(1)}" height="${BAR.height}"/>`,
+      `<path class="range" d="M${from} ${y + 3}v7m0 -3.5H${to}m0 -3.5v7"/>`,
+      `<text x="${BAR.x + BAR.widthMax + 10}" y="${y + 11}">${value} <tspan class="note">(${formatRange(spread)})</tspan></text>`,
+    ];
+  });
+  const style = winner === 'tie' ? 'note' : 'strong';
+  return [
+    text(MARGIN, top + 19, row.title),
+    ...bars,
+    `<text class="${style}" x="${WIDTH - MARGIN}" y="${top + 19}" text-anchor="end">${escape(describe(verdict, results))}</text>`,
+  ];
 }
 
-function escape(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+function describe({ row, winner, ratio }: Verdict, { names }: Results): string {
+  if (winner === 'tie') return 'tie';
+  const factor = Math.max(ratio.median, 1 / ratio.median);
+  const name = names[winner].split(' ')[0];
+  return `${name} ${factor.toFixed(factor < 1.1 ? 2 : 1)}× ${isLatency(row) ? 'lower' : 'higher'}`;
+}
+
+function text(x: number, y: number, content: string, style?: string): string {
+  const attribute = style === undefined ? '' : ` class="${style}"`;
+  return `<text${attribute} x="${x}" y="${y}">${escape(content)}</text>`;
+}
+
+function escape(content: string): string {
+  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -1,45 +1,75 @@
-/** Puts the table into docs/benchmarks.md and the picture into the README, each between its two marks. */
-import { readFile, writeFile } from 'node:fs/promises';
+/** Writes the table into docs/benchmarks.md and the chart into the README, unless the run could mislead. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { CliError } from '../../src/cli/cli-error.ts';
-import type { BenchDocument } from '../run/document.ts';
-import type { Row } from '../run/row.ts';
+import type { Results } from '../run/results.ts';
+import { ROWS } from '../run/rows.ts';
+import { remainingPairs } from '../run/suite.ts';
 import { renderChart } from './chart.ts';
-import { isDisturbed, OTHERS_PERCENT_MAX, renderMarkdown } from './table.ts';
+import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts';
 
-const ROOT = new URL('../../', import.meta.url);
-const PICTURE = join('docs', 'benchmarks.svg');
-const MARKS = ['<!-- bench -->', '<!-- end of bench -->'] as const;
-/** A part of the runs; a single bad minute does not outweigh the medians. */
-const DISTURBED_MAX = 0.2;
+const CHART = join('docs', 'benchmarks.svg');
+const MARKERS = ['<!-- bench -->', '<!-- end of bench -->'] as const;
+export const ROUNDS_MIN = 5;
+/** Medians tolerate a few disturbed measurements. */
+const DISTURBED_SHARE_MAX = 0.2;
 
-export async function publish(rows: readonly Row[], document: BenchDocument): Promise<void> {
-  refuseIfDisturbed(document);
-  await writeFile(new URL(PICTURE, ROOT), renderChart(rows, document));
-  await fill('docs/benchmarks.md', renderMarkdown(rows, document));
-  await fill('README.md', `![Flotilla beside other systems](${PICTURE})`);
+export function publish(results: Results, root: string): void {
+  assertPublishableSetup(results);
+  assertPublishableOutcome(results);
+  const image = `![Throughput and latency of ${results.names.ours} and ${results.names.theirs}](${CHART})`;
+  const pages = Object.entries({
+    'docs/benchmarks.md': renderMarkdown(results),
+    'README.md': image,
+  });
+  const files = pages.map(([page, markdown]) => {
+    const path = join(root, page);
+    return { path, content: replaceBetweenMarkers(readFileSync(path, 'utf8'), markdown) };
+  });
+  files.push({ path: join(root, CHART), content: renderChart(results) });
+  for (const { path, content } of files) writeFileSync(path, content);
 }
 
-async function fill(page: string, markdown: string): Promise<void> {
-  const path = fileURLToPath(new URL(page, ROOT));
-  await writeFile(path, putBetweenMarks(await readFile(path, 'utf8'), markdown));
-}
-
-export function putBetweenMarks(page: string, markdown: string): string {
-  const [begin, end] = MARKS;
-  const [from, to] = [page.indexOf(begin), page.indexOf(end)];
-  if (from < 0 || to < from) {
-    throw new CliError(`A page lacks the marks ${begin} and ${end}.`, 'put them back with git.');
+/** These checks need no measurement, so `--write` can fail before the run starts. */
+export function assertPublishableSetup({ settings, machine }: Results): void {
+  if (ROWS.some(({ name }) => !settings.rows.includes(name))) {
+    refuse('the run does not include every row', 'omit --rows.');
   }
-  return `${page.slice(0, from + begin.length)}\n\n${markdown}\n\n${page.slice(to)}`;
+  if (settings.rounds < ROUNDS_MIN)
+    refuse(`it takes at least ${ROUNDS_MIN} rounds`, 'omit --rounds.');
+  if ((settings.build ?? settings.against ?? settings.profileDirectory) !== undefined) {
+    refuse('the run uses another build or the profiler', 'omit --build, --against and --cpu-prof.');
+  }
+  if (!/^[0-9a-f]+$/.test(machine.commit ?? '')) {
+    refuse('the sources are not exactly one commit', 'commit your changes first.');
+  }
 }
 
-function refuseIfDisturbed({ runs }: BenchDocument): void {
-  const disturbed = runs.filter(isDisturbed).length;
-  if (disturbed <= runs.length * DISTURBED_MAX) return;
-  throw new CliError(
-    `Nothing was written: in ${disturbed} of ${runs.length} runs, other programs used more than ${OTHERS_PERCENT_MAX} % of a core.`,
-    'measure again when the machine is quiet.',
-  );
+function assertPublishableOutcome(results: Results): void {
+  const { warmUps, measurements, names } = results;
+  const cold = warmUps.find(({ isWarm }) => !isWarm);
+  if (cold !== undefined) {
+    refuse(`${names[cold.side]} was not warm after ${cold.seconds} s`, 'raise --warmup.');
+  }
+  if (remainingPairs(results).length > 0) {
+    refuse('the run is incomplete', 'finish it with: npm run bench -- --continue --write');
+  }
+  const disturbed = measurements.filter(isDisturbed).length;
+  if (disturbed > measurements.length * DISTURBED_SHARE_MAX) {
+    refuse(
+      `other programs and the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements`,
+      'measure again when the machine is idle.',
+    );
+  }
+}
+
+function refuse(reason: string, hint: string): never {
+  throw new CliError(`Cannot publish: ${reason}.`, hint);
+}
+
+function replaceBetweenMarkers(page: string, markdown: string): string {
+  const [open, close] = MARKERS;
+  const [from, to] = [page.indexOf(open), page.indexOf(close)];
+  if (from < 0 || to < from) refuse(`a page lacks ${open} or ${close}`, 'restore it with git.');
+  return `${page.slice(0, from + open.length)}\n\n${markdown}\n\n${page.slice(to)}`;
 }

@@ -1,118 +1,103 @@
-/** The part of docs/benchmarks.md that a measurement writes. */
-import type { MachineReport } from '../../src/cli/bench/machine.ts';
+/** The generated part of docs/benchmarks.md, which is also what a run prints at its end. */
 import { median } from '../../src/cli/bench/result-line.ts';
-import type { BenchDocument } from '../run/document.ts';
-import type { Figure, Goal, Row } from '../run/row.ts';
-import { judge, type Verdict } from './verdict.ts';
+import type { Measurement, Results, Side } from '../run/results.ts';
+import { selectRows, type Row } from '../run/rows.ts';
+import { compilerShare } from '../run/warm-up.ts';
+import { formatNumber, formatPercent, formatRange, UNITS, type Spread } from './format.ts';
+import { judge } from './verdict.ts';
 
-/** More than this, in percent of a core, makes a run worth less. */
-export const OTHERS_PERCENT_MAX = 20;
+/** In percent of a core, for other programs and the idle system together. */
+export const DISTURBANCE_PERCENT_MAX = 20;
 
-const UNITS: Readonly<Record<Figure, string>> = {
-  recordsPerSecond: 'records/s',
-  p50Ms: 'ms',
-  p99Ms: 'ms',
-  recoveryMs: 'ms',
-  brokersCpuPercent: '% of a core',
-  brokersCpuMicrosPerBatch: 'µs',
-  clientCpuMicrosPerRecord: 'µs',
-  brokersMebibytes: 'MiB',
-};
-
-export function renderTable(rows: readonly Row[], document: BenchDocument): string {
-  const lines = rows.map((row) => cellsOf(row, judge(row, document), document));
-  const head = ['load', 'Flotilla', 'compared with', 'ratio', 'rounds', 'goal', 'reached'];
-  const rule = ['---', '--:', '--:', '--:', '--:', '--:', '---'];
-  return [head, rule, ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+export function isDisturbed({ cpu }: Measurement): boolean {
+  return ((cpu.othersMs + cpu.idleSystemMs) * 100) / cpu.elapsedMs > DISTURBANCE_PERCENT_MAX;
 }
 
-export function renderMarkdown(rows: readonly Row[], document: BenchDocument): string {
-  const head = [describeRun(document), ...shortfall(rows, document)].join(' ');
-  return [head, renderTable(rows, document), ...notes(document)].join('\n\n');
+export function renderMarkdown(results: Results): string {
+  const conditions = [
+    ...(['ours', 'theirs'] as const).map((side) => describeSystem(side, results)),
+    ...describeProblems(results),
+  ];
+  const list = conditions.map((line) => `- ${line}`).join('\n');
+  return [describeRun(results), renderTable(results), list].join('\n\n');
 }
 
-/** A run may end before its last round does. */
-function shortfall(rows: readonly Row[], document: BenchDocument): string[] {
-  const verdicts = rows.flatMap((row) => judge(row, document) ?? []);
-  const short = verdicts.filter(({ ratios }) => ratios.length < document.rounds).length;
-  return short === 0 ? [] : [`${short} of the ${verdicts.length} rows have fewer rounds.`];
-}
-
-function cellsOf(row: Row, verdict: Verdict | undefined, document: BenchDocument): string[] {
-  const { title, theirs, figure, goal, peer = theirs.system.name } = row;
-  if (verdict === undefined) {
-    const why = document.skipped[theirs.system.name] === undefined ? 'not measured' : 'skipped';
-    return [title, '', peer, '', '', goalOf(goal), why];
+export function renderTable(results: Results): string {
+  const { names, settings } = results;
+  const lines = [
+    ['load', names.ours, names.theirs, 'ratio', 'better'],
+    ['---', '--:', '--:', '--:', '---'],
+  ];
+  let group: string | undefined;
+  for (const row of selectRows(settings.rows)) {
+    if (row.group !== group) lines.push([`**${row.group}**`, '', '', '', '']);
+    group = row.group;
+    lines.push([row.title, ...cellsOf(row, results)]);
   }
-  const unit = UNITS[figure];
+  return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function cellsOf(row: Row, results: Results): string[] {
+  const verdict = judge(row, results);
+  if (verdict === undefined) {
+    return ['', '', '', results.skipped[row.name] === undefined ? 'not measured' : 'skipped'];
+  }
+  const { ours, theirs, ratio, winner, rounds } = verdict;
+  const value = (spread: Spread): string =>
+    `${formatNumber(spread.median)} ${UNITS[row.figure]} (${formatRange(spread)})`;
+  const better = winner === 'tie' ? 'tie' : results.names[winner];
   return [
-    title,
-    `${amount(verdict.ours)} ${unit}`,
-    `${peer}: ${amount(verdict.theirs)} ${unit}`,
-    `**${ratio(verdict.ratio)}**`,
-    spread(verdict.ratios),
-    goalOf(goal),
-    reached(verdict),
+    value(ours),
+    value(theirs),
+    `**${ratio.median.toFixed(2)}** (${formatRange(ratio, (one) => one.toFixed(2))})`,
+    rounds < results.settings.rounds ? `${better} (${countRounds(rounds)})` : better,
   ];
 }
 
-function goalOf(goal: Goal | undefined): string {
-  if (goal === undefined) return '';
-  return `${goal.kind === 'at least' ? '>=' : '<='} ${goal.ratio}`;
+export function countRounds(rounds: number): string {
+  return `${rounds} ${rounds === 1 ? 'round' : 'rounds'}`;
 }
 
-function reached({ isReached, roundsReached, ratios }: Verdict): string {
-  if (isReached === undefined) return '';
-  const word = isReached ? 'yes' : 'no';
-  const isUnanimous = roundsReached === (isReached ? ratios.length : 0);
-  return isUnanimous ? word : `${word} (${roundsReached} of ${ratios.length} rounds)`;
-}
-
-/** `3.1 to 4.2` */
-function spread(ratios: readonly number[]): string {
-  const [least, most] = [Math.min(...ratios), Math.max(...ratios)].map(ratio);
-  return least === most ? least! : `${least} to ${most}`;
-}
-
-/** Three digits that count. */
-export function ratio(value: number): string {
-  return value >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(value < 0.1 ? 2 : 3)));
-}
-
-export function amount(value: number): string {
-  const digits = value >= 100 ? 0 : value >= 10 ? 1 : 2;
-  return value.toLocaleString('en', { maximumFractionDigits: digits });
-}
-
-function describeRun({ machines, rounds, secondsPerRun }: BenchDocument): string {
-  const [machine] = machines;
-  if (machine === undefined) return 'Nothing was measured.';
-  const { measuredAt, commit = 'unknown', cores, cpu, memoryGiB, node } = machine;
-  const of = (figure: (one: MachineReport) => number): string =>
-    amount(median(machines.map(figure)));
+function describeRun({ machine, settings, cloudRoundTripMs }: Results): string {
+  const { measuredAt, commit = 'unknown', cores, cpu, memoryGiB, node, fdatasync } = machine;
   return [
-    `Measured on ${measuredAt.slice(0, 10)} at commit \`${commit}\` on ${cores} cores of ${cpu}, ${memoryGiB} GiB, Node ${node}.`,
-    `Medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${secondsPerRun} s; ratios are taken within a round.`,
-    `Raw fdatasync p50 ${of((one) => one.fdatasync.p50Ms)} ms, p99 ${of((one) => one.fdatasync.p99Ms)} ms; loopback TCP ${of((one) => one.tcpSinkMegabytesPerSecond)} MB/s.`,
+    `Measured on ${measuredAt.slice(0, 10)} at commit \`${commit}\`, on ${cores} cores (${cpu}) with ${memoryGiB} GiB and Node ${node}.`,
+    `An fdatasync takes ${formatNumber(fdatasync.p50Ms)} ms on this disk (p99: ${formatNumber(fdatasync.p99Ms)} ms).`,
+    ...(cloudRoundTripMs === undefined
+      ? []
+      : [`With the network delay, a TCP round trip takes ${formatNumber(cloudRoundTripMs)} ms.`]),
+    `Values are medians of ${countRounds(settings.rounds)} of ${settings.seconds} s, with their range in parentheses.`,
   ].join(' ');
 }
 
-/** What makes the figures worth less. */
-function notes({ skipped, failures, runs }: BenchDocument): string[] {
-  const disturbed = runs.filter(isDisturbed).length;
+function describeSystem(side: Side, { names, warmUps, measurements }: Results): string {
+  const sentences = warmUps
+    .filter((warmUp) => warmUp.side === side)
+    .map(({ isWarm, seconds }) =>
+      isWarm
+        ? `${names[side]} was warm after ${seconds} s.`
+        : `**${names[side]} was not warm** after ${seconds} s.`,
+    );
+  const own = measurements.filter((one) => one.side === side);
+  const idle = measurements.filter((one) => one.side !== side);
+  if (own.length === 0 || idle.length === 0) return `${names[side]} was not compared.`;
+  const shareOf = (some: readonly Measurement[]): number => compilerShare(some.map((m) => m.cpu));
+  const [highest] = [...new Set(own.map(({ load }) => load))]
+    .map((load) => ({ load, share: shareOf(own.filter((one) => one.load === load)) }))
+    .toSorted((a, b) => b.share - a.share);
+  const idleShare = median(idle.map(({ cpu }) => cpu.idleSystemMs / cpu.elapsedMs));
   return [
-    ...(disturbed === 0
-      ? []
-      : [
-          `**In ${disturbed} of ${runs.length} runs, other programs used more than ${OTHERS_PERCENT_MAX} % of a core.**`,
-        ]),
-    ...Object.entries(skipped).map(([system, why]) => `Skipped: ${system}. ${why}`),
-    ...failures.map(
-      ({ contender, round, sentence }) => `Failed in round ${round}: ${contender}. ${sentence}`,
-    ),
-  ];
+    ...sentences,
+    `During the rounds, its compiler threads used ${formatPercent(shareOf(own))} of its CPU, and ${formatPercent(highest!.share)} under the load where they were busiest (\`${highest!.load}\`).`,
+    `While idle, it used ${formatPercent(idleShare)} of a core.`,
+  ].join(' ');
 }
 
-export function isDisturbed({ cpu }: BenchDocument['runs'][number]): boolean {
-  return cpu !== undefined && cpu.othersPercent > OTHERS_PERCENT_MAX;
+function describeProblems({ measurements, skipped, failures }: Results): string[] {
+  const disturbed = measurements.filter(isDisturbed).length;
+  return [
+    `Other programs and the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements.`,
+    ...Object.entries(skipped).map(([row, reason]) => `Skipped \`${row}\`: ${reason}`),
+    ...failures.map((failure) => `Failed: ${failure}`),
+  ];
 }

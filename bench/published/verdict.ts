@@ -1,58 +1,46 @@
-/** From the runs of a document to one line a row: ratios within each round, their median and spread, and the goal. */
+/** Reduces the measurements of a row to medians, ranges and a winner. */
 import { median } from '../../src/cli/bench/result-line.ts';
-import type { BenchDocument } from '../run/document.ts';
-import { nameOf, type Contender, type Goal, type Row } from '../run/row.ts';
+import type { Results, Side } from '../run/results.ts';
+import type { Row } from '../run/rows.ts';
+import type { Spread } from './format.ts';
 
 export interface Verdict {
   readonly row: Row;
-  /** Medians of all rounds. */
-  readonly ours: number;
-  readonly theirs: number;
-  /** One a round that has both. Rounds share a minute, so the ratio of medians would say less. */
-  readonly ratios: readonly number[];
-  readonly ratio: number;
-  /** Undefined without a goal. */
-  readonly isReached: boolean | undefined;
-  /** Rounds in which the goal was reached. */
-  readonly roundsReached: number;
+  readonly rounds: number;
+  readonly ours: Spread;
+  readonly theirs: Spread;
+  /** Ours divided by theirs within each round, which cancels slow drift of the machine. */
+  readonly ratio: Spread;
+  /** It is a tie if the ranges of the two systems overlap. */
+  readonly winner: Side | 'tie';
 }
 
-/** Undefined when no round has both figures. */
-export function judge(row: Row, document: BenchDocument): Verdict | undefined {
-  const [ours, theirs] = [row.ours, row.theirs].map((one) => figuresOf(one, row, document));
-  const ratios = [...ours!].flatMap(([round, figure]) => {
-    const other = theirs!.get(round);
-    return other === undefined || other === 0 ? [] : figure / other;
+export function isLatency({ figure }: Row): boolean {
+  return figure === 'p50Ms' || figure === 'p99Ms';
+}
+
+/** Only rounds that measured both systems count. Returns undefined if there is none. */
+export function judge(row: Row, { measurements }: Results): Verdict | undefined {
+  const own = measurements.filter(({ load }) => load === row.load.name);
+  const valueOf = (round: number, side: Side): number | undefined =>
+    own.find((one) => one.round === round && one.side === side)?.figures[row.figure];
+  const pairs = [...new Set(own.map(({ round }) => round))].flatMap((round) => {
+    const [ours, theirs] = [valueOf(round, 'ours'), valueOf(round, 'theirs')];
+    return ours === undefined || theirs === undefined ? [] : { ours, theirs };
   });
-  if (ratios.length === 0) return undefined;
-  const ratio = median(ratios);
-  const { goal } = row;
-  return {
-    row,
-    ours: median([...ours!.values()]),
-    theirs: median([...theirs!.values()]),
-    ratios,
-    ratio,
-    isReached: goal && meets(ratio, goal),
-    roundsReached: goal === undefined ? 0 : ratios.filter((one) => meets(one, goal)).length,
-  };
+  if (pairs.length === 0) return undefined;
+  const ours = spreadOf(pairs.map((pair) => pair.ours));
+  const theirs = spreadOf(pairs.map((pair) => pair.theirs));
+  const ratio = spreadOf(pairs.map((pair) => pair.ours / pair.theirs));
+  return { row, rounds: pairs.length, ours, theirs, ratio, winner: winnerOf(row, ours, theirs) };
 }
 
-function meets(ratio: number, { kind, ratio: wanted }: Goal): boolean {
-  return kind === 'at least' ? ratio >= wanted : ratio <= wanted;
+function winnerOf(row: Row, ours: Spread, theirs: Spread): Verdict['winner'] {
+  if (ours.min > theirs.max) return isLatency(row) ? 'theirs' : 'ours';
+  if (ours.max < theirs.min) return isLatency(row) ? 'ours' : 'theirs';
+  return 'tie';
 }
 
-/** By round; the last one counts if a run was repeated. */
-function figuresOf(
-  contender: Contender,
-  { figure }: Row,
-  { runs }: BenchDocument,
-): Map<number, number> {
-  const name = nameOf(contender);
-  return new Map(
-    runs.flatMap(({ round, contender: one, figures }) => {
-      const value = figures[figure];
-      return one === name && value !== undefined ? [[round, value] as const] : [];
-    }),
-  );
+function spreadOf(values: readonly number[]): Spread {
+  return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
 }

@@ -1,95 +1,111 @@
-/** What processes cost, as /proc has it. Undefined where there is no /proc. */
+/** The CPU time of processes and their compiler threads, from /proc. */
 import { readdirSync, readFileSync } from 'node:fs';
 
-export interface CpuSnapshot {
-  readonly atMs: number;
-  /** All in milliseconds since some moment in the past. */
-  readonly machineMs: number;
-  /** This process, all that it has started, and the kernel's own threads, which work for whoever writes. */
-  readonly ownMs: number;
-  readonly brokersMs: number;
-}
-
-export interface CpuUse {
-  /** In percent of one core. */
-  readonly brokersPercent: number;
-  readonly clientPercent: number;
-  readonly othersPercent: number;
-}
-
-/** Linux tells times in hundredths of a second, whatever the kernel counts in. */
+/** /proc counts in hundredths of a second, whatever the kernel's tick is. */
 export const TICK_MS = 10;
-const KERNEL_THREADS = 2;
+const KTHREADD = 2;
+/** The default of Node's --v8-pool-size. */
+const V8_WORKERS = 4;
 
 export interface ProcessTimes {
   readonly pid: number;
   readonly parent: number;
-  /** With that of the children that have ended. */
+  /** Includes children that have exited. */
   readonly cpuMs: number;
 }
 
-/** A line of /proc/PID/stat; the name of the program may hold anything, so the last bracket counts. */
+export interface ThreadTimes {
+  readonly name: string;
+  readonly cpuMs: number;
+}
+
+/** Parses /proc/PID/stat. The program's name may contain anything, so the last parenthesis ends it. */
 export function parseTimes(stat: string): ProcessTimes {
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const ticks = fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
-  return { pid: Number.parseInt(stat, 10), parent: Number(fields[1]), cpuMs: ticks * TICK_MS };
+  const fields = fieldsOf(stat);
+  const cpuMs = ticksToMs(fields.slice(11, 15));
+  return { pid: Number.parseInt(stat, 10), parent: Number(fields[1]), cpuMs };
+}
+
+function parseThread(stat: string): ThreadTimes {
+  const name = stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
+  return { name, cpuMs: ticksToMs(fieldsOf(stat).slice(11, 13)) };
+}
+
+function fieldsOf(stat: string): string[] {
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+function ticksToMs(fields: readonly string[]): number {
+  return fields.reduce((sum, field) => sum + Number(field), 0) * TICK_MS;
+}
+
+/** Returns the process and all its descendants. */
+export function treeOf(all: readonly ProcessTimes[], root: number): ProcessTimes[] {
+  const children = all.filter(({ parent }) => parent === root);
+  return [
+    ...all.filter(({ pid }) => pid === root),
+    ...children.flatMap(({ pid }) => treeOf(all, pid)),
+  ];
 }
 
 /**
- * The sum over the processes below `root` and itself. A child that ends moves from its own line into that of its parent, so
- * the sum never jumps.
+ * Selects the threads that compile, from all threads of a process in the order of their creation. V8 compiles on its
+ * worker threads, which also help the garbage collector, so their time is an upper bound.
  */
-export function sumOfTree(all: readonly ProcessTimes[], root: number): number {
-  const children = groupByParent(all);
-  const visit = (one: ProcessTimes): number =>
-    (children.get(one.pid) ?? []).reduce((sum, child) => sum + visit(child), one.cpuMs);
-  const found = all.find(({ pid }) => pid === root);
-  return found === undefined ? 0 : visit(found);
+export function compilerThreads(threads: readonly ThreadTimes[]): ThreadTimes[] {
+  if (threads[0]?.name === 'java')
+    return threads.filter(({ name }) => /^C[12] Compiler/.test(name));
+  const named = threads.filter(({ name }) => name.includes('V8Worker'));
+  // Node 20 does not name its threads. It starts the workers after the main thread and a scheduler.
+  return named.length > 0 ? named : threads.slice(2, 2 + V8_WORKERS);
 }
 
-function groupByParent(all: readonly ProcessTimes[]): Map<number, ProcessTimes[]> {
-  const groups = new Map<number, ProcessTimes[]>();
-  for (const one of all) groups.set(one.parent, [...(groups.get(one.parent) ?? []), one]);
-  return groups;
-}
-
-export function takeSnapshot(brokers: readonly number[]): CpuSnapshot | undefined {
-  const machine = read('/proc/stat');
-  if (machine === undefined) return undefined;
-  const all = readdirSync('/proc')
+/** The CPU time that has been used so far, in milliseconds. */
+export class CpuSnapshot {
+  readonly atMs = performance.now();
+  private readonly machineMs = readMachineMs();
+  private readonly all = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => read(`/proc/${pid}/stat`) ?? [])
     .map(parseTimes);
-  // cpu user nice system idle iowait irq softirq steal: interrupts are nobody's, what the host took is others'.
-  const [, user, nice, system, , , , , steal] = machine.split(/\s+/, 9).map(Number);
-  return {
-    atMs: performance.now(),
-    machineMs: (user! + nice! + system! + steal!) * TICK_MS,
-    ownMs: sumOfTree(all, process.pid) + sumOfTree(all, KERNEL_THREADS),
-    brokersMs: brokers.reduce((sum, pid) => sum + sumOfTree(all, pid), 0),
-  };
+
+  /** Of these processes and their descendants. */
+  of(pids: readonly number[]): number {
+    return total(pids.flatMap((pid) => treeOf(this.all, pid)));
+  }
+
+  /** Kernel threads do not count as other programs, because they work for whoever writes. */
+  ofOthers(): number {
+    return this.machineMs - this.of([process.pid, KTHREADD]);
+  }
+
+  /** Reads the threads now, so call it right after the snapshot is taken. */
+  ofCompilers(pids: readonly number[]): number {
+    const processes = pids.flatMap((pid) => treeOf(this.all, pid));
+    return total(processes.flatMap(({ pid }) => compilerThreads(readThreads(pid))));
+  }
 }
 
-export function useBetween(start: CpuSnapshot, end: CpuSnapshot): CpuUse {
-  const percent = (of: (snapshot: CpuSnapshot) => number): number =>
-    Math.max(0, Math.round(((of(end) - of(start)) * 100) / (end.atMs - start.atMs)));
-  return {
-    brokersPercent: percent((at) => at.brokersMs),
-    clientPercent: percent((at) => at.ownMs - at.brokersMs),
-    othersPercent: percent((at) => at.machineMs - at.ownMs),
-  };
+function total(times: readonly { readonly cpuMs: number }[]): number {
+  return times.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
 }
 
-/** In memory now, all together. Without the files that they map, such as the program: the page cache has those once. */
-export function privateMebibytes(pids: readonly number[]): number {
-  const kibibytes = pids.map((pid) => {
-    const status = read(`/proc/${pid}/status`) ?? '';
-    return Number(/^RssAnon:\s+(\d+) kB/m.exec(status)?.[1] ?? 0);
-  });
-  return Math.round(kibibytes.reduce((sum, one) => sum + one, 0) / 1024);
+function readMachineMs(): number {
+  const [, user, nice, system, , , , , steal] = readFileSync('/proc/stat', 'utf8').split(/\s+/, 9);
+  return ticksToMs([user!, nice!, system!, steal!]);
 }
 
-/** A process may end between the list and the look. */
+function readThreads(pid: number): ThreadTimes[] {
+  // Thread ids wrap around, so those below the process id are the newest.
+  const age = (id: number): number => (id < pid ? id + 2 ** 32 : id);
+  return readdirSync(`/proc/${pid}/task`)
+    .map(Number)
+    .toSorted((a, b) => age(a) - age(b))
+    .flatMap((id) => read(`/proc/${pid}/task/${id}/stat`) ?? [])
+    .map(parseThread);
+}
+
+/** A process may exit between the listing and the read. */
 function read(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');

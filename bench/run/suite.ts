@@ -1,137 +1,131 @@
-/** Carries out a plan: one system at a time, its loads one after the other, and every result saved at once. */
-import { describeMachine } from '../../src/cli/bench/machine.ts';
+/** Warms both systems up, runs the rounds, and saves the results after every measurement. */
 import { CliError } from '../../src/cli/cli-error.ts';
-import { unlessInterrupted } from '../../src/cli/interrupt.ts';
-import { said } from '../../test/interop/results.ts';
-import { save, type BenchDocument, type Run } from './document.ts';
-import { estimateSeconds, firstPace, type Session } from './plan.ts';
-import { privateMebibytes, takeSnapshot, useBetween } from './processes.ts';
-import { nameOf, type Contender, type Figures, type Pace, type Place } from './row.ts';
+import { formatPercent, formatSample } from '../published/format.ts';
+import type { Results, Sample, Side } from './results.ts';
+import { loadsOf, selectRows, type Load } from './rows.ts';
+import { warmUp } from './warm-up.ts';
 
-const MEMORY_SAMPLE_MS = 200;
+/** Kafka warms up first. It takes longer, and the client is then warm enough to saturate Flotilla. */
+const WARM_UP_ORDER: readonly Side[] = ['theirs', 'ours'];
+const ATTEMPTS = 2;
+
+/** Both systems, running. */
+export interface Testbed {
+  run(side: Side, load: Load, phase: 'warm-up' | `round-${number}`): Promise<Sample>;
+  /** Throws if a broker or the client has exited, after which nothing can be measured. */
+  assertRunning(): void;
+}
 
 export interface SuiteOptions {
-  readonly path: string;
-  readonly pace: Pace;
-  /** No session begins that would end later; the rounds that were measured count. */
+  readonly testbed: Testbed;
+  readonly warmUpSecondsMax: number;
   readonly minutesMax: number;
   readonly signal: AbortSignal;
-  readonly tell: (line: string) => void;
+  readonly nowMs: () => number;
+  readonly save: (results: Results) => void;
+  readonly log: (line: string) => void;
 }
 
-export async function runSuite(
-  sessions: readonly Session[],
-  begun: BenchDocument,
-  options: SuiteOptions,
-): Promise<BenchDocument> {
-  const { pace, minutesMax, tell } = options;
-  const suite = new Suite(begun, options);
-  const deadlineMs = performance.now() + minutesMax * 60_000;
-  for (const [at, session] of sessions.entries()) {
-    if (performance.now() + estimateSeconds([session], pace) * 1000 > deadlineMs) {
-      tell(
-        `${minutesMax} min are over: ${sessions.length - at} of ${sessions.length} starts left out`,
-      );
-      break;
-    }
-    const left = Math.ceil(estimateSeconds(sessions.slice(at), pace) / 60);
-    tell(`round ${session.round}, about ${left} min left: ${session.system.name}`);
-    await suite.runSession(session);
-  }
-  return suite.document;
-}
-
-interface Turn {
+/** One load on both systems, back to back. */
+export interface Pair {
   readonly round: number;
-  readonly pace: Pace;
+  readonly load: Load;
+  readonly order: readonly Side[];
 }
 
-class Suite {
-  document: BenchDocument;
+export function loadsToMeasure({ settings, skipped }: Results): Load[] {
+  return loadsOf(selectRows(settings.rows).filter(({ name }) => skipped[name] === undefined));
+}
+
+/** A pair of which only one half was measured is repeated whole. */
+export function remainingPairs(results: Results): Pair[] {
+  const pairs: Pair[] = [];
+  for (let round = 1; round <= results.settings.rounds; round += 1) {
+    for (const load of loadsToMeasure(results)) {
+      const done = results.measurements.filter((m) => m.round === round && m.load === load.name);
+      if (done.length === 2) continue;
+      pairs.push({ round, load, order: round % 2 === 1 ? ['ours', 'theirs'] : ['theirs', 'ours'] });
+    }
+  }
+  return pairs;
+}
+
+export class Suite {
+  private results: Results;
   private readonly options: SuiteOptions;
 
-  constructor(document: BenchDocument, options: SuiteOptions) {
-    this.document = document;
+  constructor(results: Results, options: SuiteOptions) {
+    this.results = results;
     this.options = options;
   }
 
-  async runSession({ round, system, contenders }: Session): Promise<void> {
-    const { signal } = this.options;
-    if (this.document.machines.length < round) {
-      const machine = await unlessInterrupted(describeMachine(), signal);
-      this.change({ machines: [...this.document.machines, machine] });
-    }
-    let left = contenders;
-    try {
-      await using place = await system.start();
-      while (left.length > 0) {
-        const isFirst = left.length === contenders.length;
-        const pace = isFirst ? firstPace(system, this.options.pace) : this.options.pace;
-        await this.attempt(place, left[0]!, { round, pace });
-        left = left.slice(1);
-        place.assertWhole();
+  async run(): Promise<Results> {
+    const { minutesMax, nowMs, log } = this.options;
+    const deadlineMs = nowMs() + minutesMax * 60_000;
+    for (const side of WARM_UP_ORDER) await this.warmUp(side);
+    for (const pair of remainingPairs(this.results)) {
+      if (nowMs() > deadlineMs) {
+        log(`Stopped after ${minutesMax} minutes. Finish the run with --continue.`);
+        break;
       }
-    } catch (error) {
-      if (signal.aborted) throw error;
-      for (const contender of left) this.fail(contender, round, error);
+      await this.withRetry(`${pair.load.name}, round ${pair.round}`, () => this.measure(pair));
+    }
+    return this.results;
+  }
+
+  private async warmUp(side: Side): Promise<void> {
+    const { testbed, warmUpSecondsMax, nowMs, log } = this.options;
+    const name = this.results.names[side];
+    const outcome = await warmUp({
+      loads: loadsToMeasure(this.results),
+      secondsMax: warmUpSecondsMax,
+      nowMs,
+      run: async (load) => {
+        const what = `${load.name}, warm-up of ${name}`;
+        const sample = await this.withRetry(what, () => testbed.run(side, load, 'warm-up'));
+        if (sample === undefined) throw new CliError(`${name} cannot run the load ${load.name}.`);
+        log(`warm-up, ${load.name}, ${name}: ${formatSample(sample)}`);
+        return sample.cpu;
+      },
+    });
+    this.update({ warmUps: [...this.results.warmUps, { side, ...outcome }] });
+    if (outcome.compilerShare === undefined) return;
+    const state = outcome.isWarm ? 'warm' : 'NOT WARM';
+    log(
+      `${name} is ${state} after ${outcome.seconds} s: JIT ${formatPercent(outcome.compilerShare)}`,
+    );
+  }
+
+  private async measure({ round, load, order }: Pair): Promise<void> {
+    const { testbed, log } = this.options;
+    const kept = this.results.measurements.filter((m) => m.round !== round || m.load !== load.name);
+    for (const side of order) {
+      const sample = await testbed.run(side, load, `round-${round}`);
+      kept.push({ round, load: load.name, side, ...sample });
+      this.update({ measurements: [...kept] });
+      log(`round ${round}, ${load.name}, ${this.results.names[side]}: ${formatSample(sample)}`);
     }
   }
 
-  /** A load that fails does not keep the next one from its turn. */
-  private async attempt(place: Place, contender: Contender, turn: Turn): Promise<void> {
-    const { signal, tell } = this.options;
-    try {
-      const run = await unlessInterrupted(this.measure(place, contender, turn), signal);
-      this.change({ runs: [...this.document.runs, run] });
-      tell(`  ${contender.load.name}: ${shown(run)}`);
-    } catch (error) {
-      if (signal.aborted) throw error;
-      this.fail(contender, turn.round, error);
+  /** Every failure is recorded and published, even if the retry succeeds. */
+  private async withRetry<T>(what: string, work: () => Promise<T>): Promise<T | undefined> {
+    const { testbed, signal, log } = this.options;
+    for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
+      try {
+        return await work();
+      } catch (error) {
+        if (signal.aborted) throw error;
+        testbed.assertRunning();
+        const failure = `${what}: ${(error as Error).message}`;
+        this.update({ failures: [...this.results.failures, failure] });
+        log(`FAILED: ${failure}`);
+      }
     }
+    return undefined;
   }
 
-  private fail(contender: Contender, round: number, error: unknown): void {
-    const sentence = error instanceof CliError ? error.message : said(error);
-    const failure = { round, contender: nameOf(contender), sentence };
-    this.change({ failures: [...this.document.failures, failure] });
-    this.options.tell(`  ${contender.load.name} FAILED: ${sentence}`);
+  private update(change: Partial<Results>): void {
+    this.results = { ...this.results, ...change };
+    this.options.save(this.results);
   }
-
-  private async measure(place: Place, { system, load }: Contender, turn: Turn): Promise<Run> {
-    const startedAt = new Date().toISOString();
-    let brokersMebibytes = 0;
-    const sample = (): void => {
-      brokersMebibytes = Math.max(brokersMebibytes, privateMebibytes(place.pids()));
-    };
-    const sampling = setInterval(sample, MEMORY_SAMPLE_MS);
-    const before = takeSnapshot(place.pids());
-    try {
-      const figures = await load.run(place, turn.pace);
-      // Clients go on with a new leader; the figures of such a run would be those of something else.
-      place.assertWhole();
-      sample();
-      const after = takeSnapshot(place.pids());
-      const memory: Figures = brokersMebibytes > 0 ? { brokersMebibytes } : {};
-      return {
-        round: turn.round,
-        contender: nameOf({ system, load }),
-        startedAt,
-        figures: { ...memory, ...figures },
-        cpu: before && after && useBetween(before, after),
-      };
-    } finally {
-      clearInterval(sampling);
-    }
-  }
-
-  private change(part: Partial<BenchDocument>): void {
-    this.document = { ...this.document, ...part };
-    save(this.options.path, this.document);
-  }
-}
-
-function shown({ figures, cpu }: Run): string {
-  const parts = Object.entries(figures).map(([name, value]) => `${name} ${value.toPrecision(4)}`);
-  if (cpu !== undefined) parts.push(`CPU of others ${cpu.othersPercent} %`);
-  return parts.join(', ');
 }

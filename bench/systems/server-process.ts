@@ -1,4 +1,4 @@
-/** A broker of another make: a process with a log file, which cannot outlive this one unless this one is killed. */
+/** A server process with a log file. It is killed when this process exits. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { CliError } from '../../src/cli/cli-error.ts';
@@ -44,7 +44,7 @@ export class ServerProcess {
   assertRuns(): void {
     if (!this.isOver || !this.isWanted) return;
     const last = readFileSync(this.logPath, 'utf8').trimEnd().split('\n').at(-1);
-    throw new CliError(`${this.name} ended by itself. It said last: ${last}`);
+    throw new CliError(`${this.name} exited. Its log ends with: ${last}`);
   }
 
   async kill9(): Promise<void> {

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Apache Kafka's broker and its performance tools, for `npm run bench`. -->
+  <!-- Apache Kafka's broker, client and storage tool, for `npm run bench`. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>flotilla</groupId>
   <artifactId>bench</artifactId>

@@ -1,146 +1,125 @@
-// Goal: `npm run bench` measures each contender once a round, and tells no ratio that was not measured. Method: rows of
-// two systems that are never started.
+// Goal: systems are measured warm, in pairs and in alternating order, and a run can be resumed. Method: a scripted testbed
+// and clock.
 import { describe, expect, it } from 'vitest';
-import { renderChart } from '../../../bench/published/chart.ts';
-import { putBetweenMarks } from '../../../bench/published/publish.ts';
-import { renderTable } from '../../../bench/published/table.ts';
-import { judge } from '../../../bench/published/verdict.ts';
-import { CHAPTERS } from '../../../bench/rows/index.ts';
-import { chooseRows, withoutMissing } from '../../../bench/run/choose.ts';
-import { newDocument, type BenchDocument, type Run } from '../../../bench/run/document.ts';
-import { estimateSeconds, firstPace, planSessions } from '../../../bench/run/plan.ts';
-import { atLeast, atMost, type Row, type System } from '../../../bench/run/row.ts';
+import type { Results } from '../../../bench/run/results.ts';
+import { loadsOf, selectRows } from '../../../bench/run/rows.ts';
+import { remainingPairs, Suite } from '../../../bench/run/suite.ts';
+import { warmUp } from '../../../bench/run/warm-up.ts';
+import { CPU, measured, resultsOf } from './results.ts';
 
-const never = (): Promise<never> => Promise.reject(new Error('no test starts it'));
+describe('row selection', () => {
+  it('accepts names and prefixes, and measures a shared load once', () => {
+    const rows = selectRows(['produce-1', 'latency-*']);
+    expect(rows.map(({ name }) => name)).toEqual(['produce-1', 'latency-p50', 'latency-p99']);
+    expect(loadsOf(rows).map(({ name }) => name)).toEqual(['produce-1', 'latency']);
+  });
 
-function system(name: string, missing?: string): System {
-  return { name, startSeconds: 5, missing: () => missing, start: never };
-}
+  it('rejects an unknown name', () => {
+    expect(() => selectRows(['produce'])).toThrow('There is no row "produce".');
+  });
+});
 
-const [ours, theirs, absent] = [system('A'), system('B'), system('C', 'C is not installed.')];
-const load = { name: 'load', extraSeconds: 1, run: never };
+describe('the warm-up', () => {
+  /** Each run takes 10 s, and the compilers use the next of `percents`. */
+  function warm(rows: string[], percents: number[], secondsMax = 1000, brokersMs = 1000) {
+    let runs = 0;
+    return warmUp({
+      loads: loadsOf(selectRows(rows)),
+      secondsMax,
+      nowMs: () => runs * 10_000,
+      run: () => Promise.resolve({ ...CPU, brokersMs, compilersMs: (percents[runs++] ?? 0) * 10 }),
+    });
+  }
 
-function row(name: string, peer = theirs, extra: Partial<Row> = {}): Row {
-  const [a, b] = [
-    { system: ours, load },
-    { system: peer, load },
-  ];
-  return { name, title: name, figure: 'recordsPerSecond', ours: a, theirs: b, ...extra };
-}
+  it('ends when the latest runs are below 5 % together, not at the first quiet one', async () => {
+    const outcome = await warm(['produce-1'], [50, 1, 30, 5, 5, 5, 2]);
+    expect(outcome).toEqual({ seconds: 70, isWarm: true, compilerShare: 0.04 });
+  });
 
-function run(round: number, contender: string, recordsPerSecond: number): Run {
-  return { round, contender, startedAt: '', figures: { recordsPerSecond }, cpu: undefined };
-}
+  it('runs every load at least once', async () => {
+    expect(await warm(['produce-*'], [])).toMatchObject({ seconds: 60, isWarm: true });
+  });
 
-function document(runs: readonly Run[]): BenchDocument {
-  const options = { rows: ['x'], rounds: 3, secondsPerRun: 10, skipped: {} };
-  return { ...newDocument(options), runs };
-}
+  it('gives up at the time limit', async () => {
+    expect(await warm(['produce-1'], [9, 9, 9, 9], 40)).toMatchObject({
+      seconds: 40,
+      isWarm: false,
+    });
+  });
 
-const THREE = document([
-  run(1, 'A: load', 400),
-  run(1, 'B: load', 100),
-  run(2, 'A: load', 300),
-  run(2, 'B: load', 100),
-  run(3, 'A: load', 900),
-  run(3, 'B: load', 150),
-]);
+  it('does not call a system warm that was skipped or did no work', async () => {
+    expect(await warm(['produce-1'], [], 0)).toEqual({ seconds: 0, isWarm: false });
+    expect(await warm(['produce-1'], [], 50, 0)).toMatchObject({ isWarm: false });
+  });
+});
 
-describe('the plan', () => {
-  const chapters = [[row('x'), row('y', theirs, { figure: 'p50Ms' })]];
+describe('a run', () => {
+  /** Each load takes a minute. `failing` holds the numbers of the calls that fail, from 1. */
+  async function run(
+    results: Results,
+    { warmUpSecondsMax = 0, minutesMax = 99, failing = [0] } = {},
+  ) {
+    const calls: string[] = [];
+    const savedCounts = new Set<number>();
+    const final = await new Suite(results, {
+      testbed: {
+        run(side, _load, phase) {
+          calls.push(`${phase} ${side}`);
+          if (failing.includes(calls.length)) return Promise.reject(new Error('timeout'));
+          return Promise.resolve({ figures: { recordsPerSecond: 7 }, cpu: CPU });
+        },
+        assertRunning: () => undefined,
+      },
+      warmUpSecondsMax,
+      minutesMax,
+      signal: new AbortController().signal,
+      nowMs: () => calls.length * 60_000,
+      save: ({ measurements }) => savedCounts.add(measurements.length),
+      log: () => undefined,
+    }).run();
+    return { calls, savedCounts: [...savedCounts], final };
+  }
 
-  it('runs a contender of two rows once a round, and begins every second round with the other system', () => {
-    const sessions = planSessions({ chapters, rounds: 2, isDone: () => false });
-    expect(sessions.map((one) => [one.round, one.system.name, one.contenders.length])).toEqual([
-      [1, 'A', 1],
-      [1, 'B', 1],
-      [2, 'B', 1],
-      [2, 'A', 1],
+  it('warms up both systems, alternates their order, and saves every measurement', async () => {
+    const { calls, savedCounts, final } = await run(resultsOf(['produce-1'], 2), {
+      warmUpSecondsMax: 600,
+    });
+    expect([...new Set(calls.slice(0, 6))]).toEqual(['warm-up theirs', 'warm-up ours']);
+    expect(calls.slice(6)).toEqual([
+      'round-1 ours',
+      'round-1 theirs',
+      'round-2 theirs',
+      'round-2 ours',
     ]);
-    const pace = { warmupMs: 4000, measureMs: 10_000 };
-    expect(estimateSeconds(sessions, pace)).toBe(4 * (5 + 1 + 14));
-    expect(firstPace({ ...ours, coldMs: 12_000 }, pace).warmupMs).toBe(14_000);
+    expect(savedCounts).toEqual([0, 1, 2, 3, 4]);
+    expect(final.warmUps).toMatchObject([
+      { side: 'theirs', seconds: 180, isWarm: true },
+      { side: 'ours', seconds: 180, isWarm: true },
+    ]);
   });
 
-  it('leaves out what an interrupted run has done', () => {
-    const isDone = (round: number, name: string): boolean => round === 1 || name === 'B: load';
-    const sessions = planSessions({ chapters, rounds: 2, isDone });
-    expect(sessions.map((one) => one.system.name)).toEqual(['A']);
-  });
-});
-
-describe('the choice', () => {
-  it('refuses a row that there is not', () => {
-    expect(() => chooseRows([[row('x')]], ['x', 'z'])).toThrow('There is no row "z".');
+  it('resumes by repeating the pair that was half done', async () => {
+    const { calls, final } = await run(
+      resultsOf(['produce-1'], 2, measured('produce-1', [1, 2], [1])),
+    );
+    expect(calls).toEqual(['round-2 theirs', 'round-2 ours']);
+    expect(final.measurements.map(({ figures }) => figures.recordsPerSecond)).toEqual([1, 1, 7, 7]);
   });
 
-  it('takes all rows that begin like a name with a star', () => {
-    const chosen = chooseRows([[row('x-1'), row('y'), row('x-2')]], ['x*']);
-    expect(chosen.flat().map(({ name }) => name)).toEqual(['x-1', 'x-2']);
+  it('retries a failed pair once, records the failures, and moves on', async () => {
+    const { final } = await run(resultsOf(['produce-1'], 2), { failing: [2, 3, 4] });
+    expect(final.failures).toHaveLength(3);
+    expect(remainingPairs(final).map(({ round }) => round)).toEqual([1]);
   });
 
-  it('skips the rows of a missing peer, and says so when nothing is left', () => {
-    const possible = withoutMissing([[row('x')], [row('y', absent)]]);
-    expect(possible.chapters.flat().map(({ name }) => name)).toEqual(['x']);
-    expect(possible.skipped).toEqual({ C: 'C is not installed.' });
-    expect(() => withoutMissing([[row('y', absent)]])).toThrow('C is not installed.');
+  it('stops at the time limit', async () => {
+    const { final } = await run(resultsOf(['produce-1'], 3), { minutesMax: 3 });
+    expect(remainingPairs(final).map(({ round }) => round)).toEqual([3]);
   });
 
-  it('fits all rows into the 75 minutes that a run may take by default', () => {
-    const sessions = planSessions({ chapters: CHAPTERS, rounds: 3, isDone: () => false });
-    const seconds = estimateSeconds(sessions, { warmupMs: 4000, measureMs: 10_000 });
-    expect(seconds).toBeLessThan(75 * 60);
-  });
-
-  it('has a name for every row, and each only once', () => {
-    const names = CHAPTERS.flat().map(({ name }) => name);
-    expect(new Set(names).size).toBe(names.length);
-  });
-});
-
-describe('the verdict', () => {
-  it('takes ratios within a round, and their median', () => {
-    const verdict = judge(row('x', theirs, { goal: atLeast(3.5) }), THREE);
-    expect(verdict).toMatchObject({ ours: 400, theirs: 100, ratios: [4, 3, 6], ratio: 4 });
-    expect(verdict).toMatchObject({ isReached: true, roundsReached: 2 });
-    expect(judge(row('x', theirs, { goal: atMost(0.5) }), THREE)?.isReached).toBe(false);
-  });
-
-  it('counts no round that lacks one side, and has none without a ratio', () => {
-    const half = document([run(1, 'A: load', 400), run(2, 'B: load', 100)]);
-    expect(judge(row('x'), half)).toBeUndefined();
-  });
-});
-
-describe('the picture', () => {
-  it('shows headline rows only, and how many times better or worse', () => {
-    const lower = { goal: atMost(1), isHeadline: true, title: 'a < b' } as const;
-    const rows = [row('x', theirs, { isHeadline: true }), row('y', theirs, lower), row('z')];
-    const picture = renderChart(rows, THREE);
-    expect(picture).toContain('>4 × better than B</text>');
-    expect(picture).toContain('>a &lt; b</text>');
-    expect(picture).toContain('>4 × worse than B</text>');
-    expect(picture.match(/<rect/g)).toHaveLength(2);
-  });
-});
-
-describe('the table', () => {
-  it('shows ratio, spread, goal and verdict', () => {
-    const rows = [row('x', theirs, { goal: atLeast(3.5) }), row('y', absent, { goal: atMost(1) })];
-    const skipped = { C: 'C is not installed.' };
-    expect(renderTable(rows, { ...THREE, skipped })).toMatchInlineSnapshot(`
-      "| load | Flotilla | compared with | ratio | rounds | goal | reached |
-      | --- | --: | --: | --: | --: | --: | --- |
-      | x | 400 records/s | B: 100 records/s | **4** | 3 to 6 | >= 3.5 | yes (2 of 3 rounds) |
-      | y |  | C |  |  | <= 1 | skipped |"
-    `);
-  });
-
-  it('takes the place of the one before, and of nothing else', () => {
-    const page = 'a\n<!-- bench -->\nold\n<!-- end of bench -->\nb\n';
-    const wanted = 'a\n<!-- bench -->\n\nnew\n\n<!-- end of bench -->\nb\n';
-    expect(putBetweenMarks(page, 'new')).toBe(wanted);
-    expect(putBetweenMarks(wanted, 'new')).toBe(wanted);
-    expect(() => putBetweenMarks('a', 'new')).toThrow('lacks the marks');
+  it('omits skipped rows', () => {
+    const skipped = { 'cloud-produce-1': 'gcc is not installed.' };
+    const pairs = remainingPairs({ ...resultsOf(['produce-1', 'cloud-produce-1'], 1), skipped });
+    expect(pairs.map(({ load }) => load.name)).toEqual(['produce-1']);
   });
 });

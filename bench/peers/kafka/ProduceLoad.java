@@ -1,0 +1,96 @@
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+
+/** Producers that send records without keys as fast as they can. Acknowledged records count. */
+final class ProduceLoad implements Callback {
+  /** The window ends early at this size, which bounds disk use on fast machines. */
+  private static final long BYTES_MAX = 4L << 30;
+
+  private final LongAdder acknowledged = new LongAdder();
+  private final AtomicReference<Exception> failure = new AtomicReference<>();
+  private volatile boolean isStopped;
+
+  static Map<String, Double> run(Command command) throws Exception {
+    return new ProduceLoad().measure(command);
+  }
+
+  /** Writes a fixed number of records, the same number to each partition. */
+  static Map<String, Double> fill(Command command) throws Exception {
+    var load = new ProduceLoad();
+    String topic = command.text("topic");
+    int partitions = command.number("partitions");
+    byte[] value = command.newValue();
+    try (var producer = command.newProducer()) {
+      for (int left = command.number("records"); left > 0; left--) {
+        producer.send(new ProducerRecord<>(topic, left % partitions, null, value), load);
+      }
+    }
+    if (load.failure.get() != null) throw load.failure.get();
+    return Map.of();
+  }
+
+  @Override
+  public void onCompletion(RecordMetadata metadata, Exception error) {
+    if (error == null) acknowledged.increment();
+    else fail(error);
+  }
+
+  private Map<String, Double> measure(Command command) throws Exception {
+    String topic = command.text("topic");
+    byte[] value = command.newValue();
+    var producers = new ArrayList<KafkaProducer<byte[], byte[]>>();
+    Map<String, Double> figures;
+    try {
+      for (int i = 0; i < command.number("producers"); i++) producers.add(command.newProducer());
+      for (var producer : producers) new Thread(() -> send(producer, topic, value)).start();
+      figures = count(new Window(command), value.length);
+    } finally {
+      isStopped = true;
+      // Records that are still buffered do not count, and flushing them would take seconds.
+      for (var producer : producers) producer.close(Duration.ZERO);
+    }
+    if (failure.get() != null) throw failure.get();
+    long stored = Topics.endOffsets(command).values().stream().mapToLong(Long::longValue).sum();
+    if (stored < acknowledged.sum()) {
+      throw new IllegalStateException(
+          acknowledged.sum() + " records were acknowledged, but the topic has " + stored + ".");
+    }
+    return figures;
+  }
+
+  private Map<String, Double> count(Window window, int recordBytes) throws Exception {
+    long before = 0;
+    long now = System.nanoTime();
+    for (; window.isRunning(now); now = System.nanoTime()) {
+      if (failure.get() != null) throw failure.get();
+      if (acknowledged.sum() * recordBytes > BYTES_MAX) break;
+      boolean isRamping = now < window.startNanos;
+      long leftMs = ((isRamping ? window.startNanos : window.endNanos) - now) / 1_000_000;
+      Thread.sleep(Math.min(50, leftMs + 1));
+      if (isRamping) before = acknowledged.sum();
+    }
+    long records = acknowledged.sum() - before;
+    window.end();
+    return window.throughput(records, recordBytes, now);
+  }
+
+  private void send(KafkaProducer<byte[], byte[]> producer, String topic, byte[] value) {
+    try {
+      while (!isStopped) producer.send(new ProducerRecord<>(topic, value), this);
+    } catch (RuntimeException error) {
+      fail(error);
+    }
+  }
+
+  /** Closing a producer fails its buffered records, which is expected. */
+  private void fail(Exception error) {
+    if (!isStopped) failure.compareAndSet(null, error);
+  }
+}

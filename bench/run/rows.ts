@@ -1,0 +1,122 @@
+/** What the benchmark measures. A row shows one figure of one load; rows may share a load. */
+import { CliError } from '../../src/cli/cli-error.ts';
+
+export type Figure = 'recordsPerSecond' | 'megabytesPerSecond' | 'p50Ms' | 'p99Ms';
+export type Figures = Readonly<Partial<Record<Figure, number>>>;
+
+/** Keys that contain a dot are Kafka client configs. */
+export type ClientOptions = Readonly<Record<string, string | number>>;
+
+export interface Load {
+  readonly name: string;
+  /** A command of bench/peers/kafka/BenchClient.java. */
+  readonly command: 'produce' | 'consume' | 'latency' | 'subscribers';
+  readonly options: ClientOptions;
+  /** Whether it runs with the network delay and the slow syncs of `CLOUD`. */
+  readonly isCloud?: true;
+}
+
+export interface Row {
+  readonly name: string;
+  readonly group: string;
+  readonly title: string;
+  readonly figure: Figure;
+  readonly load: Load;
+}
+
+export const CLOUD = { roundTripMs: 1, syncMs: 3 } as const;
+
+const THROUGHPUT = 'Throughput';
+const LATENCY = 'Latency';
+const IN_CLOUD = `With ${CLOUD.roundTripMs} ms of network round trip and ${CLOUD.syncMs} ms per sync`;
+
+function produce(name: string, title: string, options: ClientOptions): Row {
+  const load: Load = {
+    name,
+    command: 'produce',
+    options: { partitions: 1, producers: 1, recordBytes: 1024, ...options },
+  };
+  return { name, group: THROUGHPUT, title, figure: 'recordsPerSecond', load };
+}
+
+function latency(percentile: 'p50' | 'p99'): Row {
+  const options = { partitions: 1, recordBytes: 1024, rate: 1000, 'linger.ms': 0 };
+  return {
+    name: `latency-${percentile}`,
+    group: LATENCY,
+    title: `1,000 records/s, ${percentile}`,
+    figure: `${percentile}Ms`,
+    load: { name: 'latency', command: 'latency', options },
+  };
+}
+
+function inCloud(row: Row): Row {
+  const load: Load = { ...row.load, name: `cloud-${row.load.name}`, isCloud: true };
+  return { ...row, name: `cloud-${row.name}`, group: IN_CLOUD, load };
+}
+
+const ONE = produce('produce-1', '1 KiB records, 1 partition', {});
+const HUNDRED = produce('produce-100', '1 KiB records, 100 partitions', { partitions: 100 });
+
+export const ROWS: readonly Row[] = [
+  ONE,
+  produce('produce-12', '1 KiB records, 12 partitions', { partitions: 12 }),
+  HUNDRED,
+  produce('produce-small', '100 B records, 1 partition', { recordBytes: 100 }),
+  produce('produce-single', 'One record per request', { 'batch.size': 0, 'linger.ms': 0 }),
+  {
+    ...produce('produce-large', '256 KiB batches, 4 producers', {
+      partitions: 12,
+      producers: 4,
+      'batch.size': 262_144,
+    }),
+    figure: 'megabytesPerSecond',
+  },
+  {
+    name: 'read-12',
+    group: THROUGHPUT,
+    title: 'Read from the start, 12 partitions',
+    figure: 'megabytesPerSecond',
+    load: {
+      name: 'read-12',
+      command: 'consume',
+      // With the default wait, a fetch at the end of the log would delay each rewind by 500 ms.
+      options: { partitions: 12, recordBytes: 1024, records: 300_000, 'fetch.max.wait.ms': 5 },
+    },
+  },
+  latency('p50'),
+  latency('p99'),
+  {
+    name: 'subscribers',
+    group: LATENCY,
+    title: 'Delivery to 1,000 subscribers, p50',
+    figure: 'p50Ms',
+    load: {
+      name: 'subscribers',
+      command: 'subscribers',
+      options: { partitions: 1, recordBytes: 1024, subscribers: 1000, rate: 5, 'linger.ms': 0 },
+    },
+  },
+  ...[ONE, HUNDRED, latency('p50'), latency('p99')].map(inCloud),
+];
+
+/** Returns all rows if there are no names. A name that ends with `*` is a prefix. */
+export function selectRows(names: readonly string[] | undefined): readonly Row[] {
+  if (names === undefined) return ROWS;
+  const unknown = names.find((name) => !ROWS.some((row) => matches(row, name)));
+  if (unknown !== undefined) {
+    throw new CliError(
+      `There is no row "${unknown}".`,
+      'list the rows with: npm run bench -- --list',
+    );
+  }
+  return ROWS.filter((row) => names.some((name) => matches(row, name)));
+}
+
+function matches(row: Row, name: string): boolean {
+  return name.endsWith('*') ? row.name.startsWith(name.slice(0, -1)) : row.name === name;
+}
+
+export function loadsOf(rows: readonly Row[]): Load[] {
+  return [...new Map(rows.map(({ load }) => [load.name, load])).values()];
+}

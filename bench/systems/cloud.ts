@@ -1,0 +1,100 @@
+/**
+ * Emulates a cloud network and cloud disks for all processes that are started with `wrapper`. Both delays can be switched
+ * while the brokers run, so the cloud rows use the same warm brokers as the others.
+ */
+import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { CliError } from '../../src/cli/cli-error.ts';
+import { CLOUD } from '../run/rows.ts';
+
+const run = promisify(execFile);
+const SOURCES = fileURLToPath(new URL('../peers/cloud/', import.meta.url));
+
+/** The rule for local addresses moves down, so that `DELAY_RULE` can take precedence for outgoing packets. */
+const NETWORK_SETUP = `
+  ip link set lo mtu 65535 up
+  ip link set delay0 mtu 65535 txqueuelen 10000 up
+  for device in all delay0; do
+    echo 1 > /proc/sys/net/ipv4/conf/$device/route_localnet
+    echo 1 > /proc/sys/net/ipv4/conf/$device/accept_local
+    echo 0 > /proc/sys/net/ipv4/conf/$device/rp_filter
+  done
+  ip rule add pref 100 lookup local
+  ip rule del pref 0
+  ip route add 127.0.0.1 dev delay0 src 127.0.0.1 table 10`;
+const DELAY_RULE = 'pref 10 iif lo lookup 10';
+
+/** Returns why the emulation cannot run on this machine, if it cannot. */
+export function missingForCloud(): string | undefined {
+  const tool = ['gcc', 'ip', 'nsenter', 'unshare'].find((name) => spawnSync(name, ['-V']).error);
+  if (tool !== undefined) return `${tool} is not installed.`;
+  if (!existsSync('/dev/net/tun')) return 'There is no /dev/net/tun.';
+  const canUnshare = spawnSync('unshare', ['--net', 'true']).status === 0;
+  return canUnshare ? undefined : 'Creating a network namespace requires root.';
+}
+
+export class Cloud implements Disposable {
+  readonly wrapper: readonly string[];
+  private readonly link: ChildProcess;
+  private readonly controlPath: string;
+
+  private constructor(link: ChildProcess, library: string, controlPath: string) {
+    this.link = link;
+    this.controlPath = controlPath;
+    const environment = [`LD_PRELOAD=${library}`, `SLOW_SYNC_CONTROL=${controlPath}`];
+    this.wrapper = ['nsenter', `--net=/proc/${link.pid}/ns/net`, 'env', ...environment];
+    writeFileSync(controlPath, new Uint32Array(2));
+  }
+
+  static async start(directory: string): Promise<Cloud> {
+    const library = join(directory, 'slow-sync.so');
+    const program = join(directory, 'delay-link');
+    await run('gcc', ['-O2', '-shared', '-fPIC', '-o', library, `${SOURCES}slow-sync.c`, '-ldl']);
+    await run('gcc', ['-O2', '-o', program, `${SOURCES}delay-link.c`]);
+    const oneWayMicros = String((CLOUD.roundTripMs * 1000) / 2);
+    const link = spawn(program, [oneWayMicros], { stdio: ['pipe', 'pipe', 'inherit'] });
+    // Until it prints "ready", the program may still be in the host's namespace, which must not be changed.
+    const isReady = await Promise.race([
+      once(link.stdout, 'data').then(() => true),
+      once(link, 'exit').then(() => false),
+    ]);
+    if (!isReady) throw new CliError('The network namespace for the cloud rows was not created.');
+    const cloud = new Cloud(link, library, join(directory, 'slow-sync.control'));
+    await cloud.shell(NETWORK_SETUP);
+    return cloud;
+  }
+
+  async withDelays<T>(work: () => Promise<T>): Promise<T> {
+    await this.shell(`ip rule add ${DELAY_RULE}`);
+    this.setSyncMicros(CLOUD.syncMs * 1000);
+    try {
+      return await work();
+    } finally {
+      this.setSyncMicros(0);
+      await this.shell(`ip rule del ${DELAY_RULE}`);
+    }
+  }
+
+  /** The number of syncs that have been delayed so far. */
+  delayedSyncs(): number {
+    return new Uint32Array(new Uint8Array(readFileSync(this.controlPath)).buffer)[1]!;
+  }
+
+  [Symbol.dispose](): void {
+    this.link.kill('SIGKILL');
+  }
+
+  /** Writes in place, because the brokers have mapped the file. */
+  private setSyncMicros(micros: number): void {
+    writeFileSync(this.controlPath, Uint32Array.of(micros), { flag: 'r+' });
+  }
+
+  private async shell(script: string): Promise<void> {
+    const [program, ...args] = this.wrapper;
+    await run(program!, [...args, 'sh', '-ec', script]);
+  }
+}

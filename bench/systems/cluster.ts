@@ -1,0 +1,16 @@
+/** Three running brokers that speak the Kafka protocol. */
+export interface Cluster extends AsyncDisposable {
+  /** `host:port,host:port,...` */
+  readonly servers: string;
+  readonly dataDirectories: readonly string[];
+  pids(): number[];
+  /** Throws if a broker has exited. */
+  assertRunning(): void;
+}
+
+export interface ClusterOptions {
+  /** An existing directory for configs, logs and data. The caller removes it. */
+  readonly directory: string;
+  /** A command that executes its arguments in the same process, such as `nsenter` with its options. */
+  readonly wrapper: readonly string[];
+}

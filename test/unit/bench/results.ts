@@ -1,0 +1,64 @@
+import { FORMAT, type CpuUse, type Measurement, type Results } from '../../../bench/run/results.ts';
+import { loadsOf, ROWS } from '../../../bench/run/rows.ts';
+import { MACHINE } from './machine-report.ts';
+
+export const CPU: CpuUse = {
+  elapsedMs: 1000,
+  brokersMs: 1000,
+  compilersMs: 10,
+  clientMs: 200,
+  idleSystemMs: 30,
+  othersMs: 0,
+};
+
+export function resultsOf(
+  rows: readonly string[],
+  rounds: number,
+  measurements: readonly Measurement[] = [],
+): Results {
+  return {
+    format: FORMAT,
+    settings: { rows, rounds, seconds: 4 },
+    machine: { ...MACHINE, commit: 'abc123' },
+    names: { ours: 'Flotilla', theirs: 'Kafka 4.4.0' },
+    skipped: {},
+    warmUps: [],
+    measurements,
+    failures: [],
+  };
+}
+
+/** One measurement per value and round, in which every figure has that value. */
+export function measured(
+  load: string,
+  ours: readonly number[],
+  theirs: readonly number[],
+): Measurement[] {
+  const values = { ours, theirs };
+  return (['ours', 'theirs'] as const).flatMap((side) =>
+    values[side].map((value, i) => ({
+      round: i + 1,
+      load,
+      side,
+      figures: { recordsPerSecond: value, megabytesPerSecond: value, p50Ms: value, p99Ms: value },
+      cpu: CPU,
+    })),
+  );
+}
+
+export function publishableResults(): Results {
+  const measurements = loadsOf(ROWS).flatMap(({ name }) =>
+    measured(name, [20, 21, 22, 23, 24], [10, 11, 12, 13, 14]),
+  );
+  return {
+    ...resultsOf(
+      ROWS.map(({ name }) => name),
+      5,
+      measurements,
+    ),
+    warmUps: [
+      { side: 'theirs', seconds: 400, isWarm: true, compilerShare: 0.04 },
+      { side: 'ours', seconds: 90, isWarm: true, compilerShare: 0.03 },
+    ],
+  };
+}
