@@ -294,8 +294,9 @@
 # cores, run several brokers on the machine with flotilla broker start --brokers N.
 # threads: 1
 
-# How many log files are synced at the same time. A value above the number of libuv threads (4, or
-# UV_THREADPOOL_SIZE) has no benefit: the syncs wait for a thread.
+# How many log files are synced at the same time. Each sync occupies a libuv thread. flotilla
+# broker starts 32 threads unless UV_THREADPOOL_SIZE is set, and then defaults to four fewer than
+# there are threads (28), but at least 4. A broker embedded in another program defaults to 4.
 # flush.concurrency: 4
 
 ## Consumer groups

@@ -26,6 +26,7 @@ export async function bundleCommand(dist, modules = 'node_modules') {
     entryNames: '[name]',
     chunkNames: '[name]-[hash]',
     outdir: target,
+    outExtension: { '.js': '.mjs' },
     bundle: true,
     splitting: true,
     platform: 'node',
@@ -38,8 +39,27 @@ export async function bundleCommand(dist, modules = 'node_modules') {
       js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
     },
   });
-  chmodSync(join(target, 'main.js'), 0o755);
+  await bundleLauncher(dist, target);
   writeFileSync(join(target, 'LICENSES'), licenses(modules));
+}
+
+/** main.js is a released path and has to be CommonJS (src/cli/launcher.ts), so its directory gets a package.json that says so. */
+async function bundleLauncher(dist, target) {
+  const outfile = join(target, 'main.js');
+  const loadMainLater = ({ onResolve }) =>
+    onResolve({ filter: /^\.\/main\.js$/ }, () => ({ path: './main.mjs', external: true }));
+  await build({
+    entryPoints: [join(dist, 'cli/launcher.js')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'cjs',
+    target: 'node20',
+    logLevel: 'warning',
+    plugins: [{ name: 'main', setup: loadMainLater }],
+  });
+  chmodSync(outfile, 0o755);
+  writeFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
 }
 
 function leaveOthersOutside({ onResolve }) {

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { BrokerConfig } from '../config/values.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { textOf } from '../base/marked-text.ts';
+import { defaultFlushConcurrency } from '../nodejs/thread-pool.ts';
 
 /** The configuration with which `broker start` runs a broker that has these options. */
 export async function readBrokerConfig(options: {
@@ -21,9 +22,12 @@ export async function readBrokerConfig(options: {
       ? []
       : [{ origin: '--data', settings: { 'data.dir': resolve(options.data) } }];
   const { config: file } = options;
-  // The other brokers were probably started in the same way.
-  const command = { 'restart.command': startCommand(options) };
-  const defaults = [{ origin: DEFAULT_ORIGIN, settings: command }, defaultsLayer(process.env)];
+  const settings = {
+    // The other brokers were probably started in the same way.
+    'restart.command': startCommand(options),
+    'flush.concurrency': defaultFlushConcurrency(process.env),
+  };
+  const defaults = [{ origin: DEFAULT_ORIGIN, settings }, defaultsLayer(process.env)];
   const layers = [environmentLayer(process.env), ...fromOption];
   return file === undefined
     ? resolveBrokerConfig([...defaults, ...layers])

@@ -112,6 +112,6 @@ export const LOG_SETTINGS = {
   'flush.concurrency': {
     schema: z.int().min(1).max(128),
     default: 4,
-    doc: 'How many log files are synced at the same time. A value above the number of libuv threads (4, or UV_THREADPOOL_SIZE) has no benefit: the syncs wait for a thread.',
+    doc: 'How many log files are synced at the same time. Each sync occupies a libuv thread. `flotilla broker` starts 32 threads unless UV_THREADPOOL_SIZE is set, and then defaults to four fewer than there are threads (28), but at least 4. A broker embedded in another program defaults to 4.',
   },
 } as const satisfies Record<string, Setting>;

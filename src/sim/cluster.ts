@@ -52,7 +52,7 @@ export interface SimClusterOptions {
   /** Gives a broker a watcher that sees what its replicas do. */
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
   /** Takes the place of what the simulation gives a broker, for a world in which work takes time. */
-  readonly platformOf?: (id: number) => SimPlatform;
+  readonly platformOf?: (id: number) => Partial<SimPlatform>;
   /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
   readonly hasDoors?: boolean;
   /** The level of a cluster that an older version made, and whose upgrade is not finalized. */

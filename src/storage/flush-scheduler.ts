@@ -1,6 +1,6 @@
 /**
- * Limits how many synced writes of a broker run at once. libuv has four threads, and a sync that occupies one keeps reads
- * out. The queue is first in, first out, and needs no bound of its own: each log has at most one sync in it.
+ * Limits how many synced writes of a broker run at once. Each occupies a libuv thread, and reads need some of those
+ * too. The queue is first in, first out, and needs no bound of its own: each log has at most one sync in it.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -4,17 +4,18 @@ import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { builtCommand, ROOT } from '../support/built-command.ts';
+import { ClusterProcesses } from '../support/cluster-processes.ts';
 
 const command = await builtCommand();
 const directory = dirname(command);
 const sources = readdirSync(directory)
-  .filter((name) => name.endsWith('.js'))
+  .filter((name) => /\.m?js$/.test(name))
   .map((name) => readFileSync(join(directory, name), 'utf8'));
 
 it('can be executed, and has its scripts beside it', () => {
   expect(statSync(command).mode & 0o111).toBe(0o111);
   expect(readdirSync(directory)).toEqual(
-    expect.arrayContaining(['main.js', 'replica.js', 'tcp-sink.js']),
+    expect.arrayContaining(['main.js', 'replica.mjs', 'tcp-sink.mjs']),
   );
 });
 
@@ -49,3 +50,19 @@ it('asks for no other package than those that are installed with it', () => {
     ).toBe(true);
   }
 });
+
+it.runIf(process.platform === 'linux')(
+  'starts a broker with 32 pool threads, unless UV_THREADPOOL_SIZE is set',
+  async () => {
+    await using cluster = await ClusterProcesses.format({ brokers: 1 });
+    const threadsWith = async (size: string): Promise<number> => {
+      cluster.startBroker(1, { UV_THREADPOOL_SIZE: size });
+      await cluster.waitReady();
+      const threads = readdirSync(`/proc/${cluster.pidOf(1)}/task`).length;
+      await cluster.kill9(1);
+      return threads;
+    };
+    expect(await threadsWith('')).toBeGreaterThan(32);
+    expect(await threadsWith('2')).toBeLessThan(32);
+  },
+);

@@ -1,5 +1,6 @@
 import { fork, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /**
@@ -7,10 +8,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
  * unless it inherits it from a parent that runs under tsx itself.
  */
 export function forkScript(callerUrl: string, name: string, directory = '.'): ChildProcess {
-  const extension = callerUrl.endsWith('.ts') ? 'ts' : 'js';
-  const path = fileURLToPath(new URL(`${directory}/${name}.${extension}`, callerUrl));
+  const extension = extname(callerUrl);
+  const path = fileURLToPath(new URL(`${directory}/${name}${extension}`, callerUrl));
   const execArgv = [...process.execArgv];
-  if (extension === 'ts' && !execArgv.some((argument) => argument.includes('tsx'))) {
+  if (extension === '.ts' && !execArgv.some((argument) => argument.includes('tsx'))) {
     const loader = createRequire(callerUrl).resolve('tsx');
     execArgv.push('--import', pathToFileURL(loader).href);
   }

@@ -1,0 +1,126 @@
+/**
+ * Compares builds on a disk with slow syncs, on Linux with a C compiler:
+ * `npx tsx bench/cloud-disk.ts OLD/dist/command/main.js NEW/dist/command/main.js [--sync-ms 3] [--brokers 3]`.
+ * With `--sync-ms 0` it measures the machine's own disk. If the CPU is the limit, use cloud-disk-simulated.ts.
+ */
+import { Command } from 'commander';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseInteger } from '../src/cli/arguments.ts';
+import { parseAmount } from '../src/cli/bench/arguments.ts';
+import { median } from '../src/cli/bench/result-line.ts';
+import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { LOADS, RECORD_BYTES, type DiskLoad } from './cloud-disk/loads.ts';
+import { produceBatches } from './loads/flotilla-producer.ts';
+
+interface Sample {
+  readonly megabytesPerSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly cpuMicros: number;
+  readonly residentMegabytes: number;
+}
+
+const program = new Command('cloud-disk')
+  .argument('<builds...>', 'main.js of each build; ratios are relative to the first')
+  .option('--sync-ms <ms>', 'added to each sync', parseAmount(0, 1000), 3)
+  .option('--brokers <n>', 'also the replication factor', parseInteger(1, 5), 3)
+  .option('--loads <names>', `any of ${Object.keys(LOADS).join(', ')}`, 'many')
+  .option('--rounds <n>', 'after one round of warm-up', parseInteger(1, 100), 5)
+  .option('--seconds <s>', 'of each run', parseAmount(0.5, 600), 2)
+  .parse();
+const options = program.opts<{
+  syncMs: number;
+  brokers: number;
+  loads: string;
+  rounds: number;
+  seconds: number;
+}>();
+
+await main(program.args);
+process.exit();
+
+async function main(builds: readonly string[]): Promise<void> {
+  const names = options.loads.split(',');
+  if (names.some((name) => !(name in LOADS))) program.error(`unknown load in ${options.loads}`);
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-slow-sync-'));
+  const clusters: ClusterProcesses[] = [];
+  try {
+    const wrapper = options.syncMs === 0 ? [] : ['env', `LD_PRELOAD=${compileDelay(directory)}`];
+    for (const build of builds) {
+      const cluster = { brokers: options.brokers, commandOf: () => build };
+      clusters.push(
+        await ClusterProcesses.start({ ...cluster, surroundings: () => ({ wrapper }) }),
+      );
+    }
+    console.log(`Idle: ${clusters.map(residentMegabytes).join(', ')} MB resident per broker.\n`);
+    console.log(
+      '| load | build | MB/s | ratio | range | p50 ms | p99 ms | CPU µs per batch | resident MB |',
+    );
+    console.log(`| --- |${' --: |'.repeat(8)}`);
+    for (const name of names) await compare(clusters, name, LOADS[name]!);
+  } finally {
+    for (const cluster of clusters) await cluster.stop();
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function compileDelay(directory: string): string {
+  const source = join(import.meta.dirname, 'cloud-disk/slow-sync.c');
+  const library = join(directory, 'slow-sync.so');
+  const delay = `-DSYNC_MICROS=${Math.round(options.syncMs * 1000)}`;
+  execFileSync('cc', ['-shared', '-fPIC', '-O2', delay, '-o', library, source, '-ldl']);
+  return library;
+}
+
+/** The builds take turns, so that a change in the machine's speed affects all of them. */
+async function compare(
+  clusters: readonly ClusterProcesses[],
+  topic: string,
+  load: DiskLoad,
+): Promise<void> {
+  for (const cluster of clusters) await cluster.createTopic(topic, load.partitions);
+  const samples = clusters.map((): Sample[] => []);
+  for (let round = 0; round <= options.rounds; round += 1) {
+    const turns = [...clusters.entries()];
+    for (const [build, cluster] of round % 2 === 0 ? turns : turns.toReversed()) {
+      const sample = await measure(cluster, topic, load);
+      if (round > 0) samples[build]!.push(sample);
+    }
+  }
+  for (const [build, own] of samples.entries()) {
+    const of = (figure: keyof Sample) => median(own.map((one) => one[figure])).toFixed(1);
+    const ratios = own.map(
+      (one, round) => one.megabytesPerSecond / samples[0]![round]!.megabytesPerSecond,
+    );
+    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
+    const rate = [of('megabytesPerSecond'), median(ratios).toFixed(2), range];
+    const costs = [of('p50Ms'), of('p99Ms'), of('cpuMicros'), of('residentMegabytes')];
+    console.log(`| ${[load.name, build + 1, ...rate, ...costs].join(' | ')} |`);
+  }
+}
+
+async function measure(cluster: ClusterProcesses, topic: string, load: DiskLoad): Promise<Sample> {
+  const figures = await produceBatches(
+    { urls: cluster.urls, topic },
+    { ...load, recordBytes: RECORD_BYTES },
+    { warmupMs: 500, measureMs: options.seconds * 1000 },
+  );
+  return {
+    megabytesPerSecond: (figures.recordsPerSecond! * RECORD_BYTES) / 1e6,
+    p50Ms: figures.p50Ms!,
+    p99Ms: figures.p99Ms!,
+    cpuMicros: figures.brokersCpuMicrosPerBatch ?? Number.NaN,
+    residentMegabytes: residentMegabytes(cluster),
+  };
+}
+
+function residentMegabytes(cluster: ClusterProcesses): number {
+  const kilobytes = cluster.nodeIds.map((nodeId) => {
+    const status = readFileSync(`/proc/${cluster.pidOf(nodeId)}/status`, 'utf8');
+    return Number(/^VmRSS:\s*(\d+)/m.exec(status)![1]);
+  });
+  return Math.round(median(kilobytes) / 1024);
+}

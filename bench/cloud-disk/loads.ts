@@ -1,0 +1,20 @@
+/** The loads of cloud-disk.ts and cloud-disk-simulated.ts. */
+export interface DiskLoad {
+  readonly name: string;
+  readonly partitions: number;
+  /** 1 puts each record into a batch of its own. */
+  readonly batchBytes: number;
+  readonly inFlight: number;
+}
+
+export const RECORD_BYTES = 950;
+const KIB = 1024;
+
+/** A Java producer keeps at most five requests in flight, each with one batch per partition. */
+export const LOADS: Readonly<Record<string, DiskLoad>> = {
+  many: { name: '100 partitions, 16 KiB', partitions: 100, batchBytes: 16 * KIB, inFlight: 500 },
+  small: { name: '100 partitions, 1 KiB', partitions: 100, batchBytes: 1, inFlight: 256 },
+  one: { name: '1 partition, 16 KiB', partitions: 1, batchBytes: 16 * KIB, inFlight: 5 },
+  large: { name: '1 partition, 256 KiB', partitions: 1, batchBytes: 256 * KIB, inFlight: 5 },
+  single: { name: 'one record at a time', partitions: 1, batchBytes: 1, inFlight: 1 },
+};

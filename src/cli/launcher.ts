@@ -1,0 +1,16 @@
+#!/usr/bin/env node
+/**
+ * The entry point of the installed command, built as CommonJS (config/tooling/bundle-command.mjs). libuv reads the size of its
+ * thread pool once, at the first asynchronous file operation, and loading an ES module is already one.
+ */
+import { poolSizeToSet } from '../nodejs/thread-pool.ts';
+
+/** Node's exit code for a top-level await that never settles. */
+const UNSETTLED = 13;
+
+const poolSize = process.argv[2] === 'broker' ? poolSizeToSet(process) : undefined;
+if (poolSize !== undefined) process.env['UV_THREADPOOL_SIZE'] = String(poolSize);
+
+// The command always ends with process.exit, so an empty event loop means that it is stuck.
+process.once('beforeExit', () => (process.exitCode = UNSETTLED));
+void import('./main.ts');
