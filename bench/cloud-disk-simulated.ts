@@ -88,9 +88,7 @@ async function startCluster(simulation: Simulation, threads: number): Promise<Si
     brokers: BROKERS,
     settings: { 'flush.concurrency': concurrency },
     // A clone has the formatted directory, but not the latencies of the simulation's own disk.
-    platformOf: (id) => ({
-      disk: pooledDisk(simulation.disk(hostOf(id)).clone('process'), simulation, volume),
-    }),
+    diskOf: (id) => pooledDisk(simulation.disk(hostOf(id)).clone('process'), simulation, volume),
   });
   for (const from of cluster.ids) {
     for (const to of cluster.ids) {

@@ -15,10 +15,8 @@ import { METADATA_LEVEL } from '../metadata/level.ts';
 import { nodeId, uuid, type Uuid } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
-import type { Clock } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Meter } from '../platform/meter.ts';
-import type { Network } from '../platform/network.ts';
 import {
   FORMAT_VERSION,
   formatDirectory,
@@ -31,12 +29,6 @@ import type { PowerCut } from './disk-tree.ts';
 import { noMeter, traceLogger } from './observers.ts';
 import type { Simulation } from './simulation.ts';
 import type { Replica } from '../partition/replica.ts';
-
-export interface SimPlatform {
-  readonly clock: Clock;
-  readonly disk: Disk;
-  readonly network: Network;
-}
 
 export interface SimClusterOptions {
   readonly brokers: number;
@@ -51,8 +43,8 @@ export interface SimClusterOptions {
   readonly meterOf?: (id: number) => Meter;
   /** Gives a broker a watcher that sees what its replicas do. */
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
-  /** Takes the place of what the simulation gives a broker, for a world in which work takes time. */
-  readonly platformOf?: (id: number) => Partial<SimPlatform>;
+  /** Replaces a broker's disk after it is formatted, for example with one that has other latencies. */
+  readonly diskOf?: (id: number) => Disk;
   /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
   readonly hasDoors?: boolean;
   /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
@@ -111,14 +103,13 @@ export class SimCluster {
       this.options.onLogLine?.(line);
     };
     const modules = {
-      disk,
+      disk: this.options.diskOf?.(id) ?? disk,
       clock: simulation.clock(name),
       random: simulation.random(`broker/${name}`),
       network: simulation.network.node(name),
       logger: traceLogger(log, { node: id }),
       meter: this.options.meterOf?.(id) ?? noMeter,
       watcher: this.options.watcherOf?.(id),
-      ...this.options.platformOf?.(id),
     };
     await refuseCopies(DATA_DIRECTORY, meta, modules);
     const node = await BrokerNode.start(config, meta, modules, this.options.limits);
