@@ -116,11 +116,12 @@ test('a partition that is named many times in set-offsets is written once, with 
     await queue.add(['a', 'b', 'c']);
     const groups = await stage.replica({ topic: '__consumer_offsets', partition: 0 }, 1);
     const before = groups.logEndOffset;
-    const partitions = Array.from({ length: 1000 }, (_, at) => ({ ...A, offset: at % 3 }));
+    const offsets = [...Array.from({ length: 999 }, (_, at) => (at % 2 === 0 ? 0 : 2)), 1];
+    const partitions = offsets.map((offset) => ({ ...A, offset }));
     const response = await stage.broker.share({ kind: 'set-offsets', groupId: QUEUE, partitions });
     expect(response.partitions).toHaveLength(1000);
     expect(groups.logEndOffset - before).toBeLessThan(10);
-    expect(await queue.progress()).toMatchObject({ startOffset: 999 % 3 });
+    expect(await queue.progress()).toMatchObject({ startOffset: 1 });
   }));
 
 test('many waiting requests of one connection do not make Node warn of a listener leak', () =>

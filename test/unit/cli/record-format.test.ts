@@ -5,6 +5,7 @@ import { ByteWriter } from '../../../src/base/byte-writer.ts';
 import { forTerminal } from '../../../src/cli/consume/for-terminal.ts';
 import {
   compileFormat,
+  type ConsumedRecord,
   writeJsonLine,
   writeValueLine,
   type RecordWriter,
@@ -104,4 +105,35 @@ test('a terminal takes no orders from records', () => {
   expect(text(forTerminal(writeValueLine))).toBe('a\tb\n?]0;title? ??31m ??é\n');
   expect(JSON.parse(text(forTerminal(writeJsonLine)))).toEqual(JSON.parse(text(writeJsonLine)));
   expect(text(forTerminal(compileFormat('\u001b[1m%o')))).toBe('\u001b[1m42');
+});
+
+function textOf(writer: RecordWriter, decoded: NonNullable<ConsumedRecord['decoded']>): string {
+  const record: ConsumedRecord = { ...RECORD, decoded };
+  return new TextDecoder().decode(bytesOf(writer, record));
+}
+
+test('a template prints the decoded parts, and the size of the original value', () => {
+  const writer = compileFormat('%k %v %s');
+  expect(textOf(writer, { key: encode('1') })).toBe('1 välue 6');
+  expect(textOf(writer, { value: encode('{}') })).toBe('k {} 6');
+  expect(textOf(writeValueLine, { value: encode('{}') })).toBe('{}\n');
+});
+
+test('a JSON line adds the decoded parts on the same line, without rounding their numbers', () => {
+  const line = textOf(writeJsonLine, {
+    key: encode('1'),
+    value: encode('{\r\n"id":9007199254740993\n}'),
+  });
+  expect(line).toMatch(/^[^\r\n]*,"keyDecoded":1,"valueDecoded":\{"id":9007199254740993\}\}\n$/);
+  expect(JSON.parse(line)).toMatchObject({ key: 'k', value: 'välue' });
+  expect(JSON.parse(textOf(writeJsonLine, { key: encode('1') }))).not.toHaveProperty(
+    'valueDecoded',
+  );
+});
+
+test('a terminal gets the decoded parts without their control characters', () => {
+  const writer = forTerminal(compileFormat('%k %v'));
+  expect(textOf(writer, { key: encode('1'), value: encode('2') })).toBe('1 2');
+  const withControl = encode('"\u009B2J"');
+  expect(textOf(writer, { key: withControl, value: withControl })).not.toContain('\u009B');
 });

@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { environmentLayer, parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { warnOfJoinedSuperUsers } from '../../../src/config/super-users.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
+import { isKafkaOnly, REPLACEMENTS } from '../../../src/config/kafka-settings.ts';
+import { SETTING_NAMES } from '../../../src/config/settings.ts';
 
 const parse = (text: string) => () => parseBrokerConfig(text, 'f');
 
@@ -59,4 +61,30 @@ it.each([
   const warnings: unknown[] = [];
   warnOfJoinedSuperUsers(users, { ...SILENT_LOGGER, warn: (event) => warnings.push(event) });
   expect(warnings).toHaveLength(count);
+});
+
+it('lists at most 50 unknown names, and says if there are more', () => {
+  const file = (count: number) =>
+    Array.from({ length: count }, (_, at) => `zookeeper.n${at + 1}: x`).join('\n');
+  expect(parse(file(50))).toThrow(/zookeeper\.n50 \(f:50\) are Kafka settings.*remove them\.$/);
+  expect(parse(file(51))).toThrow(/\(f:50\) are .* Only the first 50 unknown names are listed\.$/);
+});
+
+it('reports all unknown environment variables at once, with hints in their own notation', () => {
+  const environment = { FLOTILLA_CONFIG_HTTP_PROT: '1', FLOTILLA_CONFIG_NUM_IO_THREADS: '8' };
+  expect(() => environmentLayer(environment)).toThrow(
+    /the nearest name is FLOTILLA_CONFIG_HTTP_PORT\. FLOTILLA_CONFIG_NUM_IO_THREADS is a Kafka setting/,
+  );
+});
+
+it('recognizes a properties file behind its comments, but not YAML with an equals sign in a value', () => {
+  expect(parse('! Kafka\n\r\nnode.id=1\r\n')).toThrow(
+    /^f is a Java properties file; .*"name=value"\.$/,
+  );
+  expect(parse('# node.id=1\nsuper.users: User:CN=admin')().superUsers).toBe('User:CN=admin');
+});
+
+it('never tells the user to remove a setting that exists, or to use one that does not', () => {
+  expect(SETTING_NAMES.filter((name) => isKafkaOnly(name) || REPLACEMENTS.has(name))).toEqual([]);
+  for (const { name } of REPLACEMENTS.values()) expect(SETTING_NAMES).toContain(name);
 });

@@ -25,3 +25,19 @@ it('passes on only the subjects of readable topics', async () => {
 it('keeps the views of different subjects apart', () => {
   expect(queryThatCounts('/v1/schemas/7', 'x=1&subject=own-key')).toBe('subject=own-key');
 });
+
+it('passes on a GUID as text, and only to a client that may read some topic', async () => {
+  const id = 'abababab-0000-4000-8000-abababababab';
+  const route = findRoute(`/v1/schemas/${id}`)!;
+  const ask = (check: () => void) =>
+    route({
+      access: { check },
+      schemas: async (asked: object) => asked,
+      query: '',
+    } as unknown as RouteModules);
+  expect(await ask(() => undefined)).toMatchObject({ body: `{"id":"${id}"}\n` });
+  const deny = (): never => {
+    throw new BrokerError('TOPIC_AUTHORIZATION_FAILED');
+  };
+  await expect(ask(deny)).rejects.toMatchObject({ errorName: 'TOPIC_AUTHORIZATION_FAILED' });
+});

@@ -208,7 +208,7 @@ const anyRequest = fc.oneof(
       offsets: fc.array(
         record(
           { topic: text, partition: int, offset: fc.maxSafeInteger(), metadata: text },
-          { leaderEpoch: int },
+          { leaderEpoch: int, onlyForward: fc.constant(true as const) },
         ),
         { maxLength: 3 },
       ),

@@ -510,3 +510,39 @@ describe('expiry', () => {
     expect(rig.state()).toBe('Stable 1');
   });
 });
+
+describe('a commit that may only move forward', () => {
+  const commit = (rig: GroupRig, offset: number, more: Partial<OffsetToCommit> = {}) =>
+    rig.ask(simpleCommit([{ offset, onlyForward: true, ...more }]));
+
+  it('is ignored without an error if it is lower, and the other partitions are committed', () => {
+    const rig = new GroupRig();
+    commit(rig, 10);
+    const offsets = [0, 1].map((partition) => ({
+      partition,
+      offset: 9,
+      onlyForward: true as const,
+    }));
+    expect(rig.ask(simpleCommit(offsets))).toEqual({
+      kind: 'commit-offsets',
+      partitions: [0, 1].map((partition) => ({ topic: 't', partition })),
+    });
+    expect([rig.committed(), rig.committed('g', 't', 1)]).toEqual([10, 9]);
+  });
+
+  it('stores new metadata for the same offset', () => {
+    const rig = new GroupRig();
+    commit(rig, 10);
+    commit(rig, 10, { metadata: 'new' });
+    expect(rig.fetch('g')).toMatchObject([{ offset: 10, metadata: 'new' }]);
+  });
+
+  it('does not overtake a higher offset that is still being replicated', () => {
+    const rig = new GroupRig();
+    rig.holdsCommits = true;
+    commit(rig, 10);
+    commit(rig, 9);
+    while (rig.uncommittedCount > 0) rig.commitNext();
+    expect(rig.committed()).toBe(10);
+  });
+});

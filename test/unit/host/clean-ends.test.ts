@@ -169,3 +169,22 @@ test('the next leader goes on, and another life of a replica is asked anew', asy
     expect(at(2).cleanEverywhere.waitsFor?.replica).toBe(1);
   });
 });
+
+test('all replicas learn of the transactions that are open in any base below the clean end', async () => {
+  await play(async ({ clock, hosts, at, clean }) => {
+    const open = (producerId: number, tableEnd: number) => ({ producerId, tableEnd });
+    const bases = [[open(7, 10)], [open(7, 10), open(8, 40)], [open(7, 39)]];
+    for (const [i, host] of hosts.entries()) {
+      const [replica] = host.allReplicas();
+      Object.defineProperty(replica!.producers, 'openInBase', { value: bases[i] });
+    }
+    clean(40, 40, 40);
+    await sleep(clock, 3 * SOON_MS);
+    for (const id of IDS) {
+      expect(at(id).openInBases.toSorted((a, b) => a.tableEnd - b.tableEnd)).toEqual([
+        open(7, 10),
+        open(7, 39),
+      ]);
+    }
+  });
+});

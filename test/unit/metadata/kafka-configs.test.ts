@@ -87,6 +87,11 @@ describe('a topic config', () => {
     ['min.cleanable.dirty.ratio', '0.50', '0.50'],
     ['retention.bytes', '-2', '-1'],
     ['retention.ms', `${'0'.repeat(20)}5`, '5'],
+    ['retention.bytes', '-9223372036854775808', '-1'],
+    ['retention.bytes', '0', '0'],
+    ['retention.ms', '9223372036854775807', '9223372036854775807'],
+    ['min.cleanable.dirty.ratio', '0.0E0', '0'],
+    ['segment.bytes', '1025', '1025'],
     ['segment.bytes', '14', '1024'],
     ['min.insync.replicas', INT_MAX, '32767'],
     ['max.message.bytes', '0', '1'],
@@ -119,6 +124,9 @@ describe('a topic config', () => {
     ['max.message.bytes', '-1'],
     ['max.message.bytes', '2147483648'],
     ['segment.bytes', '13'],
+    ['min.insync.replicas', '0'],
+    ['min.insync.replicas', '2147483648'],
+    ['min.cleanable.dirty.ratio', '-1e-1'],
   ])('%s=%s is rejected', (name, value) => {
     expect(() => imageWith({ [name]: value })).toThrow(`${name} is "${value}"; it must be`);
   });
@@ -152,4 +160,10 @@ it.each([
   });
   const described = describeGroupConfigs(own, BROKER).find((entry) => entry.name === name);
   expect(described).toMatchObject({ value, source: 'group', hasEffect: false });
+});
+
+it('describes the streams configs of a group only where they are set', () => {
+  const names = describeGroupConfigs(new Map(), BROKER).map(({ name }) => name);
+  expect(names.filter((name) => name.startsWith('streams.'))).toEqual([]);
+  expect(names).toContain('share.assignment.interval.ms');
 });

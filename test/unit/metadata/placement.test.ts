@@ -235,3 +235,22 @@ describe('placement in racks', () => {
     expect(new Set(replicas!.map(({ nodeId: id }) => Number(id)))).toEqual(new Set([1, 2]));
   });
 });
+
+it.each([1, 2, 3, 4, 5])(
+  'keeps a majority of %d replicas reachable when most racks are down',
+  (replicationFactor) => {
+    const placed = placeReplicas({
+      brokers: [1, 2, 3, 4, 5, 6, 7].map(brokerOf),
+      unreachable: new Set([5, 6, 7].map(nodeId)),
+      rackOf: (id) => 'aaaabcd'[id - 1],
+      topic: [],
+      cluster: [],
+      partitionCount: 6,
+      replicationFactor,
+    });
+    for (const replicas of placed) {
+      const reachable = replicas.filter(({ nodeId: id }) => id <= 4);
+      expect(reachable).toHaveLength(Math.floor(replicationFactor / 2) + 1);
+    }
+  },
+);

@@ -199,3 +199,43 @@ it('reads the bearer token for each request, and never quotes it', async () => {
   }
   expect(asked).toEqual(['Bearer one/schemas/ids/0', 'Bearer two/schemas/ids/1']);
 });
+
+it('looks up a GUID under its own path', async () => {
+  const id = 'abababab-0000-4000-8000-abababababab';
+  answers.set(`/schemas/guids/${id}`, { schema: '{}', schemaType: 'JSON' });
+  const registry = registryAt({ url: `http://${base}` });
+  expect(await registry.schema({ id, subject: 't-value' })).toEqual({ type: 'JSON' });
+});
+
+it('does not fall back to the default context when the lookup under the subject fails', async () => {
+  answers.set('/schemas/ids/1', { schema: '"default"' }).set('/schemas/ids/1?subject=t-value', 500);
+  const registry = registryAt({ url: `http://${base}` });
+  await expect(registry.schema({ id: 1, subject: 't-value' })).rejects.toThrow('status 500');
+});
+
+it('resolves nested references in the context of the schema that names them', async () => {
+  const referring = (subject: string) => ({
+    schema: `"uses ${subject}"`,
+    references: [{ subject, version: 1 }],
+  });
+  answers.set('/schemas/ids/1', { ...referring(':.us:a'), subject: ':.eu:t-value' });
+  setReference(':.us:a', 1, referring('b'));
+  setReference(':.us:b', 1, { schema: '"B"' });
+  expect(await registryAt({ url: `http://${base}` }).schema({ id: 1 })).toMatchObject({
+    schemas: ['B', 'uses b', 'uses :.us:a'],
+  });
+});
+
+it('names a missing reference, and finds it after the backoff once it is registered', async () => {
+  answers.set('/schemas/ids/1', { schema: '"B"', references: [{ subject: 'a', version: 3 }] });
+  let nowMs = 0;
+  const clock = new NodeClock();
+  clock.monotonic = () => nowMs;
+  const registry = registryAt({ url: `http://${base}` }, clock);
+  await expect(registry.schema({ id: 1 })).rejects.toThrow('version 3 of a');
+  setReference('a', 3, { schema: '"A"' });
+  nowMs = 10_000;
+  expect(await registry.schema({ id: 1 })).toMatchObject({ schemas: ['A', 'B'] });
+  // A schema that is missing is not a problem of the broker.
+  expect(logged).toEqual([]);
+});

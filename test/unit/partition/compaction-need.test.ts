@@ -45,3 +45,24 @@ it('leaves new segments out of a pass that is due only for its tombstones', () =
   const need = needOf({ closed, open: undefined, compacted }, SETTINGS, question);
   expect(need).toMatchObject({ isDue: true, segments: closed.slice(0, 2) });
 });
+
+it.each([{ minCleanableDirtyRatio: 0.3 }, { maxCompactionLagMs: 4999 }])(
+  'includes new segments if expired tombstones and %j both call for a pass',
+  (changes) => {
+    const closed = [0, 10, 20].map((from) => segment(from, from + 10, NOW_MS - 5000));
+    const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
+    const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
+    const question = {
+      nowMs: NOW_MS,
+      committed: position(30, 0),
+      cleanEverywhere: offset(20),
+      idleMs: 0,
+    };
+    const need = needOf(
+      { closed, open: undefined, compacted },
+      { ...SETTINGS, ...changes },
+      question,
+    );
+    expect(need).toMatchObject({ isDue: true, segments: closed });
+  },
+);

@@ -40,3 +40,21 @@ it('counts the wait for a slow disk as rest', async () => {
   const { totalMs } = await pass(10);
   expect(totalMs).toBeLessThanOrEqual(125 + 250 * 11);
 });
+
+it.each([
+  ['for as long as its bytes require', Infinity, 2000],
+  ['only briefly once the pass is cancelled', 250, 300],
+])('waits %s', async (_what, cancelledAtMs, expectedMs) => {
+  let nowMs = 0;
+  const rate = new CopyRate(1000, {
+    now: () => nowMs,
+    monotonic: () => nowMs,
+    setTimer: (delayMs, fire) => {
+      nowMs += delayMs;
+      fire();
+      return { cancel: () => undefined };
+    },
+  });
+  await rate.spent(2000, () => nowMs < cancelledAtMs);
+  expect(nowMs).toBe(expectedMs);
+});

@@ -18,6 +18,7 @@ import { DIRECTORY, FAKE_CLOCK, openLog, SMALL } from '../../support/log-rig.ts'
 import { LogRecorder } from '../../support/log-recorder.ts';
 import { loggedBatch, type ProducedShape } from '../../support/producer-batches.ts';
 import { markerBatch, transactionalBatch } from '../../support/transaction-samples.ts';
+import type { Append } from '../../../src/partition/append.ts';
 
 const CHECKPOINT = `${DIRECTORY}/producer-state`;
 
@@ -300,5 +301,57 @@ describe('a log that begins anew', () => {
     rig.append({ sequence: 0 });
     expect(() => rig.producers.reset(Uint8Array.of(0, 9))).toThrow(MalformedBytes);
     expect(rig.judge(0)).toBe(0);
+  });
+});
+
+test('retention keeps the segments beyond its limit, even if they are committed', async () => {
+  const rig = await new Rig().open(0);
+  await fill(rig).commit().recorder.synced();
+  const limit = position(36, 0);
+  await rig.producers.enforceRetention(0, rig.log.lastPosition, undefined, limit);
+  expect(rig.log.logStartOffset).toBeGreaterThan(0);
+  expect(rig.log.logStartOffset).toBeLessThanOrEqual(limit.nextOffset);
+});
+
+describe('a batch that repeats the sequence numbers of an earlier transaction', () => {
+  const writer = { producerId: 7, producerEpoch: 0, transactionalId: 'pay' };
+
+  async function judged(
+    outcome: 'commit' | 'abort' | 'open',
+    { forgottenBefore = 0, reusesSequences = false },
+  ) {
+    const rig = await new Rig().open();
+    const markers = outcome === 'open' ? [] : [markerBatch(7, outcome, 1)];
+    for (const [at, bytes] of [transactionalBatch(7, 'a'), ...markers].entries()) {
+      stampBatch(bytes, at, 1);
+      rig.add({
+        kind: 'batch',
+        prev: position(at, 0),
+        end: position(at + 1, 0),
+        term: term(1),
+        bytes,
+      });
+    }
+    const { producers } = rig.commit();
+    producers.transactions.aborted.distrustBefore(forgottenBefore);
+    producers.admissions.admit(writer, 2);
+    const sequence = { ...writer, baseSequence: 0, count: 1 };
+    const append = { transactionalId: 'pay', reusesSequences } as Append;
+    try {
+      return producers.judgeAppend(sequence, append) === undefined ? 'appended' : 'a retry';
+    } catch (error) {
+      return (error as BrokerError).errorName;
+    }
+  }
+
+  test.each([
+    ['commit', {}, 'a retry'],
+    ['commit', { reusesSequences: true }, 'a retry'],
+    ['commit', { forgottenBefore: 2 }, 'TRANSACTION_ABORTABLE'],
+    ['open', { forgottenBefore: 1 }, 'a retry'],
+    ['abort', {}, 'TRANSACTION_ABORTABLE'],
+    ['abort', { reusesSequences: true }, 'appended'],
+  ] as const)('after %s with %j: %s', async (outcome, options, expected) => {
+    expect(await judged(outcome, options)).toBe(expected);
   });
 });

@@ -147,3 +147,14 @@ test('the commit of a long log after a start does not move a list for each of it
   table.commit(offset(count));
   expect([batches.length, shift.mock.calls.length]).toEqual([5, 0]);
 });
+
+test.each([
+  [{ before: 0, spanMax: 0 }, { before: 10, spanMax: 10 }, true],
+  [{ before: 20, spanMax: 3 }, { before: 20, spanMax: 10 }, true],
+  [{ before: 5, spanMax: 20 }, { before: 10, spanMax: 20 }, true],
+  [{ before: 10, spanMax: 10 }, { before: 10, spanMax: 10 }, false],
+])('distrusting the aborts before offset 10 turns %j into %j', (forgotten, expected, isNew) => {
+  const aborted = new AbortedTransactions(100, forgotten);
+  expect(aborted.distrustBefore(10)).toBe(isNew);
+  expect(aborted.forgotten).toEqual(expected);
+});

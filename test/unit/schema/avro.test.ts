@@ -30,8 +30,18 @@ it.each([
   ['long', 'timestamp-micros', 1_772_366_400_000_000n, '2026-03-01T12:00:00.000000Z'],
   ['long', 'timestamp-nanos', 1_772_366_400_000_000_001n, '2026-03-01T12:00:00.000000001Z'],
   ['long', 'local-timestamp-millis', 1_772_366_400_000n, '2026-03-01T12:00:00.000'],
+  ['long', 'local-timestamp-micros', 1n, '1970-01-01T00:00:00.000001'],
+  ['long', 'local-timestamp-nanos', -1n, '1969-12-31T23:59:59.999999999'],
+  ['int', 'time-millis', 0n, '00:00:00.000'],
+  ['int', 'time-millis', 86_399_999n, '23:59:59.999'],
+  ['long', 'timestamp-millis', -62_135_596_800_000n, '0001-01-01T00:00:00.000Z'],
+  ['long', 'timestamp-millis', 253_402_300_799_999n, '9999-12-31T23:59:59.999Z'],
   // A value outside the logical type's range, or a logical type on the wrong type, stays a number.
   ['long', 'timestamp-millis', 2n ** 63n - 1n, '9223372036854775807'],
+  ['long', 'timestamp-millis', -62_135_596_800_001n, -62_135_596_800_001],
+  ['long', 'timestamp-millis', 253_402_300_800_000n, 253_402_300_800_000],
+  ['int', 'time-millis', 86_400_000n, 86_400_000],
+  ['long', 'date', 5n, 5],
   ['int', 'time-millis', -5n, -5],
   ['int', 'timestamp-millis', 5n, 5],
   ['int', 'constructor', 5n, 5],
@@ -96,4 +106,38 @@ it.each<[string, AvroType]>([
 ])('rejects a small value that repeats a huge %s', (_what, items) => {
   const hex = `${long(60_000n)}${'00'.repeat(60_000)}00`;
   expect(() => shown({ type: 'array', items }, hex)).toThrow(/JSON would be longer than/);
+});
+
+it.each([
+  ['05', 3, '0.005'],
+  ['fb', 3, '-0.005'],
+  ['fb2e', 2, '-12.34'],
+  ['0080', 0, '128'],
+  ['80', 0, '-128'],
+  ['00', 2, '0.00'],
+  ['7fffffffffffffff', 1, '922337203685477580.7'],
+  // The specification does not allow a negative scale, so the logical type is ignored.
+  ['0a', -1, '0a'],
+])('shows the decimal 0x%s with scale %d as %s', (hex, scale, expected) => {
+  const type = { type: 'fixed', name: 'f', size: hex.length / 2, logicalType: 'decimal', scale };
+  expect(shown(type, hex)).toBe(expected);
+});
+
+it('shows a big decimal with a negative scale', () => {
+  expect(shown({ type: 'bytes', logicalType: 'big-decimal' }, '020c03')).toBe('1200');
+});
+
+it.each(['uuid', 'duration'])('shows a %s of the wrong size as hex', (logicalType) => {
+  expect(shown({ type: 'fixed', name: 'f', size: 2, logicalType }, 'abcd')).toBe('abcd');
+});
+
+it.each<[string, AvroType, string, RegExp]>([
+  ['trailing bytes', 'int', '0202', /follow the end/],
+  ['a union index out of range', ['null', 'int'], '04', /no type 2/],
+  ['an enum index out of range', { type: 'enum', name: 'e', symbols: ['A'] }, '02', /no symbol 1/],
+  ['a union in a union', [['null']], '0000', /union contains a union/],
+  ['a negative size', { type: 'fixed', name: 'f', size: -1 }, '', /not a length/],
+  ['an undefined type', 'Missing', '00', /does not define Missing/],
+])('rejects %s', (_what, type, hex, reason) => {
+  expect(() => shown(type, hex)).toThrow(reason);
 });

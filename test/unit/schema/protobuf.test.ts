@@ -50,6 +50,36 @@ it.each<[string, string, string, unknown]>([
     '00 0b10050b0c0c 0b0c',
     { m: [{ m: [{ m: [] }], n: 5 }, { m: [] }] },
   ],
+  [
+    'the last value of a scalar that occurs twice',
+    'message M { int32 n = 1; string s = 2; }',
+    '00 0801 120161 0802 120162',
+    { n: 2, s: 'b' },
+  ],
+  [
+    'packed and unpacked items in their order',
+    'message M { repeated int32 r = 1; }',
+    '00 0801 0a020203 0804',
+    { r: [1, 2, 3, 4] },
+  ],
+  [
+    'the last map entry of a key, and defaults for what an entry omits',
+    'message M { map<int32, int32> m = 1; }',
+    '00 0a0408011005 0a0408011006 0a00',
+    { m: { 0: 0, 1: 6 } },
+  ],
+  [
+    'an unknown enum value as its number',
+    'message M { E e = 1; enum E { A = 0; } }',
+    '00 0807',
+    { e: 7 },
+  ],
+  [
+    'a merged message in a oneof',
+    'message M { oneof o { P p = 1; } } message P { int32 x = 1; int32 y = 2; }',
+    '00 0a020801 0a021002',
+    { p: { x: 1, y: 2 } },
+  ],
   ['an unknown group', 'message M { bool b = 3; }', '00 0b10050c 1801', { 1: '1005', b: true }],
   ['a repeated unknown field', 'message M {}', '00 0801 0802', { 1: [1, 2] }],
   [
@@ -168,6 +198,11 @@ it.each([
   ['a group that does not end', '00 0b1005', /group/],
   ['a group that ends with another number', '00 0b14', /group/],
   ['endlessly nested groups', `00 ${'0b'.repeat(50_000)}`, /nested/],
+  ['a field with the wrong wire type', '00 1a00', /wire type/],
+  ['an unknown wire type', '00 0e', /no wire type 6/],
+  ['an index beyond the last message', '0202', /no message with the indexes 1/],
+  ['a negative index', '0201', /no message with the indexes -1/],
+  ['a negative number of indexes', '01', /indexes are invalid/],
   ['the field number 0', '00 0000', /field number/],
   [
     'defaults that would fill the memory',

@@ -71,3 +71,64 @@ it('looks up a bounded number of ids, and does not report small integers', async
   expect(counts).toEqual([0, ...Array.from({ length: 1099 }, () => 1)]);
   expect(state.queries).toHaveLength(1000);
 });
+
+it('prefers the id in a header to data that starts like an id', async () => {
+  const { decoder, state } = decoderWith(() => ({ type: 'AVRO', schemas: ['bytes'] }));
+  const headers = [{ key: '__value_schema_id', value: bytes('0000000009') }];
+  const { decoded } = (await decoder.decode({ ...withValue('000000000731'), headers }))!;
+  expect(state.queries).toEqual([{ id: 9, subject: 't-value' }]);
+  expect(Buffer.from(decoded.value!).toString()).toBe('"000000000731"');
+});
+
+it('fetches a schema once for concurrent records, and then decodes synchronously', async () => {
+  const { decoder, state } = decoderWith(() => ({ type: 'JSON' }));
+  const record = withValue('000000000731');
+  const [first, second] = [decoder.decode(record), decoder.decode(record)];
+  expect(await first).toEqual(await second);
+  expect(decoder.decode(record)).toEqual({ decoded: { value: Uint8Array.of(0x31) }, failures: [] });
+  expect(state.queries).toHaveLength(1);
+});
+
+it('looks up the same id separately for keys and values, whose contexts may differ', async () => {
+  const { decoder, state } = decoderWith(() => ({ type: 'JSON' }));
+  const result = await decoder.decode({ ...withValue('000000000731'), key: bytes('00000000077b') });
+  expect(state.queries.map(({ subject }) => subject)).toEqual(['t-key', 't-value']);
+  // The malformed key does not keep the value from being decoded.
+  expect(result!.decoded).toEqual({ value: Uint8Array.of(0x31) });
+  expect(result!.failures).toMatchObject([
+    { part: 'key', schemaId: 7, reason: 'Decoding failed: it is not JSON.' },
+  ]);
+});
+
+it('keeps decoding with cached schemas while it backs off from the registry', async () => {
+  const { decoder, state } = decoderWith(() => {
+    if (state.queries.length > 1) throw new BrokerError('REQUEST_TIMED_OUT');
+    return { type: 'JSON' };
+  });
+  const failures = async (id: number) =>
+    (await decoder.decode(withValue(`000000000${id}31`)))!.failures.length;
+  expect([await failures(7), await failures(8)]).toEqual([0, 1]);
+  state.nowMs = 9999;
+  expect([await failures(7), await failures(8), await failures(9)]).toEqual([0, 1, 1]);
+  expect(state.queries).toHaveLength(2);
+});
+
+it('remembers an unknown id, and still looks up others', async () => {
+  const { decoder, state } = decoderWith(() => {
+    if (state.queries.at(-1)!.id === 7) throw new BrokerError('INVALID_REQUEST');
+    return { type: 'JSON' };
+  });
+  await decoder.decode(withValue('000000000731'));
+  expect((await decoder.decode(withValue('000000000831')))!.failures).toEqual([]);
+  state.nowMs = 60_000;
+  expect((await decoder.decode(withValue('000000000731')))!.failures).toHaveLength(1);
+  expect(state.queries.map(({ id }) => id)).toEqual([7, 8]);
+});
+
+it('reports nothing and stops asking if the brokers have no registry', async () => {
+  const { decoder } = decoderWith(() => {
+    throw new BrokerError('UNSUPPORTED_VERSION');
+  });
+  expect(await decoder.decode(withValue('000000000731'))).toEqual({ decoded: {}, failures: [] });
+  expect(decoder.decode(withValue('000000000831'))).toBeUndefined();
+});

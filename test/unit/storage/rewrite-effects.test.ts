@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { ORIGIN, type Position } from '../../../src/model/position.ts';
-import type { DiskFile, OpenMode } from '../../../src/platform/disk.ts';
+import { DiskFault, type DiskFile, type OpenMode } from '../../../src/platform/disk.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { LogDamage, NOT_COMPACTED, type KeptOf } from '../../../src/storage/log.ts';
@@ -147,4 +147,51 @@ describe('after a crash, damage in a copy that is the last segment', () => {
     await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: beyond, cleanEnd: beyond });
     expect((await openLog(disk.clone('power'))).rewriter.compacted).toEqual(NOT_COMPACTED);
   });
+});
+
+describe('the result of a rewrite', () => {
+  it('keeps the creation time of its first source, also after a restart', async () => {
+    const { disk, rig, log } = await filled(1200, 20);
+    const { createdMs } = log.rewriter.closed[0]!;
+    expect(createdMs).toBeGreaterThan(0);
+    await rewrite(rig, everyOther);
+    const reopened = await openLog(disk.clone('power'));
+    expect([log, reopened].map(({ rewriter }) => rewriter.closed[0]!.createdMs)).toEqual([
+      createdMs,
+      createdMs,
+    ]);
+  });
+
+  it('is discarded if the pass is cancelled', async () => {
+    const { disk, log } = await filled(1 << 21, 100, 10_000);
+    await log.rewriter.closeOpen();
+    await turnsOfTimers(1);
+    const before = new Set(await disk.list(DIRECTORY));
+    let steps = 0;
+    const stretch = log.rewriter.next(ORIGIN, log.lastPosition)!;
+    const end = await log.rewriter.rewrite(stretch, everyOther, async () => (steps += 1) < 95);
+    expect(end).toBeUndefined();
+    expect(new Set(await disk.list(DIRECTORY))).toEqual(before);
+    expect(await log.readEntries(ORIGIN, log.lastPosition)).toHaveLength(100);
+  });
+});
+
+it('a scan returns each batch from its offset on exactly once', async () => {
+  const { log } = await filled(1200, 20);
+  const found: number[] = [];
+  for (let at = offset(3); at < 20;) {
+    const { batches, next } = await log.rewriter.scan(at, log.lastPosition);
+    found.push(...batches.map((batch) => baseOffsetAt(batch)));
+    at = next;
+  }
+  expect(found).toEqual(Array.from({ length: 17 }, (_, i) => i + 3));
+});
+
+it('progress that cannot be stored does not count', async () => {
+  const { disk, log } = await filled(1200, 20);
+  const progress = { ...NOT_COMPACTED, passedTo: offset(5), cleanEnd: offset(5) };
+  disk.beforeRename = () =>
+    Promise.reject(new DiskFault('no-space', DIRECTORY, 'The disk is full.'));
+  await expect(log.rewriter.setCompacted(progress)).rejects.toThrow(DiskFault);
+  expect(log.rewriter.compacted).toEqual(NOT_COMPACTED);
 });

@@ -226,3 +226,31 @@ test('only the newest producer gets anything done, and a commit is confirmed onl
     { numRuns: 500 },
   );
 });
+
+test.each(['commit', 'abort'] as const)(
+  'a late %s of one transaction does not end the next',
+  (outcome) => {
+    const coordinator = new Coordinator();
+    const producer = coordinator.init();
+    const request = {
+      kind: 'end',
+      ...producer,
+      transactionalId,
+      outcome,
+      raisesEpoch: false,
+    } as const;
+    const endNumber = (transactionNumber: number) =>
+      coordinator.decide((state, at) => end(state, { ...request, transactionNumber }, at));
+    const first = coordinator.add(producer);
+    endNumber(first);
+    // A retry succeeds until the next transaction begins.
+    expect(endNumber(first)).toEqual(producer);
+    const second = coordinator.add(producer);
+    expect(() => endNumber(first)).toThrow(
+      expect.objectContaining({ errorName: 'TRANSACTION_ABORTABLE' }),
+    );
+    expect(coordinator.state?.phase).toBe('Ongoing');
+    endNumber(second);
+    expect(outcomeOf(coordinator.state!)).toBe(outcome);
+  },
+);

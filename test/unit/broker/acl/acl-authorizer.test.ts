@@ -2,7 +2,7 @@
 // cases that people meet, in words.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Operation, Resource } from '../../../../src/broker/guard/access.ts';
+import { ALLOW_ALL, type Operation, type Resource } from '../../../../src/broker/guard/access.ts';
 import { AclAuthorizer } from '../../../../src/broker/guard/acl/acl-authorizer.ts';
 import { AclRules, type EntrySource } from '../../../../src/broker/guard/acl/acl-rules.ts';
 import type { Acl } from '../../../../src/model/acl.ts';
@@ -280,4 +280,12 @@ it('applies a rule for one host to that host only, whichever rules follow it', (
   ]);
   const from = (host: string): boolean => rules.allows({ ...alice, host }, 'read', orders);
   expect([from('10.0.0.1'), from('10.0.0.2')]).toEqual([true, false]);
+});
+
+it('treats a super user as unrestricted, unless a token limits it', () => {
+  const rules = authorizer(['allow User:bob all topic *'], { superUsers: ['User:alice'] });
+  const limited = { ...alice, grants: [{ operations: ['read'], topic: 'orders' }] };
+  const principals = [alice, limited, { ...alice, name: 'bob' }];
+  expect(principals.map((one) => rules.isUnrestricted(one))).toEqual([true, false, false]);
+  expect(principals.map((one) => ALLOW_ALL.isUnrestricted!(one))).toEqual([true, false, true]);
 });

@@ -52,3 +52,15 @@ it.each(['UNSUPPORTED_VERSION', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST', 'INVALID
     expect([...notices]).toEqual(name === 'UNSUPPORTED_VERSION' ? [] : [notice]);
   },
 );
+
+it('does not reuse the schemas of one topic for another', async () => {
+  const { asked, values } = registryWith('found');
+  for (const topic of ['a', 'a', 'b']) await values.show(topic, [TEA]);
+  expect(asked).toEqual([7, 7]);
+});
+
+it('decodes a key whose value has no schema', async () => {
+  const sent = { key: TEA.value, value: Uint8Array.of(1) };
+  const [shown] = await registryWith('found').values.show('t', [{ ...TEA, ...sent }]);
+  expect(shown).toMatchObject({ key: new TextEncoder().encode('"tea"'), value: sent.value, sent });
+});

@@ -90,3 +90,75 @@ test('Fetch 4 gets the workarounds of kafka-python 2.0 only if the client counts
   expect(workaroundsAfter(fetch(1)).emptyBatchAs).toBe('earlier-record');
   expect(workaroundsAfter(fetch(0), fetch(1))).toEqual({});
 });
+
+const handshake = (version: number) => request('ApiVersions', version, {});
+const produceIn = (version: number) =>
+  request('Produce', version, { acks: -1, timeoutMs: 1, topicData: [] });
+
+test.each([
+  ['librdkafka', 12, { retriesUnsupportedVersion: true }],
+  ['librdkafka', 13, { retriesUnsupportedVersion: true, seesLostBrokers: true }],
+  ['confluent-kafka-python', 13, { retriesUnsupportedVersion: true, seesLostBrokers: true }],
+  [
+    'platformatic-kafka',
+    12,
+    { followsCoordinator: true, reusesSequences: true, failsOnLeaderHints: true },
+  ],
+  ['apache-kafka-java', 13, {}],
+  ['apache-kafka-java', 6, {}],
+])('%s with Metadata %d is recognized by its software name', (name, version, expected) => {
+  const metadata = request('Metadata', version, ONE_TOPIC);
+  expect(new ClientRecognizer().workaroundsFor(metadata, name)).toEqual(expected);
+});
+
+test('one request that kafkajs would not send rules it out for the rest of the connection', () => {
+  expect(workaroundsAfter(produceIn(7)).reusesSequences).toBe(true);
+  expect(workaroundsAfter(produceIn(8), produceIn(7), produceIn(7))).toEqual({});
+  expect(workaroundsAfter(request('Fetch', 11, fetchOf({ currentLeaderEpoch: 0 })))).toEqual({});
+  expect(workaroundsAfter(request('Fetch', 11, { ...fetchOf(), sessionEpoch: 0 }))).toEqual({});
+});
+
+test('a client without a name is taken for @platformatic/kafka only if it has sent no ApiVersions', () => {
+  expect(workaroundsAfter(produceIn(11)).failsOnLeaderHints).toBe(true);
+  expect(workaroundsAfter(handshake(0), produceIn(11))).toEqual({});
+});
+
+test('sarama is recognized after a SASL login too', () => {
+  const login = request('SaslHandshake', 1, { mechanism: 'PLAIN' });
+  const bootstrap = request('Metadata', 6, { topics: null, allowAutoTopicCreation: false });
+  expect(workaroundsAfter(login, bootstrap)).toEqual({ failsOnLeaderlessPartition: true });
+});
+
+test("Fetch 10 gets the workaround of kafka-go's Reader only after ApiVersions 0", () => {
+  const fetch = request('Fetch', 10, fetchOf());
+  expect(workaroundsAfter(handshake(0), fetch)).toEqual({
+    forwardsReads: 'if-misdirected',
+    emptyBatchAs: 'earlier-record',
+  });
+  expect(workaroundsAfter(handshake(1), fetch).emptyBatchAs).toBeUndefined();
+});
+
+test.each([
+  ['Fetch 6', request('Fetch', 6, fetchOf()), undefined],
+  ['Fetch 7', request('Fetch', 7, fetchOf()), 'if-misdirected'],
+  ['Fetch 10', request('Fetch', 10, fetchOf()), 'if-misdirected'],
+  ['Fetch 10 with an epoch', request('Fetch', 10, fetchOf({ currentLeaderEpoch: 0 })), undefined],
+  ['Fetch 11', request('Fetch', 11, fetchOf()), undefined],
+  [
+    'ListOffsets 3',
+    request('ListOffsets', 3, { replicaId: -1, isolationLevel: 0, topics: [] }),
+    'if-misdirected',
+  ],
+  [
+    'ListOffsets 4',
+    request('ListOffsets', 4, { replicaId: -1, isolationLevel: 0, topics: [] }),
+    undefined,
+  ],
+  ['DeleteRecords 1', request('DeleteRecords', 1, { topics: [], timeoutMs: 1 }), 'if-misdirected'],
+  ['DeleteRecords 2', request('DeleteRecords', 2, { topics: [], timeoutMs: 1 }), undefined],
+])(
+  '%s of an unknown client is forwarded only if that client may use Metadata 6',
+  (_what, read, expected) => {
+    expect(workaroundsAfter(handshake(1), read).forwardsReads).toBe(expected);
+  },
+);

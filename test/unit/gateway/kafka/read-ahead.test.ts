@@ -6,7 +6,7 @@ import type { FetchRequest } from '../../../../src/broker/api.ts';
 import type { ReadOutcome, ReadRoom } from '../../../../src/broker/local-api.ts';
 import { isResult } from '../../../../src/broker/replicas/several-reads.ts';
 import { AnswerMemory } from '../../../../src/gateway/kafka/answer-memory.ts';
-import { ReadAhead } from '../../../../src/gateway/kafka/read-ahead.ts';
+import { NoLeaderResponse, ReadAhead } from '../../../../src/gateway/kafka/read-ahead.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
 import { endOf, LogBroker, offsetsOf } from '../log-broker.ts';
@@ -368,3 +368,50 @@ describe('when the clients of the door have used up their memory', () => {
     );
   });
 });
+
+describe('a fetch whose leader fails', () => {
+  it('reports no outdated high watermark, and recovers with the leader', async () => {
+    const world = new World(1);
+    const log = world.logs[0]!;
+    const readAndWait = async () => {
+      const reading = world.read();
+      for (let ms = 0; ms < WAIT_MS; ms += 50) {
+        await settle();
+        world.clock.pass(50);
+      }
+      return reading;
+    };
+    log.append();
+    world.take(await readAndWait());
+    log.fault = 'NOT_LEADER_OR_FOLLOWER';
+    log.wake();
+    expect(await readAndWait()).toEqual([expect.any(NoLeaderResponse)]);
+    log.fault = undefined;
+    log.append();
+    expect(world.take(await readAndWait())).toEqual([[1]]);
+  });
+});
+
+it.each([
+  [true, POLL_MS],
+  [false, WAIT_MS],
+])(
+  'with readUncommitted: %s, a poll at the leader lasts %d ms',
+  async (readUncommitted, waitMsMax) => {
+    const { reads, logs, leaving } = new World(1);
+    const partitions = [{ topic: 'demo', partition: 0, offset: 0, readUncommitted, bytesMax: 1e6 }];
+    const { signal } = leaving;
+    const reading = reads.read({
+      partitions,
+      bytesMin: 1,
+      bytesMax: 1e6,
+      waitMsMax: WAIT_MS,
+      first: 0,
+      signal,
+    });
+    await settle();
+    expect(logs[0]!.fetched.map((request) => request.waitMsMax)).toEqual([0, waitMsMax]);
+    leaving.abort();
+    await reading;
+  },
+);

@@ -1,0 +1,60 @@
+// Goal: the description of a group reveals no hidden topic, and keeps everything else. Method: a hidden name in each field in turn.
+import { expect, test } from 'vitest';
+import { withoutHiddenTopics } from '../../../src/broker/guard/hide-topics.ts';
+import { encodeAssignment, encodeSubscription } from '../../../src/group/modern/classic-bytes.ts';
+import type { GroupDescription, GroupMemberDescription } from '../../../src/group/requests.ts';
+import { ORDERS } from '../../support/transaction-samples.ts';
+
+const OPEN = { topic: 'open', topicId: ORDERS.topicId, partitions: [0, 2] };
+const SECRET = { ...OPEN, topic: 'secret' };
+const DETAILS = {
+  memberEpoch: 3,
+  isClassic: false,
+  rackId: 'a',
+  topics: ['open'],
+  assigned: [OPEN],
+  target: [OPEN],
+};
+const MEMBER: GroupMemberDescription = {
+  memberId: 'm',
+  clientId: 'c',
+  clientHost: '/h',
+  metadata: encodeSubscription(['open']),
+  assignment: encodeAssignment([OPEN], 0),
+  details: DETAILS,
+};
+const isShown = (topic: string) => topic === 'open';
+
+function groupOf(...members: readonly GroupMemberDescription[]): GroupDescription {
+  return {
+    groupId: 'g',
+    state: 'Stable',
+    generationId: 3,
+    protocolType: 'consumer',
+    protocolName: 'range',
+    members,
+  };
+}
+
+test.each<[string, Partial<GroupMemberDescription>]>([
+  ['classic subscription', { metadata: encodeSubscription(['open', 'secret']) }],
+  ['classic assignment', { assignment: encodeAssignment([OPEN, SECRET], 0) }],
+  ['subscription', { details: { ...DETAILS, topics: ['open', 'secret'] } }],
+  ['assignment', { details: { ...DETAILS, assigned: [OPEN, SECRET], regex: 'secret|open' } }],
+  ['target assignment', { details: { ...DETAILS, target: [SECRET, OPEN] } }],
+])('removes a topic that appears only in the %s of one member', (_where, fields) => {
+  const other = { ...MEMBER, memberId: 'other', details: { ...DETAILS, regex: 'op.*' } };
+  expect(withoutHiddenTopics(groupOf(other, { ...MEMBER, ...fields }), isShown)).toEqual({
+    ...groupOf(other, MEMBER),
+    hasHiddenTopics: true,
+  });
+});
+
+test('leaves a group without hidden topics unchanged', () => {
+  expect(withoutHiddenTopics(groupOf(MEMBER), isShown)).toEqual(groupOf(MEMBER));
+});
+
+test('does not interpret the metadata of another protocol', () => {
+  const connect = { ...groupOf(MEMBER), protocolType: 'connect' };
+  expect(withoutHiddenTopics(connect, () => false)).toEqual(connect);
+});

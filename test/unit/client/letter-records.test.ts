@@ -1,0 +1,82 @@
+// Goal: the copy in a dead letter counts as genuine only if the source topic has the same record. Method: a fake partition with gaps.
+import { expect, test, vi } from 'vitest';
+import { LetterRecords } from '../../../src/client/dead-letters/letter-records.ts';
+import { fingerprintOf, type DeadLetter } from '../../../src/client/dead-letters/letters.ts';
+import type { Reader } from '../../../src/client/parked/stored-records.ts';
+import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
+import { BatchBuilder } from '../../../src/record/batch-builder.ts';
+import { stampBatch } from '../../../src/record/batch-header.ts';
+
+const bytes = (text: string) => new TextEncoder().encode(text);
+/** Retention has removed the offsets before 5, and compaction has removed 7 and 9. */
+const OFFSETS = [5, 6, 8];
+const END = 10;
+
+function recordAt(offset: number, { key = 'key', value = `job ${offset}` } = {}) {
+  return { offset, timestampMs: 1, key: bytes(key), value: bytes(value), headers: [] };
+}
+
+function letterOf(record: ReturnType<typeof recordAt>, hasRecord = true): DeadLetter {
+  const source = { topic: 'jobs', partition: 0, offset: record.offset };
+  return { source, hasRecord, fingerprint: fingerprintOf(record) } as DeadLetter;
+}
+
+function source(error?: ErrorName) {
+  const fetch = vi.fn(async ({ offset: from }: { offset: number }) => ({
+    batches: OFFSETS.filter((offset) => offset >= from).map((offset) => {
+      const builder = new BatchBuilder();
+      builder.append(recordAt(offset));
+      const batch = builder.finish();
+      stampBatch(batch, offset, 1);
+      return batch;
+    }),
+  }));
+  const listOffsets = async ({ at }: { at: { kind: string } }) => {
+    if (error !== undefined) throw new BrokerError(error);
+    return { offset: at.kind === 'latest' ? END : OFFSETS[0] };
+  };
+  const records = new LetterRecords({ fetch, listOffsets } as unknown as Reader, undefined);
+  const find = async (letter: DeadLetter) => {
+    const original = await records.originalOf(letter);
+    return typeof original === 'string' ? original : original.offset;
+  };
+  return { fetch, find };
+}
+
+test.each([
+  ['an exact copy', letterOf(recordAt(6)), 6],
+  ['another value', letterOf(recordAt(6, { value: 'other' })), 'mismatched'],
+  ['another key', letterOf(recordAt(6, { key: 'other' })), 'mismatched'],
+  ['no copy', letterOf(recordAt(6, { key: '', value: '' }), false), 6],
+  ['an expired record', letterOf(recordAt(4)), 'gone'],
+  ['a compacted record', letterOf(recordAt(7)), 'gone'],
+  ['the last offset, which is compacted', letterOf(recordAt(END - 1)), 'gone'],
+  ['an offset that the topic has not reached', letterOf(recordAt(END)), 'mismatched'],
+])('looks up the original of a letter with %s', async (_what, letter, expected) => {
+  expect(await source().find(letter)).toBe(expected);
+});
+
+test('one fetch serves ascending offsets across gaps, and a lower offset is still found', async () => {
+  const { fetch, find } = source();
+  const found = [];
+  for (const offset of [4, 5, 6, 6, 7, 8]) found.push(await find(letterOf(recordAt(offset))));
+  expect(found).toEqual(['gone', 5, 6, 6, 'gone', 8]);
+  expect(fetch).toHaveBeenCalledOnce();
+  expect(await find(letterOf(recordAt(5)))).toBe(5);
+});
+
+test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
+  'a copy cannot be verified after %s',
+  async (error) => {
+    expect(await source(error).find(letterOf(recordAt(6)))).toBe('gone');
+  },
+);
+
+test.each([
+  ['REQUEST_TIMED_OUT', true],
+  ['TOPIC_AUTHORIZATION_FAILED', false],
+] as const)('%s is reported for a letter with hasRecord: %s', async (errorName, hasRecord) => {
+  await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
+    errorName,
+  });
+});

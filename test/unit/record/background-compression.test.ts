@@ -1,0 +1,54 @@
+// Goal: compaction reads and writes the same records, within the same bound, when a codec runs on another thread.
+// Method: data that is large enough to be handed to that thread.
+import { createHash } from 'node:crypto';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { MalformedBytes } from '../../../src/base/byte-reader.ts';
+import { installBackgroundCodecs } from '../../../src/nodejs/background-codecs.ts';
+import { installRecordCodecs } from '../../../src/nodejs/record-codecs.ts';
+import {
+  compressAgainInBackground,
+  decompressInBackground,
+  decompressRecords,
+  TooManyBytes,
+} from '../../../src/record/compression.ts';
+import { Encoder } from '@toondepauw/node-zstd';
+import { gzipSync } from 'node:zlib';
+
+const INCOMPRESSIBLE = createHash('shake256', { outputLength: 10_000 }).update('seed').digest();
+const TEXT = INCOMPRESSIBLE.toString('hex');
+const PLAIN = Buffer.from(TEXT);
+const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString();
+
+beforeAll(() => {
+  installRecordCodecs();
+  installBackgroundCodecs();
+});
+
+describe.each([
+  { name: 'gzip', id: 1, packed: gzipSync(PLAIN) },
+  { name: 'zstd', id: 4, packed: new Encoder(3).encodeSync(PLAIN) },
+])('$name', ({ id, packed }) => {
+  it('writes what readers can decompress', async () => {
+    const { bytes, compression } = await compressAgainInBackground(id, PLAIN);
+    expect(bytes.length).toBeLessThan(PLAIN.length);
+    expect(textOf(decompressRecords(compression, bytes, PLAIN.length))).toBe(TEXT);
+  });
+
+  it('leaves records uncompressed if they would grow', async () => {
+    const { bytes, compression } = await compressAgainInBackground(id, INCOMPRESSIBLE);
+    expect([compression, INCOMPRESSIBLE.equals(bytes)]).toEqual([0, true]);
+  });
+
+  it('reads all frames, and applies the limit to their total', async () => {
+    const twice = Buffer.concat([packed, packed]);
+    const total = 2 * PLAIN.length;
+    expect(textOf(await decompressInBackground(id, twice, total))).toBe(TEXT + TEXT);
+    await expect(decompressInBackground(id, twice, total - 1)).rejects.toThrow(TooManyBytes);
+  });
+
+  it('reports truncated data as malformed', async () => {
+    await expect(decompressInBackground(id, packed.subarray(0, -100), 1e6)).rejects.toThrow(
+      MalformedBytes,
+    );
+  });
+});
