@@ -9,7 +9,7 @@ import { isPlanned, joinReason, lostReason } from './move-reasons.ts';
 import { targetsOf } from './moves.ts';
 import type { PartitionReplicas } from './placement.ts';
 import { planBalance, wantedOf } from './plan-balance.ts';
-import { racksBy } from './racks.ts';
+import { machineOf, neighboursOf, racksBy } from './racks.ts';
 import type { MetadataRequestOf } from './requests.ts';
 
 type Moves = MetadataRequestOf<'move-partitions'>;
@@ -32,13 +32,17 @@ export function planWithout(
   unreachable: ReadonlySet<NodeId>,
 ): Moves | undefined {
   if (!image.topics.some((topic) => movesTo(topic, lost).next().done !== true)) return undefined;
-  const loads = new BrokerLoads(placesOf(image), takersOf(image, unreachable));
+  const takers = takersOf(image, unreachable);
+  const loads = new BrokerLoads(placesOf(image), takers);
+  const machine = (id: NodeId) => machineOf(image.broker(id)!);
   const moves: WantedMove[] = [];
   for (const topic of image.topics) {
     for (const { partition, target } of movesTo(topic, lost)) {
       const replicas = target.map(({ nodeId }) => nodeId);
       const staying = replicas.filter((id) => id !== lost);
-      const next = loads.nextFor(staying, [lost]);
+      // The move can wait for a machine that is down. Two replicas on one machine would outlast the outage.
+      const colocated = takers.ids.filter((id) => neighboursOf(id, staying, machine) > 0);
+      const next = loads.nextFor(staying, [lost, ...colocated]);
       if (next === undefined || moves.length === MOVES_MAX) continue;
       loads.move(lost, next);
       const others = replicas.map((id) => (id === lost ? next : id));

@@ -26,3 +26,15 @@ export function neighboursOf(
   const rack = rackOf(broker);
   return others.filter((other) => other !== broker && rackOf(other) === rack).length;
 }
+
+/**
+ * Brokers with the same rack and the same host run on one machine. The host alone is not enough, because test clusters use
+ * one address for brokers that stand for separate machines.
+ */
+export function machineOf(broker: {
+  readonly nodeId: NodeId;
+  readonly rack?: string | undefined;
+  readonly host: string;
+}): string | NodeId {
+  return broker.rack === undefined ? broker.nodeId : `${broker.host} ${broker.rack}`;
+}

@@ -1,5 +1,5 @@
 /** Chooses the brokers that vote on the metadata. */
-import { neighboursOf, racksBy } from '../../metadata/racks.ts';
+import { machineOf, neighboursOf, racksBy } from '../../metadata/racks.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 
@@ -8,13 +8,15 @@ const RACKS_FOR_QUORUM = 3;
 
 export interface MetadataBroker extends ReplicaId {
   readonly rack?: string | undefined;
+  readonly host: string;
   /** It has not been heard for so long that another broker should vote in its place. */
   readonly isLost: boolean;
 }
 
 /**
  * Who votes goes on voting, unless it left, or is lost and another can take its place, or too many voters share its rack. An
- * even number of voters bears no more failures than the odd number below it, so others join them in pairs.
+ * even number of voters bears no more failures than the odd number below it, so others join them in pairs. A broker never becomes a
+ * voter while another one on its machine votes.
  */
 export function wantedVoters(
   voters: readonly ReplicaId[],
@@ -24,18 +26,23 @@ export function wantedVoters(
   const known = new Map(brokers.map((broker) => [broker.nodeId, broker]));
   const rackOf = racksBy((id) => known.get(id)?.rack);
   const wanted = voters.map(({ nodeId }) => nodeId).filter((id) => known.has(id));
-  const candidates = (): NodeId[] =>
-    brokers.filter((one) => !one.isLost && !wanted.includes(one.nodeId)).map((one) => one.nodeId);
+  const machine = (id: NodeId) => machineOf(known.get(id)!);
+  const candidates = (others: readonly NodeId[]): NodeId[] =>
+    brokers
+      .filter((one) => !one.isLost && !wanted.includes(one.nodeId))
+      .map((one) => one.nodeId)
+      .filter((id) => neighboursOf(id, others, machine) === 0);
   /** The candidate that would share its rack with the fewest of `others`. */
   const nextTo = (others: readonly NodeId[]): NodeId | undefined => {
     const neighbours = (id: NodeId): number => neighboursOf(id, others, rackOf);
-    return candidates().toSorted((a, b) => neighbours(a) - neighbours(b))[0];
+    return candidates(others).toSorted((a, b) => neighbours(a) - neighbours(b))[0];
   };
 
   for (const [at, id] of wanted.entries()) {
     if (known.get(id)!.isLost) wanted[at] = nextTo(without(wanted, id)) ?? id;
   }
-  const places = Math.min(votersMax - wanted.length, candidates().length);
+  const freeMachines = new Set(candidates(wanted).map(machine)).size;
+  const places = Math.min(votersMax - wanted.length, freeMachines);
   const isEven = (wanted.length + places) % 2 === 0;
   for (let left = isEven ? places - 1 : places; left > 0; left -= 1) wanted.push(nextTo(wanted)!);
   if (!spread()) demoteCrowded();

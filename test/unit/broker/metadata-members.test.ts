@@ -12,6 +12,8 @@ interface World {
   readonly votersMax?: number;
   /** By broker. */
   readonly racks?: string;
+  /** By broker. Without it, each has its own. */
+  readonly hosts?: string;
 }
 
 /** As `voters + learners`, one for each step. */
@@ -22,7 +24,8 @@ function steps(world: World): string[] {
     learners: learners.map(replicaIdOf),
   };
   const members = brokers.map((id) => {
-    return { ...replicaIdOf(id), isLost: lost.includes(id), rack: racks[id - 1] };
+    const host = world.hosts?.[id - 1] ?? `host-${id}`;
+    return { ...replicaIdOf(id), isLost: lost.includes(id), rack: racks[id - 1], host };
   });
   const shown: string[] = [];
   for (;;) {
@@ -97,6 +100,15 @@ describe('the members of the metadata partition', () => {
     const joined = { voters: [1, 2, 3], learners: [4, 5], brokers };
     expect(steps({ ...joined, racks: 'abcaa' })).toEqual([]);
     expect(steps({ ...joined, racks: 'abcab' })).toEqual(['1 2 3 4 5 + ']);
+  });
+
+  test('never get a second voter on one machine', () => {
+    const three = { voters: [1, 2, 3], learners: [4, 5, 6], brokers: [1, 2, 3, 4, 5, 6] };
+    const machines = { ...three, racks: 'abcabc', hosts: 'abcabc' };
+    expect(steps(machines)).toEqual([]);
+    expect(steps({ ...machines, lost: [3] })).toEqual(['1 2 6 + 3 4 5']);
+    expect(steps({ ...machines, lost: [3, 6] })).toEqual([]);
+    expect(steps({ ...three, racks: 'abcdde', hosts: 'abcdde' })).toEqual(['1 2 3 4 6 + 5']);
   });
 
   test('that left the cluster leave, and another one votes in their place', () => {

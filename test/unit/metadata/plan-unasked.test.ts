@@ -9,9 +9,10 @@ import {
   lostReason,
   replicationReason,
 } from '../../../src/metadata/move-reasons.ts';
+import { METADATA_LEVEL } from '../../../src/metadata/level.ts';
 import { planForNewcomers, planWithout } from '../../../src/metadata/plan-automatic-moves.ts';
 import { nodeId, type NodeId } from '../../../src/model/ids.ts';
-import { idOf, Metadata } from './samples.ts';
+import { brokerOf, idOf, Metadata } from './samples.ts';
 
 const ids = (...numbers: readonly number[]): Set<NodeId> => new Set(numbers.map(nodeId));
 
@@ -54,6 +55,19 @@ describe('a target that does not answer', () => {
     expect(planWithout(metadata.image, nodeId(4), ids(4))).toBeUndefined();
     const last = planWithout(metadata.image, nodeId(5), ids(4, 5))!;
     expect(last.moves).toEqual([{ topic: 'demo', partition: 1, replicas: [4, 2, 3] }]);
+  });
+
+  it('is not replaced by a broker on a machine that already has a replica', () => {
+    const metadata = placedOn([1, 2, 3]);
+    for (const [at, rack] of ['a', 'b', 'c', 'a', 'b'].entries()) {
+      const broker = { ...brokerOf(at + 1), level: METADATA_LEVEL, host: rack, rack };
+      metadata.handle({ kind: 'register-broker', broker });
+    }
+    move(metadata, BALANCE_REASON, [4, 2, 3]);
+    expect(planWithout(metadata.image, nodeId(4), ids(1, 4))).toBeUndefined();
+    expect(planWithout(metadata.image, nodeId(4), ids(4))!.moves).toMatchObject([
+      { replicas: [1, 2, 3] },
+    ]);
   });
 
   it('keeps what a person sent there', () => {
