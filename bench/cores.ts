@@ -1,44 +1,52 @@
 /**
- * How throughput grows with the brokers of one machine: `npx tsx bench/cores.ts [--rounds 5] [--seconds 5]`, as root on Linux.
- * Each broker may use the same part of a core. So a small machine shows what more cores bring, and neither the client nor the
- * disk is the limit. Topics have one replica; a round goes over all clusters.
+ * How throughput grows with `broker start --brokers N`: `npx tsx bench/cores.ts [--share 0.25]`, as root on Linux.
+ * Three supervisors stand for three machines, and topics have three replicas. Each broker is limited to the same share of a core,
+ * so a small machine shows what more cores would bring. All shares and the load generator must fit on the machine's cores.
  */
-import { Command } from 'commander';
-import { median } from '../src/cli/bench/result-line.ts';
-import { parseAmount } from '../src/cli/bench/arguments.ts';
+import { Command, Option } from 'commander';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { parseInteger } from '../src/cli/arguments.ts';
+import { parseAmount } from '../src/cli/bench/arguments.ts';
+import { median } from '../src/cli/bench/result-line.ts';
+import { CliError } from '../src/cli/cli-error.ts';
 import { renderError } from '../src/cli/render-error.ts';
+import { lockHolder } from '../src/nodejs/lock-holder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { freePortStep } from '../test/support/free-ports.ts';
 import { produceBatches } from './loads/flotilla-producer.ts';
 import { limitCpu } from './run/cpu-share.ts';
 
 const TOPIC = 'cores';
-const PARTITIONS = 8;
-const BROKERS = [1, 2, 4] as const;
-const SHARE = 0.25;
-const WARMUP_SECONDS = 8;
-const LOADS = [
-  {
-    name: '1 KiB, one a batch',
-    recordBytes: 950,
-    batchBytes: 1,
-    inFlightEach: 64,
-  },
-  {
-    name: '1 KiB in 16 KiB',
-    recordBytes: 950,
-    batchBytes: 16 * 1024,
-    inFlightEach: 16,
-  },
-] as const;
+const MACHINES = 3;
+const PARTITIONS = 24;
+const LOAD_GENERATOR_CORES = 0.5;
+const LOADS = {
+  '1KiB': { name: '1 KiB, one per batch', batchBytes: 1, inFlightEach: 64 },
+  '16KiB': { name: '1 KiB in batches of 16 KiB', batchBytes: 16 * 1024, inFlightEach: 16 },
+} as const;
 
-type Shape = (typeof LOADS)[number];
+interface Setup {
+  readonly cluster: ClusterProcesses;
+  readonly perMachine: number;
+  readonly rates: number[];
+  readonly cpuMicros: number[];
+}
 
-const { rounds, seconds } = new Command('cores')
-  .option('--rounds <n>', 'of all clusters', parseInteger(1, 100), 5)
+const options = new Command('cores')
+  .addOption(new Option('--load <name>', 'batch size').choices(Object.keys(LOADS)).default('16KiB'))
+  .option('--brokers <n>', 'per machine, compared with 1', parseInteger(2, 8), 4)
+  .option('--share <cores>', 'for each broker', parseAmount(0.1, 1), 0.25)
+  .option('--warmup <s>', 'per broker, without a limit', parseAmount(0.1, 600), 5)
+  .option('--rounds <n>', 'of both clusters', parseInteger(1, 100), 5)
   .option('--seconds <s>', 'of each run', parseAmount(1, 600), 5)
   .parse()
-  .opts<{ rounds: number; seconds: number }>();
+  .opts<
+    { load: keyof typeof LOADS } & Record<
+      'brokers' | 'share' | 'warmup' | 'rounds' | 'seconds',
+      number
+    >
+  >();
 
 try {
   await main();
@@ -49,85 +57,91 @@ try {
 process.exit();
 
 async function main(): Promise<void> {
-  const clusters: ClusterProcesses[] = [];
+  const shareMax = (availableParallelism() - LOAD_GENERATOR_CORES) / (MACHINES * options.brokers);
+  if (options.share > shareMax) {
+    throw new CliError('The brokers do not fit on this machine.', `use --share ${shareMax}`);
+  }
+  const setups: Setup[] = [];
   const limits: Disposable[] = [];
   try {
-    for (const brokers of BROKERS) {
-      process.stderr.write(`start and warm up ${brokers} of ${BROKERS.join(', ')} brokers\n`);
-      const cluster = await ClusterProcesses.start({ brokers });
-      clusters.push(cluster);
-      await makeTopic(cluster);
-      // Compilers at run time get all the CPU they want: their work is over before the measurement.
-      for (const shape of LOADS) await produce(cluster, shape, WARMUP_SECONDS);
+    for (const perMachine of [1, options.brokers]) {
+      const cluster = await ClusterProcesses.format({ brokers: MACHINES });
+      const setup = { cluster, perMachine, rates: [], cpuMicros: [] };
+      setups.push(setup);
+      await start(setup);
+      await produce(setup, options.warmup * MACHINES * perMachine);
     }
-    for (const cluster of clusters) {
-      for (const nodeId of cluster.nodeIds) limits.push(limitCpu(cluster.pidOf(nodeId)!, SHARE));
+    for (const setup of setups) {
+      for (const pid of await brokerPids(setup)) limits.push(limitCpu(pid, options.share));
     }
-    console.log(renderTable(await measure(clusters)));
+    for (let round = 0; round < options.rounds; round += 1) {
+      for (const setup of round % 2 === 0 ? setups : setups.toReversed()) {
+        const figures = await produce(setup, options.seconds);
+        setup.rates.push(figures.recordsPerSecond!);
+        setup.cpuMicros.push(figures.brokersCpuMicrosPerBatch ?? Number.NaN);
+      }
+    }
+    console.log(renderTable(setups));
   } finally {
-    await Promise.all(clusters.map((cluster) => cluster.stop()));
+    await Promise.all(setups.map(({ cluster }) => cluster.stop()));
     // The kernel keeps a group until its process has ended.
     for (const limit of limits) limit[Symbol.dispose]();
   }
 }
 
-async function measure(clusters: readonly ClusterProcesses[]): Promise<Map<string, number[]>> {
-  const rates = new Map<string, number[]>();
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const shape of LOADS) {
-      process.stderr.write(`round ${round} of ${rounds}: ${shape.name}\n`);
-      for (const cluster of round % 2 === 0 ? clusters.toReversed() : clusters) {
-        const key = keyOf(shape, cluster.nodeIds.length);
-        rates.set(key, [...(rates.get(key) ?? []), await produce(cluster, shape, seconds)]);
-      }
+async function start({ cluster, perMachine }: Setup): Promise<void> {
+  const step = await freePortStep(cluster.ports, perMachine);
+  const args = ['--brokers', String(perMachine), '--port-step', String(step)];
+  for (const id of cluster.nodeIds) {
+    cluster.startBroker(id, { FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` }, args);
+  }
+  await cluster.until('all brokers have joined', async () => {
+    const { brokers } = await cluster.ask((client) => client.describeCluster());
+    return brokers.filter(({ isConnected }) => isConnected).length === MACHINES * perMachine;
+  });
+  await cluster.createTopic(TOPIC, PARTITIONS);
+}
+
+async function brokerPids({ cluster, perMachine }: Setup): Promise<number[]> {
+  const pids: number[] = [];
+  for (const { dataPath } of cluster.places) {
+    for (let position = 1; position <= perMachine; position += 1) {
+      const directory = position === 1 ? dataPath : join(dataPath, `brokers/${position}`);
+      const holder = await lockHolder(join(directory, 'lock'));
+      if (typeof holder !== 'object') throw new CliError(`No broker runs in ${directory}.`);
+      pids.push(holder.pid);
     }
   }
-  return rates;
+  return pids;
 }
 
-async function makeTopic(cluster: ClusterProcesses): Promise<void> {
-  const topic = {
-    name: TOPIC,
-    partitionCount: PARTITIONS,
-    replicationFactor: 1,
-    configs: {},
-  };
-  await cluster.ask((client) => client.createTopic(topic));
-  await cluster.waitLed(TOPIC);
-}
-
-async function produce(
-  { urls }: ClusterProcesses,
-  { inFlightEach, ...shape }: Shape,
-  measureSeconds: number,
-): Promise<number> {
-  const load = {
-    ...shape,
-    partitions: PARTITIONS,
-    inFlight: inFlightEach * urls.length,
-  };
-  const pace = { warmupMs: 1000, measureMs: measureSeconds * 1000 };
-  const { recordsPerSecond } = await produceBatches({ urls, topic: TOPIC }, load, pace);
-  return recordsPerSecond!;
-}
-
-function keyOf({ name }: Shape, brokers: number): string {
-  return `${name}, ${brokers}`;
-}
-
-function renderTable(rates: ReadonlyMap<string, readonly number[]>): string {
-  const lines = LOADS.flatMap((shape) =>
-    BROKERS.map((brokers) => {
-      const own = rates.get(keyOf(shape, brokers))!;
-      const one = rates.get(keyOf(shape, 1))!;
-      const ratios = own.map((rate, round) => rate / one[round]!);
-      const spread = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-      const rate = Math.round(median(own)).toLocaleString('en');
-      return `| ${shape.name} | ${brokers} | ${rate} | ${median(ratios).toFixed(2)} | ${spread} |`;
-    }),
+function produce({ cluster, perMachine }: Setup, seconds: number) {
+  const { name, batchBytes, inFlightEach } = LOADS[options.load];
+  const inFlight = inFlightEach * MACHINES * perMachine;
+  return produceBatches(
+    { urls: cluster.urls, topic: TOPIC },
+    { name, batchBytes, inFlight, recordBytes: 950, partitions: PARTITIONS },
+    { warmupMs: 1000, measureMs: seconds * 1000 },
   );
-  const head = `Each broker may use ${SHARE} of a core. Medians of ${rounds} rounds of ${seconds} s.`;
-  const columns =
-    '| load | brokers | records/s | of one broker | rounds |\n| --- | --: | --: | --: | --: |';
-  return `${head}\n\n${columns}\n${lines.join('\n')}`;
+}
+
+function renderTable(setups: readonly Setup[]): string {
+  const { load, share, rounds, seconds } = options;
+  const rows = setups.map(({ perMachine, rates, cpuMicros }) => {
+    const ratios = rates.map((rate, round) => rate / setups[0]!.rates[round]!);
+    const cells = [
+      MACHINES * perMachine,
+      Math.round(median(rates)).toLocaleString('en'),
+      median(ratios).toFixed(2),
+      `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+      Math.round(median(cpuMicros)),
+    ];
+    return `| ${cells.join(' | ')} |`;
+  });
+  return [
+    `${LOADS[load].name}, ${share} of a core per broker. Medians of ${rounds} rounds of ${seconds} s.\n`,
+    '| brokers | records/s | ratio | range | CPU µs per batch |',
+    '| --: | --: | --: | --: | --: |',
+    ...rows,
+  ].join('\n');
 }

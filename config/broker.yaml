@@ -482,7 +482,8 @@
 # How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the
 # broker that leads the metadata partition applies. Brokers that voted from the beginning go on
 # voting, also when they are more. With three or more racks, fewer brokers vote if one rack would
-# otherwise have half of the votes.
+# otherwise have half of the votes. A broker does not become a voter while another one with the
+# same host and rack votes.
 # metadata.voters: 5
 
 # The longest time that a follower waits before it starts an election. A leader that cannot reach
@@ -497,7 +498,8 @@
 # Whether replicas spread to a broker some seconds after it joined, as with cluster balance. It
 # happens once for each broker, when nothing else moves and all brokers are there. The setting of
 # the broker that leads the metadata partition applies. By default you decide when the network and
-# the disks have time for it.
+# the disks have time for it. The brokers that broker start --brokers N adds are balanced unless
+# this is explicitly set to false.
 # auto.balance: false
 
 # How often a broker looks for leaderships to give back. The preferred replica gets them if it has

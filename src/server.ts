@@ -1,7 +1,8 @@
 /** The composition root: a broker node on the real disk, clock and network, behind its doors. */
 import type { BrokerConfig } from './config/values.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
-import { endpointOf, type Endpoint } from './broker/endpoint.ts';
+import type { BrokerApi } from './broker/api.ts';
+import { endpointOf, voterHostOf, type Endpoint } from './broker/endpoint.ts';
 import { FrameRoom } from './base/frame-room.ts';
 import { refuseCopies } from './broker/metadata/first-contacts.ts';
 import { BrokerNode, type BrokerNodeModules } from './broker/node.ts';
@@ -56,6 +57,9 @@ export interface RunningBroker {
   /** The address of the first listener for Kafka clients. Undefined if there is none. */
   readonly kafkaAddress: Address | undefined;
   readonly peerAddress: Address;
+  /** For callers in this process. It checks no permissions. */
+  readonly broker: BrokerApi;
+  readonly logger: Logger;
   /** Resolves with the reason when the broker has ended by itself, since it may not take part; `stop` is still to be called. */
   readonly excluded: Promise<StorageRefused>;
   /** Hands leaderships over, then stops. */
@@ -168,6 +172,8 @@ async function open(
     httpAddress: doors.http.address,
     kafkaAddress: doors.kafka[0]?.address,
     peerAddress: node.peerAddress,
+    broker: node.broker,
+    logger,
     excluded: node.excluded,
     stop: async () => {
       endReadinessLog();
@@ -237,10 +243,7 @@ export async function openBroker(
 ): Promise<OpenBroker> {
   const node = await BrokerNode.start(config, meta, modules);
   try {
-    const own = [...meta.voters, ...(meta.others ?? [])].find(
-      ({ nodeId }) => nodeId === meta.nodeId,
-    );
-    const voterHost = own?.host ?? config.peerHost;
+    const voterHost = voterHostOf(config, meta);
     const doors = await openDoors(config, { self: meta.nodeId, node, voterHost }, modules);
     const ports = {
       http: doors.http.addresses.map(({ port }) => port),

@@ -4,11 +4,13 @@
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { BrokerApi } from '../broker/api.ts';
 import { listBrokers, registerBroker } from '../broker/operations.ts';
 import type { BrokerList } from '../broker/operations/list-brokers.ts';
 import { endpointOf, type Endpoint } from '../broker/endpoint.ts';
 import { listenersOf } from '../config/listeners.ts';
 import type { BrokerConfig } from '../config/values.ts';
+import type { BrokerRegistration } from '../metadata/entities.ts';
 import { formatOfLevel, METADATA_LEVEL } from '../metadata/level.ts';
 import { nodeId, uuid, type NodeId, type Uuid } from '../model/ids.ts';
 import { makeDataDirectory } from '../nodejs/data-directory.ts';
@@ -34,43 +36,14 @@ interface JoinOptions {
   readonly nodeId: number | undefined;
 }
 
-export async function joinCluster(config: BrokerConfig, options: JoinOptions): Promise<void> {
-  const directory = resolve(config.dataDir);
-  const cluster = await readCluster(options);
-  if (!existsSync(join(directory, META_PROPERTIES)))
-    refuseLocalAddress(config, endpointFor(config).host, cluster.list.brokers);
-  const disk = new NodeDisk();
-  await makeDataDirectory(disk, directory);
-  const lock = await lockData(disk, directory);
-  try {
-    const id = await joinAs(config, options, { disk, directory, cluster });
-    tell(`Broker ${id} joins cluster ${cluster.clusterId}.`);
-  } finally {
-    await lock.release();
-  }
-}
-
-interface Opened {
-  readonly disk: NodeDisk;
-  readonly directory: string;
-  readonly cluster: Cluster;
-}
-
-/** Gives the id under which the cluster knows this broker now. */
-async function joinAs(config: BrokerConfig, options: JoinOptions, opened: Opened): Promise<NodeId> {
-  let meta = await formatted(options, opened);
-  for (;;) {
-    try {
-      await register(config, options, meta);
-      return meta.nodeId;
-    } catch (error) {
-      if (!isBrokerError(error) || error.errorName !== 'DUPLICATE_BROKER_REGISTRATION') throw error;
-      // Another broker may have joined at the same time and got this id.
-      const next = await formattedAnew(options, { ...opened, cluster: await readCluster(options) });
-      if (next === undefined) throw error;
-      meta = next;
-    }
-  }
+/** How a joining broker reaches the cluster, and what it asks for. */
+interface Admission {
+  /** Undefined: the next free one. */
+  readonly nodeId: number | undefined;
+  /** The host to advertise for listeners that bind to every address, if it is known. */
+  readonly voterHost?: string;
+  readonly read: () => Promise<Cluster>;
+  readonly register: (broker: BrokerRegistration) => Promise<void>;
 }
 
 interface Cluster {
@@ -78,46 +51,96 @@ interface Cluster {
   readonly list: BrokerList;
 }
 
-async function readCluster({ urls: broker }: JoinOptions): Promise<Cluster> {
-  const cluster = await readFromCluster({ broker }, async (client) => ({
-    clusterId: (await client.describeCluster()).clusterId,
-    list: await client.ask(listBrokers, {}),
-  }));
+interface Opened {
+  readonly disk: NodeDisk;
+  readonly directory: string;
+  readonly config: BrokerConfig;
+  readonly cluster: Cluster;
+}
+
+export async function joinCluster(config: BrokerConfig, options: JoinOptions): Promise<void> {
+  const target = { broker: options.urls };
+  const read = () => readFromCluster(target, readCluster);
+  const cluster = await read();
   if (cluster.list.level === 0) {
     throw new CliError(
       'This cluster takes no new brokers before its upgrade is finished.',
       'upgrade all brokers, then run: npx flotilla cluster upgrade --finalize',
     );
   }
-  return cluster;
+  if (!existsSync(join(resolve(config.dataDir), META_PROPERTIES)))
+    refuseLocalAddress(config, addressesOf(config).host, cluster.list.brokers);
+  const id = await formatAndRegister(config, cluster, {
+    nodeId: options.nodeId,
+    read,
+    register: (broker) => changeCluster(target, (client) => client.ask(registerBroker, { broker })),
+  });
+  tell(`Broker ${id} joins cluster ${cluster.clusterId}.`);
 }
 
-async function register(
+/** Returns the id under which the cluster now knows this broker. The controller gives each id to one directory only. */
+export async function formatAndRegister(
   config: BrokerConfig,
-  { urls: broker }: JoinOptions,
-  { nodeId: id, directoryId }: MetaProperties,
-): Promise<void> {
-  const endpoint = endpointFor(config);
-  const peerPort = config.advertisedPeerPort ?? config.peerPort;
-  const { brokerRack: rack } = config;
-  const registration = {
-    ...{ nodeId: id, directoryId, ...endpoint, peerPort, level: METADATA_LEVEL },
-    ...(rack === undefined ? {} : { rack }),
-  };
-  await changeCluster({ broker }, (client) => client.ask(registerBroker, { broker: registration }));
+  cluster: Cluster,
+  admission: Admission,
+): Promise<NodeId> {
+  const directory = resolve(config.dataDir);
+  const disk = new NodeDisk();
+  await makeDataDirectory(disk, directory);
+  const lock = await lockData(disk, directory);
+  try {
+    return await joinAs(admission, { disk, directory, config, cluster });
+  } finally {
+    await lock.release();
+  }
 }
 
-function endpointFor(config: BrokerConfig): Endpoint {
+async function joinAs(admission: Admission, opened: Opened): Promise<NodeId> {
+  const { config } = opened;
+  let meta = await formatted(admission, opened);
+  for (;;) {
+    try {
+      await admission.register({
+        nodeId: meta.nodeId,
+        directoryId: meta.directoryId,
+        ...addressesOf(config, admission.voterHost),
+        level: METADATA_LEVEL,
+        ...(config.brokerRack === undefined ? {} : { rack: config.brokerRack }),
+      });
+      return meta.nodeId;
+    } catch (error) {
+      if (!isBrokerError(error) || error.errorName !== 'DUPLICATE_BROKER_REGISTRATION') throw error;
+      // Another broker may have joined at the same time and got this id.
+      const next = await formattedAnew(admission, { ...opened, cluster: await admission.read() });
+      if (next === undefined) throw error;
+      meta = next;
+    }
+  }
+}
+
+export async function readCluster(broker: BrokerApi): Promise<Cluster> {
+  return {
+    clusterId: (await broker.describeCluster()).clusterId,
+    list: await broker.ask(listBrokers, {}),
+  };
+}
+
+/** The addresses that a broker with this configuration registers. */
+export function addressesOf(
+  config: BrokerConfig,
+  voterHost = config.peerHost,
+): Endpoint & { readonly peerPort: number } {
   const ports = {
     http: listenersOf(config, 'http').map(({ port }) => port),
     kafka: listenersOf(config, 'kafka').map(({ port }) => port),
   };
-  return endpointOf(config, ports, config.peerHost);
+  const peerPort = config.advertisedPeerPort ?? config.peerPort;
+  return { ...endpointOf(config, ports, voterHost), peerPort };
 }
 
 async function formatted(
-  options: JoinOptions,
-  { disk, directory, cluster }: Opened,
+  admission: Admission,
+  { disk, directory, config, cluster }: Opened,
 ): Promise<MetaProperties> {
   const { clusterId } = cluster;
   if (existsSync(join(directory, META_PROPERTIES))) {
@@ -128,30 +151,36 @@ async function formatted(
       'give this broker an empty directory with --data.',
     );
   }
-  const meta = newMeta(options, cluster);
+  const meta = newMeta(admission, config, cluster);
   await formatDirectory(disk, directory, meta);
   return meta;
 }
 
 /** Under another id. Undefined if a broker has worked with this directory: then it must keep its own. */
 async function formattedAnew(
-  options: JoinOptions,
-  { disk, directory, cluster }: Opened,
+  admission: Admission,
+  { disk, directory, config, cluster }: Opened,
 ): Promise<MetaProperties | undefined> {
-  const meta = newMeta(options, cluster);
+  const meta = newMeta(admission, config, cluster);
   return (await formatUnused(disk, directory, meta)) ? meta : undefined;
 }
 
 /** Under the id that was asked for, or the next free one. */
-function newMeta(options: JoinOptions, { clusterId, list }: Cluster): MetaProperties {
+function newMeta(
+  admission: Admission,
+  config: BrokerConfig,
+  { clusterId, list }: Cluster,
+): MetaProperties {
   const taken = list.brokers.map((one) => one.nodeId);
-  const id = options.nodeId ?? Math.max(0, ...taken) + 1;
+  const id = admission.nodeId ?? Math.max(0, ...taken) + 1;
   if (taken.some((one) => one === id)) {
     throw new CliError(
       `Node id ${id} is taken, or was taken once; ids are never reused.`,
       'leave --node-id out to get the next free one.',
     );
   }
+  const { voterHost: host } = admission;
+  const port = config.advertisedPeerPort ?? config.peerPort;
   const contacts = list.brokers.filter(({ state }) => state !== 'removed');
   return {
     // Until the upgrade is finalised, this broker can go back to the older version too.
@@ -166,6 +195,7 @@ function newMeta(options: JoinOptions, { clusterId, list }: Cluster): MetaProper
       port: one.peerPort,
       directoryId: one.directoryId,
     })),
+    ...(host === undefined ? {} : { others: [{ nodeId: nodeId(id), host, port }] }),
     metadataLevel: list.level,
   };
 }

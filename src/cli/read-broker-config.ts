@@ -4,12 +4,10 @@ import type { BrokerConfig } from '../config/values.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { textOf } from '../base/marked-text.ts';
 import { defaultFlushConcurrency } from '../nodejs/thread-pool.ts';
+import { startArguments, type LocalOptions } from './local-brokers/options.ts';
 
 /** The configuration with which `broker start` runs a broker that has these options. */
-export async function readBrokerConfig(options: {
-  readonly config?: string;
-  readonly data?: string;
-}): Promise<BrokerConfig> {
+export async function readBrokerConfig(options: LocalOptions): Promise<BrokerConfig> {
   const {
     DEFAULT_ORIGIN,
     defaultsLayer,
@@ -34,10 +32,6 @@ export async function readBrokerConfig(options: {
     : parseBrokerConfig(textOf(readFileSync(file)), file, layers, defaults);
 }
 
-function startCommand(options: { readonly config?: string; readonly data?: string }): string {
-  const { config, data } = options;
-  const words = ['npx flotilla broker start'];
-  if (config !== undefined) words.push('--config', shellWord(config));
-  if (data !== undefined) words.push('--data', shellWord(data));
-  return words.join(' ');
+function startCommand(options: LocalOptions): string {
+  return ['npx flotilla broker start', ...startArguments(options).map(shellWord)].join(' ');
 }

@@ -350,7 +350,7 @@ export const SETTINGS = {
   'metadata.voters': {
     schema: z.int().min(1).max(9),
     default: 5,
-    doc: 'How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the broker that leads the metadata partition applies. Brokers that voted from the beginning go on voting, also when they are more. With three or more racks, fewer brokers vote if one rack would otherwise have half of the votes.',
+    doc: 'How many brokers vote on the metadata of the cluster; the others have a copy. The setting of the broker that leads the metadata partition applies. Brokers that voted from the beginning go on voting, also when they are more. With three or more racks, fewer brokers vote if one rack would otherwise have half of the votes. A broker does not become a voter while another one with the same host and rack votes.',
   },
   'raft.election.timeout.max.ms': {
     schema: milliseconds,
@@ -367,7 +367,7 @@ export const SETTINGS = {
   'auto.balance': {
     schema: z.boolean(),
     default: false,
-    doc: 'Whether replicas spread to a broker some seconds after it joined, as with `cluster balance`. It happens once for each broker, when nothing else moves and all brokers are there. The setting of the broker that leads the metadata partition applies. By default you decide when the network and the disks have time for it.',
+    doc: 'Whether replicas spread to a broker some seconds after it joined, as with `cluster balance`. It happens once for each broker, when nothing else moves and all brokers are there. The setting of the broker that leads the metadata partition applies. By default you decide when the network and the disks have time for it. The brokers that `broker start --brokers N` adds are balanced unless this is explicitly set to false.',
   },
   'leader.imbalance.check.interval.seconds': {
     schema: z.int().min(1).max(2_000_000),

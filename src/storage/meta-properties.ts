@@ -92,11 +92,16 @@ export async function formatUnused(
   meta: MetaProperties,
 ): Promise<boolean> {
   for (const voter of meta.voters) checkVoter(voter);
-  const names = (await disk.list(directory)).map((entry) => entry.name);
-  const others = names.filter((name) => name !== META_PROPERTIES);
-  if (foreignAmong(others) !== undefined || (await hasVotes(disk, directory))) return false;
+  if (!(await isUnused(disk, directory))) return false;
   await replaceFile(disk, directory, META_PROPERTIES, encodeMeta(meta));
   return true;
+}
+
+/** Whether no broker has started with this formatted directory yet. */
+export async function isUnused(disk: Disk, directory: string): Promise<boolean> {
+  const names = (await disk.list(directory)).map((entry) => entry.name);
+  const others = names.filter((name) => name !== META_PROPERTIES);
+  return foreignAmong(others) === undefined && !(await hasVotes(disk, directory));
 }
 
 function foreignAmong(names: readonly string[]): string | undefined {

@@ -139,6 +139,10 @@ export class ClusterProcesses implements AsyncDisposable {
     return this.places.map((place) => place.nodeId);
   }
 
+  get ports(): number[] {
+    return this.places.flatMap((place) => [place.httpPort, place.peerPort, place.kafkaPort]);
+  }
+
   /** Of the brokers that run. */
   get urls(): string[] {
     return this.places.filter(({ nodeId }) => this.running.has(nodeId)).map(({ url }) => url);
@@ -212,12 +216,17 @@ export class ClusterProcesses implements AsyncDisposable {
     for (const nodeId of this.nodeIds) this.startBroker(nodeId);
   }
 
-  /** `env` is added to what this process has. */
-  startBroker(nodeId: number, env?: Readonly<Record<string, string>>): void {
+  /** `env` is added to what this process has, and `options` to those of `broker start`. */
+  startBroker(
+    nodeId: number,
+    env?: Readonly<Record<string, string>>,
+    options: readonly string[] = [],
+  ): void {
     const { configPath, logPath } = this.place(nodeId);
     const wrapper = this.options.surroundings?.(nodeId).wrapper;
     const command = this.options.commandOf?.(nodeId) ?? this.command;
-    const child = new BrokerChild({ command, configPath, logPath, env, wrapper });
+    const args = ['broker', 'start', '--stop-with-stdin', ...options];
+    const child = new BrokerChild({ command, configPath, logPath, env, wrapper, args });
     this.running.set(nodeId, child);
     void child.ended.then((how) => {
       if (this.running.get(nodeId) === child) this.running.delete(nodeId);

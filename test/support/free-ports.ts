@@ -8,6 +8,7 @@ import { createServer } from 'node:net';
 export const HOST = '127.0.0.1';
 /** Below the ports that the kernel gives to outgoing connections. */
 const PORTS = { first: 21_000, last: 27_999 };
+const ROOM_ABOVE = 4000;
 
 /** All different, and claimed for this process. */
 export async function freePorts(count: number): Promise<number[]> {
@@ -19,6 +20,18 @@ export async function freePorts(count: number): Promise<number[]> {
     if (await claim(port)) found.push(port);
   }
   return found;
+}
+
+/** A value for `--port-step` with which that many brokers find their ports free. It claims those ports. */
+export async function freePortStep(ports: readonly number[], brokers: number): Promise<number> {
+  const stepMax = Math.floor(ROOM_ABOVE / brokers);
+  for (let step = 1; step <= stepMax; step += 1) {
+    const further = ports.flatMap((port) =>
+      Array.from({ length: brokers - 1 }, (_, at) => port + (at + 1) * step),
+    );
+    if ((await Promise.all(further.map(claim))).every(Boolean)) return step;
+  }
+  throw new Error(`No step up to ${stepMax} leaves ports for ${brokers} brokers.`);
 }
 
 /** False if a test has claimed the port, or if a program listens on it. */

@@ -10,12 +10,14 @@ import {
   parseVoters,
   type VoterArgument,
 } from '../arguments.ts';
+import { EXCLUDED, READY, sendToParent } from '../broker-messages.ts';
 import { parseUrls } from '../broker-urls.ts';
-import { READY } from '../dev/ready-message.ts';
+import { CliError } from '../cli-error.ts';
 import { formatBroker } from '../format-broker.ts';
 import { formatOnce, type FormatOnceOptions, withEnvironment } from '../format-once.ts';
 import { fromBackup } from '../from-backup.ts';
 import { interruption } from '../interrupt.ts';
+import { addLocalOptions, localDirectory, type LocalOptions } from '../local-brokers/options.ts';
 import { newId } from '../new-id.ts';
 import { relocate } from '../relocate.ts';
 import { readBrokerConfig } from '../read-broker-config.ts';
@@ -108,9 +110,7 @@ function registerRelocate(broker: Command): void {
     });
 }
 
-interface StartOptions extends FormatOnceOptions {
-  readonly config?: string;
-  readonly data?: string;
+interface StartOptions extends FormatOnceOptions, LocalOptions {
   readonly stopWithStdin?: boolean;
 }
 
@@ -120,7 +120,7 @@ const STOP_WITH_STDIN = [
 ] as const;
 
 function registerStart(broker: Command): void {
-  broker
+  const start = broker
     .command('start')
     .description('run a broker until SIGTERM or Ctrl-C')
     .option(
@@ -138,8 +138,13 @@ function registerStart(broker: Command): void {
       'cluster id for --voters, the same on all brokers; create it with "broker new-id" (env FLOTILLA_CLUSTER_ID)',
       parseId,
     )
-    .option(...STOP_WITH_STDIN)
-    .action((options: StartOptions) => runBroker(options, stopOf(options)));
+    .option(...STOP_WITH_STDIN);
+  addLocalOptions(start).action(async (options: StartOptions) => {
+    const stop = stopOf(options);
+    const config = await readBrokerConfig(options);
+    await formatOnce(config, withEnvironment(options));
+    await run(config, options, stop);
+  });
 }
 
 function registerStop(broker: Command): void {
@@ -158,6 +163,10 @@ function registerStop(broker: Command): void {
         import('../../nodejs/disk.ts'),
       ]);
       const { nodeId } = await readMetaProperties(new NodeDisk(), dataDir);
+      // A supervisor would only restart a broker that is stopped alone.
+      if (await stopBroker(localDirectory(dataDir))) {
+        return writeOutput(`Broker ${nodeId} and the other local brokers have stopped.\n`);
+      }
       const hasStopped = await stopBroker(dataDir);
       await writeOutput(
         hasStopped ? `Broker ${nodeId} has stopped.\n` : `Broker ${nodeId} does not run.\n`,
@@ -167,7 +176,7 @@ function registerStop(broker: Command): void {
 
 function registerJoin(broker: Command): void {
   type Options = StartOptions & { readonly join: readonly string[]; readonly nodeId?: number };
-  broker
+  const join = broker
     .command('join')
     .description(
       'add a new broker to a running cluster, and run it; repeat it to start it again. Needs an administrator where the cluster asks for logins: set FLOTILLA_CERT and FLOTILLA_KEY, or FLOTILLA_USER and FLOTILLA_PASSWORD',
@@ -180,20 +189,30 @@ function registerJoin(broker: Command): void {
     .option('--node-id <n>', 'default: the next free one', parseInteger(0, NODE_ID_MAX))
     .option('--config <file>', 'configuration file, such as config/broker.yaml')
     .option('--data <directory>', 'an empty directory; overrides data.dir')
-    .option(...STOP_WITH_STDIN)
-    .action(async (options: Options) => {
-      const stop = stopOf(options);
-      const config = await readBrokerConfig(options);
-      const { joinCluster } = await import('../join-cluster.ts');
-      await joinCluster(config, { urls: options.join, nodeId: options.nodeId });
-      await serve(config, stop);
-    });
+    .option(...STOP_WITH_STDIN);
+  addLocalOptions(join).action(async (options: Options) => {
+    const stop = stopOf(options);
+    const config = await readBrokerConfig(options);
+    const { joinCluster } = await import('../join-cluster.ts');
+    await joinCluster(config, { urls: options.join, nodeId: options.nodeId });
+    await run(config, options, stop);
+  });
 }
 
-async function runBroker(options: StartOptions, stop: AbortSignal): Promise<void> {
-  const config = await readBrokerConfig(options);
-  await formatOnce(config, withEnvironment(options));
-  await serve(config, stop);
+/** Runs a single broker, the supervisor of several, or one of the supervisor's children. */
+async function run(config: BrokerConfig, options: LocalOptions, stop: AbortSignal): Promise<void> {
+  const { brokers = 1, localBroker } = options;
+  if (localBroker === undefined) {
+    const { rejectStrandedBrokers } = await import('../local-brokers/local-files.ts');
+    await rejectStrandedBrokers(config.dataDir, brokers);
+  }
+  if (brokers === 1) return serve(config, stop);
+  const { readLocalConfigs, supervise } = await import('../local-brokers/supervisor.ts');
+  if (localBroker === undefined) return supervise(config, options, stop);
+  const configs = await readLocalConfigs(config, options);
+  const own = configs[localBroker - 1];
+  if (own === undefined) throw new CliError(`There is no local broker ${localBroker}.`);
+  await serve(own, stop, localBroker === 1 ? configs : undefined);
 }
 
 /**
@@ -206,7 +225,12 @@ const HEAP_LIMIT = '--heap-growing-percent=170';
 /** Little is alive when V8 looks through its new objects, and to wake up helpers for that costs more than they do. */
 const ONE_COLLECTOR = '--no-parallel-scavenge';
 
-async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
+/** `toEnroll`: all brokers of this machine, if this is the first of several. */
+async function serve(
+  config: BrokerConfig,
+  stop: AbortSignal,
+  toEnroll?: readonly BrokerConfig[],
+): Promise<void> {
   setFlagsFromString(HEAP_LIMIT);
   setFlagsFromString(ONE_COLLECTOR);
   // Before the broker's modules are loaded, which would let the space grow.
@@ -217,15 +241,22 @@ async function serve(config: BrokerConfig, stop: AbortSignal): Promise<void> {
   const running = await startBroker(config, endAtOnce);
   returnMemoryWhenIdle();
   freeBatchesYoung();
-  // `flotilla dev` waits for it; if that is gone by now, standard input has closed too.
-  process.send?.(READY, undefined, {}, () => undefined);
+  void sendToParent(READY);
+  if (toEnroll !== undefined) {
+    const { enroll } = await import('../local-brokers/enrollment.ts');
+    const { broker, logger } = running;
+    const joined = (position: number) => void sendToParent({ joined: position });
+    void enroll(toEnroll, { broker, logger, joined, signal: stop });
+  }
   const stopped = new Promise<undefined>((done) => {
     if (stop.aborted) done(undefined);
     stop.addEventListener('abort', () => done(undefined), { once: true });
   });
   const exclusion = await Promise.race([stopped, running.excluded]);
   await running.stop();
-  if (exclusion !== undefined) throw exclusion;
+  if (exclusion === undefined) return;
+  await sendToParent(EXCLUDED);
+  throw exclusion;
 }
 
 /** Not even a clean stop: that would write too. */

@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, TopicDescription } from '../../broker/api.ts';
+import { BrokerProcess, type Death } from '../broker-process.ts';
 import { CliError } from '../cli-error.ts';
 import { ClusterClient, isBrokerError, NoBrokerAnswers } from '../cluster-client.ts';
 import { formatBroker } from '../format-broker.ts';
 import { Patience } from './patience.ts';
-import { BrokerProcess, type Death } from './broker-process.ts';
 import { writeCluster, type DevCluster } from './cluster-file.ts';
 import {
   DEV_HOST,
@@ -21,6 +21,7 @@ import {
 export const DEMO_TOPIC = 'demo';
 const DEMO_PARTITIONS = 3;
 const POLL_MS = 20;
+const STOP_MS_MAX = 1_500;
 /** For a process to serve: before that it reads the end of each log. */
 const START_MS_MAX = 120_000;
 /** Without one more partition that has a leader. */
@@ -51,20 +52,19 @@ export class DevBrokers {
     this.options = options;
     this.places = options.cluster.brokers.map((broker) => placeOf(options.layout, broker));
     this.client = new ClusterClient(this.places.map((place) => place.url));
-    this.processes = this.places.map(
-      (place) =>
-        new BrokerProcess({
-          nodeId: place.nodeId,
-          configPath: place.configPath,
-          logPath: place.logPath,
-          isVerbose: options.isVerbose,
-          onDied: (death) => this.died(place, death),
-        }),
-    );
+    this.processes = this.places.map((place) => {
+      const show = (line: string) => process.stdout.write(`broker ${place.nodeId} | ${line}\n`);
+      return new BrokerProcess({
+        args: ['--config', place.configPath],
+        output: options.isVerbose ? { stdout: show, stderr: show } : { logPath: place.logPath },
+        stopMsMax: STOP_MS_MAX,
+        onDied: (death) => this.died(place, death),
+      });
+    });
   }
 
   pidOf(nodeId: number): number | undefined {
-    return this.processes.find((one) => one.nodeId === nodeId)?.pid;
+    return this.processOf(nodeId)?.pid;
   }
 
   async start(): Promise<void> {
@@ -113,7 +113,7 @@ export class DevBrokers {
 
   /** Starts broker `nodeId` again, after a graceful stop if it runs. Gives the sentence that says so. */
   async restart(nodeId: number): Promise<string> {
-    const one = this.processes.find((candidate) => candidate.nodeId === nodeId);
+    const one = this.processOf(nodeId);
     const place = this.places.find((candidate) => candidate.nodeId === nodeId);
     if (one === undefined || place === undefined) {
       throw new CliError(
@@ -144,6 +144,10 @@ export class DevBrokers {
 
   killAll(): void {
     for (const one of this.processes) one.kill();
+  }
+
+  private processOf(nodeId: number): BrokerProcess | undefined {
+    return this.processes[this.places.findIndex((place) => place.nodeId === nodeId)];
   }
 
   private async format(): Promise<void> {

@@ -15,8 +15,8 @@ import {
 } from './cluster-file.ts';
 import { askControl, controlPath, serveControl } from './control.ts';
 import { DevBrokers } from './dev-brokers.ts';
+import { assertPortsFree } from '../ports.ts';
 import { DEV_HOST, makeDataDirectory, placeOf, shortPath, type DevLayout } from './layout.ts';
-import { assertPortsFree, type WantedPort } from './ports.ts';
 import { readRunningDev, removeRunningDev, writeRunningDev } from './running-file.ts';
 
 export interface DevOptions {
@@ -43,7 +43,12 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
     const cluster = loadCluster(directory, options);
     refusePortsOutOfRange(layout, cluster);
     refusePortsWantedTwice(wantedPorts(layout, cluster));
-    await assertPortsFree(DEV_HOST, wantedPorts(layout, cluster));
+    await assertPortsFree(
+      DEV_HOST,
+      wantedPorts(layout, cluster).map(({ port, use, option }) => {
+        return { port, use, remedy: `choose other ports with: npx flotilla dev ${option} PORT` };
+      }),
+    );
     // Only now: a first try on ports that were taken must not fix them for good.
     writeCluster(directory, cluster);
     const brokers = new DevBrokers({
@@ -143,6 +148,15 @@ function loadCluster(directory: string, options: DevOptions): DevCluster {
     );
   }
   return known;
+}
+
+interface WantedPort {
+  readonly port: number;
+  readonly use: string;
+  /** The option that changes it. */
+  readonly option: string;
+  /** It cannot change once the directory is formatted. */
+  readonly isFixed?: boolean;
 }
 
 function wantedPorts(layout: DevLayout, cluster: DevCluster): WantedPort[] {

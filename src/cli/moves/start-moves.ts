@@ -1,5 +1,6 @@
 /** What all commands that move replicas have in common: they show the plan, start it, and can wait for its end. */
 import type { Command } from 'commander';
+import type { BrokerApi } from '../../broker/api.ts';
 import { listBrokers, listMoves, movePartitions } from '../../broker/operations.ts';
 import type { BrokerList } from '../../broker/operations/list-brokers.ts';
 import type { Place, Takers } from '../../metadata/broker-loads.ts';
@@ -52,26 +53,27 @@ export interface ClusterPlaces {
 }
 
 export async function readPlaces(option: BrokerOption): Promise<ClusterPlaces> {
-  return readFromCluster(option, async (broker) => {
-    const admin = broker;
-    // The first question brings the broker up to date for the last one.
-    const moving = await admin.ask(listMoves, {});
-    const { brokers } = await admin.ask(listBrokers, {});
-    const topics = await broker.describeTopics();
-    const targets = new Map(moving.map((move) => [showTopicPartition(move), move.target]));
-    const places = topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition, replicas }) => {
-        const tp = { topic: name, partition };
-        return { ...tp, replicas: targets.get(showTopicPartition(tp)) ?? replicas };
-      }),
-    );
-    const racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
-    const takers = {
-      ids: brokers.filter(({ state }) => state === 'active').map(({ nodeId }) => nodeId),
-      rackOf: racksBy((id) => racks.get(id)),
-    };
-    return { places, brokers, takers };
-  });
+  return readFromCluster(option, placesIn);
+}
+
+export async function placesIn(broker: BrokerApi): Promise<ClusterPlaces> {
+  // The first question brings the broker up to date for the last one.
+  const moving = await broker.ask(listMoves, {});
+  const { brokers } = await broker.ask(listBrokers, {});
+  const topics = await broker.describeTopics();
+  const targets = new Map(moving.map((move) => [showTopicPartition(move), move.target]));
+  const places = topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partition, replicas }) => {
+      const tp = { topic: name, partition };
+      return { ...tp, replicas: targets.get(showTopicPartition(tp)) ?? replicas };
+    }),
+  );
+  const racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
+  const takers = {
+    ids: brokers.filter(({ state }) => state === 'active').map(({ nodeId }) => nodeId),
+    rackOf: racksBy((id) => racks.get(id)),
+  };
+  return { places, brokers, takers };
 }
 
 const PLAN_COLUMNS: readonly Column<PlannedMove>[] = [

@@ -23,7 +23,7 @@ import {
   writeBrokerConfig,
 } from '../../../src/cli/dev/layout.ts';
 import { Patience } from '../../../src/cli/dev/patience.ts';
-import { assertPortsFree } from '../../../src/cli/dev/ports.ts';
+import { assertPortsFree } from '../../../src/cli/ports.ts';
 import { runDev } from '../../../src/cli/dev/run.ts';
 import {
   readRunningDev,
@@ -109,7 +109,7 @@ test('a port that is taken is named with its use', async () => {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  const wanted = [{ port, use: 'clients of broker 1', option: '--http-port' }];
+  const wanted = [{ port, use: 'clients of broker 1', remedy: 'choose another.' }];
   await expect(assertPortsFree('127.0.0.1', wanted)).rejects.toThrow(
     `Port ${port} on 127.0.0.1, for clients of broker 1, is in use by another program.`,
   );

@@ -1,14 +1,12 @@
 import { createServer } from 'node:net';
-import { CliError } from '../cli-error.ts';
+import { CliError } from './cli-error.ts';
 
 export interface WantedPort {
   readonly port: number;
   /** For the sentence when it is taken: `broker 1's clients`. */
   readonly use: string;
-  /** The option that moves it. */
-  readonly option: string;
-  /** In a directory that is there already. */
-  readonly isFixed?: boolean;
+  /** How to choose another port, as the end of a sentence. */
+  readonly remedy: string;
 }
 
 /** Checks the ports before anything starts. So a port that is in use gives one sentence, and not half a cluster. */
@@ -24,7 +22,7 @@ export async function assertPortsFree(host: string, wanted: readonly WantedPort[
           : `cannot be used (${fault})`;
     throw new CliError(
       `Port ${one.port} on ${host}, for ${one.use}, ${why}.`,
-      `stop the program that uses it (find it with lsof -i :${one.port}), or choose other ports with: npx flotilla dev ${one.option} PORT`,
+      `stop the program that uses it (find it with lsof -i :${one.port}), or ${one.remedy}`,
     );
   }
 }

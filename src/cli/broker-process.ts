@@ -11,15 +11,20 @@ import { closeSync, openSync, readFileSync, renameSync, statSync } from 'node:fs
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { mainPath } from '../main-path.ts';
-import { READY } from './ready-message.ts';
+import { READY, type BrokerMessage } from './broker-messages.ts';
+import { mainPath } from './main-path.ts';
+
+type LineHandler = (line: string) => void;
 
 export interface BrokerProcessOptions {
-  readonly nodeId: number;
-  readonly configPath: string;
-  readonly logPath: string;
-  /** Its output goes to ours, line by line, instead of to `logPath`. */
-  readonly isVerbose: boolean;
+  /** The options of `broker start`. */
+  readonly args: readonly string[];
+  readonly output:
+    | { readonly logPath: string }
+    | { readonly stdout: 'inherit' | LineHandler; readonly stderr: LineHandler };
+  /** How long a graceful stop may take before the process is killed. */
+  readonly stopMsMax: number;
+  readonly onMessage?: (message: BrokerMessage) => void;
   readonly onDied: (how: Death) => void;
 }
 
@@ -34,17 +39,14 @@ export interface Death {
 
 /** Above this the log is moved to `broker.log.1` when the broker is started. */
 const LOG_BYTES_MAX = 16 << 20;
-export const STOP_MS_MAX = 1_500;
 
 export class BrokerProcess {
-  readonly nodeId: number;
   private readonly options: BrokerProcessOptions;
   private child: ChildProcess | undefined;
   private exited: Promise<void> = Promise.resolve();
   private isStopping = false;
 
   constructor(options: BrokerProcessOptions) {
-    this.nodeId = options.nodeId;
     this.options = options;
   }
 
@@ -58,43 +60,43 @@ export class BrokerProcess {
 
   /** Resolves with true when it serves, with false when it ended before that. */
   start(): Promise<boolean> {
-    const { configPath, logPath, isVerbose } = this.options;
-    const log = isVerbose ? undefined : openLog(logPath);
+    const { args, output, onMessage } = this.options;
+    const log = 'logPath' in output ? openLog(output.logPath) : undefined;
+    const stdout = 'stdout' in output && output.stdout === 'inherit' ? 'inherit' : 'pipe';
     const child = spawn(
       process.execPath,
-      [
-        ...process.execArgv,
-        mainPath(),
-        'broker',
-        'start',
-        '--config',
-        configPath,
-        '--stop-with-stdin',
-      ],
-      { stdio: ['pipe', log?.fd ?? 'pipe', log?.fd ?? 'pipe', 'ipc'], detached: true },
+      [...process.execArgv, mainPath(), 'broker', 'start', ...args, '--stop-with-stdin'],
+      { stdio: ['pipe', log?.fd ?? stdout, log?.fd ?? 'pipe', 'ipc'], detached: true },
     );
     if (log !== undefined) closeSync(log.fd);
-    else this.showOutput(child);
+    if ('stdout' in output) {
+      if (output.stdout !== 'inherit') readLines(child.stdout, output.stdout);
+      readLines(child.stderr, output.stderr);
+    }
     this.child = child;
     this.isStopping = false;
     let hasServed = false;
     this.exited = new Promise((resolve) => {
       const ended = (how: string) => {
+        // A failed spawn is reported twice.
+        if (this.child !== child) return;
         this.child = undefined;
         resolve();
         if (this.isStopping) return;
-        const sentence = log === undefined ? undefined : lastSentence(logPath, log.size);
+        const sentence = log === undefined ? undefined : lastSentence(log.path, log.size);
         this.options.onDied({ pid: child.pid ?? 0, how, hasServed, sentence });
       };
       child.once('error', (error) => ended(`could not be started (${error.message})`));
-      child.once('exit', (code, signal) =>
+      // Unlike 'exit', this comes after its last output and its last message.
+      child.once('close', (code, signal) =>
         ended(signal === null ? `ended with exit code ${code}` : `was killed by ${signal}`),
       );
     });
     // Its death closes the pipe; that is not our error.
     child.stdin?.on('error', () => undefined);
     return new Promise((resolve) => {
-      child.on('message', (message) => {
+      child.on('message', (message: BrokerMessage) => {
+        onMessage?.(message);
         if (message !== READY) return;
         hasServed = true;
         resolve(true);
@@ -107,8 +109,9 @@ export class BrokerProcess {
   async stop(): Promise<void> {
     if (this.child === undefined) return;
     this.isStopping = true;
-    this.child.kill('SIGTERM');
-    const force = setTimeout(() => this.kill(), STOP_MS_MAX);
+    // Not by a signal: systemd sends one to every process of a service, and a second one ends a broker at once.
+    this.child.stdin?.destroy();
+    const force = setTimeout(() => this.kill(), this.options.stopMsMax);
     await this.exited;
     clearTimeout(force);
   }
@@ -117,21 +120,18 @@ export class BrokerProcess {
     this.isStopping = true;
     this.child?.kill('SIGKILL');
   }
-
-  private showOutput(child: ChildProcess): void {
-    for (const stream of [child.stdout, child.stderr]) {
-      const lines = createInterface({ input: stream as Readable, crlfDelay: Infinity });
-      lines.on('line', (line) => process.stdout.write(`broker ${this.nodeId} | ${line}\n`));
-    }
-  }
 }
 
-function openLog(path: string): { readonly fd: number; readonly size: number } {
+function readLines(input: Readable | null, handle: LineHandler): void {
+  if (input) createInterface({ input, crlfDelay: Infinity }).on('line', handle);
+}
+
+function openLog(path: string): { path: string; fd: number; size: number } {
   ensureDirSync(dirname(path));
   const size = sizeOf(path);
-  if (size <= LOG_BYTES_MAX) return { fd: openSync(path, 'a'), size };
+  if (size <= LOG_BYTES_MAX) return { path, fd: openSync(path, 'a'), size };
   renameSync(path, `${path}.1`);
-  return { fd: openSync(path, 'a'), size: 0 };
+  return { path, fd: openSync(path, 'a'), size: 0 };
 }
 
 function sizeOf(path: string): number {

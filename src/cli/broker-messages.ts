@@ -1,0 +1,15 @@
+/** What a broker sends to its parent process over Node's IPC channel. */
+export const READY = 'ready';
+/** The cluster rejects this broker, for example because it was removed, so a restart would not help. */
+export const EXCLUDED = 'excluded';
+
+/** `joined` is the position of a local broker that may start now (local-brokers/enrollment.ts). */
+export type BrokerMessage = typeof READY | typeof EXCLUDED | { readonly joined: number };
+
+/** Resolves when the message is sent or cannot be. If the parent is gone, standard input has closed too, which stops the broker. */
+export function sendToParent(message: BrokerMessage): Promise<void> {
+  return new Promise((resolve) => {
+    if (process.send === undefined) resolve();
+    else process.send(message, undefined, {}, () => resolve());
+  });
+}

@@ -1,0 +1,146 @@
+/**
+ * Runs in the first broker of a machine: registers the further brokers with the cluster, and then moves replicas to them.
+ * It uses the broker's own connections to its peers, so it needs no client credentials. Every step can be repeated after a crash.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { BrokerApi } from '../../broker/api.ts';
+import { voterHostOf } from '../../broker/endpoint.ts';
+import { listBrokers, listMoves, movePartitions, registerBroker } from '../../broker/operations.ts';
+import type { BrokerConfig } from '../../config/values.ts';
+import { MOVES_MAX } from '../../metadata/move-partitions.ts';
+import { BALANCE_REASON } from '../../metadata/move-reasons.ts';
+import { planBalance, wantedOf } from '../../metadata/plan-balance.ts';
+import { NodeDisk } from '../../nodejs/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
+import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
+import { addressesOf, formatAndRegister, readCluster } from '../join-cluster.ts';
+import { placesIn } from '../moves/start-moves.ts';
+import {
+  clearBalancePending,
+  hasJoined,
+  isBalancePending,
+  markBalancePending,
+} from './local-files.ts';
+import { obstacleToAddress, obstacleToBalancing, obstacleToJoining } from './preconditions.ts';
+
+export interface EnrollmentModules {
+  readonly broker: BrokerApi;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  /** The local broker at this position, counted from 1, may start. */
+  readonly joined: (position: number) => void;
+}
+
+const RETRY_MS = 500;
+/** Shorter waits are normal while a cluster starts. */
+const WARN_AFTER_MS = 10_000;
+const WARN_AGAIN_MS = 60_000;
+/** Machines that start together should end up with one plan for all of their brokers. */
+const SETTLE_MS = 5000;
+
+/** `configs` has all brokers of the machine. Resolves when the work is done or the signal aborts; it never rejects. */
+export async function enroll(
+  configs: readonly BrokerConfig[],
+  modules: EnrollmentModules,
+): Promise<void> {
+  const first = configs[0]!;
+  await retry('local-brokers-cannot-join', () => joinAll(configs, modules), modules);
+  if (!isBalancePending(first.dataDir)) return;
+  await retry('local-brokers-not-balanced', balancer(first, modules), modules);
+}
+
+/** `attempt` resolves with the reason to try again, or with undefined when it is done. */
+async function retry(
+  event: string,
+  attempt: () => Promise<string | undefined>,
+  { logger, signal }: EnrollmentModules,
+): Promise<void> {
+  let warnAtMs = performance.now() + WARN_AFTER_MS;
+  while (!signal.aborted) {
+    const reason = await attempt().catch((error: Error) => error.message);
+    if (reason === undefined) return;
+    if (performance.now() >= warnAtMs) {
+      logger.warn(event, { reason });
+      warnAtMs = performance.now() + WARN_AGAIN_MS;
+    }
+    await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+async function joinAll(
+  configs: readonly BrokerConfig[],
+  modules: EnrollmentModules,
+): Promise<string | undefined> {
+  let firstObstacle: string | undefined;
+  for (const [at, config] of configs.entries()) {
+    if (at === 0 || (await hasJoined(config.dataDir))) continue;
+    const obstacle = await joinOne(configs[0]!, config, modules);
+    if (obstacle === undefined) modules.joined(at + 1);
+    firstObstacle ??= obstacle;
+  }
+  return firstObstacle;
+}
+
+async function joinOne(
+  first: BrokerConfig,
+  config: BrokerConfig,
+  { broker, logger }: EnrollmentModules,
+): Promise<string | undefined> {
+  const disk = new NodeDisk();
+  const { dataDir } = config;
+  const firstMeta = await readMetaProperties(disk, first.dataDir);
+  const voterHost = voterHostOf(first, firstMeta);
+  const { directoryId } = existsSync(join(dataDir, META_PROPERTIES))
+    ? await readMetaProperties(disk, dataDir)
+    : { directoryId: undefined };
+  const cluster = await readCluster(broker);
+  const obstacle =
+    obstacleToJoining(cluster.list, firstMeta.nodeId, first) ??
+    obstacleToAddress(cluster.list, { ...addressesOf(config, voterHost), dataDir, directoryId });
+  if (obstacle !== undefined) return obstacle;
+  await markBalancePending(first.dataDir);
+  const nodeId = await formatAndRegister(config, cluster, {
+    nodeId: undefined,
+    voterHost,
+    read: () => readCluster(broker),
+    register: (registration) => broker.ask(registerBroker, { broker: registration }),
+  });
+  logger.info('local-broker-joined', { joined: nodeId, data: dataDir });
+  return undefined;
+}
+
+/** Orders what `cluster balance` would, once the cluster has been stable for a while. */
+function balancer(
+  first: BrokerConfig,
+  { broker, logger }: EnrollmentModules,
+): () => Promise<string | undefined> {
+  const isDisabled = !first.autoBalance && first.origins['auto.balance'] !== 'default';
+  let stable = { brokers: 0, sinceMs: 0 };
+  const balance = async (): Promise<string | undefined> => {
+    const moving = await broker.ask(listMoves, {});
+    const { brokers } = await broker.ask(listBrokers, {});
+    const connected = (await broker.describeCluster()).brokers
+      .filter(({ isConnected }) => isConnected)
+      .map(({ nodeId }) => nodeId);
+    const obstacle = obstacleToBalancing(brokers, connected, moving.length);
+    if (obstacle !== undefined || brokers.length !== stable.brokers) {
+      stable = { brokers: brokers.length, sinceMs: performance.now() };
+    }
+    if (performance.now() - stable.sinceMs < SETTLE_MS) {
+      return obstacle ?? 'Waiting for further brokers to join.';
+    }
+    const { places, takers } = await placesIn(broker);
+    const moves = wantedOf(planBalance(places, takers));
+    if (moves.length === 0) return undefined;
+    await broker.ask(movePartitions, { moves: moves.slice(0, MOVES_MAX), reason: BALANCE_REASON });
+    logger.info('local-brokers-balancing', { partitions: moves.length });
+    return moves.length > MOVES_MAX ? 'More partitions have to move.' : undefined;
+  };
+  return async () => {
+    const obstacle = isDisabled ? undefined : await balance();
+    if (obstacle === undefined) await clearBalancePending(first.dataDir);
+    return obstacle;
+  };
+}

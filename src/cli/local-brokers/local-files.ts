@@ -1,0 +1,69 @@
+/** What `--brokers N` stores in `DATA/brokers`: a data directory for each further broker, the default rack, and a marker. */
+import { existsSync, readdirSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { NodeDisk } from '../../nodejs/disk.ts';
+import { readWholeFile, replaceFile } from '../../storage/framed-file.ts';
+import { isUnused, META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
+import { CliError } from '../cli-error.ts';
+import { localDirectory } from './options.ts';
+
+const RACK = 'rack';
+const BALANCE_PENDING = 'balance-pending';
+
+const disk = new NodeDisk();
+
+/**
+ * The host's name at the first start. It is stored because a container gets a new name each time, and brokers of one machine
+ * would then be in two racks until all of them have registered again.
+ */
+export async function defaultRack(dataDir: string, hostName = hostname()): Promise<string> {
+  const directory = localDirectory(dataDir);
+  const stored = await readWholeFile(disk, join(directory, RACK));
+  if (stored !== undefined) return new TextDecoder().decode(stored).trim();
+  if (/^(localhost(\..*)?)?$/.test(hostName)) {
+    throw new CliError(
+      `The host name "${hostName}" cannot serve as a rack, because other machines may have it too.`,
+      'set broker.rack to a name that only this machine has.',
+    );
+  }
+  await replaceFile(disk, directory, RACK, new TextEncoder().encode(`${hostName}\n`));
+  return hostName;
+}
+
+/** Whether a broker has ever run in this directory. If so, the cluster has accepted its node id. */
+export async function hasJoined(directory: string): Promise<boolean> {
+  return existsSync(join(directory, META_PROPERTIES)) && !(await isUnused(disk, directory));
+}
+
+/** Brokers that are not started would keep their replicas, and leave those partitions one failure away from an outage. */
+export async function rejectStrandedBrokers(dataDir: string, brokers: number): Promise<void> {
+  const directory = localDirectory(dataDir);
+  if (!existsSync(directory)) return;
+  const stranded = readdirSync(directory)
+    .filter((name) => /^\d+$/.test(name) && existsSync(join(directory, name, META_PROPERTIES)))
+    .map(Number)
+    .filter((position) => position > brokers);
+  if (stranded.length === 0) return;
+  const last = Math.max(...stranded);
+  const path = join(directory, String(last));
+  // An interrupted join may have stored an id that now belongs to another machine.
+  const id = (await hasJoined(path)) ? (await readMetaProperties(disk, path)).nodeId : 'NODE_ID';
+  throw new CliError(
+    `${path} belongs to local broker ${last}, which may hold replicas and would not be started.`,
+    `start with --brokers ${last}. To run fewer brokers, then run "npx flotilla broker remove ${id}" and delete that directory once the broker is removed.`,
+  );
+}
+
+/** Set before a broker joins, so that it still gets its replicas after a crash. */
+export async function markBalancePending(dataDir: string): Promise<void> {
+  await replaceFile(disk, localDirectory(dataDir), BALANCE_PENDING, new Uint8Array());
+}
+
+export function isBalancePending(dataDir: string): boolean {
+  return existsSync(join(localDirectory(dataDir), BALANCE_PENDING));
+}
+
+export async function clearBalancePending(dataDir: string): Promise<void> {
+  await disk.remove(join(localDirectory(dataDir), BALANCE_PENDING));
+}

@@ -1,0 +1,48 @@
+/** The options of `--brokers N`. Every broker start loads this file, so it imports little. */
+import { Option, type Command } from 'commander';
+import { join, resolve } from 'node:path';
+import { parseInteger } from '../arguments.ts';
+
+export interface LocalOptions {
+  readonly config?: string;
+  readonly data?: string;
+  readonly brokers?: number;
+  readonly portStep?: number;
+  /** Set by the supervisor: which of the machine's brokers this process is, from 1. */
+  readonly localBroker?: number;
+}
+
+const BROKERS_MAX = 64;
+/** A step of 1 would run the default peer port, 9090, into Kafka's 9092. */
+export const PORT_STEP = 100;
+
+export function addLocalOptions(command: Command): Command {
+  const parseCount = parseInteger(1, BROKERS_MAX);
+  return command
+    .option(
+      '--brokers <n>',
+      'run this many brokers on this machine, to use more cores (docs/scaling.md)',
+      parseCount,
+    )
+    .option(
+      '--port-step <n>',
+      `with --brokers: how much each further broker adds to every port (default: ${PORT_STEP})`,
+      parseInteger(1, 10_000),
+    )
+    .addOption(new Option('--local-broker <n>').argParser(parseCount).hideHelp());
+}
+
+/** The options that `broker start` needs to run the same brokers again. */
+export function startArguments({ config, data, brokers, portStep }: LocalOptions): string[] {
+  return Object.entries({ config, data, brokers, 'port-step': portStep }).flatMap(
+    ([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]),
+  );
+}
+
+/**
+ * Holds the data directories of the further brokers. It is inside the first broker's, which may be the only writable place, as
+ * in a container. No partition can have this name.
+ */
+export function localDirectory(dataDir: string): string {
+  return join(resolve(dataDir), 'brokers');
+}

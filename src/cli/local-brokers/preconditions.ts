@@ -1,0 +1,60 @@
+/** When further brokers may join, and when replicas may move to them. Each function returns the reason to wait, if there is one. */
+import type { BrokerEntry, BrokerList } from '../../broker/operations/list-brokers.ts';
+import type { BrokerConfig } from '../../config/values.ts';
+import { racksBy } from '../../metadata/racks.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+
+/** Brokers that report this metadata level or a higher one keep voters on separate machines. */
+const MACHINE_AWARE_LEVEL = 7;
+
+/** `self` is the machine's first broker. */
+export function obstacleToJoining(
+  { level, brokers }: BrokerList,
+  self: NodeId,
+  config: Pick<BrokerConfig, 'brokerRack' | 'defaultReplicationFactor'>,
+): string | undefined {
+  if (level === 0) {
+    return 'The cluster does not accept new brokers yet. Start all of its first voters, or finish its upgrade with: npx flotilla cluster upgrade --finalize';
+  }
+  const members = membersOf(brokers);
+  // An older controller could give one machine the majority of the metadata voters.
+  const older = members.find((broker) => broker.level < MACHINE_AWARE_LEVEL);
+  if (older !== undefined) return `Broker ${older.nodeId} runs an older version. Upgrade it first.`;
+  const own = members.find(({ nodeId }) => nodeId === self);
+  // Without the label it would count as a separate rack, and could share partitions with the brokers beside it.
+  if (own === undefined || own.rack !== config.brokerRack) {
+    return `Broker ${self} has not registered its rack yet.`;
+  }
+  const rackOf = racksBy((id) => members.find(({ nodeId }) => nodeId === id)?.rack);
+  const racks = new Set(members.map(({ nodeId }) => rackOf(nodeId))).size;
+  const remote = members.find(({ rack, host }) => rack === own.rack && host !== own.host);
+  if (remote === undefined || racks >= config.defaultReplicationFactor) return undefined;
+  return `Broker ${remote.nodeId} at ${remote.host} is also in rack ${own.rack}, and there are fewer racks than replicas, so one machine could get two replicas of a partition. Give each machine its own broker.rack.`;
+}
+
+/** A lost or unmounted data directory must not be replaced silently: the cluster still counts on its replicas. */
+export function obstacleToAddress(
+  { brokers }: BrokerList,
+  joining: { host: string; peerPort: number; dataDir: string; directoryId: Uuid | undefined },
+): string | undefined {
+  const { host, peerPort, dataDir, directoryId } = joining;
+  const owner = membersOf(brokers).find((one) => one.host === host && one.peerPort === peerPort);
+  if (owner === undefined || owner.directoryId === directoryId) return undefined;
+  return `Broker ${owner.nodeId} is registered at ${host}:${peerPort}, but its data is not in ${dataDir}. Restore that directory, or run: npx flotilla broker remove ${owner.nodeId}`;
+}
+
+export function obstacleToBalancing(
+  brokers: readonly BrokerEntry[],
+  connected: readonly NodeId[],
+  moves: number,
+): string | undefined {
+  for (const { nodeId, state } of membersOf(brokers)) {
+    if (state === 'draining') return `Broker ${nodeId} is draining.`;
+    if (!connected.includes(nodeId)) return `Broker ${nodeId} is not connected.`;
+  }
+  return moves > 0 ? 'Other partitions are still moving.' : undefined;
+}
+
+function membersOf(brokers: readonly BrokerEntry[]): BrokerEntry[] {
+  return brokers.filter(({ state }) => state !== 'removed');
+}

@@ -1,0 +1,90 @@
+/** One child of the supervisor. It is restarted with backoff whenever it exits, unless the cluster has excluded it. */
+import type { Logger } from '../../platform/logger.ts';
+import { EXCLUDED, type BrokerMessage } from '../broker-messages.ts';
+import { BrokerProcess, type Death } from '../broker-process.ts';
+
+export interface SupervisedBrokerOptions {
+  readonly args: readonly string[];
+  readonly logger: Logger;
+  readonly onMessage: (message: BrokerMessage) => void;
+  readonly onDied: () => void;
+}
+
+const BACKOFF_MS = { first: 500, max: 30_000 };
+/** A broker that has run this long starts again with the shortest backoff. */
+const HEALTHY_MS = 60_000;
+/** Less than the 60 s that systemd and `broker stop` wait for the supervisor. */
+const STOP_MS_MAX = 50_000;
+
+export function nextBackoffMs(previousMs: number | undefined, uptimeMs: number): number {
+  if (previousMs === undefined || uptimeMs >= HEALTHY_MS) return BACKOFF_MS.first;
+  return Math.min(2 * previousMs, BACKOFF_MS.max);
+}
+
+export class SupervisedBroker {
+  state: 'new' | 'running' | 'backing-off' | 'ended' = 'new';
+  hasServed = false;
+  hasFailed = false;
+  /** The message with which it last exited. */
+  lastError: string | undefined;
+  private readonly options: SupervisedBrokerOptions;
+  private readonly process: BrokerProcess;
+  private isExcluded = false;
+  private startedMs = 0;
+  private backoffMs: number | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(options: SupervisedBrokerOptions) {
+    this.options = options;
+    this.process = new BrokerProcess({
+      args: options.args,
+      // Its log lines already carry its node id. Crashes and fatal errors do not.
+      output: { stdout: 'inherit', stderr: (line) => this.logErrorOutput(line) },
+      stopMsMax: STOP_MS_MAX,
+      onMessage: (message) => {
+        if (message === EXCLUDED) this.isExcluded = true;
+        options.onMessage(message);
+      },
+      onDied: (death) => this.died(death),
+    });
+  }
+
+  /** Does nothing if it was started or stopped before. */
+  start(): void {
+    if (this.state === 'new') this.spawn();
+  }
+
+  async stop(): Promise<void> {
+    this.state = 'ended';
+    clearTimeout(this.timer);
+    await this.process.stop();
+  }
+
+  private spawn(): void {
+    this.state = 'running';
+    this.startedMs = performance.now();
+    this.lastError = undefined;
+    void this.process.start().then((serves) => (this.hasServed ||= serves));
+    this.options.logger.info('local-broker-spawned', { pid: this.process.pid });
+  }
+
+  private logErrorOutput(line: string): void {
+    if (line.startsWith('Error: ')) this.lastError = line.slice('Error: '.length);
+    this.options.logger.error('local-broker-stderr', { line });
+  }
+
+  private died({ pid, how }: Death): void {
+    const { logger, onDied } = this.options;
+    this.hasFailed = true;
+    if (this.isExcluded) {
+      this.state = 'ended';
+      logger.error('local-broker-excluded', { pid, reason: this.lastError });
+    } else {
+      this.state = 'backing-off';
+      this.backoffMs = nextBackoffMs(this.backoffMs, performance.now() - this.startedMs);
+      logger.error('local-broker-exited', { pid, reason: how, restartInMs: this.backoffMs });
+      this.timer = setTimeout(() => this.spawn(), this.backoffMs);
+    }
+    onDied();
+  }
+}

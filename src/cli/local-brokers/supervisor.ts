@@ -1,0 +1,100 @@
+/**
+ * The parent process of `broker start --brokers N`. It runs no broker itself. Brokers that have joined start at once, because
+ * the metadata quorum may need them; new ones start when the first broker has registered them (enrollment.ts).
+ */
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import type { BrokerConfig } from '../../config/values.ts';
+import { NodeDisk } from '../../nodejs/disk.ts';
+import { createLogger } from '../../nodejs/logger.ts';
+import { DiskFault, type DiskLock } from '../../platform/disk.ts';
+import { readMetaProperties } from '../../storage/meta-properties.ts';
+import { CliError } from '../cli-error.ts';
+import { assertPortsFree } from '../ports.ts';
+import { boundAddresses, localConfigs } from './layout.ts';
+import { defaultRack, hasJoined } from './local-files.ts';
+import { localDirectory, PORT_STEP, startArguments, type LocalOptions } from './options.ts';
+import { SupervisedBroker } from './supervised-broker.ts';
+
+export async function readLocalConfigs(
+  first: BrokerConfig,
+  { brokers = 1, portStep = PORT_STEP }: LocalOptions,
+): Promise<BrokerConfig[]> {
+  const rack = first.brokerRack ?? (await defaultRack(first.dataDir));
+  return localConfigs(first, { brokers, portStep, rack });
+}
+
+/** Resolves when `stop` has aborted and all brokers have exited. Rejects if none of them can run. */
+export async function supervise(
+  first: BrokerConfig,
+  options: LocalOptions,
+  stop: AbortSignal,
+): Promise<void> {
+  const lock = await lockLocalDirectory(first.dataDir);
+  try {
+    const configs = await readLocalConfigs(first, options);
+    for (const { host, port, use } of boundAddresses(configs)) {
+      await assertPortsFree(host, [{ port, use, remedy: 'change the ports or --port-step.' }]);
+    }
+    if (!stop.aborted) await runBrokers(configs, options, stop);
+  } finally {
+    await lock.release();
+  }
+}
+
+/** `broker stop` finds the supervisor through this lock. */
+async function lockLocalDirectory(dataDir: string): Promise<DiskLock> {
+  const disk = new NodeDisk();
+  // A directory that contains `brokers` could no longer be formatted.
+  await readMetaProperties(disk, resolve(dataDir));
+  const directory = localDirectory(dataDir);
+  await disk.makeDirectory(directory);
+  await disk.syncDirectory(resolve(dataDir));
+  try {
+    return await disk.lock(`${directory}/lock`);
+  } catch (error) {
+    if (!(error instanceof DiskFault) || error.kind !== 'locked') throw error;
+    throw new CliError(
+      `${dataDir} is in use (${error.message}).`,
+      'stop its brokers with: npx flotilla broker stop',
+    );
+  }
+}
+
+async function runBrokers(
+  configs: readonly BrokerConfig[],
+  options: LocalOptions,
+  stop: AbortSignal,
+): Promise<void> {
+  const logger = createLogger({ level: configs[0]!.logLevel, pretty: process.stdout.isTTY });
+  const mayStart = await Promise.all(
+    configs.map(async ({ dataDir }, at) => at === 0 || (await hasJoined(dataDir))),
+  );
+  const failed = new AbortController();
+  const brokers: SupervisedBroker[] = configs.map(
+    ({ dataDir }, at) =>
+      new SupervisedBroker({
+        args: [...startArguments(options), '--local-broker', String(at + 1)],
+        logger: logger.child({ localBroker: at + 1, data: dataDir }),
+        onMessage: (message) => {
+          if (typeof message === 'object') brokers[message.joined - 1]?.start();
+        },
+        onDied: () => {
+          if (cannotRun(brokers)) failed.abort(brokers[0]!.lastError ?? 'See the log above.');
+        },
+      }),
+  );
+  for (const [at, broker] of brokers.entries()) if (mayStart[at]) broker.start();
+  const ended = AbortSignal.any([stop, failed.signal]);
+  if (!ended.aborted) await once(ended, 'abort');
+  await Promise.all(brokers.map((broker) => broker.stop()));
+  if (!stop.aborted) throw new CliError(`No local broker can run: ${failed.signal.reason}`);
+}
+
+/** A mistake in the configuration should fail the command, as it does with one broker, and not be retried forever. */
+function cannotRun(brokers: readonly SupervisedBroker[]): boolean {
+  return brokers.every(
+    ({ state, hasFailed, hasServed }) =>
+      state === 'new' || state === 'ended' || (hasFailed && !hasServed),
+  );
+}

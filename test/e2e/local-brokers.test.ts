@@ -1,0 +1,96 @@
+// Goal: `broker start --brokers N` grows a cluster without racks into a balanced one, and supervises its children.
+// Method: real processes with mutual TLS between the brokers. Each "machine" is one supervisor with its own rack.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { listBrokers, listMoves } from '../../src/broker/operations.ts';
+import { lockHolder } from '../../src/nodejs/lock-holder.ts';
+import { TestAuthority } from '../support/certificates.ts';
+import { ClusterProcesses } from '../support/cluster-processes.ts';
+import { freePortStep } from '../support/free-ports.ts';
+import { flotilla } from '../support/run-command.ts';
+
+const TOPIC = 'orders';
+const PARTITIONS = 4;
+
+it('runs two brokers on each of three machines', { timeout: 400_000 }, async () => {
+  using authority = new TestAuthority();
+  const { certificateFile, keyFile } = authority.issue('broker');
+  await using cluster = await ClusterProcesses.start({
+    waitMsMax: 120_000,
+    settings: {
+      'ssl.certificate.location': certificateFile,
+      'ssl.key.location': keyFile,
+      'ssl.ca.location': authority.caFile,
+      'peer.ssl': 'required',
+    },
+  });
+  await cluster.createTopic(TOPIC, PARTITIONS);
+  const step = await freePortStep(cluster.ports, 2);
+  const args = ['--brokers', '2', '--port-step', String(step)];
+  const startMachine = (id: number) =>
+    cluster.startBroker(id, { FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` }, args);
+  const secondPath = (id: number) => join(cluster.place(id).dataPath, 'brokers/2');
+  const brokers = async () => (await cluster.ask((client) => client.ask(listBrokers, {}))).brokers;
+  const replicaCounts = (expected: readonly number[]) =>
+    cluster.until(`the brokers have ${expected.join(', ')} replicas`, async () => {
+      const counts = (await brokers()).map(({ replicas }) => replicas);
+      const moves = await cluster.ask((client) => client.ask(listMoves, {}));
+      return counts.join() === expected.join() && moves.length === 0;
+    });
+
+  // One machine goes first, while the others have no rack. Then two start at the same time.
+  await cluster.stopBroker(1);
+  startMachine(1);
+  await replicaCounts([2, 4, 4, 2]);
+  await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
+  for (const id of [2, 3]) startMachine(id);
+  await replicaCounts([2, 2, 2, 2, 2, 2]);
+  await cluster.waitHealthy();
+  const racks = new Map((await brokers()).map(({ nodeId, rack }) => [nodeId, rack]));
+  for (const { replicas } of (await cluster.waitLed(TOPIC))[0]!.partitions) {
+    expect(new Set(replicas.map((id) => racks.get(id))).size).toBe(3);
+  }
+
+  // A child that dies is restarted alone.
+  const paths = [cluster.place(1).dataPath, secondPath(1)];
+  const [first, second] = await Promise.all(paths.map(pidIn));
+  process.kill(second!, 'SIGKILL');
+  await cluster.until('the second broker runs again', async () => {
+    return ![undefined, second].includes(await pidIn(secondPath(1)));
+  });
+  expect(await pidIn(paths[0]!)).toBe(first);
+
+  // The children do not outlive a killed supervisor.
+  await cluster.kill9(1);
+  await cluster.until('both brokers have stopped', async () => {
+    return (await Promise.all(paths.map(pidIn))).every((pid) => pid === undefined);
+  });
+
+  // A smaller number is rejected until the broker is removed and its directory deleted.
+  const config = ['--config', cluster.place(1).configPath];
+  const fewer = await flotilla(['broker', 'start', ...config]);
+  expect(fewer.code).toBe(1);
+  expect(fewer.stderr).toContain('npx flotilla broker remove 4');
+  startMachine(1);
+  await cluster.waitHealthy();
+  const removal = await flotilla(['broker', 'remove', '4', '--broker', cluster.urls.join()]);
+  expect(removal.stdout.toString()).toContain('Broker 4 is removed');
+  await cluster.until('the supervisor gives up the removed broker', () =>
+    Promise.resolve(cluster.logOf(1).includes('local-broker-excluded')),
+  );
+
+  // `broker stop` stops the supervisor, which stops its children.
+  const ended = cluster.endOf(1);
+  expect((await flotilla(['broker', 'stop', ...config])).code).toBe(0);
+  expect(await ended).toBe('exit code 0');
+  expect(await pidIn(paths[0]!)).toBeUndefined();
+  rmSync(secondPath(1), { recursive: true });
+  await cluster.restart(1);
+});
+
+/** The process that holds the lock of a data directory. */
+async function pidIn(directory: string): Promise<number | undefined> {
+  const holder = await lockHolder(join(directory, 'lock'));
+  return typeof holder === 'object' ? holder.pid : undefined;
+}
