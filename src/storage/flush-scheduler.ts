@@ -19,6 +19,7 @@ export class FlushScheduler {
   private readonly waiting: (() => void)[] = [];
   private readonly waitingInBackground: (() => void)[] = [];
   private overtakes = 0;
+  private clientWrites = 0;
 
   private readonly concurrencyMax: number;
   private readonly observer: FlushObserver | undefined;
@@ -27,6 +28,11 @@ export class FlushScheduler {
     invariant(concurrencyMax > 0, 'at least one sync may run');
     this.concurrencyMax = concurrencyMax;
     this.observer = observer;
+  }
+
+  /** True while a write that clients wait for is in flight. Background work avoids these moments. */
+  get hasClientWrites(): boolean {
+    return this.clientWrites > 0;
   }
 
   run<T>(task: () => Promise<T>): Promise<T> {
@@ -41,9 +47,11 @@ export class FlushScheduler {
   /** Without a place in the queue: for the one file that all partitions wait for. */
   async runAtOnce<T>(task: () => Promise<T>): Promise<T> {
     const startedMs = this.observer?.clock.monotonic() ?? 0;
+    this.clientWrites += 1;
     try {
       return await task();
     } finally {
+      this.clientWrites -= 1;
       if (this.observer !== undefined) {
         this.observer.observe(this.observer.clock.monotonic() - startedMs);
       }

@@ -205,6 +205,8 @@ export interface Rewriter {
   readonly open: SegmentView | undefined;
   /** Closes the segment that is written, with all that the log had by now. */
   closeOpen(): Promise<void>;
+  /** True while any log on the same disk is syncing appends. */
+  readonly hasClientWrites: boolean;
   readonly compacted: Compacted;
   /** Resolves when it is durable. */
   setCompacted(compacted: Compacted): Promise<void>;

@@ -21,6 +21,7 @@ import {
 import { removeIfThere, replaceFile, writeWholeFile } from './framed-file.ts';
 import { partOfRun } from './part-of-run.ts';
 import { encodeRuns } from './run-writer.ts';
+import type { FlushScheduler } from './flush-scheduler.ts';
 import { encodeIndex, encodeTimeIndex } from './index-files.ts';
 import {
   CLEAN_STOP,
@@ -65,6 +66,7 @@ export interface SegmentFilesModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly handles: ReadHandles;
+  readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
   readonly room: Room;
   /** What the journal has of the log. It no longer counts when the log begins anew. */
   readonly journaled?: JournalMember | undefined;
@@ -370,7 +372,7 @@ export class SegmentFiles {
 
   /** Returns false if other segments are there by now. If the disk is full, rejects and has changed nothing. */
   async swap({ segment, crc, sources }: NewSegment): Promise<boolean> {
-    const { clock, disk, remedies, handles, room } = this.modules;
+    const { clock, disk, remedies, handles, room, flush } = this.modules;
     const { directory, identity } = this.options;
     const holdsAppends = this.concernsAppends(sources);
     const at = this.segments.indexOf(sources[0]!.segment);
@@ -397,7 +399,9 @@ export class SegmentFiles {
       await room.find(() => installNewSegment(remedies, directory, swap), asRemedy);
       this.segments.splice(at, sources.length, segment);
     });
-    const rest = holdsAppends ? undefined : restBetweenDeletions(clock);
+    const rest = holdsAppends
+      ? undefined
+      : restBetweenDeletions(clock, () => flush.hasClientWrites);
     await room.find(() => removeReplacedSegments(remedies, directory, swap, rest), asRemedy);
     await this.writeIndexFiles(segment);
     return true;

@@ -86,6 +86,10 @@ export class SegmentRewriter implements Rewriter {
     return inOrder(() => files.roll());
   }
 
+  get hasClientWrites(): boolean {
+    return this.modules.flush.hasClientWrites;
+  }
+
   get compacted(): Compacted {
     return this.progress;
   }

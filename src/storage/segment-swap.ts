@@ -118,14 +118,18 @@ export async function removeReplacedSegments(
 
 /**
  * Freeing the blocks of a file can stall the whole device, for example on a file system that is mounted with `discard`. So
- * each deletion is followed by a short rest, in which the syncs of producers have the device.
+ * each deletion is followed by a short rest, in which the syncs of producers have the device. The rest is extended a little
+ * while such a sync is in flight.
  */
-export function restBetweenDeletions(clock: Clock): () => Promise<void> {
+export function restBetweenDeletions(clock: Clock, hasAppends: () => boolean): () => Promise<void> {
+  const sleep = (ms: number): Promise<void> =>
+    new Promise((resolve) => clock.setTimer(ms, resolve));
   let restedMs = clock.monotonic();
   return async () => {
     const restMs = Math.min(2 * (clock.monotonic() - restedMs), REST_MS_MAX);
     if (restMs < 1) return;
-    await new Promise<void>((resolve) => clock.setTimer(restMs, resolve));
+    await sleep(restMs);
+    for (let ms = 0; ms < REST_MS_MAX && hasAppends(); ms += 1) await sleep(1);
     restedMs = clock.monotonic();
   };
 }

@@ -197,7 +197,12 @@ export class CompactionPass {
   }
 
   private async pause(bytes: number): Promise<boolean> {
-    await this.modules.rate.spent(bytes, () => this.isUndisturbed);
+    const { rewriter } = this.replica.log;
+    await this.modules.rate.spent(
+      bytes,
+      () => this.isUndisturbed,
+      () => rewriter.hasClientWrites,
+    );
     return this.isUndisturbed;
   }
 }

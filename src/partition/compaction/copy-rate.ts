@@ -1,6 +1,9 @@
 /**
  * Throttles compaction. It shares its thread with client requests, so it processes records in short slices, and for at most a
  * quarter of the time. Waiting for the disk counts as rest. It also reads and writes no more bytes per second than it may.
+ *
+ * A synced append needs up to ten turns of the event loop, and could wait for a slice in each. So compaction takes its rests
+ * early, while appends are in flight, and works in the gaps between them.
  */
 import type { Clock } from '../../platform/clock.ts';
 
@@ -11,8 +14,8 @@ const REST_PER_WORK = 3;
 const REST_MS_MIN = 1;
 /** A pass that is cancelled notices it within this time. */
 const REST_MS_MAX = 100;
-/** Timers fire late on a busy broker. So much of the excess shortens later rests. */
-const CREDIT_MS_MAX = 10;
+/** Rests that were taken early, and timers that fired late, shorten later rests by up to this much. */
+const CREDIT_MS_MAX = 20;
 /** A longer gap between two pieces of work means that the event loop has had a turn. */
 const TURN_MS = 0.1;
 
@@ -24,6 +27,8 @@ export class CopyRate {
   /** The work since the last turn of the event loop. */
   private sliceMs = 0;
   private owedRestMs = 0;
+  /** How long compaction may still wait for appends. Only work refills it, so constant appends cannot starve compaction. */
+  private yieldMs = 0;
   /** When the bytes so far may have been copied. */
   private dueMs = 0;
 
@@ -46,16 +51,29 @@ export class CopyRate {
   }
 
   /** Resolves when the work may go on, or when `goesOn` says that it is to end. */
-  async spent(bytes: number, goesOn: () => boolean): Promise<void> {
+  async spent(
+    bytes: number,
+    goesOn: () => boolean,
+    hasAppends = (): boolean => false,
+  ): Promise<void> {
     const nowMs = this.count(this.isWorking);
     this.dueMs = Math.max(this.dueMs, nowMs) + (1000 * bytes) / this.bytesPerSecond;
     const forOthersMs = Math.max(this.owedRestMs, this.sliceMs < SLICE_MS ? 0 : REST_MS_MIN);
     const restMs = Math.max(forOthersMs, this.dueMs - nowMs);
     for (let leftMs = restMs; leftMs >= REST_MS_MIN && goesOn();) {
-      const delayMs = Math.min(leftMs, REST_MS_MAX);
-      await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
-      leftMs = nowMs + restMs - this.count(false);
+      leftMs -= await this.rest(Math.min(leftMs, REST_MS_MAX));
     }
+    while (this.yieldMs >= REST_MS_MIN && hasAppends()) {
+      const restedMs = await this.rest(REST_MS_MIN);
+      this.yieldMs -= restedMs;
+    }
+  }
+
+  /** Returns how long the rest really took. */
+  private async rest(delayMs: number): Promise<number> {
+    const fromMs = this.countedToMs;
+    await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
+    return this.count(false) - fromMs;
   }
 
   /** Books the time since the last call, and returns the current time. */
@@ -65,7 +83,9 @@ export class CopyRate {
     this.countedToMs = nowMs;
     if (isWork) {
       this.sliceMs += ms;
-      this.owedRestMs += REST_PER_WORK * Math.min(ms, REST_MS_MAX);
+      const restMs = REST_PER_WORK * Math.min(ms, REST_MS_MAX);
+      this.owedRestMs += restMs;
+      this.yieldMs = Math.min(this.yieldMs + restMs, CREDIT_MS_MAX);
     } else {
       if (ms >= TURN_MS) this.sliceMs = 0;
       this.owedRestMs = Math.max(this.owedRestMs - ms, -CREDIT_MS_MAX);

@@ -4,14 +4,18 @@ import { expect, it } from 'vitest';
 import { CopyRate } from '../../../src/partition/compaction/copy-rate.ts';
 
 /** Does 1,000 steps of 0.125 ms, with a read before every fourth. */
-async function pass(readMs: number): Promise<{ totalMs: number; longestSliceMs: number }> {
-  let [nowMs, sliceMs, longestSliceMs] = [0, 0, 0];
+async function pass(
+  readMs: number,
+  hasAppendsAt = (_nowMs: number): boolean => false,
+): Promise<{ totalMs: number; longestSliceMs: number; stepsDuringAppends: number }> {
+  let [nowMs, sliceMs, longestSliceMs, stepsDuringAppends] = [0, 0, 0, 0];
   const wait = (ms: number): void => {
     nowMs += ms;
     if (ms > 0) sliceMs = 0;
   };
   const rate = new CopyRate(Infinity, {
-    ...{ now: () => nowMs, monotonic: () => nowMs },
+    now: () => nowMs,
+    monotonic: () => nowMs,
     setTimer: (delayMs, fire) => {
       wait(delayMs);
       fire();
@@ -20,14 +24,19 @@ async function pass(readMs: number): Promise<{ totalMs: number; longestSliceMs: 
   });
   for (let step = 0; step < 1000; step += 1) {
     if (step % 4 === 0) wait(readMs);
+    if (hasAppendsAt(nowMs)) stepsDuringAppends += 1;
     await rate.work(async () => {
       nowMs += 0.125;
       sliceMs += 0.125;
     });
     longestSliceMs = Math.max(longestSliceMs, sliceMs);
-    await rate.spent(0, () => true);
+    await rate.spent(
+      0,
+      () => true,
+      () => hasAppendsAt(nowMs),
+    );
   }
-  return { totalMs: nowMs, longestSliceMs };
+  return { totalMs: nowMs, longestSliceMs, stepsDuringAppends };
 }
 
 it('works for at most half a millisecond at once, and for a quarter of the time', async () => {
@@ -57,4 +66,15 @@ it.each([
   });
   await rate.spent(2000, () => nowMs < cancelledAtMs);
   expect(nowMs).toBe(expectedMs);
+});
+
+it('works in the gaps between appends, at almost the same speed', async () => {
+  const { totalMs, stepsDuringAppends } = await pass(0, (nowMs) => nowMs % 10 >= 6);
+  expect(stepsDuringAppends).toBeLessThan(20);
+  expect(125 / totalMs).toBeGreaterThan(0.19);
+});
+
+it('is not starved by appends that never pause', async () => {
+  const { totalMs } = await pass(0, () => true);
+  expect(125 / totalMs).toBeGreaterThan(0.2);
 });

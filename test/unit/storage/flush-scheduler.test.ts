@@ -14,3 +14,14 @@ it.each([
   await Promise.all([first, background, ...Array.from({ length: count - 1 }, sync)]);
   expect(order.indexOf('background')).toBe(before);
 });
+
+it('reports client writes while they are in flight, but not background syncs', async () => {
+  const scheduler = new FlushScheduler(2);
+  const seen: boolean[] = [];
+  const observe = (): Promise<void> => Promise.resolve(void seen.push(scheduler.hasClientWrites));
+  await scheduler.run(observe);
+  await scheduler.runAtOnce(observe);
+  await expect(scheduler.run(() => Promise.reject(new Error('I/O error')))).rejects.toThrow('I/O');
+  await scheduler.runInBackground(observe);
+  expect(seen).toEqual([true, true, false]);
+});
