@@ -1,6 +1,7 @@
 /**
- * Many consumers of one partition go through its files at about the same place. One of them reads the disk, and the others take
- * what it read. A single consumer costs no memory here: results stay only when somebody came by the same place before.
+ * Lets consumers that read a partition at about the same offset share one disk read. Results are cached only after a second
+ * consumer has followed the first closely enough to profit. Caching has a price: cached buffers reach V8's old generation, and
+ * freeing them takes a full garbage collection for about every 50 MB.
  */
 import type { Offset } from '../model/ids.ts';
 import { baseOffsetAt } from '../record/batch-header.ts';
@@ -8,7 +9,7 @@ import type { CacheBudget, CacheMember } from './cache-budget.ts';
 import type { ReadGate } from './read-gate.ts';
 import type { BatchRange } from './recent-entries.ts';
 
-/** How many places are remembered to notice a second consumer, and how many reads later it counts as gone. */
+/** How many reads are remembered to detect a second consumer, and after how many reads without it caching stops. */
 const PLACES_MAX = 64;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -25,7 +26,9 @@ interface SharedRead {
 export class SharedReads {
   /** Reads by the offset at which they begin, the oldest first. */
   private readonly reads = new Map<Offset, SharedRead>();
-  private readonly places: Offset[] = [];
+  /** The latest disk reads, as many as the cache could have held. */
+  private readonly history: { readonly from: Offset; readonly bytes: number }[] = [];
+  private historyBytes = 0;
   private readsToKeep = 0;
   private keptBytes = 0;
   private readonly cached: CacheMember = { release: () => this.release() };
@@ -56,16 +59,16 @@ export class SharedReads {
   }
 
   private async readFirst(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
-    if (this.places.includes(range.from)) this.readsToKeep = PLACES_MAX;
-    this.places.push(range.from);
-    if (this.places.length > PLACES_MAX) this.places.shift();
+    if (this.history.some(({ from }) => from === range.from)) this.readsToKeep = PLACES_MAX;
     this.drop(range.from);
     const read: SharedRead = { range, batches: readDisk(), bytes: 0 };
     this.reads.set(range.from, read);
     try {
       const batches = await read.batches;
       read.generation = this.files.generation;
-      this.keep(read, batches);
+      const bytes = batches.reduce((sum, { length }) => sum + length, 0);
+      this.remember(range.from, bytes);
+      this.keep(read, bytes);
       return batches;
     } catch (error) {
       if (this.reads.get(range.from) === read) this.reads.delete(range.from);
@@ -73,7 +76,15 @@ export class SharedReads {
     }
   }
 
-  private keep(read: SharedRead, batches: Batches): void {
+  private remember(from: Offset, bytes: number): void {
+    this.history.push({ from, bytes });
+    this.historyBytes += bytes;
+    while (this.history.length > PLACES_MAX || this.historyBytes > KEPT_BYTES_MAX) {
+      this.historyBytes -= this.history.shift()!.bytes;
+    }
+  }
+
+  private keep(read: SharedRead, bytes: number): void {
     const { from } = read.range;
     if (this.reads.get(from) !== read) return;
     if (this.readsToKeep === 0) {
@@ -81,8 +92,8 @@ export class SharedReads {
       return;
     }
     this.readsToKeep -= 1;
-    for (const { length } of batches) read.bytes += length;
-    this.keptBytes += read.bytes;
+    read.bytes = bytes;
+    this.keptBytes += bytes;
     for (const [oldest, { generation }] of this.reads) {
       if (this.keptBytes <= KEPT_BYTES_MAX) break;
       if (generation !== undefined) this.drop(oldest);

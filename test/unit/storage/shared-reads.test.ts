@@ -69,6 +69,25 @@ describe('consumers of one partition', () => {
     expect(disk.reads).toBeLessThan(55);
   });
 
+  it.each([
+    { distanceMiB: 4, isCached: true },
+    { distanceMiB: 20, isCached: false },
+  ])(
+    'cache only if the cache spans their distance: $distanceMiB MiB',
+    async ({ distanceMiB, isCached }) => {
+      const budget = new CacheBudget(1 << 30);
+      const shared = new SharedReads({ generation: 0 }, budget);
+      const batches = [new Uint8Array(1 << 20)];
+      const read = (from: number): Promise<unknown> =>
+        shared.read({ from: offset(from), before: END, bytesMax: 1 << 20 }, () =>
+          Promise.resolve(batches),
+        );
+      for (let from = 0; from < distanceMiB; from += 1) await read(from);
+      await read(0);
+      expect(budget.bytes > 0).toBe(isCached);
+    },
+  );
+
   it('do not take the gap that another one may read for all that follows', async () => {
     const shared = new SharedReads({ generation: 0 });
     const batch = BATCHES[7]!;
