@@ -10,7 +10,7 @@ const MARGIN = 16;
 const HEADER_HEIGHT = 76;
 const GROUP_HEIGHT = 34;
 const ROW_HEIGHT = 42;
-const BAR = { x: 256, widthMax: 190, height: 13, pitch: 16 };
+const BAR = { x: 256, widthMax: 150, height: 13, pitch: 16 };
 const SIDES: readonly Side[] = ['ours', 'theirs'];
 
 /** The chart has its own background, because a page's theme may differ from the system's color scheme. */
@@ -40,10 +40,12 @@ export function renderChart(results: Results): string {
     parts.push(...renderRow(verdict, y, results));
     y += ROW_HEIGHT;
   }
-  const footer =
-    `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. Overlapping ranges are a tie. ` +
-    'Each row has its own scale. Lower is better for ms.';
-  const height = y + 28;
+  const footer = [
+    `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. Overlapping ranges are a tie.`,
+    'Each row has its own scale. Higher throughput and lower latency are better.',
+  ];
+  parts.push(...footer.map((line, i) => text(MARGIN, y + 12 + 17 * i, line, 'note')));
+  const height = y + 42;
   const summary = verdicts.map((one) => `${one.row.title}: ${describe(one, results)}`).join('; ');
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img">
 <title>${escape(summary)}</title>
@@ -51,7 +53,6 @@ export function renderChart(results: Results): string {
 </style>
 <rect class="page" width="${WIDTH}" height="${height}" rx="6"/>
 ${parts.join('\n')}
-${text(MARGIN, y + 14, footer, 'note')}
 </svg>
 `;
 }

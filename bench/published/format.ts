@@ -39,6 +39,6 @@ export function formatSample({ figures, cpu }: Sample): string {
   const percent = (ms: number): number => Math.round((ms * 100) / cpu.elapsedMs);
   return (
     `${result}; JIT ${formatPercent(compilerShare([cpu]))}; % of a core: brokers ${percent(cpu.brokersMs)}, ` +
-    `client ${percent(cpu.clientMs)}, idle system ${percent(cpu.idleSystemMs)}, others ${percent(cpu.othersMs)}`
+    `client ${percent(cpu.clientMs)}, idle system ${percent(cpu.idleSystemMs)}, others ${percent(cpu.othersMs)}, steal ${percent(cpu.stolenMs)}`
   );
 }

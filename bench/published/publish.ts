@@ -57,7 +57,7 @@ function assertPublishableOutcome(results: Results): void {
   const disturbed = measurements.filter(isDisturbed).length;
   if (disturbed > measurements.length * DISTURBED_SHARE_MAX) {
     refuse(
-      `other programs and the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements`,
+      `other programs or the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements`,
       'measure again when the machine is idle.',
     );
   }

@@ -6,11 +6,11 @@ import { compilerShare } from '../run/warm-up.ts';
 import { formatNumber, formatPercent, formatRange, UNITS, type Spread } from './format.ts';
 import { judge } from './verdict.ts';
 
-/** In percent of a core, for other programs and the idle system together. */
+/** In percent of a core, for other programs and for the idle system. */
 export const DISTURBANCE_PERCENT_MAX = 20;
 
 export function isDisturbed({ cpu }: Measurement): boolean {
-  return ((cpu.othersMs + cpu.idleSystemMs) * 100) / cpu.elapsedMs > DISTURBANCE_PERCENT_MAX;
+  return (Math.max(cpu.othersMs, cpu.idleSystemMs) * 100) / cpu.elapsedMs > DISTURBANCE_PERCENT_MAX;
 }
 
 export function renderMarkdown(results: Results): string {
@@ -88,15 +88,21 @@ function describeSystem(side: Side, { names, warmUps, measurements }: Results): 
   const idleShare = median(idle.map(({ cpu }) => cpu.idleSystemMs / cpu.elapsedMs));
   return [
     ...sentences,
-    `During the rounds, its compiler threads used ${formatPercent(shareOf(own))} of its CPU, and ${formatPercent(highest!.share)} under the load where they were busiest (\`${highest!.load}\`).`,
+    `During the rounds, its compilers used ${formatPercent(shareOf(own))} of its CPU, and ${formatPercent(highest!.share)} under the load where they were busiest (\`${highest!.load}\`).`,
     `While idle, it used ${formatPercent(idleShare)} of a core.`,
   ].join(' ');
 }
 
 function describeProblems({ measurements, skipped, failures }: Results): string[] {
   const disturbed = measurements.filter(isDisturbed).length;
+  const steal = measurements.map(({ cpu }) => cpu.stolenMs / cpu.elapsedMs);
   return [
-    `Other programs and the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements.`,
+    `Other programs or the idle system used more than ${DISTURBANCE_PERCENT_MAX} % of a core in ${disturbed} of ${measurements.length} measurements.`,
+    ...(steal.some((share) => share > 0)
+      ? [
+          `CPU steal was ${formatPercent(median(steal))} of a core in the median, and at most ${formatPercent(Math.max(...steal))}.`,
+        ]
+      : []),
     ...Object.entries(skipped).map(([row, reason]) => `Skipped \`${row}\`: ${reason}`),
     ...failures.map((failure) => `Failed: ${failure}`),
   ];

@@ -45,7 +45,11 @@ export class JavaClient implements Disposable {
   }
 
   /** Calls `onWindowEdge` when the measurement window opens, and again when it closes. */
-  async send(command: string, options: ClientOptions, onWindowEdge?: () => void): Promise<Figures> {
+  async send(
+    command: string,
+    options: ClientOptions,
+    onWindowEdge?: () => Promise<void>,
+  ): Promise<Figures> {
     const words = Object.entries(options).map(([key, value]) => `${key}=${value}`);
     this.child.stdin.write(`${[command, ...words].join(' ')}\n`);
     const timeoutMs = TIMEOUT_MS + Number(options['measureMs'] ?? 0);
@@ -53,13 +57,17 @@ export class JavaClient implements Disposable {
       this.lastError = `The command "${command}" timed out.`;
       this.child.kill('SIGKILL');
     }, timeoutMs);
+    // The response must be read even if a callback fails, or the next command would receive it.
+    const errors: unknown[] = [];
     try {
       for (;;) {
         const { value: line } = await this.lines.next();
         if (line === undefined) throw this.exitError();
+        if (line.startsWith('ok ') && errors.length > 0) throw errors[0];
         if (line.startsWith('ok ')) return JSON.parse(line.slice('ok '.length)) as Figures;
         if (line.startsWith('error ')) throw new CliError(line.slice('error '.length));
-        if (line === 'start' || line === 'end') onWindowEdge?.();
+        if (line === 'start' || line === 'end')
+          await onWindowEdge?.().catch((error) => errors.push(error));
       }
     } finally {
       clearTimeout(timer);

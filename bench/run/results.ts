@@ -25,8 +25,9 @@ export interface CpuUse {
   readonly clientMs: number;
   /** The brokers of the system that was not under load. */
   readonly idleSystemMs: number;
-  /** Programs that are not part of the benchmark, and time stolen by the hypervisor. */
+  /** Programs that are not part of the benchmark. */
   readonly othersMs: number;
+  readonly stolenMs: number;
 }
 
 export interface Sample {

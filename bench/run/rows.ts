@@ -39,12 +39,12 @@ function produce(name: string, title: string, options: ClientOptions): Row {
   return { name, group: THROUGHPUT, title, figure: 'recordsPerSecond', load };
 }
 
-function latency(percentile: 'p50' | 'p99'): Row {
-  const options = { partitions: 1, recordBytes: 1024, rate: 1000, 'linger.ms': 0 };
+function latency(percentile: 'p50' | 'p99', lingerMs: number): Row {
+  const options = { partitions: 1, recordBytes: 1024, rate: 1000, 'linger.ms': lingerMs };
   return {
     name: `latency-${percentile}`,
     group: LATENCY,
-    title: `1,000 records/s, ${percentile}`,
+    title: `1,000 records/s, linger.ms=${lingerMs}, ${percentile}`,
     figure: `${percentile}Ms`,
     load: { name: 'latency', command: 'latency', options },
   };
@@ -84,8 +84,8 @@ export const ROWS: readonly Row[] = [
       options: { partitions: 12, recordBytes: 1024, records: 300_000, 'fetch.max.wait.ms': 5 },
     },
   },
-  latency('p50'),
-  latency('p99'),
+  latency('p50', 0),
+  latency('p99', 0),
   {
     name: 'subscribers',
     group: LATENCY,
@@ -97,7 +97,8 @@ export const ROWS: readonly Row[] = [
       options: { partitions: 1, recordBytes: 1024, subscribers: 1000, rate: 5, 'linger.ms': 0 },
     },
   },
-  ...[ONE, HUNDRED, latency('p50'), latency('p99')].map(inCloud),
+  // Kafka handles one request per connection at a time. Without the default linger, requests would queue at this rate.
+  ...[ONE, HUNDRED, latency('p50', 5), latency('p99', 5)].map(inCloud),
 ];
 
 /** Returns all rows if there are no names. A name that ends with `*` is a prefix. */

@@ -122,8 +122,12 @@ class ProcessTestbed implements Testbed {
     const measureMs = Math.round(this.parts.settings.seconds * 1000);
     const options = { ...load.options, topic, rampMs: RAMP_MS, measureMs };
     const edges: CpuUse[] = [];
-    const figures = await this.send(side, load.command, options, () => edges.push(this.cpu(side)));
+    const figures = await this.send(side, load.command, options, async () => {
+      edges.push(await this.cpu(side));
+    });
     const [start, end] = edges as [CpuUse, CpuUse];
+    // Every system compiles something early on. Without this check, it would count as warm from the start.
+    if (end.compilersMs === 0) throw new CliError('The time of the JIT compilers cannot be read.');
     const used = (key: keyof CpuUse): number => Math.max(0, Math.round(end[key] - start[key]));
     const cpu = {
       elapsedMs: used('elapsedMs'),
@@ -132,6 +136,7 @@ class ProcessTestbed implements Testbed {
       clientMs: used('clientMs'),
       idleSystemMs: used('idleSystemMs'),
       othersMs: used('othersMs'),
+      stolenMs: used('stolenMs'),
     };
     return { figures, cpu };
   }
@@ -145,16 +150,17 @@ class ProcessTestbed implements Testbed {
   }
 
   /** Running totals; only the difference between two calls has a meaning. */
-  private cpu(side: Side): CpuUse {
+  private async cpu(side: Side): Promise<CpuUse> {
     const { clusters, client } = this.parts;
     const snapshot = new CpuSnapshot();
     return {
       elapsedMs: snapshot.atMs,
       brokersMs: snapshot.of(clusters[side].pids()),
-      compilersMs: snapshot.ofCompilers(clusters[side].pids()),
+      compilersMs: await clusters[side].compilersMs(),
       clientMs: snapshot.of([client.pid]),
       idleSystemMs: snapshot.of(clusters[side === 'ours' ? 'theirs' : 'ours'].pids()),
       othersMs: snapshot.ofOthers(),
+      stolenMs: snapshot.stolen(),
     };
   }
 
@@ -206,7 +212,12 @@ class ProcessTestbed implements Testbed {
     return side === 'ours' || this.parts.settings.against !== undefined;
   }
 
-  private send(side: Side, command: string, options: ClientOptions, onWindowEdge?: () => void) {
+  private send(
+    side: Side,
+    command: string,
+    options: ClientOptions,
+    onWindowEdge?: () => Promise<void>,
+  ) {
     const { client, clusters, signal } = this.parts;
     const { servers } = clusters[side];
     return unlessInterrupted(client.send(command, { servers, ...options }, onWindowEdge), signal);

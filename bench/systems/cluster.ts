@@ -4,6 +4,8 @@ export interface Cluster extends AsyncDisposable {
   readonly servers: string;
   readonly dataDirectories: readonly string[];
   pids(): number[];
+  /** The CPU time that the brokers' JIT compilers have used so far. */
+  compilersMs(): Promise<number>;
   /** Throws if a broker has exited. */
   assertRunning(): void;
 }

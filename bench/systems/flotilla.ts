@@ -2,22 +2,26 @@
 import { CliError } from '../../src/cli/cli-error.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
+import { V8CompilerClock } from './v8-compiler.ts';
 
 /** `main` is the main.js of another build. The brokers may not be ready yet when this resolves. */
 export async function startFlotilla(
   { directory, wrapper }: ClusterOptions,
   main: string | undefined,
 ): Promise<Cluster> {
+  const compiler = new V8CompilerClock(directory);
   const cluster = await ClusterProcesses.format({
     root: directory,
-    surroundings: () => ({ wrapper }),
+    surroundings: () => ({ wrapper: [...wrapper, ...compiler.wrapper] }),
     ...(main !== undefined && { commandOf: () => main }),
   });
   cluster.startAll();
+  const pids = (): number[] => cluster.nodeIds.flatMap((nodeId) => cluster.pidOf(nodeId) ?? []);
   return {
     servers: cluster.kafkaAddresses.join(','),
     dataDirectories: cluster.places.map(({ dataPath }) => dataPath),
-    pids: () => cluster.nodeIds.flatMap((nodeId) => cluster.pidOf(nodeId) ?? []),
+    pids,
+    compilersMs: () => compiler.read(pids()),
     assertRunning() {
       const exited = cluster.nodeIds.find((nodeId) => !cluster.isRunning(nodeId));
       if (exited === undefined) return;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts, HOST } from '../../test/support/free-ports.ts';
 import { kafkaClassPath } from '../peers/install.ts';
+import { jvmCompilersMs } from '../run/processes.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
 import { ServerProcess } from './server-process.ts';
 
@@ -67,10 +68,12 @@ export async function startKafka({ directory, wrapper }: ClusterOptions): Promis
     ({ id, data, configPath }) =>
       new ServerProcess(`Kafka broker ${id}`, [...java, configPath], `${data}.log`),
   );
+  const pids = (): number[] => brokers.flatMap((broker) => broker.pids());
   return {
     servers: nodes.map(({ listener }) => listener).join(','),
     dataDirectories: nodes.map(({ data }) => data),
-    pids: () => brokers.flatMap((broker) => broker.pids()),
+    pids,
+    compilersMs: () => Promise.resolve(pids().reduce((sum, pid) => sum + jvmCompilersMs(pid), 0)),
     assertRunning: () => brokers.forEach((broker) => broker.assertRuns()),
     async [Symbol.asyncDispose]() {
       // A controlled shutdown would wait for the other controllers, which are stopping too.

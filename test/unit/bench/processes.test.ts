@@ -1,6 +1,7 @@
-// Goal: CPU time is attributed to the right processes and threads. Method: lines and thread names as /proc has them.
+// Goal: CPU time is attributed to the right processes and threads. Method: lines as /proc and V8 print them.
 import { describe, expect, it } from 'vitest';
-import { compilerThreads, parseTimes, treeOf } from '../../../bench/run/processes.ts';
+import { parseJvmCompilerMs, parseTimes, treeOf } from '../../../bench/run/processes.ts';
+import { parseV8CompilerMs } from '../../../bench/systems/v8-compiler.ts';
 
 describe('/proc', () => {
   it('is parsed when a name contains parentheses and spaces', () => {
@@ -13,13 +14,24 @@ describe('/proc', () => {
     expect(treeOf(all, 2).map(({ pid }) => pid)).toEqual([2, 3]);
     expect(treeOf(all, 9)).toEqual([]);
   });
+});
 
+describe('compiler time', () => {
   it.each([
-    ['a JVM', ['java', 'java', 'GC Thread#0', 'C2 CompilerThre', 'C1 CompilerThre'], [3, 4]],
-    ['Node 24', ['MainThread', 'DelayedTaskSche', 'V8Worker', 'V8Worker', 'libuv-worker'], [2, 3]],
-    ['Node 20', Array.from({ length: 11 }, () => 'node'), [2, 3, 4, 5]],
-  ])('yields the compiler threads of %s', (_, names, expected) => {
-    const threads = names.map((name, i) => ({ name, cpuMs: i }));
-    expect(compilerThreads(threads).map(({ cpuMs }) => cpuMs)).toEqual(expected);
+    ['C1 CompilerThre', 1500],
+    ['C2 CompilerThre', 1500],
+    ['GC Thread#0', 0],
+  ])('of the JVM thread %s is %d ms', (name, ms) => {
+    const stat = `42 (${name}) S 7 42 42 0 -1 4194560 1 2 3 4 100 50 10 5 20 0 11 0 9000 1 2`;
+    expect(parseJvmCompilerMs(stat)).toBe(ms);
+  });
+
+  it('of V8 is the CPU time of its optimizing compilers, not their elapsed time', () => {
+    const events = [
+      { name: 'V8.OptimizeBackground', dur: 90_000, tdur: 3000 },
+      { name: 'V8.InstallOptimizedFunctions', dur: 700, tdur: 600 },
+      { name: 'V8.OptimizeConcurrentFinalize', dur: 600, tdur: 500 },
+    ];
+    expect(parseV8CompilerMs(JSON.stringify({ traceEvents: events }))).toBe(3.5);
   });
 });

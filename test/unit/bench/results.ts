@@ -9,6 +9,7 @@ export const CPU: CpuUse = {
   clientMs: 200,
   idleSystemMs: 30,
   othersMs: 0,
+  stolenMs: 0,
 };
 
 export function resultsOf(
