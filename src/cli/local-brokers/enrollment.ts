@@ -46,7 +46,12 @@ export async function enroll(
   modules: EnrollmentModules,
 ): Promise<void> {
   const first = configs[0]!;
-  await retry('local-brokers-cannot-join', () => joinAll(configs, modules), modules);
+  for (const [at, config] of configs.entries()) {
+    if (at === 0) continue;
+    await retry('local-brokers-cannot-join', () => joinOne(first, config, modules), modules);
+    if (modules.signal.aborted) return;
+    modules.joined(at + 1);
+  }
   if (!isBalancePending(first.dataDir)) return;
   await retry('local-brokers-not-balanced', balancer(first, modules), modules);
 }
@@ -69,27 +74,14 @@ async function retry(
   }
 }
 
-async function joinAll(
-  configs: readonly BrokerConfig[],
-  modules: EnrollmentModules,
-): Promise<string | undefined> {
-  let firstObstacle: string | undefined;
-  for (const [at, config] of configs.entries()) {
-    if (at === 0 || (await hasJoined(config.dataDir))) continue;
-    const obstacle = await joinOne(configs[0]!, config, modules);
-    if (obstacle === undefined) modules.joined(at + 1);
-    firstObstacle ??= obstacle;
-  }
-  return firstObstacle;
-}
-
 async function joinOne(
   first: BrokerConfig,
   config: BrokerConfig,
   { broker, logger }: EnrollmentModules,
 ): Promise<string | undefined> {
-  const disk = new NodeDisk();
   const { dataDir } = config;
+  if (await hasJoined(dataDir)) return undefined;
+  const disk = new NodeDisk();
   const firstMeta = await readMetaProperties(disk, first.dataDir);
   const voterHost = voterHostOf(first, firstMeta);
   const { directoryId } = existsSync(join(dataDir, META_PROPERTIES))
