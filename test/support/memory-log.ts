@@ -48,6 +48,7 @@ export class MemoryLog implements Log {
     closed: [],
     open: undefined,
     closeOpen: () => Promise.resolve(),
+    hasClientWrites: false,
     compacted: NOT_COMPACTED,
     setCompacted: () => Promise.resolve(),
   };
