@@ -2,9 +2,11 @@
  * A cluster goes from an earlier release to this one and back, one broker at a time, while producers and readers work. Then
  * the upgrade is finished: a partition moves, which the first release could not do, a topic is compacted, transactions
  * work, a group that has read all the time changes to the new consumer protocol, and the earlier release refuses the data.
- * `UPGRADE_FROM` chooses one of the earlier releases.
+ * The release with threads has a shorter run of its own. `UPGRADE_FROM` chooses one of the earlier releases.
  */
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { listMoves, movePartitions } from '../../../src/broker/operations.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
@@ -25,6 +27,7 @@ const RELEASES: readonly OldRelease[] = [
   { commit: 'ac51eae', main: 'dist/cli/main.js', canMove: false },
   { commit: '3c4b02e', main: 'dist/command/main.js', canMove: true },
 ];
+const WITH_THREADS: Release = { commit: '548e66a8', main: 'dist/command/main.js' };
 const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
 /** Compaction looks for work every 15 s, and removes a deletion with the second pass. */
@@ -38,7 +41,47 @@ export async function showUpgrade(tell: (line: string) => void): Promise<string>
       results.push(await upgradeFrom(release, tell));
     }
   }
+  if (only === undefined || only === WITH_THREADS.commit)
+    results.push(await upgradeFromThreads(tell));
   return results.join('; ');
+}
+
+/** The brokers keep `threads: 2` in their configuration. One of them is killed, so its thread journals still hold records. */
+async function upgradeFromThreads(tell: (line: string) => void): Promise<string> {
+  const [released, current] = [commandOf(WITH_THREADS, tell), await builtCommand()];
+  const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
+  await using cluster = await ClusterProcesses.start({
+    commandOf: (id) => commands.get(id)!,
+    settings: { threads: 2 },
+    waitMsMax: WAIT_MS_MAX,
+  });
+  const hasJournals = (id: number): boolean =>
+    existsSync(join(cluster.place(id).dataPath, 'threads'));
+  await cluster.createTopic('numbers', 2 * PARTITIONS);
+  const history = new History(cluster, 'numbers', 2 * PARTITIONS);
+  for (const nodeId of cluster.nodeIds) {
+    await history.progress(300);
+    if (!hasJournals(nodeId)) throw new Error(`broker ${nodeId} does not run with threads`);
+    if (nodeId === 2) await cluster.kill9(nodeId);
+    commands.set(nodeId, current);
+    await cluster.restart(nodeId);
+    await cluster.waitHealthy();
+    if (!cluster.logOf(nodeId).includes('threads-ignored')) {
+      throw new Error(`broker ${nodeId} did not warn about threads`);
+    }
+    tell(`broker ${nodeId} runs this release`);
+  }
+  await history.progress(300);
+  await history.stopProducers();
+  await history.stopReaders();
+  const { violations, figures } = await history.check();
+  assertNone(violations);
+  await cluster.stopBroker(2);
+  if (cluster.nodeIds.some(hasJournals)) throw new Error('thread journals are left');
+  return (
+    `three brokers from ${WITH_THREADS.commit} with threads: 2 to this release under load, one after kill -9: ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; no thread journal is left`
+  );
 }
 
 async function upgradeFrom(release: OldRelease, tell: (line: string) => void): Promise<string> {
