@@ -1,32 +1,26 @@
 /** The broker as one client may use it. The client may become another principal while its session goes on. */
 import type { BrokerApi } from '../broker/api.ts';
 import { accessOf, ALLOW_ALL, type Access, type Authorizer } from '../broker/guard/access.ts';
-import { fetchAllowed } from '../broker/guard/authorize-keys.ts';
 import type { Principal } from '../model/principal.ts';
-import type { SharedFetches } from './shared-fetches.ts';
 
 export interface SessionAccessModules<Broker extends BrokerApi> {
   /** Does everything that it is asked. */
   readonly broker: Broker;
   /** Undefined: every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
-  /** Shared by sessions with different rights, so the rights are checked before. */
-  readonly fetches: Pick<SharedFetches, 'fetch'>;
 }
 
 export class SessionAccess<Broker extends BrokerApi> {
   principal: Principal;
   readonly rights: Access;
   readonly broker: Broker;
-  readonly fetches: Pick<SharedFetches, 'fetch'>;
 
   constructor(
     modules: SessionAccessModules<Broker>,
     principal: Principal,
     guard: (broker: Broker, access: Access) => Broker,
-    guardFetch = fetchAllowed,
   ) {
-    const { broker, authorizer = ALLOW_ALL, fetches } = modules;
+    const { broker, authorizer = ALLOW_ALL } = modules;
     this.principal = principal;
     // A certificate is checked before there is a session, and other logins tell it themselves.
     if (principal.shownBy === 'certificate') {
@@ -34,8 +28,5 @@ export class SessionAccess<Broker extends BrokerApi> {
     }
     this.rights = accessOf(authorizer, () => this.principal);
     this.broker = guard(broker, this.rights);
-    this.fetches = {
-      fetch: (request) => guardFetch(this.rights, request, (allowed) => fetches.fetch(allowed)),
-    };
   }
 }

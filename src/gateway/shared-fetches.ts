@@ -21,31 +21,42 @@ export class SharedFetches {
   }
 
   fetch(request: FetchRequest): Promise<FetchResult> {
-    const { topic, topicId, partition, offset, lastFetchedEpoch, bytesMax, waitMsMax } = request;
-    const { readUncommitted, takesMarkers } = request;
-    const key = `${readUncommitted} ${takesMarkers} ${partition} ${offset} ${lastFetchedEpoch} ${bytesMax} ${waitMsMax} ${topicId} ${topic}`;
+    const key = fetchKey(request);
     const shared = this.underWay.get(key);
     if (shared !== undefined) return shared;
-    const own = this.inTime(request).finally(() => this.underWay.delete(key));
+    const own = fetchInTime(this.broker, this.clock, request).finally(() =>
+      this.underWay.delete(key),
+    );
     this.underWay.set(key, own);
     return own;
   }
+}
 
-  /** While the disk of this broker hangs, another one may have become the leader. A reader gets there by asking again. */
-  private inTime(request: FetchRequest): Promise<FetchResult> {
-    return new Promise((resolve, reject) => {
-      const timer = this.clock.setTimer(request.waitMsMax + LATE_MS, () =>
-        reject(
-          new BrokerError(
-            'REQUEST_TIMED_OUT',
-            `The records of ${showTopicPartition(request)} could not be read in time; try again.`,
-          ),
+/** Fetches with the same key have the same result. */
+export function fetchKey(request: FetchRequest): string {
+  const { topic, topicId, partition, offset, lastFetchedEpoch, bytesMax, waitMsMax } = request;
+  const { readUncommitted, takesMarkers } = request;
+  return `${readUncommitted} ${takesMarkers} ${partition} ${offset} ${lastFetchedEpoch} ${bytesMax} ${waitMsMax} ${topicId} ${topic}`;
+}
+
+/** While the disk of this broker hangs, another one may have become the leader. A reader gets there by asking again. */
+export function fetchInTime(
+  broker: Pick<BrokerApi, 'fetch'>,
+  clock: Clock,
+  request: FetchRequest,
+): Promise<FetchResult> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.setTimer(request.waitMsMax + LATE_MS, () =>
+      reject(
+        new BrokerError(
+          'REQUEST_TIMED_OUT',
+          `The records of ${showTopicPartition(request)} could not be read in time; try again.`,
         ),
-      );
-      void this.broker
-        .fetch(request)
-        .then(resolve, reject)
-        .finally(() => timer.cancel());
-    });
-  }
+      ),
+    );
+    void broker
+      .fetch(request)
+      .then(resolve, reject)
+      .finally(() => timer.cancel());
+  });
 }

@@ -152,14 +152,14 @@ export function encodeFetchResponse(
 
 export type SubscribedRecordsHeader = Omit<flotilla.v1.SubscribedRecords.$Properties, 'records'>;
 
-/** Has the form of a fetch response, so subscribers share the bytes of a batch. */
-export function encodeSubscribedRecords(
-  subscription: number,
+/** A push has the form of a fetch response. Its header is encoded once, and subscribers share it and the bytes of the batches. */
+export function subscribedRecordsEncoder(
   pushed: SubscribedRecordsHeader,
   batches: readonly Uint8Array[],
-): Uint8Array[] {
+): (subscription: number) => Uint8Array[] {
   const header = encoded(() => SubscribedRecords.encode(pushed, writer));
-  return withRecords({ correlationId: subscription, tag: SUBSCRIBED_RECORDS_TAG, header }, batches);
+  return (correlationId) =>
+    withRecords({ correlationId, tag: SUBSCRIBED_RECORDS_TAG, header }, batches);
 }
 
 interface FrameStart {

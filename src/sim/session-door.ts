@@ -5,7 +5,7 @@ import { Allowance, SESSION_LIMITS, SUBSCRIPTIONS_OF_ALL_MAX } from '../gateway/
 import { ByteBudget } from '../gateway/byte-budget.ts';
 import { createSessionMeter } from '../gateway/ws/session-meter.ts';
 import { Session, type SessionModules } from '../gateway/ws/session.ts';
-import { SharedFetches } from '../gateway/shared-fetches.ts';
+import { FanOut } from '../gateway/ws/fan-out.ts';
 import { Strangers } from '../gateway/strangers.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
@@ -35,7 +35,7 @@ export async function openSessionDoor(
     meter: createSessionMeter(noMeter),
     limits: SESSION_LIMITS,
     budget: new ByteBudget(SETTINGS['inflight.max.bytes'].default),
-    fetches: new SharedFetches(broker, clock),
+    fanOut: new FanOut(broker, clock),
     allowance: new Allowance(SUBSCRIPTIONS_OF_ALL_MAX),
     // This door asks nobody who it is.
     strangers: new Strangers(0),

@@ -19,10 +19,13 @@ export async function fetchAllowed(
   fetch: (request: FetchRequest) => Promise<FetchResult>,
 ): Promise<FetchResult> {
   access.check('read', topicOf(request));
-  const result = await fetch(request);
-  // It may have taken minutes: the client may have lost the right, or have another token by now.
-  access.check('read', topicOf(request));
-  const prefixes = access.keyPrefixes('read', request.topic);
+  return allowedPart(access, request.topic, await fetch(request));
+}
+
+/** Checks again, because a fetch may take minutes: the client may have lost the permission, or have another token by now. */
+export function allowedPart(access: Access, topic: string, result: FetchResult): FetchResult {
+  access.check('read', topicOf({ topic }));
+  const prefixes = access.keyPrefixes('read', topic);
   if (prefixes === undefined) return result;
   return { ...result, batches: keepKeys(result.batches, encoded(prefixes)) };
 }

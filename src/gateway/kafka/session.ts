@@ -153,7 +153,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.nodeOf = way.nodeOf;
     const { remote, certifiedName } = connection;
     const place = { host: remote.host, door: 'kafka', listener } as const;
-    this.access = new SessionAccess(modules, newcomer(place, certifiedName), guarded, fetchWhole);
+    this.access = new SessionAccess(modules, newcomer(place, certifiedName), guarded);
     const logins = authentication && audited(authentication, modules.authorizer?.audit);
     this.login = new Login(
       { ...place, isEncrypted },
@@ -174,7 +174,11 @@ export class KafkaSession implements ConnectionHandlers {
       clock,
       gone: this.gone.signal,
     });
-    const { fetches, rights } = this.access;
+    const { rights } = this.access;
+    // Sessions with different permissions share the fetches, so each checks its own.
+    const fetches: Pick<SharedFetches, 'fetch'> = {
+      fetch: (request) => fetchWhole(rights, request, (allowed) => modules.fetches.fetch(allowed)),
+    };
     const mayRead = (tp: TopicPartition): boolean => rights.allows('read', topicOf(tp));
     this.reads = new ReadAhead({
       ...{ clock, fetches, mayRead, memory: modules.memory },

@@ -17,10 +17,11 @@ import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { CLOSE } from '../close-codes.ts';
 import { refuseUpgrade } from './refuse.ts';
 import { Session, type SessionModules } from './session.ts';
-import { SharedFetches } from '../shared-fetches.ts';
+import { FanOut, SLICE_PUSHES } from './fan-out.ts';
 import { SharedViews, type ViewSource } from '../shared-views.ts';
 import { Strangers, strangersWithin } from '../strangers.ts';
-import { WsConnection } from './ws-connection.ts';
+import { ServerConnection } from './server-connection.ts';
+import type { WsConnection } from './ws-connection.ts';
 
 export interface DoorLimits extends AddressLimitsOptions {
   readonly connectionsMax: number;
@@ -106,7 +107,7 @@ type Refusal = readonly [status: number, sentence: string];
 /** Somebody who comes in. */
 type Visitor = Entrance & { readonly principal: Principal | undefined };
 
-export type DoorModules = Omit<SessionModules, 'fetches' | 'views' | 'allowance' | 'strangers'> & {
+export type DoorModules = Omit<SessionModules, 'fanOut' | 'views' | 'allowance' | 'strangers'> & {
   /** What clients can watch. */
   readonly viewSource: ViewSource;
   readonly refusals: RefusalLog;
@@ -134,7 +135,7 @@ export class WebSocketDoor {
     this.allowance = new Allowance(limits.subscriptionsOfAllMax);
     this.modules = {
       ...modules,
-      fetches: new SharedFetches(modules.broker, modules.clock),
+      fanOut: new FanOut(modules.broker, modules.clock),
       views: new SharedViews(modules.viewSource, modules.clock),
       allowance: this.allowance,
       strangers: new Strangers(limits.strangersMax),
@@ -268,7 +269,7 @@ export class WebSocketDoor {
   ): void {
     const { remoteAddress = '', remotePort = 0 } = request.socket;
     const remote = { host: remoteAddress, port: remotePort };
-    const connection = new WsConnection(socket, stream, remote, visitor.certifiedName);
+    const connection = new ServerConnection(socket, stream, remote, visitor.certifiedName);
     const client: Client = {
       guest: this.guestOn(connection, visitor, {
         protocol: socket.protocol,
@@ -330,10 +331,20 @@ export class WebSocketDoor {
   }
 
   private scheduleHeartbeat(): Timer {
-    return this.modules.clock.setTimer(this.limits.pingMs, () => {
-      for (const client of this.clients) this.beat(client);
-      this.heartbeat = this.scheduleHeartbeat();
-    });
+    return this.modules.clock.setTimer(this.limits.pingMs, () =>
+      this.beatFrom([...this.clients], 0),
+    );
+  }
+
+  /** In slices, like pushes: pinging thousands of clients at once would hold up Raft and the producers. */
+  private beatFrom(clients: readonly Client[], first: number): void {
+    const next = first + SLICE_PUSHES;
+    for (const client of clients.slice(first, next))
+      if (this.clients.has(client)) this.beat(client);
+    this.heartbeat =
+      next < clients.length
+        ? this.modules.clock.setTimer(0, () => this.beatFrom(clients, next))
+        : this.scheduleHeartbeat();
   }
 
   private beat(client: Client): void {

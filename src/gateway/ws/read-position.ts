@@ -3,14 +3,21 @@
  * retention left, or back to where the log was truncated. Every such step is kept in `continuity` until it is told.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { BrokerApi, FetchResult, ListedOffset, TopicDescription } from '../../broker/api.ts';
+import type {
+  BrokerApi,
+  FetchRequest,
+  FetchResult,
+  ListedOffset,
+  TopicDescription,
+} from '../../broker/api.ts';
 import type { SubscriptionFrom } from '../../broker/wire/subscriptions.ts';
 import { CONTIGUOUS, type Continuity } from '../../model/continuity.ts';
 import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/errors.ts';
 import { offset, term, type Offset, type Term, type Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
-import type { SharedFetches } from '../shared-fetches.ts';
+import type { FetchReceiver } from './fan-out.ts';
+import type { SubscriptionReads } from './subscription-reads.ts';
 
 export type Remedy =
   /** The position has changed, or the leader has proved itself: ask again at once. */
@@ -28,7 +35,7 @@ export class ReadPosition {
   readonly readUncommitted: boolean;
   private readonly tp: TopicPartition;
   private readonly broker: BrokerApi;
-  private readonly fetches: Pick<SharedFetches, 'fetch'>;
+  private readonly reads: SubscriptionReads;
   private topic: Uuid | undefined;
   private lastEpoch: Term | undefined;
   private continuity: Continuity = CONTIGUOUS;
@@ -41,13 +48,13 @@ export class ReadPosition {
   constructor(
     tp: TopicPartition,
     broker: BrokerApi,
-    fetches: Pick<SharedFetches, 'fetch'>,
+    reads: SubscriptionReads,
     readUncommitted = false,
   ) {
     this.readUncommitted = readUncommitted;
     this.tp = tp;
     this.broker = broker;
-    this.fetches = fetches;
+    this.reads = reads;
   }
 
   /** Known once it has started. */
@@ -75,20 +82,34 @@ export class ReadPosition {
     if (from.topicId !== undefined && from.topicId !== this.topic) await this.startOver();
   }
 
-  async fetch(bytesMax: number, waitMsMax: number): Promise<FetchResult> {
-    const result = await this.fetches.fetch({
-      ...this.tp,
+  /** Reads what is there, without waiting for more. */
+  async fetch(bytesMax: number): Promise<FetchResult> {
+    const result = await new Promise<FetchResult>((fetched, failed) =>
+      this.poll(bytesMax, 0, { fetched, failed }),
+    );
+    this.answered();
+    return result;
+  }
+
+  /** Needs no promise, which matters when thousands wait. The receiver calls `answered` when it gets a result. */
+  poll(bytesMax: number, waitMsMax: number, receiver: FetchReceiver): void {
+    const request: { -readonly [Field in keyof FetchRequest]: FetchRequest[Field] } = {
+      topic: this.tp.topic,
+      partition: this.tp.partition,
       // Without it, a reader that was paused could go on in a new topic of this name, whose log may look the same.
       topicId: this.topicId,
       offset: this.next,
       bytesMin: waitMsMax > 0 ? 1 : 0,
       bytesMax,
       waitMsMax,
-      ...(this.readUncommitted ? { readUncommitted: true } : {}),
-      ...(this.lastEpoch === undefined ? {} : { lastFetchedEpoch: this.lastEpoch }),
-    });
+    };
+    if (this.readUncommitted) request.readUncommitted = true;
+    if (this.lastEpoch !== undefined) request.lastFetchedEpoch = this.lastEpoch;
+    this.reads.fetch(request, receiver);
+  }
+
+  answered(): void {
     this.isLeaderConfirmed = false;
-    return result;
   }
 
   pass(batch: Uint8Array): void {

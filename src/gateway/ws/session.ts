@@ -57,7 +57,7 @@ import { SessionAccess } from '../session-access.ts';
 import { ShareCalls } from './share-calls.ts';
 import { Throttle } from '../throttle.ts';
 import type { SessionMeter } from './session-meter.ts';
-import type { SharedFetches } from '../shared-fetches.ts';
+import type { FanOut } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
 import type { Strangers } from '../strangers.ts';
 import { sizeOf, usedBy } from './used.ts';
@@ -79,7 +79,7 @@ export interface SessionModules {
   readonly limits: SessionLimits;
   /** Shared by the sessions of a door. */
   readonly budget: ByteBudget;
-  readonly fetches: SharedFetches;
+  readonly fanOut: FanOut;
   /** What clients can watch. Undefined: nothing. */
   readonly views?: SharedViews | undefined;
   /** Subscriptions of all sessions. */
@@ -150,8 +150,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       principal: () => this.access.principal,
       proceed: () => this.subscriptions.resume(),
     });
-    const { broker, fetches } = this.access;
-    this.subscriptions = new Subscriptions({ ...modules, broker, fetches }, this);
+    const { broker, rights } = this.access;
+    this.subscriptions = new Subscriptions({ ...modules, broker, access: rights }, this);
     const { way = STRAIGHT, views } = modules;
     const viewer = () => ({
       ...{ broker, way },

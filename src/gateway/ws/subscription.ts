@@ -20,11 +20,14 @@ import {
   type SubscribeRequest,
   type SubscriptionFrom,
 } from '../../broker/wire/subscriptions.ts';
+import type { Continuity } from '../../model/continuity.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/ids.ts';
 import { endFor } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
+import type { FetchReceiver } from './fan-out.ts';
+import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
 import { Stall } from './stall.ts';
 
@@ -34,7 +37,12 @@ export interface SubscriptionOutput {
   readonly isFree: boolean;
   /** Whether there is room for another answer. */
   readonly hasRoom: boolean;
-  push(subscription: Subscription, state: ReadState, batches: readonly Uint8Array[]): void;
+  push(
+    subscription: Subscription,
+    result: FetchResult,
+    continuity: Continuity,
+    batches: readonly Uint8Array[],
+  ): void;
   /** `turn` is called once, after those of the others that wait already. */
   wantTurn(subscription: Subscription): void;
   /** No leader has answered for so long, and it goes on trying. */
@@ -56,7 +64,7 @@ export const READ_BYTES_MAX = 512 * 1024;
 const POLL_BYTES_MAX = 64 * 1024;
 /** Many leaders may return at the same time. */
 const ASKED_BYTES_MAX = 16 * 1024;
-const BYTES_MAX = { reading: READ_BYTES_MAX, polling: POLL_BYTES_MAX, asking: ASKED_BYTES_MAX };
+const BYTES_MAX = { reading: READ_BYTES_MAX, asking: ASKED_BYTES_MAX };
 /** Reads are rounded to this step, so that readers with nearly the same credit share fetches. */
 const READ_BYTES_STEP = 16 * 1024;
 /** A leader that is cut off without a word is noticed after this. */
@@ -66,10 +74,10 @@ const REST_MS_MAX = 1000;
 /** Each of them finds the log changed since the one before. */
 const START_READS_MAX = 8;
 
-type State = 'starting' | 'paused' | 'queued' | Read | 'resting' | 'ended';
-type Read = 'reading' | 'polling' | 'asking';
+type State = 'starting' | 'paused' | 'queued' | 'polling' | Read | 'resting' | 'ended';
+type Read = 'reading' | 'asking';
 
-export class Subscription {
+export class Subscription implements FetchReceiver {
   readonly id: number;
   /** Rejects with a BrokerError; nothing is retried for it. */
   readonly started: Promise<Start & ReadState>;
@@ -83,13 +91,15 @@ export class Subscription {
   private readonly clock: Clock;
   private readonly output: SubscriptionOutput;
   private state: State = 'starting';
-  private credit: Credit;
+  /** Updated in place: an object for each push would live until the next one, and burden the garbage collector. */
+  private readonly credit: { bytes: number; records: number };
   /** Where the log ended for this reader in the last answer. The greatest number if only a read can tell. */
   private logEnd = Number.MAX_SAFE_INTEGER;
   /** The records that the start has read, for `run`. */
   private first: FetchResult | undefined;
   /** Undefined unless the client wants to hear of stalls. */
   private readonly stall: Stall | undefined;
+  private polledAtMs = 0;
   private restMs = REST_MS_MIN;
   private restTimer: Timer | undefined;
   private accept: (start: Start & ReadState) => void = () => {};
@@ -104,7 +114,7 @@ export class Subscription {
   ) {
     this.id = id;
     this.from = wanted.from;
-    this.credit = wanted.credit;
+    this.credit = { ...wanted.credit };
     this.stall = wanted.tellStalls ? new Stall() : undefined;
     this.position = position;
     this.clock = modules.clock;
@@ -143,7 +153,7 @@ export class Subscription {
         `The credit of a subscription is at most ${CREDIT_MAX} bytes and records; return only credit for data that you received.`,
       );
     }
-    this.credit = credit;
+    Object.assign(this.credit, credit);
     this.proceed();
   }
 
@@ -156,6 +166,28 @@ export class Subscription {
     this.state = 'ended';
     this.first = undefined;
     this.restTimer?.cancel();
+  }
+
+  /** The result of its long poll. */
+  fetched(result: FetchResult): void {
+    if (this.state !== 'polling') return;
+    this.position.answered();
+    // A long poll ends early when the leadership changes. Whatever the reason, polling again at once would be a busy loop.
+    const isEarly =
+      result.batches.length === 0 && this.clock.monotonic() - this.polledAtMs < POLL_MS / 2;
+    try {
+      this.take(result, { hasRoom: this.output.isFree, isEarly });
+    } catch (error) {
+      // The other receivers of the fetch must still get their records.
+      this.end();
+      this.output.ended(this, error);
+    }
+  }
+
+  /** Its long poll has failed. */
+  failed(error: unknown): void {
+    // The leader may be silent until the poll's timeout.
+    if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
   }
 
   /** Reads once, to know that and where it can start. */
@@ -177,7 +209,7 @@ export class Subscription {
       if (this.state !== 'starting') return;
       this.first = result;
       const { next: startOffset, topicId } = this.position;
-      this.accept({ startOffset, topicId, ...this.stateOf(result) });
+      this.accept({ startOffset, topicId, ...readStateOf(result, this.position.takeContinuity()) });
     } catch (error) {
       this.refuse(error);
     }
@@ -186,7 +218,7 @@ export class Subscription {
   private async firstRead(bytesMax: number): Promise<FetchResult> {
     for (let reads = 1; ; reads += 1) {
       try {
-        return await this.position.fetch(this.readBytes(bytesMax), 0);
+        return await this.position.fetch(this.readBytes(bytesMax));
       } catch (error) {
         const remedy = await this.position.mend(error);
         if (remedy.kind === 'none') throw remedy.error;
@@ -198,29 +230,27 @@ export class Subscription {
   /** What to do next is decided here, and only here. */
   private proceed(): void {
     if (this.state !== 'paused' || this.credit.bytes <= 0 || this.credit.records <= 0) return;
-    if (this.position.next >= this.logEnd) return void this.read('polling');
+    if (this.position.next >= this.logEnd) return this.poll();
     this.state = 'queued';
     this.output.wantTurn(this);
   }
 
+  private poll(): void {
+    this.state = 'polling';
+    this.polledAtMs = this.clock.monotonic();
+    this.position.poll(this.readBytes(POLL_BYTES_MAX), POLL_MS, this);
+  }
+
   private async read(how: Read, turn?: Turn): Promise<void> {
     this.state = how;
-    const isPoll = how === 'polling';
     const startedAtMs = this.clock.monotonic();
     try {
-      const result = await this.position.fetch(
-        this.readBytes(BYTES_MAX[how]),
-        isPoll ? POLL_MS : 0,
-      );
+      const result = await this.position.fetch(this.readBytes(BYTES_MAX[how]));
       if (this.state !== how) return;
-      // A long poll ends early when the leadership changes; whatever the reason, asking on at once would be a loop.
-      const isEarly = isPoll && this.clock.monotonic() - startedAtMs < POLL_MS / 2;
       const hasRoom = turn === undefined ? this.output.isFree : this.hasRoomAfter(turn);
-      this.take(result, { hasRoom, isEarly });
+      this.take(result, { hasRoom, isEarly: false });
     } catch (error) {
-      // The leader of a poll may be silent up to its end.
-      const owedSinceMs = startedAtMs + (isPoll ? POLL_MS : 0);
-      if (this.state === how) await this.recover(how, error, owedSinceMs);
+      if (this.state === how) await this.recover(how, error, startedAtMs);
     }
   }
 
@@ -251,16 +281,12 @@ export class Subscription {
   }
 
   private push(result: FetchResult): void {
-    const state = this.stateOf(result);
+    const continuity = this.position.takeContinuity();
     const batches = this.withinCredit(result.batches);
     const wasStalled = this.stall?.takeTold() === true;
-    const isNews = wasStalled || state.continuity.kind !== 'contiguous';
+    const isNews = wasStalled || continuity.kind !== 'contiguous';
     if (batches.length === 0 && !isNews) return;
-    this.output.push(this, state, batches);
-  }
-
-  private stateOf({ batches: _batches, ...state }: FetchResult): ReadState {
-    return { continuity: this.position.takeContinuity(), ...state };
+    this.output.push(this, result, continuity, batches);
   }
 
   /** A batch is sent while there is credit, and may overdraw it. */
@@ -274,7 +300,8 @@ export class Subscription {
       this.position.pass(batch);
       count += 1;
     }
-    this.credit = { bytes, records };
+    this.credit.bytes = bytes;
+    this.credit.records = records;
     return count === batches.length ? batches : batches.slice(0, count);
   }
 

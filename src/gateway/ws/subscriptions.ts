@@ -3,35 +3,29 @@
  * of those that are behind reads once before any reads twice. Together they keep little more than a window of bytes
  * unsent, far below what makes the session stop reading: requests are answered beside them.
  */
-import { keepKeys } from '../../broker/guard/authorize-keys.ts';
-import type { BrokerApi } from '../../broker/api.ts';
-import {
-  recordsHeader,
-  subscribeRequest,
-  subscribeResponse,
-  type ReadState,
-} from '../../broker/wire/subscriptions.ts';
+import type { Access } from '../../broker/guard/access.ts';
+import type { BrokerApi, FetchResult } from '../../broker/api.ts';
+import { subscribeRequest, subscribeResponse } from '../../broker/wire/subscriptions.ts';
+import type { Continuity } from '../../model/continuity.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
-import {
-  encodeResponse,
-  encodeSubscribedRecords,
-  type ClientFrame,
-} from '../../protocol/client-frame.ts';
+import { encodeResponse, type ClientFrame } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { Answer } from './operations.ts';
 import { ReadPosition } from './read-position.ts';
-import type { SharedFetches } from '../shared-fetches.ts';
+import type { FanOut } from './fan-out.ts';
+import { SubscriptionReads } from './subscription-reads.ts';
 import { READ_BYTES_MAX, Subscription, type SubscriptionOutput } from './subscription.ts';
 
 export interface SubscriptionModules {
   readonly broker: BrokerApi;
+  readonly access: Access;
   readonly clock: Clock;
   readonly limits: SessionLimits;
   /** Shared by the sessions of a door, as is the next. */
-  readonly fetches: Pick<SharedFetches, 'fetch'>;
+  readonly fanOut: FanOut;
   readonly allowance: Allowance;
 }
 
@@ -44,20 +38,6 @@ export interface SubscriptionSession {
   push(frame: Answer, batches: readonly Uint8Array[]): void;
   stalled(id: number, cause: unknown, stalledMs: number): void;
   ended(id: number, cause: unknown, nextOffset: Offset): void;
-}
-
-/** The rights of the client count before. */
-function withKeys(
-  fetches: SubscriptionModules['fetches'],
-  keyPrefix: Uint8Array | undefined,
-): SubscriptionModules['fetches'] {
-  if (keyPrefix === undefined) return fetches;
-  return {
-    fetch: async (request) => {
-      const result = await fetches.fetch(request);
-      return { ...result, batches: keepKeys(result.batches, [keyPrefix]) };
-    },
-  };
 }
 
 /** How many ended subscriptions are remembered. A client may still send messages to them without a fault. */
@@ -86,19 +66,15 @@ export class Subscriptions implements SubscriptionOutput {
   /** Rejects with a BrokerError; then there is no subscription. */
   async subscribe(id: number, wire: flotilla.v1.SubscribeRequest.$Properties): Promise<Answer> {
     const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
-    const { allowance, broker, clock, fetches, limits } = this.modules;
+    const { access, allowance, broker, clock, fanOut, limits } = this.modules;
     if (this.active.size >= limits.subscriptionsMax || !allowance.take()) {
       throw new BrokerError(
         'THROTTLING_QUOTA_EXCEEDED',
         `This connection has ${this.active.size} subscriptions and this broker ${allowance.taken}; the maximum is reached, so end some first.`,
       );
     }
-    const position = new ReadPosition(
-      partition,
-      broker,
-      withKeys(fetches, keyPrefix),
-      wanted.readUncommitted,
-    );
+    const reads = new SubscriptionReads(fanOut, access, partition.topic, keyPrefix);
+    const position = new ReadPosition(partition, broker, reads, wanted.readUncommitted);
     const subscription = new Subscription(id, wanted, position, { clock, output: this });
     this.active.set(id, subscription);
     this.endedIds.delete(id);
@@ -159,8 +135,13 @@ export class Subscriptions implements SubscriptionOutput {
     return this.session.hasRoomBeside(0);
   }
 
-  push({ id }: Subscription, state: ReadState, batches: readonly Uint8Array[]): void {
-    const frame = encodeSubscribedRecords(id, recordsHeader.toWire(state), batches);
+  push(
+    { id }: Subscription,
+    result: FetchResult,
+    continuity: Continuity,
+    batches: readonly Uint8Array[],
+  ): void {
+    const frame = this.modules.fanOut.frames.encode(id, result, continuity, batches);
     this.session.push(frame, batches);
   }
 

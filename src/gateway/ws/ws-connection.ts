@@ -30,7 +30,7 @@ const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
  * Below this a batch is copied into its frame. One of 16 KiB, which many subscribers get, took about a quarter less CPU as
  * a fragment of its own, in a trial on a noisy machine.
  */
-const FRAGMENT_BYTES_MIN = 16 * KIB;
+export const FRAGMENT_BYTES_MIN = 16 * KIB;
 /** A socket may hand over so much at once. */
 const READ_BYTES_MAX = 64 * KIB;
 const TEXT_FRAME = 'this protocol has no text frames; send binary frames';
@@ -51,7 +51,7 @@ export class WsConnection implements Connection {
   readonly certifiedName: string | undefined;
   private readonly socket: WebSocket;
   /** Below the WebSocket; corked, so that what one turn of the event loop sends leaves in one system call. */
-  private readonly stream: CountingStream;
+  protected readonly stream: CountingStream;
   /** Frames that have left the buffer, so far. */
   writes = 0;
   /** `receivedBytes` when the last whole message was there. What came since then is a part of the next. */
@@ -65,7 +65,7 @@ export class WsConnection implements Connection {
   private isClosing = false;
   private isLost = false;
   private handlers: ConnectionHandlers | undefined;
-  private readonly written = (): void => this.afterWrite();
+  protected readonly written = (): void => this.afterWrite();
   private frameBytesMax = Infinity;
   /** Since the last message. */
   private unreadBytes = 0;
@@ -153,15 +153,21 @@ export class WsConnection implements Connection {
   send(chunks: readonly Uint8Array[]): boolean {
     if (this.isClosing || this.socket.readyState !== this.socket.OPEN) return true;
     this.cork();
+    const writes = this.write(chunks);
+    this.sends += writes;
+    this.sendsWhileBackedUp = this.isBackedUp ? this.sendsWhileBackedUp + writes : 0;
+    if (this.bufferedBytes > HIGH_MARK_BYTES || this.hasTooManyFrames) this.isCongested = true;
+    return !this.isCongested;
+  }
+
+  /** Returns the number of WebSocket frames. */
+  protected write(chunks: readonly Uint8Array[]): number {
     const fragments = toFragments(chunks);
     const last = fragments.length - 1;
     for (const [at, fragment] of fragments.entries()) {
       this.socket.send(fragment, { binary: true, fin: at === last }, this.written);
     }
-    this.sends += fragments.length;
-    this.sendsWhileBackedUp = this.isBackedUp ? this.sendsWhileBackedUp + fragments.length : 0;
-    if (this.bufferedBytes > HIGH_MARK_BYTES || this.hasTooManyFrames) this.isCongested = true;
-    return !this.isCongested;
+    return fragments.length;
   }
 
   /** `ws` has one limit for all connections, so what comes is counted until a message is there. Infinity: no more. */

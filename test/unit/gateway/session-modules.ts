@@ -4,7 +4,7 @@ import { Allowance, SESSION_LIMITS, type SessionLimits } from '../../../src/gate
 import { ByteBudget } from '../../../src/gateway/byte-budget.ts';
 import type { SessionModules } from '../../../src/gateway/ws/session.ts';
 import { createSessionMeter } from '../../../src/gateway/ws/session-meter.ts';
-import { SharedFetches } from '../../../src/gateway/shared-fetches.ts';
+import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
 import { Strangers } from '../../../src/gateway/strangers.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
@@ -24,7 +24,7 @@ export function sessionModules(
     meter: createSessionMeter(silentMeter),
     limits: { ...SESSION_LIMITS, ...others },
     budget: new ByteBudget(budgetBytes),
-    fetches: new SharedFetches(broker, clock),
+    fanOut: new FanOut(broker, clock),
     allowance: new Allowance(1_000_000),
     strangers: new Strangers(1_000_000),
     serverVersion: '1.2.3',

@@ -45,7 +45,11 @@ async function subscribe(id: number, wanted: Subscribe): Promise<ServerFrame[]> 
 }
 
 async function take(): Promise<ServerFrame[]> {
-  await settle();
+  // Many or large pushes go out in several slices.
+  for (let slice = 0; slice < 20; slice += 1) {
+    await settle();
+    clock.pass(0);
+  }
   return connection.take();
 }
 

@@ -7,7 +7,7 @@ import { expect, test, vi } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { Outbox } from '../../../src/gateway/outbox.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
-import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
+import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { encodeResponse } from '../../../src/protocol/client-frame.ts';
 import { ManualClock } from './recording-connection.ts';
 
@@ -48,7 +48,7 @@ async function connect() {
   const socket = await new Promise<WebSocket>((resolve) =>
     new WebSocketServer({ noServer: true }).handleUpgrade(request, line, Buffer.alloc(0), resolve),
   );
-  const connection = new WsConnection(socket, line, { host: '', port: 0 });
+  const connection = new ServerConnection(socket, line, { host: '', port: 0 });
   const owner = { giveUp: () => expect.unreachable(), tookToSend: () => {} };
   const outbox = new Outbox(connection, new ManualClock(), SESSION_LIMITS, owner);
   connection.handle({ frame: () => {}, closed: () => {}, drained: () => outbox.drained() });

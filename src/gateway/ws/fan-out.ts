@@ -1,0 +1,127 @@
+/**
+ * The fetches of all subscriptions of a listener. Subscriptions at the same offset share one fetch, and its result is
+ * delivered to them in slices. Between two slices the event loop handles Raft messages and requests, so a record with
+ * thousands of subscribers neither causes an election nor delays the response to its producer.
+ */
+import type { BrokerApi, FetchRequest, FetchResult } from '../../broker/api.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { fetchInTime, fetchKey } from '../shared-fetches.ts';
+import { PushFrames } from './push-frames.ts';
+import { sizeOf } from './used.ts';
+
+/** Gets exactly one call for each fetch, and must not throw. */
+export interface FetchReceiver {
+  fetched(result: FetchResult): void;
+  failed(error: unknown): void;
+}
+
+/** The number of small pushes in a slice. Writing them to their sockets takes about 2 ms. */
+export const SLICE_PUSHES = 128;
+/** A push counts once more for each multiple of this size, because the kernel copies its bytes. */
+const PUSH_BYTES = 16 * 1024;
+/** Ends a slice early when receivers filter keys, which can mean decompressing a batch for each of them. */
+const SLICE_MS = 4;
+
+/** A fetch that has completed, and the receivers that still wait for its outcome. */
+interface Delivery {
+  readonly receivers: readonly FetchReceiver[];
+  readonly deliver: (receiver: FetchReceiver) => void;
+  readonly pushesEach: number;
+  next: number;
+}
+
+export class FanOut {
+  readonly frames = new PushFrames();
+  private readonly broker: Pick<BrokerApi, 'fetch'>;
+  private readonly clock: Clock;
+  private readonly inFlight = new Map<string, FetchReceiver[]>();
+  /** The fetch that was joined last. The receivers of a slice join the same one, and this saves building its key for each. */
+  private latest: { request: FetchRequest; receivers: FetchReceiver[] } | undefined;
+  /** In round-robin order. A subscription has one fetch at a time, so the limit of subscriptions bounds this. */
+  private readonly deliveries = new Set<Delivery>();
+  private slicePushes = 0;
+  private sliceMs = 0;
+  private deliveredAtMs = 0;
+  private isYielding = false;
+
+  constructor(broker: Pick<BrokerApi, 'fetch'>, clock: Clock) {
+    this.broker = broker;
+    this.clock = clock;
+  }
+
+  /** Checks no permissions: see subscription-reads.ts. */
+  fetch(request: FetchRequest, receiver: FetchReceiver): void {
+    if (this.latest === undefined || !isSameFetch(this.latest.request, request)) {
+      const key = fetchKey(request);
+      this.latest = { request, receivers: this.inFlight.get(key) ?? this.start(key, request) };
+    }
+    this.latest.receivers.push(receiver);
+  }
+
+  private start(key: string, request: FetchRequest): FetchReceiver[] {
+    const receivers: FetchReceiver[] = [];
+    this.inFlight.set(key, receivers);
+    const complete = (deliver: Delivery['deliver'], bytes: number): void => {
+      this.inFlight.delete(key);
+      if (this.latest?.receivers === receivers) this.latest = undefined;
+      // A fetch that nobody shares has cost more than its push will. Waiting for a slice would only slow its reader down.
+      if (receivers.length === 1) return deliver(receivers[0]!);
+      this.deliveries.add({ receivers, deliver, pushesEach: 1 + bytes / PUSH_BYTES, next: 0 });
+      if (this.isYielding) return;
+      // After a pause the previous slice is over, so that a broker with few subscribers does not yield at all.
+      if (this.clock.monotonic() - this.deliveredAtMs >= SLICE_MS) this.startSlice();
+      else this.continueSlice();
+    };
+    fetchInTime(this.broker, this.clock, request).then(
+      (result) => complete((receiver) => receiver.fetched(result), sizeOf(result.batches)),
+      (error: unknown) => complete((receiver) => receiver.failed(error), 0),
+    );
+    return receivers;
+  }
+
+  private readonly startSlice = (): void => {
+    this.isYielding = false;
+    this.slicePushes = 0;
+    this.sliceMs = 0;
+    this.continueSlice();
+  };
+
+  private continueSlice(): void {
+    const startedAtMs = this.clock.monotonic() - this.sliceMs;
+    for (const delivery of this.deliveries) {
+      if (this.isSliceOver) break;
+      const { receivers, deliver, pushesEach } = delivery;
+      while (delivery.next < receivers.length && !this.isSliceOver) {
+        deliver(receivers[delivery.next]!);
+        delivery.next += 1;
+        this.slicePushes += pushesEach;
+        this.deliveredAtMs = this.clock.monotonic();
+        this.sliceMs = this.deliveredAtMs - startedAtMs;
+      }
+      // An unfinished delivery goes last, so that a partition with many subscribers does not hold up the others.
+      this.deliveries.delete(delivery);
+      if (delivery.next < receivers.length) this.deliveries.add(delivery);
+    }
+    this.isYielding = this.deliveries.size > 0;
+    if (this.isYielding) this.clock.setTimer(0, this.startSlice);
+  }
+
+  private get isSliceOver(): boolean {
+    return this.slicePushes >= SLICE_PUSHES || this.sliceMs >= SLICE_MS;
+  }
+}
+
+/** Compares the fields of `fetchKey`. */
+function isSameFetch(a: FetchRequest, b: FetchRequest): boolean {
+  return (
+    a.offset === b.offset &&
+    a.partition === b.partition &&
+    a.topicId === b.topicId &&
+    a.topic === b.topic &&
+    a.lastFetchedEpoch === b.lastFetchedEpoch &&
+    a.bytesMax === b.bytesMax &&
+    a.waitMsMax === b.waitMsMax &&
+    a.readUncommitted === b.readUncommitted &&
+    a.takesMarkers === b.takesMarkers
+  );
+}

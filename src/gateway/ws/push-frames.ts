@@ -1,0 +1,46 @@
+/** Encodes pushes. Subscribers that get the same records share the header, and the whole frame if they use the same id. */
+import type { FetchResult } from '../../broker/api.ts';
+import { recordsHeader, type ReadState } from '../../broker/wire/subscriptions.ts';
+import type { Continuity } from '../../model/continuity.ts';
+import { subscribedRecordsEncoder } from '../../protocol/client-frame.ts';
+import type { Answer } from './operations.ts';
+
+/** Clients number their requests from 1, so most subscriptions have one of a few ids. */
+const FRAMES_MAX = 64;
+
+export class PushFrames {
+  private result: FetchResult | undefined;
+  private encoder: ((id: number) => Answer) | undefined;
+  private readonly frames = new Map<number, Answer>();
+
+  /** `batches`: those of `result` that the subscription has credit for. */
+  encode(
+    id: number,
+    result: FetchResult,
+    continuity: Continuity,
+    batches: FetchResult['batches'],
+  ): Answer {
+    if (continuity.kind !== 'contiguous' || batches !== result.batches) {
+      return encoderOf(result, continuity, batches)(id);
+    }
+    if (result !== this.result) {
+      this.result = result;
+      this.encoder = encoderOf(result, continuity, batches);
+      this.frames.clear();
+    }
+    const frame = this.frames.get(id) ?? this.encoder!(id);
+    if (this.frames.size < FRAMES_MAX) this.frames.set(id, frame);
+    return frame;
+  }
+}
+
+export function readStateOf(
+  { batches: _batches, ...state }: FetchResult,
+  continuity: Continuity,
+): ReadState {
+  return { continuity, ...state };
+}
+
+function encoderOf(result: FetchResult, continuity: Continuity, batches: FetchResult['batches']) {
+  return subscribedRecordsEncoder(recordsHeader.toWire(readStateOf(result, continuity)), batches);
+}

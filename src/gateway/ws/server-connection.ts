@@ -1,0 +1,37 @@
+/** The broker's end of a WebSocket. A server does not mask its frames, so many clients can be sent the same bytes. */
+import { sizeOf } from './used.ts';
+import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
+
+/** RFC 6455, section 5.2. */
+const FINAL_BINARY = 0x82;
+/** From this length on, two further bytes hold it. */
+const EXTENDED_LENGTH = 126;
+
+/** The subscribers of a partition are sent the same array one after the other (push-frames.ts). */
+let latest: { readonly chunks: readonly Uint8Array[]; readonly frame: Buffer } | undefined;
+
+export class ServerConnection extends WsConnection {
+  /** A small message goes straight to the socket. That keeps the order, because `ws` queues nothing without compression. */
+  protected override write(chunks: readonly Uint8Array[]): number {
+    if (latest?.chunks !== chunks) {
+      const size = sizeOf(chunks);
+      if (size >= FRAGMENT_BYTES_MIN) return super.write(chunks);
+      latest = { chunks, frame: frameOf(chunks, size) };
+    }
+    this.stream.write(latest.frame, this.written);
+    return 1;
+  }
+}
+
+function frameOf(chunks: readonly Uint8Array[], size: number): Buffer {
+  let at = size < EXTENDED_LENGTH ? 2 : 4;
+  const frame = Buffer.allocUnsafe(at + size);
+  frame[0] = FINAL_BINARY;
+  frame[1] = Math.min(size, EXTENDED_LENGTH);
+  if (size >= EXTENDED_LENGTH) frame.writeUInt16BE(size, 2);
+  for (const chunk of chunks) {
+    frame.set(chunk, at);
+    at += chunk.length;
+  }
+  return frame;
+}

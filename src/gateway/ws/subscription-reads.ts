@@ -1,0 +1,58 @@
+/**
+ * The reads of one subscription. A fetch is shared by clients with different permissions, so this checks the permissions of
+ * its own client before it joins a fetch, and again when the result is delivered.
+ */
+import type { FetchRequest, FetchResult } from '../../broker/api.ts';
+import { topicOf, type Access } from '../../broker/guard/access.ts';
+import { allowedPart, keepKeys } from '../../broker/guard/authorize-keys.ts';
+import type { FanOut, FetchReceiver } from './fan-out.ts';
+
+export class SubscriptionReads implements FetchReceiver {
+  private readonly fanOut: FanOut;
+  private readonly access: Access;
+  private readonly topic: string;
+  /** The filter that the client asked for. It applies after the key prefixes of its permissions. */
+  private readonly keyPrefix: Uint8Array | undefined;
+  /** A subscription has one fetch at a time. */
+  private receiver: FetchReceiver | undefined;
+
+  constructor(fanOut: FanOut, access: Access, topic: string, keyPrefix: Uint8Array | undefined) {
+    this.fanOut = fanOut;
+    this.access = access;
+    this.topic = topic;
+    this.keyPrefix = keyPrefix;
+  }
+
+  fetch(request: FetchRequest, receiver: FetchReceiver): void {
+    try {
+      this.access.check('read', topicOf(request));
+    } catch (error) {
+      return receiver.failed(error);
+    }
+    this.receiver = receiver;
+    this.fanOut.fetch(request, this);
+  }
+
+  fetched(shared: FetchResult): void {
+    const { access, topic, keyPrefix } = this;
+    let result: FetchResult;
+    try {
+      result = allowedPart(access, topic, shared);
+      if (keyPrefix) result = { ...result, batches: keepKeys(result.batches, [keyPrefix]) };
+    } catch (error) {
+      return this.failed(error);
+    }
+    this.takeReceiver().fetched(result);
+  }
+
+  failed(error: unknown): void {
+    this.takeReceiver().failed(error);
+  }
+
+  /** The receiver may be a promise, which would keep its result in memory. */
+  private takeReceiver(): FetchReceiver {
+    const receiver = this.receiver!;
+    this.receiver = undefined;
+    return receiver;
+  }
+}

@@ -1,0 +1,232 @@
+// Goal: a record reaches many subscribers in slices, and sharing a fetch and a frame weakens nothing that holds for one
+// subscriber. Method: one session for each subscriber on a log in memory. Time is driven.
+import { expect, it } from 'vitest';
+import type { Authorizer } from '../../../src/broker/guard/access.ts';
+import type { ClientQuotas, QuotaClient } from '../../../src/broker/guard/quotas/client-quotas.ts';
+import { splitBatches } from '../../../src/client/split-batches.ts';
+import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
+import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
+import { Session } from '../../../src/gateway/ws/session.ts';
+import { BrokerError, ERRORS } from '../../../src/model/errors.ts';
+import type { Grant } from '../../../src/model/principal.ts';
+import type { Timer } from '../../../src/platform/clock.ts';
+import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
+import { recordingLogger } from './broker.ts';
+import { DEMO, LogBroker, offsetsOf } from './log-broker.ts';
+import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
+import { sessionModules } from './session-modules.ts';
+
+const MANY = 3 * SLICE_PUSHES;
+const ID = 7;
+
+/** As in Node, a timer never fires in the turn that set it. `spend` stands for CPU time. */
+class TurnClock extends ManualClock {
+  private spentMs = 0;
+
+  override setTimer(delayMs: number, fire: () => void): Timer {
+    return super.setTimer(Math.max(delayMs, 1), fire);
+  }
+
+  override monotonic(): number {
+    return super.monotonic() + this.spentMs;
+  }
+
+  spend(ms: number): void {
+    this.spentMs += ms;
+  }
+}
+
+interface Wanted {
+  readonly name?: string;
+  readonly id?: number;
+  readonly grants?: readonly Grant[];
+  readonly subscribe?: Request['subscribe'];
+}
+
+class World {
+  readonly clock = new TurnClock();
+  readonly log = new LogBroker(this.clock);
+  readonly denied = new Set<string>();
+  checkMs = 0;
+  private readonly authorizer: Authorizer = {
+    allows: ({ name }) => !this.denied.has(name),
+    check: ({ name }) => {
+      this.clock.spend(this.checkMs);
+      if (this.denied.has(name)) throw new BrokerError('TOPIC_AUTHORIZATION_FAILED');
+    },
+  };
+  /** The user `limited` has to wait for a second after each push. */
+  private readonly quotas = {
+    areSet: true,
+    use: ({ user }: QuotaClient, limit: string) =>
+      user === 'limited' && limit === 'consumer_byte_rate' ? 1000 : 0,
+  } as unknown as ClientQuotas;
+  private readonly modules = sessionModules(this.log.api, this.clock, recordingLogger());
+
+  async subscribe(count: number, wanted: Wanted = {}): Promise<RecordingConnection[]> {
+    const { name = 'reader', id = ID, grants } = wanted;
+    const place = { host: 'client', door: 'http', listener: 'HTTP' } as const;
+    const principal = { name, shownBy: 'token', ...place, ...(grants && { grants }) } as const;
+    const { authorizer, quotas } = this;
+    const connections = Array.from({ length: count }, () => new RecordingConnection());
+    const hello = { protocolVersionMin: 1, protocolVersionMax: 1 };
+    for (const connection of connections) {
+      new Session({ ...this.modules, authorizer, quotas, principal }, connection);
+      connection.deliver(encodeRequest(1, { hello }));
+    }
+    await settle();
+    const credit = { creditBytes: 1 << 20, creditRecords: 1000 };
+    const subscribe = { ...DEMO, earliest: {}, ...credit, ...wanted.subscribe };
+    for (const connection of connections) connection.deliver(encodeRequest(id, { subscribe }));
+    await this.turns(20);
+    for (const connection of connections) expect(connection.take()[1]?.subscribe).toBeTruthy();
+    return connections;
+  }
+
+  /** Resolves after the first slice. */
+  async append(valueBytes?: number): Promise<void> {
+    this.log.append(1, valueBytes);
+    await settle();
+  }
+
+  async turns(count: number): Promise<void> {
+    await settle();
+    for (let turn = 0; turn < count; turn += 1) {
+      this.clock.pass(1);
+      await settle();
+    }
+  }
+}
+
+const served = (connections: readonly RecordingConnection[]): number =>
+  connections.filter(({ sent }) => sent.length > 0).length;
+
+function offsetsAt(connection: RecordingConnection, id = ID): number[] {
+  return connection.take().flatMap(({ correlationId, subscribedRecords }) => {
+    expect(correlationId).toBe(id);
+    return offsetsOf(splitBatches(subscribedRecords!.records ?? new Uint8Array()));
+  });
+}
+
+it('delivers one fetch in slices, with a turn of the event loop between them', async () => {
+  const world = new World();
+  const all = await world.subscribe(MANY);
+  world.log.fetched.length = 0;
+  await world.append();
+  for (let slice = 1; slice <= 3; slice += 1) {
+    expect(served(all)).toBeGreaterThan((slice - 1) * SLICE_PUSHES);
+    expect(served(all)).toBeLessThanOrEqual(slice * SLICE_PUSHES);
+    await world.turns(1);
+  }
+  expect(all.map((one) => offsetsAt(one))).toEqual(all.map(() => [0]));
+  expect(world.log.fetched).toMatchObject([{ offset: 1 }]);
+});
+
+it('makes slices shorter when pushes are large or take long', async () => {
+  const world = new World();
+  const all = await world.subscribe(SLICE_PUSHES);
+  await world.append(50_000);
+  expect(served(all)).toBeLessThan(SLICE_PUSHES / 3);
+  await world.turns(20);
+  for (const one of all) expect(offsetsAt(one)).toEqual([0]);
+  world.checkMs = 1;
+  await world.append();
+  expect(served(all)).toBe(2);
+});
+
+it('keeps the order when records arrive during a delivery, and the subscribers share a fetch again', async () => {
+  const world = new World();
+  const all = await world.subscribe(MANY);
+  for (let record = 0; record < 5; record += 1) {
+    await world.append();
+    await world.turns(1);
+  }
+  await world.turns(30);
+  expect(all.map((one) => offsetsAt(one))).toEqual(all.map(() => [0, 1, 2, 3, 4]));
+  expect(world.log.fetched.filter(({ offset }) => offset === 5)).toHaveLength(1);
+});
+
+it('does not keep the subscribers of another partition waiting until the end', async () => {
+  const world = new World();
+  const all = await world.subscribe(MANY);
+  const other = await world.subscribe(2, { subscribe: { partition: 1 } });
+  await world.append();
+  await world.turns(2);
+  expect(served(other)).toBe(2);
+  expect(served(all)).toBeLessThan(MANY);
+});
+
+it('sends nothing to a subscriber that lost its permission or left after the delivery began', async () => {
+  const world = new World();
+  await world.subscribe(MANY);
+  const [revoked] = await world.subscribe(1, { name: 'revoked' });
+  const [leaving, last] = await world.subscribe(2);
+  await world.append();
+  world.denied.add('revoked');
+  leaving!.deliver(encodeRequest(8, { unsubscribe: { subscription: ID } }));
+  await world.turns(10);
+  const code = ERRORS.TOPIC_AUTHORIZATION_FAILED.code;
+  expect(revoked!.take()).toMatchObject([{ subscriptionEnded: { error: { code } } }]);
+  expect(leaving!.take().map(({ correlationId }) => correlationId)).toEqual([8]);
+  expect(offsetsAt(last!)).toEqual([0]);
+});
+
+it('gives each subscriber its own id and only its own keys', async () => {
+  const world = new World();
+  const grants = [{ operations: ['read'], topic: DEMO.topic, keyPrefix: 'mine/' }];
+  const [first] = await world.subscribe(1);
+  const [narrow] = await world.subscribe(1, { grants });
+  const [filtered] = await world.subscribe(1, { subscribe: { keyPrefix: Uint8Array.of(1) } });
+  const [otherId] = await world.subscribe(1, { id: 300 });
+  const [last] = await world.subscribe(1);
+  await world.append();
+  expect([first, narrow, filtered, last].map((one) => offsetsAt(one!))).toEqual([[0], [], [], [0]]);
+  expect(offsetsAt(otherId!, 300)).toEqual([0]);
+});
+
+it('holds back only the subscribers without credit, quota or room, and they miss nothing', async () => {
+  const world = new World();
+  const [first, slow] = await world.subscribe(2);
+  const [poor] = await world.subscribe(1, { subscribe: { creditRecords: 1 } });
+  const [limited] = await world.subscribe(1, { name: 'limited' });
+  const [last] = await world.subscribe(1);
+  const all = [first!, slow!, poor!, limited!, last!];
+  slow!.bufferedBytes = SESSION_LIMITS.pushBytesMax;
+  // Both batches come in one fetch, of which the credit covers only the first.
+  world.log.append();
+  await world.append();
+  await world.append();
+  expect(all.map((one) => offsetsAt(one))).toEqual([[0, 1, 2], [], [0], [0, 1], [0, 1, 2]]);
+  slow!.drain();
+  poor!.deliver(encodeRequest(8, { addCredit: { subscription: ID, bytes: 0, records: 10 } }));
+  world.clock.pass(1000);
+  await world.turns(1);
+  expect(all.map((one) => offsetsAt(one))).toEqual([[], [0, 1, 2], [1, 2], [2], []]);
+});
+
+it('shares no fetch between isolation levels', async () => {
+  const world = new World();
+  const log = { ...world.log.api };
+  // The record belongs to an open transaction.
+  world.log.api.fetch = async (request) => {
+    const result = await log.fetch(request);
+    const lastStableOffset = result.logStartOffset;
+    return request.readUncommitted ? result : { ...result, batches: [], lastStableOffset };
+  };
+  const [uncommitted] = await world.subscribe(1, { subscribe: { readUncommitted: true } });
+  const [committed] = await world.subscribe(1);
+  await world.append();
+  expect([offsetsAt(uncommitted!), offsetsAt(committed!)]).toEqual([[0], []]);
+});
+
+it('continues for all subscribers after a leader change', async () => {
+  const world = new World();
+  const all = await world.subscribe(MANY);
+  world.log.fault = 'NOT_LEADER_OR_FOLLOWER';
+  world.log.wake();
+  await world.turns(10);
+  world.log.fault = undefined;
+  await world.append();
+  await world.turns(60);
+  expect(all.map((one) => offsetsAt(one))).toEqual(all.map(() => [0]));
+});
