@@ -37,8 +37,11 @@ export class FanOut {
   private readonly inFlight = new Map<string, FetchReceiver[]>();
   /** The fetch that was joined last. The receivers of a slice join the same one, and this saves building its key for each. */
   private latest: { request: FetchRequest; receivers: FetchReceiver[] } | undefined;
-  /** In round-robin order. A subscription has one fetch at a time, so the limit of subscriptions bounds this. */
-  private readonly deliveries = new Set<Delivery>();
+  /**
+   * Partitions take turns. The deliveries of one partition keep their order, so that no subscriber gets a second push while
+   * another waits for its first. A subscription has one fetch at a time, so the limit of subscriptions bounds this.
+   */
+  private readonly deliveries = new Map<string, Delivery[]>();
   private slicePushes = 0;
   private sliceMs = 0;
   private deliveredAtMs = 0;
@@ -66,7 +69,10 @@ export class FanOut {
       if (this.latest?.receivers === receivers) this.latest = undefined;
       // A fetch that nobody shares has cost more than its push will. Waiting for a slice would only slow its reader down.
       if (receivers.length === 1) return deliver(receivers[0]!);
-      this.deliveries.add({ receivers, deliver, pushesEach: 1 + bytes / PUSH_BYTES, next: 0 });
+      const partition = `${request.partition} ${request.topic}`;
+      const queue = this.deliveries.get(partition) ?? [];
+      queue.push({ receivers, deliver, pushesEach: 1 + bytes / PUSH_BYTES, next: 0 });
+      this.deliveries.set(partition, queue);
       if (this.isYielding) return;
       // After a pause the previous slice is over, so that a broker with few subscribers does not yield at all.
       if (this.clock.monotonic() - this.deliveredAtMs >= SLICE_MS) this.startSlice();
@@ -88,8 +94,9 @@ export class FanOut {
 
   private continueSlice(): void {
     const startedAtMs = this.clock.monotonic() - this.sliceMs;
-    for (const delivery of this.deliveries) {
+    for (const [partition, queue] of this.deliveries) {
       if (this.isSliceOver) break;
+      const delivery = queue[0]!;
       const { receivers, deliver, pushesEach } = delivery;
       while (delivery.next < receivers.length && !this.isSliceOver) {
         deliver(receivers[delivery.next]!);
@@ -98,9 +105,10 @@ export class FanOut {
         this.deliveredAtMs = this.clock.monotonic();
         this.sliceMs = this.deliveredAtMs - startedAtMs;
       }
-      // An unfinished delivery goes last, so that a partition with many subscribers does not hold up the others.
-      this.deliveries.delete(delivery);
-      if (delivery.next < receivers.length) this.deliveries.add(delivery);
+      if (delivery.next === receivers.length) queue.shift();
+      // The partition goes last, so that its many subscribers do not hold up those of the others.
+      this.deliveries.delete(partition);
+      if (queue.length > 0) this.deliveries.set(partition, queue);
     }
     this.isYielding = this.deliveries.size > 0;
     if (this.isYielding) this.clock.setTimer(0, this.startSlice);

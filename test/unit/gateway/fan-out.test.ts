@@ -146,6 +146,15 @@ it('keeps the order when records arrive during a delivery, and the subscribers s
   expect(world.log.fetched.filter(({ offset }) => offset === 5)).toHaveLength(1);
 });
 
+it('sends no second push while a subscriber of the partition waits for its first', async () => {
+  const world = new World();
+  const all = await world.subscribe(MANY);
+  await world.append();
+  await world.append();
+  await world.turns(2);
+  expect(all.filter(({ sent }) => sent.length > 1)).toHaveLength(0);
+});
+
 it('does not keep the subscribers of another partition waiting until the end', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
