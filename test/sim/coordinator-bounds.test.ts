@@ -84,6 +84,17 @@ test('a consumer group does not count the subscriptions of members that have lef
     expect(await errorOf(join(stage, 'busy', 'replacement'))).toBe('no error');
   }));
 
+test('a consumer group counts only the current subscription of a member', () =>
+  onStage(SMALL, async (stage) => {
+    await stage.insist(() => stage.broker.group({ kind: 'list' }));
+    const member = { groupId: 'busy', ...CLIENT, rebalanceTimeoutMs: 60_000, owned: [] };
+    for (let change = 0; change < 40; change += 1) {
+      const topics = names(100, change % 2 === 0 ? 'x' : 'y');
+      await stage.broker.group({ kind: 'consumer-heartbeat', ...member, memberId: 'ann', topics });
+    }
+    expect(await errorOf(JOINS['consumer']!(stage, 'busy', 'bob'))).toBe('no error');
+  }));
+
 test('a share group rejects a member whose own subscription would exceed the group limit', () =>
   onShareStage(SMALL, async (queue) => {
     // Each subscription takes about 200 KB, and the limit is 512 KiB.

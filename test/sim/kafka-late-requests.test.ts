@@ -21,6 +21,7 @@ describe('an EndTxn that arrives after the client has repeated it at another coo
       const second = await ProfiledClient.connect(stage, name, { broker: 2 });
       const producer = await first.start();
       await first.add(producer, B);
+      await first.raw.ask('AddOffsetsToTxn', 1, { ...producer, groupId: 'readers' });
       stage.simulation.network.stall('slow', 'broker-1', 1500);
       const delayed = first.end(producer, late);
       await stage.lead(STATES, 2);

@@ -126,7 +126,10 @@ test('a client without a name is taken for @platformatic/kafka only if it has se
 test('sarama is recognized after a SASL login too', () => {
   const login = request('SaslHandshake', 1, { mechanism: 'PLAIN' });
   const bootstrap = request('Metadata', 6, { topics: null, allowAutoTopicCreation: false });
-  expect(workaroundsAfter(login, bootstrap)).toEqual({ failsOnLeaderlessPartition: true });
+  const password = request('SaslAuthenticate', 1, { authBytes: new Uint8Array(0) });
+  expect(workaroundsAfter(login, password, bootstrap)).toEqual({
+    failsOnLeaderlessPartition: true,
+  });
 });
 
 test("Fetch 10 gets the workaround of kafka-go's Reader only after ApiVersions 0", () => {
