@@ -12,10 +12,18 @@ export interface Waiter {
   wake(): void;
 }
 
+/**
+ * Each long poll that wakes reads, encodes and sends a response. Thousands of them in one turn of the event loop would delay
+ * Raft messages for long enough to cause an election.
+ */
+export const WAKES_PER_TURN = 64;
+
 export class HighWatermarkWaiters {
   private readonly waiting = new Set<Waiter>();
   private readonly clock: Clock;
   private readonly waitersMax: number;
+  /** Set while waiters that are due wait for a later turn. */
+  private nextTurn: Timer | undefined;
 
   constructor(clock: Clock, waitersMax: number) {
     this.clock = clock;
@@ -62,8 +70,20 @@ export class HighWatermarkWaiters {
     );
   }
 
+  /** Wakes the waiters that are due, the longest-waiting first. */
   advanced(highWatermark: Offset): void {
-    for (const waiter of this.waiting) if (waiter.after < highWatermark) this.wake(waiter);
+    this.nextTurn?.cancel();
+    this.nextTurn = undefined;
+    let woken = 0;
+    for (const waiter of this.waiting) {
+      if (waiter.after >= highWatermark) continue;
+      if (woken === WAKES_PER_TURN) {
+        this.nextTurn = this.clock.setTimer(0, () => this.advanced(highWatermark));
+        return;
+      }
+      woken += 1;
+      this.wake(waiter);
+    }
   }
 
   startMoved(): void {
