@@ -216,12 +216,11 @@ async function run(config: BrokerConfig, options: LocalOptions, stop: AbortSigna
 }
 
 /**
- * V8 counts the batches that a broker receives as if they lay in its heap, and so it marked the whole heap again for every
- * 30 MB of them. With this, the heap may grow to 2.7 times what is alive: at 2.4, large batches caused twice as many
- * full collections as at 3, and at 3 a broker needed 10 MB more. V8 reads this flag after each collection, so it is safe to
- * set in a process that runs; Node warns of flags that are not.
+ * V8 counts record batches against the heap limit, although their bytes are outside of the heap. By default it would run a full
+ * collection for every 30 MB of batches that are still in flight after two minor collections. This limit raises that to about
+ * 64 MB, where Node 20 starts one in any case. V8 reads the flag after each collection, so it is safe to set at runtime.
  */
-const HEAP_LIMIT = '--heap-growing-percent=170';
+const HEAP_LIMIT = '--heap-growing-percent=250';
 /** Little is alive when V8 looks through its new objects, and to wake up helpers for that costs more than they do. */
 const ONE_COLLECTOR = '--no-parallel-scavenge';
 
