@@ -9,18 +9,18 @@ import { BrokerNode, type BrokerNodeModules } from './broker/node.ts';
 import { startReadinessLog } from './broker/health/readiness-log.ts';
 import { warnOfLocalAddresses, warnOfRisks } from './broker/health/start-warnings.ts';
 import {
-  type HttpDoorOptions,
-  startHttpDoor,
-  type HttpDoor,
-  type HttpDoorLimits,
+  type HttpGatewayOptions,
+  startHttpGateway,
+  type HttpGateway,
+  type HttpGatewayLimits,
   type ListenForHttp,
 } from './gateway/http/server.ts';
 import type { AddressLimitsOptions } from './gateway/address-limits.ts';
 import { RefusalLog } from './gateway/refusal-log.ts';
-import { startKafkaDoor, type KafkaDoor } from './gateway/kafka/door.ts';
+import { startKafkaGateway, type KafkaGateway } from './gateway/kafka/door.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './gateway/kafka/limits.ts';
 import { KafkaSessions } from './gateway/kafka/sessions.ts';
-import { strangersWithin } from './gateway/strangers.ts';
+import { pendingLoginsWithin } from './gateway/strangers.ts';
 import { KafkaWebSocketClients } from './gateway/kafka/web-socket-clients.ts';
 import type { NodeId } from './model/ids.ts';
 import type { Authentication } from './model/authentication.ts';
@@ -148,10 +148,10 @@ async function open(
     },
   };
   await refuseCopies(config.dataDir, meta, modules);
-  const { node, doors, endpoint } = await openBroker(config, meta, modules);
+  const { node, gateways, endpoint } = await openBroker(config, meta, modules);
   logger.info('broker-started', {
-    http: doors.http.address,
-    kafka: doors.kafka[0]?.address,
+    http: gateways.http.address,
+    kafka: gateways.kafka[0]?.address,
     peer: node.peerAddress,
     data: config.dataDir,
     advertised: endpoint.listeners!.map(
@@ -159,7 +159,7 @@ async function open(
     ),
   });
   warnOfLocalAddresses(config, endpoint, logger);
-  const { host, port } = doors.http.address;
+  const { host, port } = gateways.http.address;
   const scheme = isEncrypted(listenersOf(config, 'http')[0]!.protocol) ? 'wss' : 'ws';
   const endReadinessLog = startReadinessLog({
     clock,
@@ -169,15 +169,15 @@ async function open(
   });
   return {
     nodeId: meta.nodeId,
-    httpAddress: doors.http.address,
-    kafkaAddress: doors.kafka[0]?.address,
+    httpAddress: gateways.http.address,
+    kafkaAddress: gateways.kafka[0]?.address,
     peerAddress: node.peerAddress,
     broker: node.broker,
     logger,
     excluded: node.excluded,
     stop: async () => {
       endReadinessLog();
-      await closeDoors(doors);
+      await closeGateways(gateways);
       await node.stop();
       tls?.close();
       await lock.release();
@@ -220,17 +220,17 @@ export interface BrokerModules extends BrokerNodeModules {
   readonly kafkaFrameRoom: FrameRoom;
 }
 
-export interface Doors {
-  readonly http: HttpDoor;
+export interface Gateways {
+  readonly http: HttpGateway;
   /** One for each listener; none unless they are set. */
-  readonly kafka: readonly KafkaDoor[];
+  readonly kafka: readonly KafkaGateway[];
   /** Kafka clients of both, and those that other brokers pass on. */
   readonly kafkaSessions: KafkaSessions;
 }
 
 export interface OpenBroker {
   readonly node: BrokerNode;
-  readonly doors: Doors;
+  readonly gateways: Gateways;
   /** The addresses that the cluster and its clients are told. */
   readonly endpoint: Endpoint;
 }
@@ -244,25 +244,25 @@ export async function openBroker(
   const node = await BrokerNode.start(config, meta, modules);
   try {
     const voterHost = voterHostOf(config, meta);
-    const doors = await openDoors(config, { self: meta.nodeId, node, voterHost }, modules);
+    const gateways = await openGateways(config, { self: meta.nodeId, node, voterHost }, modules);
     const ports = {
-      http: doors.http.addresses.map(({ port }) => port),
-      kafka: doors.kafka.map(({ address }) => address.port),
+      http: gateways.http.addresses.map(({ port }) => port),
+      kafka: gateways.kafka.map(({ address }) => address.port),
     };
     const endpoint = endpointOf(config, ports, voterHost);
     node.register(endpoint);
-    return { node, doors, endpoint };
+    return { node, gateways, endpoint };
   } catch (error) {
     await node.stop();
     throw error;
   }
 }
 
-async function openDoors(
+async function openGateways(
   config: BrokerConfig,
   { self, node, voterHost }: { self: NodeId; node: BrokerNode; voterHost: string },
   modules: BrokerModules,
-): Promise<Doors> {
+): Promise<Gateways> {
   const { clock, logger, meter, listen } = modules;
   const kafkaSessions = new KafkaSessions(
     {
@@ -282,7 +282,7 @@ async function openDoors(
     { users: node.users, clock, checkToken: await openTokenCheck(config, modules) },
   );
   const others = node.replicas.peers;
-  const http = await startHttpDoor({
+  const http = await startHttpGateway({
     listeners: listenersOf(config, 'http').map((one) => ({ ...one, tls: tlsFor(one, modules) })),
     broker: node.broker,
     authorizer: node.authorizer,
@@ -302,7 +302,7 @@ async function openDoors(
     clock,
     logger,
     meter,
-    limits: doorLimits(config),
+    limits: gatewayLimits(config),
     allowedOrigins: config.allowedOrigins,
     advertisedHosts: advertisedHosts(config, voterHost),
     ...(config.httpPathPrefix === undefined ? {} : { pathPrefix: config.httpPathPrefix }),
@@ -311,7 +311,7 @@ async function openDoors(
     ...(listen === undefined ? {} : { listen }),
   });
   try {
-    const kafka = await openKafkaDoors(
+    const kafka = await openKafkaGateways(
       config,
       { sessions: kafkaSessions, authentication },
       modules,
@@ -332,7 +332,7 @@ function advertisedHosts(config: BrokerConfig, voterHost: string): string[] {
 async function openRegistry(
   { schemaRegistryUrl: url, schemaRegistryTokenLocation: tokenLocation }: BrokerConfig,
   modules: Pick<BrokerModules, 'clock' | 'logger'>,
-): Promise<Partial<Pick<HttpDoorOptions, 'schemas'>>> {
+): Promise<Partial<Pick<HttpGatewayOptions, 'schemas'>>> {
   if (url === undefined) return {};
   const { SchemaRegistry } = await import('./nodejs/schema-registry.ts');
   const registry = new SchemaRegistry({ url, tokenLocation }, modules);
@@ -356,13 +356,13 @@ interface KafkaEntrance {
 }
 
 /** All of them or none. */
-async function openKafkaDoors(
+async function openKafkaGateways(
   config: BrokerConfig,
   { sessions, authentication }: KafkaEntrance,
   modules: BrokerModules,
-): Promise<KafkaDoor[]> {
+): Promise<KafkaGateway[]> {
   const { kafkaNetwork, kafkaFrameRoom, logger } = modules;
-  const doors: KafkaDoor[] = [];
+  const gateways: KafkaGateway[] = [];
   try {
     for (const listener of listenersOf(config, 'kafka')) {
       const tls = tlsFor(listener, modules);
@@ -373,11 +373,11 @@ async function openKafkaDoors(
         isEncrypted: tls !== undefined,
         authentication: authenticates(listener.protocol) ? authentication : undefined,
       };
-      doors.push(await startKafkaDoor(entrance, { network, sessions }));
+      gateways.push(await startKafkaGateway(entrance, { network, sessions }));
     }
-    return doors;
+    return gateways;
   } catch (error) {
-    await Promise.all(doors.map((door) => door.close()));
+    await Promise.all(gateways.map((door) => door.close()));
     throw error;
   }
 }
@@ -391,7 +391,7 @@ function tlsFor(
   return tls.forClients(protocol);
 }
 
-export async function closeDoors({ http, kafka, kafkaSessions }: Doors): Promise<void> {
+export async function closeGateways({ http, kafka, kafkaSessions }: Gateways): Promise<void> {
   await Promise.all([http.close(), ...kafka.map((door) => door.close()), kafkaSessions.close()]);
 }
 
@@ -429,7 +429,7 @@ export async function lockData(
   }
 }
 
-function doorLimits(config: BrokerConfig): Partial<HttpDoorLimits> {
+function gatewayLimits(config: BrokerConfig): Partial<HttpGatewayLimits> {
   return {
     frameBytesMax: config.frameMaxBytes,
     helloMsMax: config.websocketHelloTimeoutMs,
@@ -440,7 +440,7 @@ function doorLimits(config: BrokerConfig): Partial<HttpDoorLimits> {
     stallMsMax: config.websocketSlowReaderTimeoutMs,
     connectionsMax: config.connectionsMax,
     ...addressLimits(config),
-    strangersMax: strangersWithin(config.connectionsMax),
+    pendingLoginsMax: pendingLoginsWithin(config.connectionsMax),
     pingMs: config.websocketPingIntervalMs,
     drainMs: config.websocketDrainMs,
   };
@@ -454,7 +454,7 @@ function kafkaLimits(config: BrokerConfig): Partial<KafkaLimits> {
     answerBytesOfAllMax: config.fetchBufferedMaxBytes,
     fetchSessionsMax: config.maxIncrementalFetchSessionCacheSlots,
     shareSessionsMax: config.groupShareMaxShareSessions,
-    strangersMax: strangersWithin(config.connectionsMax),
+    pendingLoginsMax: pendingLoginsWithin(config.connectionsMax),
     bytesInFlightMax: config.connectionInflightMaxBytes,
     requestsInFlightMax: Math.min(
       config.connectionInflightMaxRequests,

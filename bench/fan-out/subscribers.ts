@@ -36,7 +36,7 @@ function subscribe(client: FlotillaConnection): Promise<unknown> {
   }).started;
 }
 
-async function carryOut(order: Order): Promise<Deliveries> {
+async function execute(order: Order): Promise<Deliveries> {
   if (order.kind === 'await') {
     while (nextOffsets.some((next) => next < order.offset)) await sleep(20);
   } else {
@@ -54,5 +54,5 @@ async function carryOut(order: Order): Promise<Deliveries> {
   return deliveries;
 }
 
-process.on('message', (order: Order) => void carryOut(order).then((done) => process.send!(done)));
+process.on('message', (order: Order) => void execute(order).then((done) => process.send!(done)));
 process.on('disconnect', () => process.exit());

@@ -8,7 +8,7 @@ import { showValue } from '../config/setting.ts';
 import { SETTING_NAMES, type SettingName, SETTINGS } from '../config/settings.ts';
 import type { BrokerConfig } from '../config/values.ts';
 import type { NodeId } from '../model/ids.ts';
-import type { AdvertisedListener, BrokerAddresses, Door } from '../model/listeners.ts';
+import type { AdvertisedListener, BrokerAddresses, ListenerKind } from '../model/listeners.ts';
 import type { ConfigEntry } from '../model/topics.ts';
 
 /** `registered`: what the cluster knows of this broker; undefined until it does. */
@@ -41,7 +41,7 @@ function valuesInForce(
   config: BrokerConfig,
   { nodeId, registered, copyRate }: BrokerFacts,
 ): Partial<Record<SettingName, string>> {
-  const advertised = (door: Door) =>
+  const advertised = (door: ListenerKind) =>
     shown((registered?.listeners ?? []).filter((listener) => listener.door === door));
   return {
     'node.id': String(nodeId),

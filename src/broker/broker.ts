@@ -132,7 +132,7 @@ export class Broker implements LocalBroker {
       ...this.modules,
       self,
       history: history.reader,
-      offices: history.replicas.offices,
+      leaderTerms: history.replicas.leaderTerms,
       randomBytes: (length) => random.bytes(length),
       describeSettings: () => settings.describeBroker(self),
       describeLogs: () => this.own.describeLogs(),
@@ -403,7 +403,7 @@ export class Broker implements LocalBroker {
   }
 
   ask<Request, Answer>(operation: Operation<Request, Answer>, request: Request): Promise<Answer> {
-    return operation.carryOut(this.answering, request);
+    return operation.execute(this.answering, request);
   }
 
   askBroker<Asked, Own>(

@@ -2,14 +2,14 @@
 import type { BrokerConfig } from '../config/values.ts';
 import { isAnyAddress, isLoopback } from '../config/hosts.ts';
 import { listenersOf } from '../config/listeners.ts';
-import type { AdvertisedListener, BrokerAddresses, Door } from '../model/listeners.ts';
+import type { AdvertisedListener, BrokerAddresses, ListenerKind } from '../model/listeners.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 
 /** What the cluster is told; `host` is that of the listener for the other brokers. */
 export type Endpoint = BrokerAddresses;
 
 /** The ports of each kind of listener, in the order of the settings. A listener on port 0 got a free one. */
-export type BoundPorts = Readonly<Record<Door, readonly number[]>>;
+export type BoundPorts = Readonly<Record<ListenerKind, readonly number[]>>;
 
 /** The host under which this broker was formatted, or else the one that its peer listener binds to. */
 export function voterHostOf(config: BrokerConfig, meta: MetaProperties): string {

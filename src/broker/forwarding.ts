@@ -200,7 +200,7 @@ export async function answerForwarded(
 ): Promise<Answer> {
   try {
     const asked = guarded('It', () => ForwardRequest.decode(request.body));
-    return await carryOut(operations, asked, request.payloads);
+    return await execute(operations, asked, request.payloads);
   } catch (error) {
     return encode({ error: responses.errorResponse.toWire(shownError(error)) });
   }
@@ -218,7 +218,7 @@ function shownError(error: unknown): BrokerError {
   );
 }
 
-async function carryOut(
+async function execute(
   operations: ForwardedOperations,
   request: WireRequest,
   payloads: readonly Uint8Array[],

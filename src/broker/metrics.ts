@@ -4,7 +4,7 @@ import type { Host } from '../host/host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { partitionKey } from '../model/topic-partition.ts';
 import { compactionOf, type CompactionView } from './operations/compaction-view.ts';
-import { unwellPartitions } from './health/unwell-partitions.ts';
+import { unhealthyPartitions } from './health/unwell-partitions.ts';
 import { LATENCY_BUCKETS_SECONDS } from '../platform/meter.ts';
 import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import type { FetchObserver } from './replicas/partition-service.ts';
@@ -210,7 +210,7 @@ export function observeTroubles(meter: Meter, host: Host, image: () => MetadataI
     () => {
       const isController = host.replica(partitionKey(METADATA_PARTITION))?.isLeader === true;
       if (!isController) return 0;
-      return unwellPartitions(image(), host).filter(({ hasLeader }) => !hasLeader).length;
+      return unhealthyPartitions(image(), host).filter(({ hasLeader }) => !hasLeader).length;
     },
   );
 }

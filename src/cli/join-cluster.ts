@@ -111,7 +111,7 @@ async function joinAs(admission: Admission, opened: Opened): Promise<NodeId> {
     } catch (error) {
       if (!isBrokerError(error) || error.errorName !== 'DUPLICATE_BROKER_REGISTRATION') throw error;
       // Another broker may have joined at the same time and got this id.
-      const next = await formattedAnew(admission, { ...opened, cluster: await admission.read() });
+      const next = await reformatted(admission, { ...opened, cluster: await admission.read() });
       if (next === undefined) throw error;
       meta = next;
     }
@@ -157,7 +157,7 @@ async function formatted(
 }
 
 /** Under another id. Undefined if a broker has worked with this directory: then it must keep its own. */
-async function formattedAnew(
+async function reformatted(
   admission: Admission,
   { disk, directory, config, cluster }: Opened,
 ): Promise<MetaProperties | undefined> {

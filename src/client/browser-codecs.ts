@@ -15,16 +15,16 @@ interface Writer {
 }
 
 const gzipCodec: CompressionCodec = {
-  compress: ({ buffer }) => pump(buffer, new CompressionStream('gzip'), Infinity),
+  compress: ({ buffer }) => readInput(buffer, new CompressionStream('gzip'), Infinity),
   decompress: (bytes, bytesMax = Infinity) =>
-    pump(bytes, new DecompressionStream('gzip'), bytesMax),
+    readInput(bytes, new DecompressionStream('gzip'), bytesMax),
 };
 
 export function installBrowserCodecs(): void {
   CompressionCodecs[CompressionTypes.GZIP] ??= () => gzipCodec;
 }
 
-async function pump(
+async function readInput(
   bytes: Uint8Array,
   { readable, writable }: Through,
   bytesMax: number,

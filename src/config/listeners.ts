@@ -2,7 +2,7 @@
  * The listeners for clients as the settings have them: several with names (`listeners`, `http.listeners`), or one for each
  * door (`kafka.port`, `http.port`). What cannot work is refused here, before a broker starts.
  */
-import { type Door, UNNAMED_LISTENER } from '../model/listeners.ts';
+import { type ListenerKind, UNNAMED_LISTENER } from '../model/listeners.ts';
 import type { SecurityProtocol } from '../model/security-protocol.ts';
 import type { BrokerConfig } from './values.ts';
 import { isAnyAddress, isHost, isLoopback } from './hosts.ts';
@@ -24,14 +24,14 @@ export interface ListenerSettings {
   readonly advertised: { readonly host: string; readonly port: number } | undefined;
 }
 
-interface DoorSettings {
+interface ListenerSettingNames {
   readonly listeners: 'listeners' | 'http.listeners';
   readonly advertised: 'advertised.listeners' | 'advertised.http.listeners';
   readonly host: 'kafka.host' | 'http.host';
   readonly port: 'kafka.port' | 'http.port';
 }
 
-const DOORS: Readonly<Record<Door, DoorSettings>> = {
+const LISTENER_KINDS: Readonly<Record<ListenerKind, ListenerSettingNames>> = {
   kafka: {
     listeners: 'listeners',
     advertised: 'advertised.listeners',
@@ -55,8 +55,8 @@ const REACHED_BY_OTHERS =
   'which other machines can reach, but clients do not authenticate there; use SASL_SSL, or SSL with ssl.client.auth: required, or, if you trust the network, set allow.unauthenticated: true';
 
 /** Checked already, since a configuration with a fault in them is refused. None for Kafka clients unless they are set. */
-export function listenersOf(config: BrokerConfig, door: Door): readonly ListenerSettings[] {
-  const names = DOORS[door];
+export function listenersOf(config: BrokerConfig, door: ListenerKind): readonly ListenerSettings[] {
+  const names = LISTENER_KINDS[door];
   const bound = boundOf(config, door);
   const advertised = parseAll(config, names.advertised);
   return bound.map((listener) => {
@@ -77,7 +77,7 @@ export function checkListeners(config: BrokerConfig): void {
   const listeners: ProtectedListener[] = [];
   const bindings: Named[] = [];
   for (const door of ['http', 'kafka'] as const) {
-    const names = DOORS[door];
+    const names = LISTENER_KINDS[door];
     refuseBothWays(config, names);
     const bound = boundOf(config, door);
     refuseDoubleNames(config, names.listeners, bound);
@@ -103,8 +103,8 @@ export function checkListeners(config: BrokerConfig): void {
 
 type Named = Omit<ListenerSettings, 'advertised' | 'protocol'>;
 
-function boundOf(config: BrokerConfig, door: Door): readonly Named[] {
-  const named = parseAll(config, DOORS[door].listeners);
+function boundOf(config: BrokerConfig, door: ListenerKind): readonly Named[] {
+  const named = parseAll(config, LISTENER_KINDS[door].listeners);
   if (named.length > 0) {
     return named.map((listener) => ({ ...listener, host: listener.host || ANY_ADDRESS }));
   }
@@ -142,7 +142,7 @@ function parse(config: BrokerConfig, setting: SettingName, item: string): Named 
   return { name, host: host!.replaceAll(/[[\]]/g, ''), port };
 }
 
-function refuseBothWays(config: BrokerConfig, names: DoorSettings): void {
+function refuseBothWays(config: BrokerConfig, names: ListenerSettingNames): void {
   const { origins } = config;
   if (config[LISTS[names.listeners]].length === 0) return;
   const other = [names.port, names.host].find((name) => origins[name] !== 'default');
@@ -180,7 +180,7 @@ function refuseOpenToAll(
 
 function checkAdvertised(
   config: BrokerConfig,
-  { advertised: setting, port }: DoorSettings,
+  { advertised: setting, port }: ListenerSettingNames,
   bound: readonly Named[],
 ): void {
   const advertised = parseAll(config, setting);

@@ -1,5 +1,5 @@
 /** What the settings for TLS need of each other. */
-import type { Door } from '../model/listeners.ts';
+import type { ListenerKind } from '../model/listeners.ts';
 import { authenticates, isEncrypted, type SecurityProtocol } from '../model/security-protocol.ts';
 import { ConfigError } from './layers.ts';
 import { parseNameMapping } from './principal-names.ts';
@@ -12,7 +12,7 @@ export function knowsItsClients(config: BrokerConfig, protocol: SecurityProtocol
 }
 
 export interface ProtectedListener {
-  readonly door: Door;
+  readonly door: ListenerKind;
   readonly name: string;
   readonly protocol: SecurityProtocol;
 }

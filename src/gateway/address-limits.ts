@@ -30,7 +30,7 @@ export class AddressLimits {
     if (open >= connectionsPerAddressMax) {
       return `There are ${open} connections from your address, the maximum.`;
     }
-    this.countAnew();
+    this.recount();
     const opened = this.opened.get(address) ?? 0;
     if (opened < newConnectionsPerAddressMax) return undefined;
     return `Your address opened ${opened} connections within a second, the maximum; try again later.`;
@@ -38,7 +38,7 @@ export class AddressLimits {
 
   /** Call the returned function once, when the connection has ended. */
   enter(address: string): () => void {
-    this.countAnew();
+    this.recount();
     this.open.set(address, (this.open.get(address) ?? 0) + 1);
     this.opened.set(address, (this.opened.get(address) ?? 0) + 1);
     return () => {
@@ -48,7 +48,7 @@ export class AddressLimits {
     };
   }
 
-  private countAnew(): void {
+  private recount(): void {
     const nowMs = this.clock.monotonic();
     if (nowMs - this.secondBeganMs < SECOND_MS) return;
     this.secondBeganMs = nowMs;

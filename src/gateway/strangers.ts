@@ -2,7 +2,7 @@
  * The clients of a door that are still to log in. When there are too many, the one that has waited longest goes: who means
  * to log in is known in a moment, so a crowd that never does keeps nobody out.
  */
-export class Strangers {
+export class PendingLogins {
   private readonly most: number;
   /** How each is sent away, the oldest first. */
   private readonly waiting = new Set<() => void>();
@@ -28,6 +28,6 @@ export class Strangers {
 }
 
 /** Half of the places are for clients that the broker knows. */
-export function strangersWithin(connectionsMax: number): number {
+export function pendingLoginsWithin(connectionsMax: number): number {
   return Math.ceil(connectionsMax / 2);
 }

@@ -34,7 +34,7 @@ import { downgradeEmpty } from './modern/convert.ts';
 import { consumerHeartbeat, type GuardedHeartbeat } from './modern/heartbeat.ts';
 import { forgetHeld } from './modern/held.ts';
 import { recallTargets } from './modern/restore.ts';
-import type { ConsumerSurroundings } from './modern/surroundings.ts';
+import type { ConsumerGroupContext } from './modern/surroundings.ts';
 import { lookAtTopics, wakeConsumers } from './modern/time-outs.ts';
 import type { Outcome } from './outcome.ts';
 import { clientGone } from './rebalance.ts';
@@ -42,7 +42,7 @@ import type { GroupRequest, GroupRequestOf, MemberSigns } from './requests.ts';
 import { restoreGroups } from './restore.ts';
 import type { GroupSettings } from './settings.ts';
 import { ShareGroups } from './share/share-groups.ts';
-import type { ShareSurroundings } from './share/share-turn.ts';
+import type { ShareGroupContext } from './share/share-turn.ts';
 import { assignedPartitions } from './subscription.ts';
 import { syncGroup } from './sync.ts';
 import { timeOut } from './time-outs.ts';
@@ -74,10 +74,10 @@ export interface CoordinatorOptions {
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
   readonly nowMs: number;
   /** Without it the new consumer protocol is refused. */
-  readonly consumers?: ConsumerSurroundings | undefined;
+  readonly consumers?: ConsumerGroupContext | undefined;
   /** True: topics that the metadata lacks may exist all the same, until `metadataCaughtUp` is called. */
   readonly mayLagBehind?: boolean;
-  readonly shares?: ShareSurroundings | undefined;
+  readonly shares?: ShareGroupContext | undefined;
 }
 
 /** Work on one group that no request asked for. It is done in short turns, because thousands of groups may be due. */

@@ -2,7 +2,7 @@ import { Group, type MemberTally, type PastAssignment } from './group.ts';
 import type { GroupImage } from './image.ts';
 import { Member } from './member.ts';
 import { restoreConsumers } from './modern/restore.ts';
-import type { ConsumerSurroundings } from './modern/surroundings.ts';
+import type { ConsumerGroupContext } from './modern/surroundings.ts';
 import type { RecordedGeneration } from './records.ts';
 
 /**
@@ -12,7 +12,7 @@ export function restoreGroups(
   image: GroupImage,
   tally: MemberTally,
   nowMs: number,
-  cluster: ConsumerSurroundings | undefined,
+  cluster: ConsumerGroupContext | undefined,
 ): Map<string, Group> {
   const groups = new Map<string, Group>();
   for (const groupId of image.groupIds) {

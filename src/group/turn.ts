@@ -6,7 +6,7 @@ import { Group, type MemberTally } from './group.ts';
 import type { GroupImage } from './image.ts';
 import type { Member, WaitingRequest } from './member.ts';
 import type { ConsumerMember } from './modern/consumer-group.ts';
-import type { ConsumerSurroundings } from './modern/surroundings.ts';
+import type { ConsumerGroupContext } from './modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from './outcome.ts';
 import {
   encodeGenerationKey,
@@ -38,7 +38,7 @@ export interface CoordinatorState {
   /** The members of consumer groups whose heartbeats wait for news, by token. */
   readonly held: Map<number, ConsumerMember>;
   /** Undefined: the coordinator has only classic groups. */
-  readonly cluster: ConsumerSurroundings | undefined;
+  readonly cluster: ConsumerGroupContext | undefined;
   /** Whether this broker knows every topic that an earlier coordinator knew, or knows that it is deleted. */
   isMetadataCurrent: boolean;
   readonly tally: MemberTally;

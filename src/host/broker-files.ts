@@ -5,7 +5,7 @@ import type { Logger } from '../platform/logger.ts';
 import type { Random } from '../platform/random.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import { openHardStateStore } from '../storage/hard-state-store.ts';
-import { PatientDisk } from '../storage/patient-disk.ts';
+import { DescriptorRetryDisk } from '../storage/patient-disk.ts';
 import { Reserve } from '../storage/reserve.ts';
 import type { HostOptions } from './host-options.ts';
 import { removeDeletedDirectories } from './partition-directory.ts';
@@ -16,7 +16,7 @@ import { StartHistory } from './start-history.ts';
 import { TimeMarks } from './time-marks.ts';
 
 export interface BrokerFiles {
-  readonly disk: PatientDisk;
+  readonly disk: DescriptorRetryDisk;
   readonly reserve: Reserve;
   readonly hardState: HardStateStore;
   readonly identities: PeerIdentities;
@@ -38,7 +38,7 @@ export async function openBrokerFiles(
   modules: BrokerFilesModules,
 ): Promise<BrokerFiles> {
   const { data: directory, reserveBytes: bytes } = options;
-  const disk = new PatientDisk(modules.disk, modules);
+  const disk = new DescriptorRetryDisk(modules.disk, modules);
   const reserve = await Reserve.open({ ...modules, disk, directory, bytes });
   try {
     return { disk, reserve, ...(await openWith(reserve, options, { ...modules, disk })) };

@@ -9,9 +9,9 @@ import type { HardState } from '../model/log-entry.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 
-const BURIED: HardState = { currentTerm: term(TERM_MAX), votedFor: undefined };
+const TOMBSTONES: HardState = { currentTerm: term(TERM_MAX), votedFor: undefined };
 
-export class BuriedPartitions {
+export class TombstonedPartitions {
   private readonly hardState: HardStateStore;
   /**
    * The end of the metadata log when the partition was deleted: at or after the record that did so. Has only the deletions
@@ -24,11 +24,11 @@ export class BuriedPartitions {
   }
 
   has(key: PartitionKey): boolean {
-    return this.hardState.read(key)?.currentTerm === BURIED.currentTerm;
+    return this.hardState.read(key)?.currentTerm === TOMBSTONES.currentTerm;
   }
 
-  async bury(key: PartitionKey): Promise<void> {
-    if (this.hardState.read(key) !== undefined) await this.hardState.write(key, BURIED);
+  async addTombstones(key: PartitionKey): Promise<void> {
+    if (this.hardState.read(key) !== undefined) await this.hardState.write(key, TOMBSTONES);
   }
 
   /** Until then, the entry shows that the files are those of a replica (leftovers.ts). */

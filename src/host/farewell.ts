@@ -5,7 +5,7 @@
 import type { Address } from '../platform/network.ts';
 import { removedFrom } from './greeting.ts';
 import { encodeHello, type Hello } from './peer-hello.ts';
-import { askAt, type RollCallModules } from './roll-call.ts';
+import { askAt, type IdentityCheckModules } from './roll-call.ts';
 
 export interface Leaver {
   readonly nodeId: Hello['nodeId'];
@@ -13,10 +13,10 @@ export interface Leaver {
   readonly address: Address;
 }
 
-export async function sayFarewell(
+export async function sendRemovalNotice(
   { nodeId, directoryId, address }: Leaver,
   self: Hello,
-  modules: Pick<RollCallModules, 'clock' | 'network'>,
+  modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
 ): Promise<void> {
   const answer = await askAt(address, self, modules);
   if (answer === undefined) return;

@@ -13,7 +13,7 @@
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
-import { startPatientTimer } from '../platform/patient-timer.ts';
+import { startPauseTolerantTimer } from '../platform/patient-timer.ts';
 import {
   decodeHello,
   encodeHello,
@@ -22,18 +22,18 @@ import {
   type PassedClient,
   type RefusalCause,
 } from './peer-hello.ts';
-import { joinAnew, type PeerIdentities } from './peer-identity.ts';
+import { rejoinAdvice, type PeerIdentities } from './peer-identity.ts';
 import type { SeenStart, StartHistory } from './start-history.ts';
 
 /** What a connection becomes once both sides know each other: a link, or a tunnel. */
-export interface Greeted {
+export interface HandshakeTarget {
   /** The greeting is over: the connection and its handlers belong to this one. */
   attach(connection: Connection, hello: Hello, isDialedHere: boolean): void;
   /** The greeting failed, so `attach` will not be called. */
   disconnected(connection: Connection, reason: string): void;
 }
 
-export interface GreetingModules {
+export interface HandshakeModules {
   readonly clock: Clock;
   readonly identities: PeerIdentities;
   readonly starts: StartHistory;
@@ -46,14 +46,14 @@ export interface GreetingModules {
   /** Where this broker knows brokers of the cluster. The certificate of one that calls names one of them. */
   readonly hosts: () => Iterable<string>;
   /** Undefined if the metadata here does not name the peer. */
-  readonly linkOf: (peer: NodeId) => Greeted | undefined;
+  readonly linkOf: (peer: NodeId) => HandshakeTarget | undefined;
   /** For peers without a link (guests.ts). */
-  readonly guests: {
+  readonly unknownPeers: {
     readonly mayCome: (peer: NodeId) => boolean;
-    readonly welcome: (peer: NodeId) => Greeted;
+    readonly welcome: (peer: NodeId) => HandshakeTarget;
   };
-  /** Accepts a tunnel from a broker of this cluster. Throws GreetingRefused if there are too many. */
-  readonly acceptTunnel: (peer: NodeId, client: PassedClient) => Greeted;
+  /** Accepts a tunnel from a broker of this cluster. Throws HandshakeRejected if there are too many. */
+  readonly acceptTunnel: (peer: NodeId, client: PassedClient) => HandshakeTarget;
   /** Returns a refusal if another process already works under this identity. */
   readonly otherAtWork: (hello: Hello) => Promise<Refusal | undefined>;
   /** Called when a broker has lost its data, with a sentence that says what helps. */
@@ -67,63 +67,63 @@ export interface Refusal {
   readonly cause?: RefusalCause;
 }
 
-const GREETING_MS_MAX = 3000;
+const HANDSHAKE_MS_MAX = 3000;
 
-export class GreetingRefused extends Error {
-  override readonly name = 'GreetingRefused';
+export class HandshakeRejected extends Error {
+  override readonly name = 'HandshakeRejected';
   /** The other broker's reason, if the other broker refused. */
   readonly theirs: (Refusal & { readonly from: NodeId | undefined }) | undefined;
 
-  constructor(message: string, theirs?: GreetingRefused['theirs']) {
+  constructor(message: string, theirs?: HandshakeRejected['theirs']) {
     super(message);
     this.theirs = theirs;
   }
 }
 
 /** For the dialing side. Resolves when the link has the connection. */
-export function greetAsDialer(
-  modules: GreetingModules,
+export function handshakeAsDialer(
+  modules: HandshakeModules,
   connection: Connection,
   peer: NodeId,
 ): Promise<void> {
-  return greet(modules, connection, { peer, as: () => modules.linkOf(peer)! });
+  return runHandshake(modules, connection, { peer, as: () => modules.linkOf(peer)! });
 }
 
 /** Greets from the dialing side too. Resolves when the tunnel has the connection. */
-export function greetForTunnel(
-  modules: GreetingModules,
+export function handshakeForTunnel(
+  modules: HandshakeModules,
   connection: Connection,
-  { peer, client, tunnel }: { peer: NodeId; client: PassedClient; tunnel: Greeted },
+  { peer, client, tunnel }: { peer: NodeId; client: PassedClient; tunnel: HandshakeTarget },
 ): Promise<void> {
-  return greet(modules, connection, { peer, client, as: () => tunnel });
+  return runHandshake(modules, connection, { peer, client, as: () => tunnel });
 }
 
 /** For the listening side. A failure ends the connection, and the caller logs it. */
-export function greetAsListener(modules: GreetingModules, connection: Connection): Promise<void> {
-  return greet(modules, connection, undefined);
+export function handshakeAsListener(modules: HandshakeModules, connection: Connection): Promise<void> {
+  return runHandshake(modules, connection, undefined);
 }
 
 /** The broker that the dialer called, and the purpose of the connection. */
 interface Called {
   readonly peer: NodeId;
   readonly client?: PassedClient;
-  readonly as: () => Greeted;
+  readonly as: () => HandshakeTarget;
 }
 
-function greet(
-  modules: GreetingModules,
+function runHandshake(
+  modules: HandshakeModules,
   connection: Connection,
   called: Called | undefined,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    let greeted: Greeted | undefined;
+    let greeted: HandshakeTarget | undefined;
     let other: Hello | undefined;
     let state: 'waiting' | 'checking' | 'offered' | 'open' | 'ended' = 'waiting';
-    const timer = startPatientTimer(modules.clock, GREETING_MS_MAX, () =>
+    const timer = startPauseTolerantTimer(modules.clock, HANDSHAKE_MS_MAX, () =>
       end('the greeting took too long'),
     );
 
-    function end(reason: string, refusal?: GreetingRefused): void {
+    function end(reason: string, refusal?: HandshakeRejected): void {
       if (state === 'open' || state === 'ended') return;
       const isAnswered = state === 'offered' && other?.isQuestion === true;
       state = 'ended';
@@ -131,17 +131,17 @@ function greet(
       connection.close(reason);
       greeted?.disconnected(connection, reason);
       if (isAnswered && refusal === undefined) resolve();
-      else reject(refusal ?? new GreetingRefused(reason));
+      else reject(refusal ?? new HandshakeRejected(reason));
     }
 
     function failed(error: unknown): void {
       const reason = error instanceof Error ? error.message : String(error);
-      end(reason, error instanceof GreetingRefused ? error : undefined);
+      end(reason, error instanceof HandshakeRejected ? error : undefined);
     }
 
     function refuse(refusal: Refusal): never {
       connection.send([encodeHello({ kind: 'refusal', ...refusal })]);
-      throw new GreetingRefused(refusal.reason);
+      throw new HandshakeRejected(refusal.reason);
     }
 
     async function introduce(peer: NodeId): Promise<void> {
@@ -175,12 +175,12 @@ function greet(
       connection.resume();
     }
 
-    function offeredTo({ nodeId, client }: Hello): Greeted {
-      if (client === undefined) return modules.linkOf(nodeId) ?? modules.guests.welcome(nodeId);
+    function offeredTo({ nodeId, client }: Hello): HandshakeTarget {
+      if (client === undefined) return modules.linkOf(nodeId) ?? modules.unknownPeers.welcome(nodeId);
       try {
         return modules.acceptTunnel(nodeId, client);
       } catch (error) {
-        if (!(error instanceof GreetingRefused)) throw error;
+        if (!(error instanceof HandshakeRejected)) throw error;
         return refuse({ reason: error.message });
       }
     }
@@ -196,7 +196,7 @@ function greet(
       connection.resume();
     }
 
-    function open(to: Greeted): void {
+    function open(to: HandshakeTarget): void {
       greeted = to;
       state = 'open';
       timer.cancel();
@@ -219,7 +219,7 @@ function greet(
   });
 }
 
-async function helloTo({ self, starts }: GreetingModules, peer: NodeId): Promise<Hello> {
+async function helloTo({ self, starts }: HandshakeModules, peer: NodeId): Promise<Hello> {
   const start = await starts.now();
   const seen = starts.seenOf(peer);
   return { ...self, start, ...(seen === undefined ? {} : { seen }) };
@@ -229,21 +229,21 @@ async function helloTo({ self, starts }: GreetingModules, peer: NodeId): Promise
  * Runs only when both sides have accepted each other. Otherwise an older copy that was refused could be remembered as
  * the newest.
  */
-async function rememberStart({ starts, linkOf }: GreetingModules, hello: Hello): Promise<void> {
+async function rememberStart({ starts, linkOf }: HandshakeModules, hello: Hello): Promise<void> {
   const { nodeId, formatId, start } = hello;
   // Nothing of a guest goes to the disk: it may be a stranger under an id that another broker is still to get.
   if (start !== undefined && linkOf(nodeId) !== undefined)
     await starts.remember(nodeId, { formatId, ...start });
 }
 
-function refusalOf(opening: Opening, from: NodeId | undefined): GreetingRefused {
+function refusalOf(opening: Opening, from: NodeId | undefined): HandshakeRejected {
   if (opening.kind !== 'refusal') {
-    return new GreetingRefused(
+    return new HandshakeRejected(
       `the greeting of the other broker is out of order: received ${opening.kind}`,
     );
   }
   const { reason, cause } = opening;
-  return new GreetingRefused(`rejected by the other broker: ${reason}`, {
+  return new HandshakeRejected(`rejected by the other broker: ${reason}`, {
     reason,
     from,
     ...(cause === undefined ? {} : { cause }),
@@ -252,14 +252,14 @@ function refusalOf(opening: Opening, from: NodeId | undefined): GreetingRefused 
 
 /** Whether another broker has seen a newer state of this directory. */
 export function isOutdated(
-  { starts, self }: Pick<GreetingModules, 'starts' | 'self'>,
+  { starts, self }: Pick<HandshakeModules, 'starts' | 'self'>,
   seen: SeenStart,
 ): boolean {
   return seen.formatId === self.formatId && !starts.knows(seen);
 }
 
 async function refusalFor(
-  modules: GreetingModules,
+  modules: HandshakeModules,
   hello: Hello,
   connection: Connection,
   expected: NodeId | undefined,
@@ -294,7 +294,7 @@ export function removedFrom(clusterId: Uuid, peer: NodeId): Refusal {
 
 /** Checks the names in a certificate: otherwise any server of the same authority could pass as a broker. */
 function certificateFault(
-  { hosts }: GreetingModules,
+  { hosts }: HandshakeModules,
   { nodeId }: Hello,
   { isFor }: Connection,
 ): string | undefined {
@@ -303,7 +303,7 @@ function certificateFault(
 }
 
 function faultOf(
-  modules: GreetingModules,
+  modules: HandshakeModules,
   hello: Hello,
   expected: NodeId | undefined,
 ): string | undefined {
@@ -317,21 +317,21 @@ function faultOf(
   }
   if (isOtherDirectory(modules, hello)) {
     const directory = modules.expectedDirectory(hello.nodeId);
-    return `broker ${hello.nodeId} has data directory ${hello.directoryId}, but the cluster knows it with ${directory}; its disk was wiped or replaced. ${joinAnew(hello.nodeId)}`;
+    return `broker ${hello.nodeId} has data directory ${hello.directoryId}, but the cluster knows it with ${directory}; its disk was wiped or replaced. ${rejoinAdvice(hello.nodeId)}`;
   }
   return modules.identities.faultOf(hello);
 }
 
-function isOtherDirectory({ expectedDirectory }: GreetingModules, hello: Hello): boolean {
+function isOtherDirectory({ expectedDirectory }: HandshakeModules, hello: Hello): boolean {
   const directory = expectedDirectory(hello.nodeId);
   return directory !== undefined && directory !== hello.directoryId;
 }
 
 /** Also one that was formatted again with the same directory id. */
-function hasOtherDisk(modules: GreetingModules, hello: Hello): boolean {
+function hasOtherDisk(modules: HandshakeModules, hello: Hello): boolean {
   return isOtherDirectory(modules, hello) || modules.identities.faultOf(hello) !== undefined;
 }
 
-function mayVisit({ guests }: GreetingModules, { nodeId, client }: Hello): boolean {
-  return client === undefined && guests.mayCome(nodeId);
+function mayVisit({ unknownPeers }: HandshakeModules, { nodeId, client }: Hello): boolean {
+  return client === undefined && unknownPeers.mayCome(nodeId);
 }

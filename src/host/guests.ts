@@ -19,56 +19,56 @@ export interface Guide {
   readonly leader: NodeId | undefined;
 }
 
-export interface GuestsModules {
+export interface UnknownPeersModules {
   readonly clock: Clock;
-  readonly makeLink: (guest: NodeId) => PeerLink;
+  readonly makeLink: (unknownPeer: NodeId) => PeerLink;
   /** Undefined while this broker has no replica of that partition. */
   readonly guide: () => Guide | undefined;
 }
 
-const GUESTS_MAX = 8;
+const UNKNOWN_PEERS_MAX = 8;
 /** Enough for an election. A guest that leads may stay until this broker knows it. */
 const STAY_MS_MAX = 10_000;
 
-export class Guests {
-  private readonly modules: GuestsModules;
+export class UnknownPeers {
+  private readonly modules: UnknownPeersModules;
   private readonly links = new Map<NodeId, PeerLink>();
   private readonly timers = new Map<NodeId, Timer>();
 
-  constructor(modules: GuestsModules) {
+  constructor(modules: UnknownPeersModules) {
     this.modules = modules;
   }
 
-  mayCome(guest: NodeId): boolean {
+  mayCome(unknownPeer: NodeId): boolean {
     const guide = this.modules.guide();
     if (guide === undefined) return false;
-    if (guide.leader !== undefined && guide.leader !== guest) return false;
-    return this.links.has(guest) || this.links.size < GUESTS_MAX;
+    if (guide.leader !== undefined && guide.leader !== unknownPeer) return false;
+    return this.links.has(unknownPeer) || this.links.size < UNKNOWN_PEERS_MAX;
   }
 
-  get(guest: NodeId): PeerLink | undefined {
-    return this.links.get(guest);
+  get(unknownPeer: NodeId): PeerLink | undefined {
+    return this.links.get(unknownPeer);
   }
 
   /** The link for a guest that may come. */
-  welcome(guest: NodeId): PeerLink {
-    const known = this.links.get(guest);
+  welcome(unknownPeer: NodeId): PeerLink {
+    const known = this.links.get(unknownPeer);
     if (known !== undefined) return known;
-    const link = this.modules.makeLink(guest);
-    this.links.set(guest, link);
-    this.lookAfter(guest);
+    const link = this.modules.makeLink(unknownPeer);
+    this.links.set(unknownPeer, link);
+    this.lookAfter(unknownPeer);
     return link;
   }
 
-  end(guest: NodeId): void {
-    this.timers.get(guest)?.cancel();
-    this.timers.delete(guest);
-    this.links.get(guest)?.stop();
-    this.links.delete(guest);
+  end(unknownPeer: NodeId): void {
+    this.timers.get(unknownPeer)?.cancel();
+    this.timers.delete(unknownPeer);
+    this.links.get(unknownPeer)?.stop();
+    this.links.delete(unknownPeer);
   }
 
   stop(): void {
-    for (const guest of [...this.links.keys()]) this.end(guest);
+    for (const unknownPeer of [...this.links.keys()]) this.end(unknownPeer);
   }
 
   beat(silentBeatsMax: number): void {
@@ -93,11 +93,11 @@ export class Guests {
     return isQuestion && partitionKey(item.id) === partitionKey(guide.id);
   }
 
-  private lookAfter(guest: NodeId): void {
+  private lookAfter(unknownPeer: NodeId): void {
     const timer = this.modules.clock.setTimer(STAY_MS_MAX, () => {
-      if (this.modules.guide()?.leader === guest) this.lookAfter(guest);
-      else this.end(guest);
+      if (this.modules.guide()?.leader === unknownPeer) this.lookAfter(unknownPeer);
+      else this.end(unknownPeer);
     });
-    this.timers.set(guest, timer);
+    this.timers.set(unknownPeer, timer);
   }
 }

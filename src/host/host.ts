@@ -20,7 +20,7 @@ import { successorOf } from '../partition/successor.ts';
 import { Turn } from '../partition/turn.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import { LogDamage, type LogSettings } from '../storage/log.ts';
-import type { PatientDisk } from '../storage/patient-disk.ts';
+import type { DescriptorRetryDisk } from '../storage/patient-disk.ts';
 import type { Reserve } from '../storage/reserve.ts';
 import { openBrokerFiles, type BrokerFiles } from './broker-files.ts';
 import { CleanEnds, type Placement } from './clean-ends.ts';
@@ -82,7 +82,7 @@ export class Host {
   placement: Placement = { replicasOf: () => [], caughtUp: () => Promise.resolve() };
   private readonly options: HostOptions;
   private readonly modules: HostModules;
-  private readonly disk: PatientDisk;
+  private readonly disk: DescriptorRetryDisk;
   private readonly hardState: HardStateStore;
   private readonly files: ReplicaFiles;
   private readonly reserve: Reserve;
@@ -243,17 +243,17 @@ export class Host {
   }
 
   /** Says why no file can be opened at the moment. */
-  get filesObstacle(): string | undefined {
+  get filesBlocker(): string | undefined {
     return this.disk.obstacle;
   }
 
   /** Says why no partition here takes records: the disk is full. */
-  get diskObstacle(): string | undefined {
+  get diskBlocker(): string | undefined {
     return this.reserve.obstacle;
   }
 
   /** Says why votes have to wait. */
-  get votesObstacle(): string | undefined {
+  get votesBlocker(): string | undefined {
     return this.hardState.obstacle;
   }
 
@@ -323,7 +323,7 @@ export class Host {
   ): Promise<void> {
     this.leadership.forget(partitionKey(spec.id));
     await this.close(spec.id);
-    await this.files.bury(spec, metadataEnd);
+    await this.files.addTombstones(spec, metadataEnd);
   }
 
   /** The partition goes on without this replica. */
@@ -364,7 +364,7 @@ export class Host {
     { start, end }: { readonly start: number; readonly end: number },
     isDeleted: (id: PartitionId) => boolean,
   ): Promise<void> {
-    await this.files.buryLeft(isDeleted, end);
+    await this.files.tombstoneRemoved(isDeleted, end);
     await this.files.forgetDeletedBefore(start);
   }
 

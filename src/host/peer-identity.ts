@@ -23,7 +23,7 @@ const OLD_HEADER = 'flotilla-peers 1';
 const CHECKSUM = 'crc32c=';
 
 /** What a broker does that has lost its data: what it acknowledged and voted for is gone, so it cannot be itself again. */
-export function joinAnew(id: NodeId): string {
+export function rejoinAdvice(id: NodeId): string {
   return `Empty its data directory, start it with "npx flotilla broker join", then give it the place of the old one: npx flotilla broker replace ${id} NEW-ID`;
 }
 
@@ -54,7 +54,7 @@ export class PeerIdentities {
       return undefined;
     return (
       `broker ${identity.nodeId} has a different data directory than the cluster knows (the disk was wiped or replaced), ` +
-      `so it may not vote; the others keep working as a majority. ${joinAnew(identity.nodeId)}`
+      `so it may not vote; the others keep working as a majority. ${rejoinAdvice(identity.nodeId)}`
     );
   }
 

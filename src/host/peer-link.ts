@@ -17,7 +17,7 @@ import type { Random } from '../platform/random.ts';
 import type { Hello } from './peer-hello.ts';
 import { itemBytes, payloadBytes, type PeerItem } from './peer-item.ts';
 import { cutIntoPieces, Pieces, type Piece } from './pieces.ts';
-import { Pulse } from './pulse.ts';
+import { LivenessCheck } from './pulse.ts';
 
 export interface PeerLinkOptions {
   readonly peer: NodeId;
@@ -41,7 +41,7 @@ export interface PeerLinkModules {
   readonly random: Random;
   readonly logger: Logger;
   /** Greets the peer. Resolves when both sides have accepted each other. */
-  readonly greet: (connection: Connection, peer: NodeId) => Promise<void>;
+  readonly runHandshake: (connection: Connection, peer: NodeId) => Promise<void>;
   readonly encode: (items: readonly PeerItem[]) => readonly Uint8Array[];
   readonly received: (peer: NodeId, frame: Uint8Array) => void;
   readonly opened: (peer: NodeId) => void;
@@ -70,7 +70,7 @@ function isSaidOnce({ kind }: PeerItem): boolean {
 
 export class PeerLink {
   readonly peer: NodeId;
-  readonly pulse: Pulse;
+  readonly liveness: LivenessCheck;
   /** What the peer has sent of a longer frame. */
   readonly pieces = new Pieces();
   private readonly options: PeerLinkOptions;
@@ -102,7 +102,7 @@ export class PeerLink {
     this.options = options;
     this.modules = modules;
     this.pauseMs = options.reconnectMsMin;
-    this.pulse = new Pulse(modules.clock);
+    this.liveness = new LivenessCheck(modules.clock);
   }
 
   get isOpen(): boolean {
@@ -201,7 +201,7 @@ export class PeerLink {
   private received(connection: Connection, frame: Uint8Array): void {
     if (connection !== this.connection) return;
     this.silentBeats = 0;
-    this.pulse.beat();
+    this.liveness.beat();
     this.modules.received(this.peer, frame);
   }
 
@@ -222,7 +222,7 @@ export class PeerLink {
   disconnected(connection: Connection, reason: string): void {
     if (connection !== this.connection) return;
     this.connection = undefined;
-    this.pulse.stop();
+    this.liveness.stop();
     this.pieces.clear();
     this.unsentPieces = undefined;
     this.emptyOutbox();
@@ -343,7 +343,7 @@ export class PeerLink {
     if (address === undefined) return this.dialLater();
     this.modules.network
       .connect(address)
-      .then((connection) => this.modules.greet(connection, this.peer))
+      .then((connection) => this.modules.runHandshake(connection, this.peer))
       .then(() => {
         this.notSecured = undefined;
         this.options.called?.(address, true);

@@ -8,18 +8,18 @@ import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Address, Listener, Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
-import { sayFarewell, type Leaver } from './farewell.ts';
+import { sendRemovalNotice, type Leaver } from './farewell.ts';
 import {
-  greetAsDialer,
-  greetAsListener,
-  greetForTunnel,
-  GreetingRefused,
+  handshakeAsDialer,
+  handshakeAsListener,
+  handshakeForTunnel,
+  HandshakeRejected,
   removedFrom,
-  type GreetingModules,
+  type HandshakeModules,
   type Refusal,
 } from './greeting.ts';
 import { decodePeerFrame, encodePeerFrame } from './peer-codec.ts';
-import { Guests, type Guide } from './guests.ts';
+import { UnknownPeers, type Guide } from './guests.ts';
 import type { Hello } from './peer-hello.ts';
 import type { PeerIdentities } from './peer-identity.ts';
 import type { PartitionItem, PeerItem, PeerRequest } from './peer-item.ts';
@@ -30,7 +30,7 @@ import { askAt } from './roll-call.ts';
 import { outdatedReason, type StartHistory } from './start-history.ts';
 import type { Tunnel } from './tunnel.ts';
 import { Tunnels } from './tunnels.ts';
-import { Whereabouts } from './whereabouts.ts';
+import { AddressDiscovery } from './whereabouts.ts';
 
 export interface PeerAddress {
   readonly nodeId: NodeId;
@@ -84,12 +84,12 @@ const SILENT_MS_MAX = 2000;
 export class Peers {
   private readonly options: PeersOptions;
   private readonly modules: PeersModules;
-  private readonly greeting: GreetingModules;
+  private readonly handshake: HandshakeModules;
   private readonly links = new Map<NodeId, PeerLink>();
   /** Brokers that have called this one and that it does not know yet. */
-  private readonly guests: Guests;
+  private readonly unknownPeers: UnknownPeers;
   private readonly directories = new Map<NodeId, Uuid>();
-  private readonly whereabouts: Whereabouts;
+  private readonly discovery: AddressDiscovery;
   private readonly removed = new Set<NodeId>();
   private readonly forwarded: ForwardedRequests;
   /** Connections of clients that this broker passes on, or that are passed on to it. */
@@ -107,27 +107,27 @@ export class Peers {
     this.modules = modules;
     this.forwarded = new ForwardedRequests(modules.clock, options.forwardedMax);
     this.tunnels = new Tunnels(options.tunnelsMax, (peer, tunnel) => this.dialTunnel(peer, tunnel));
-    this.whereabouts = new Whereabouts(options.self.nodeId, {
+    this.discovery = new AddressDiscovery(options.self.nodeId, {
       ...modules,
       connected: () => this.connected(),
       send: (to, places) => this.send(to, { kind: 'places', places }),
       ask: (peer, address) => this.answersAt(peer, address),
     });
-    this.guests = new Guests({
+    this.unknownPeers = new UnknownPeers({
       clock: modules.clock,
       guide: modules.guide,
-      makeLink: (guest) => this.makeGuestLink(guest),
+      makeLink: (unknownPeer) => this.makeUnknownPeerLink(unknownPeer),
     });
-    this.greeting = {
+    this.handshake = {
       clock: modules.clock,
       identities: modules.identities,
       starts: modules.starts,
       self: options.self,
       expectedDirectory: (peer) => this.directories.get(peer),
       isRemoved: (peer) => this.removed.has(peer),
-      hosts: () => this.whereabouts.hosts(),
+      hosts: () => this.discovery.hosts(),
       linkOf: (peer) => this.links.get(peer),
-      guests: this.guests,
+      unknownPeers: this.unknownPeers,
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
       otherAtWork: (hello) => this.otherAtWork(hello),
       lostDisk: (peer, reason) => {
@@ -139,7 +139,7 @@ export class Peers {
 
   async listen(address: Address): Promise<void> {
     this.listener = await this.modules.network.listen(address, (connection) => {
-      greetAsListener(this.greeting, connection).catch((error: unknown) => this.refused(error));
+      handshakeAsListener(this.handshake, connection).catch((error: unknown) => this.refused(error));
     });
   }
 
@@ -182,17 +182,17 @@ export class Peers {
 
   /** The addresses at which the others may reach this broker. */
   announce(...addresses: readonly Address[]): void {
-    this.whereabouts.announce(addresses);
+    this.discovery.announce(addresses);
   }
 
   /** A broker may be there, too. */
   suggest(peer: NodeId, address: Address): void {
-    this.whereabouts.suggest(peer, address);
+    this.discovery.suggest(peer, address);
   }
 
   /** Registered addresses at which nobody reaches their brokers, although these are connected. */
   get unanswered(): ReadonlyMap<NodeId, Address> {
-    return this.whereabouts.unanswered;
+    return this.discovery.unanswered;
   }
 
   /**
@@ -203,9 +203,9 @@ export class Peers {
     for (const peer of peers) {
       if (peer.nodeId === this.options.self.nodeId) continue;
       this.directories.set(peer.nodeId, peer.directoryId);
-      this.whereabouts.register(peer.nodeId, peer.address);
+      this.discovery.register(peer.nodeId, peer.address);
       if (this.links.has(peer.nodeId)) continue;
-      this.guests.end(peer.nodeId);
+      this.unknownPeers.end(peer.nodeId);
       const link = this.makeLink(peer.nodeId);
       this.links.set(peer.nodeId, link);
       link.start();
@@ -221,14 +221,14 @@ export class Peers {
       if (peer === nodeId) this.exclude(removedFrom(clusterId, peer));
       this.links.get(peer)?.stop();
       this.links.delete(peer);
-      this.whereabouts.forget(peer);
-      this.guests.end(peer);
+      this.discovery.forget(peer);
+      this.unknownPeers.end(peer);
     }
   }
 
   /** Tells a removed broker, if it is still there. */
-  async sayFarewell(leaver: Leaver): Promise<void> {
-    if (this.removed.has(leaver.nodeId)) await sayFarewell(leaver, this.options.self, this.modules);
+  async sendRemovalNotice(leaver: Leaver): Promise<void> {
+    if (this.removed.has(leaver.nodeId)) await sendRemovalNotice(leaver, this.options.self, this.modules);
   }
 
   /** Whether this is a broker of the cluster. This one counts too. */
@@ -251,14 +251,14 @@ export class Peers {
   }
 
   send(to: NodeId, item: PeerItem): void {
-    (this.links.get(to) ?? this.guests.get(to))?.send(item);
+    (this.links.get(to) ?? this.unknownPeers.get(to))?.send(item);
   }
 
   queueLengths(): readonly QueueLength[] {
     return [
       this.forwarded.queueLength,
       ...[...this.links.values()].map((link) => link.queueLength),
-      ...this.guests.queueLengths(),
+      ...this.unknownPeers.queueLengths(),
     ];
   }
 
@@ -268,7 +268,7 @@ export class Peers {
 
   beat(silentBeatsMax: number): void {
     for (const link of this.links.values()) link.beat(silentBeatsMax);
-    this.guests.beat(silentBeatsMax);
+    this.unknownPeers.beat(silentBeatsMax);
   }
 
   /** Forwards a request to the broker that leads. Requests to one peer stay in order. */
@@ -284,9 +284,9 @@ export class Peers {
   }
 
   async stop(): Promise<void> {
-    this.whereabouts.stop();
+    this.discovery.stop();
     this.tunnels.stop();
-    this.guests.stop();
+    this.unknownPeers.stop();
     for (const [peer, link] of this.links) {
       link.stop();
       this.forwarded.disconnected(peer);
@@ -311,15 +311,15 @@ export class Peers {
   private async dialTunnel(peer: NodeId, tunnel: Tunnel): Promise<void> {
     const client = tunnel.remote;
     let failure: unknown;
-    for (const address of this.whereabouts.addressesOf(peer)) {
+    for (const address of this.discovery.addressesOf(peer)) {
       try {
         const connection = await this.modules.network.connect(address);
-        return await greetForTunnel(this.greeting, connection, { peer, client, tunnel });
+        return await handshakeForTunnel(this.handshake, connection, { peer, client, tunnel });
       } catch (error) {
         failure = error;
         // Who refuses is there.
-        if (error instanceof GreetingRefused && error.theirs !== undefined) break;
-        this.whereabouts.called(peer, address, false);
+        if (error instanceof HandshakeRejected && error.theirs !== undefined) break;
+        this.discovery.called(peer, address, false);
       }
     }
     tunnel.end(failure instanceof Error ? failure.message : String(failure));
@@ -334,14 +334,14 @@ export class Peers {
         this.theirReason = undefined;
         this.absent.delete(node);
         logger.info('peer-connected', { peer: node });
-        this.whereabouts.opened(node);
+        this.discovery.opened(node);
         this.modules.opened(node);
         for (const listener of this.openedListeners) listener(node);
       },
       closed: (node, reason) => {
         logger.warn('peer-disconnected', { peer: node, reason });
         this.lostAtMs.set(node, this.modules.clock.monotonic());
-        this.whereabouts.closed(node);
+        this.discovery.closed(node);
         this.forwarded.disconnected(node);
         this.tunnels.disconnected(node);
         this.modules.closed(node);
@@ -349,9 +349,9 @@ export class Peers {
     });
   }
 
-  private makeGuestLink(guest: NodeId): PeerLink {
+  private makeUnknownPeerLink(unknownPeer: NodeId): PeerLink {
     const { logger } = this.modules;
-    return new PeerLink(this.linkOptions(guest), {
+    return new PeerLink(this.linkOptions(unknownPeer), {
       ...this.linkModules(),
       opened: (peer) => logger.info('guest-connected', { peer }),
       closed: (peer, reason) => logger.info('guest-disconnected', { peer, reason }),
@@ -363,8 +363,8 @@ export class Peers {
     return {
       peer,
       isDialer: self.nodeId < peer,
-      address: () => this.whereabouts.addressesOf(peer)[0],
-      called: (address, isReached) => this.whereabouts.called(peer, address, isReached),
+      address: () => this.discovery.addressesOf(peer)[0],
+      called: (address, isReached) => this.discovery.called(peer, address, isReached),
       reconnectMsMin: 20,
       reconnectMsMax: 500,
       bufferedBytesMax,
@@ -376,9 +376,9 @@ export class Peers {
   private linkModules(): Omit<PeerLinkModules, 'opened' | 'closed'> {
     return {
       ...this.modules,
-      greet: async (connection, node) => {
+      runHandshake: async (connection, node) => {
         try {
-          await greetAsDialer(this.greeting, connection, node);
+          await handshakeAsDialer(this.handshake, connection, node);
         } catch (error) {
           this.noteRefusal(error);
           throw error;
@@ -399,7 +399,7 @@ export class Peers {
   }
 
   private noteRefusal(error: unknown): void {
-    if (!(error instanceof GreetingRefused) || error.theirs === undefined) return;
+    if (!(error instanceof HandshakeRejected) || error.theirs === undefined) return;
     const { from, reason, cause } = error.theirs;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
@@ -442,27 +442,27 @@ export class Peers {
     const isNew = hello.isQuestion === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;
-    if (await link.pulse.isAlive(SILENT_MS_MAX)) {
-      return atWork(known, this.whereabouts.addressesOf(hello.nodeId)[0]!);
+    if (await link.liveness.isAlive(SILENT_MS_MAX)) {
+      return atWork(known, this.discovery.addressesOf(hello.nodeId)[0]!);
     }
     if (link.connectionNumber === connectionNumber) link.hangUp('the peer has started anew');
     return undefined;
   }
 
   private receivedFrame(from: NodeId, frame: Uint8Array): void {
-    const isGuest = !this.links.has(from);
+    const isUnknownPeer = !this.links.has(from);
     for (const item of this.understood(from, () => decodePeerFrame(frame)) ?? []) {
-      if (isGuest && !this.guests.mayBring(item)) continue;
+      if (isUnknownPeer && !this.unknownPeers.mayBring(item)) continue;
       if (item.kind === 'request') this.receivedRequest(from, item);
       else if (item.kind === 'response') this.forwarded.answered(item);
-      else if (item.kind === 'places') this.whereabouts.heard(from, item.places);
+      else if (item.kind === 'places') this.discovery.heard(from, item.places);
       else if (item.kind === 'piece') this.receivedPiece(from, item);
       else this.modules.received(from, item);
     }
   }
 
   private receivedPiece(from: NodeId, piece: Piece): void {
-    const link = this.links.get(from) ?? this.guests.get(from);
+    const link = this.links.get(from) ?? this.unknownPeers.get(from);
     const frame = this.understood(from, () => link?.pieces.add(piece));
     if (frame !== undefined) this.receivedFrame(from, frame);
   }
@@ -475,7 +475,7 @@ export class Peers {
       // Impossible numbers violate invariants of the model. They too mean that the frame is malformed.
       if (!(error instanceof MalformedBytes || error instanceof InvariantViolation)) throw error;
       this.modules.logger.error('peer-frame-malformed', { peer: from, reason: error.message });
-      (this.links.get(from) ?? this.guests.get(from))?.hangUp(
+      (this.links.get(from) ?? this.unknownPeers.get(from))?.hangUp(
         `a frame was malformed: ${error.message}`,
       );
       return undefined;

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../platform/clock.ts';
 /** Something that arrives sooner may have been on its way when the other broker died. */
 const ON_ITS_WAY_MS_MAX = 250;
 
-export class Pulse {
+export class LivenessCheck {
   private readonly clock: Clock;
   private readonly waiting = new Set<(isAlive: boolean, atMs: number) => void>();
 

@@ -4,7 +4,7 @@ import { partitionKey, type PartitionId, type PartitionKey } from '../model/topi
 import type { Logger } from '../platform/logger.ts';
 import { DirectoryFormat } from '../storage/directory-format.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
-import { BuriedPartitions } from './buried-partitions.ts';
+import { TombstonedPartitions } from './buried-partitions.ts';
 import type { HostOptions, PartitionSpec } from './host-options.ts';
 import { Leftovers } from './leftovers.ts';
 import { PartitionDirectories, requireLog } from './partition-directory.ts';
@@ -38,7 +38,7 @@ export class ReplicaFiles {
   private readonly threadJournals: ThreadJournals | undefined;
   private readonly format: DirectoryFormat;
   private readonly directories: PartitionDirectories;
-  private readonly buried: BuriedPartitions;
+  private readonly tombstoned: TombstonedPartitions;
   private readonly leftovers: Leftovers | undefined;
 
   private constructor(
@@ -53,7 +53,7 @@ export class ReplicaFiles {
     this.threadJournals = threadJournals;
     this.format = format;
     this.leftovers = leftovers;
-    this.buried = new BuriedPartitions(hardState);
+    this.tombstoned = new TombstonedPartitions(hardState);
     this.directories = new PartitionDirectories(reserve.remedies, options.data);
     format.whenExact(() => this.useJournal());
   }
@@ -104,7 +104,7 @@ export class ReplicaFiles {
     const generation = this.generationOf(spec);
     const mark = this.modules.marks.get(key);
     const hasLeft = generation === mark.generation && !mark.isHere;
-    return this.buried.has(key) || generation < mark.generation || hasLeft;
+    return this.tombstoned.has(key) || generation < mark.generation || hasLeft;
   }
 
   /** Rejects with LogDamage when the log is damaged or lost. Undefined if a later replica lies here. */
@@ -155,12 +155,12 @@ export class ReplicaFiles {
   }
 
   /** Closes the replica of a deleted topic. `metadataEnd`: how far the metadata went when that was learned. */
-  async bury({ topic, id }: ReplicaName, metadataEnd: number): Promise<void> {
+  async addTombstones({ topic, id }: ReplicaName, metadataEnd: number): Promise<void> {
     const key = partitionKey(id);
-    await this.buried.bury(key);
+    await this.tombstoned.addTombstones(key);
     await this.modules.marks.forget(key);
     await this.deleteLog(topic, id);
-    this.buried.filesGone(key, metadataEnd);
+    this.tombstoned.filesGone(key, metadataEnd);
   }
 
   /** The partition goes on without this replica: its files go, its term and vote stay. */
@@ -214,17 +214,17 @@ export class ReplicaFiles {
   }
 
   /** Deleted partitions that replicas of this broker had left before: nothing of them is needed any more. */
-  async buryLeft(isDeleted: (id: PartitionId) => boolean, metadataEnd: number): Promise<void> {
+  async tombstoneRemoved(isDeleted: (id: PartitionId) => boolean, metadataEnd: number): Promise<void> {
     for (const id of this.modules.marks.left.filter(isDeleted)) {
-      await this.buried.bury(partitionKey(id));
+      await this.tombstoned.addTombstones(partitionKey(id));
       await this.modules.marks.forget(partitionKey(id));
-      this.buried.filesGone(partitionKey(id), metadataEnd);
+      this.tombstoned.filesGone(partitionKey(id), metadataEnd);
     }
   }
 
   /** The oldest metadata that this broker can start from begins there: nothing speaks of what was deleted before. */
   forgetDeletedBefore(metadataStart: number): Promise<void> {
-    return this.buried.forgetBelow(metadataStart);
+    return this.tombstoned.forgetBelow(metadataStart);
   }
 }
 

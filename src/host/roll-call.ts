@@ -14,14 +14,14 @@ import { isOutdated, type Refusal } from './greeting.ts';
 import { decodeHello, encodeHello, type Hello, type Opening } from './peer-hello.ts';
 import { outdatedReason, StartHistory } from './start-history.ts';
 
-export interface RollCall {
+export interface IdentityCheck {
   readonly directory: string;
   readonly self: Hello;
   /** Includes this broker, because another process with its identity may listen at its address. */
   readonly brokers: readonly { readonly nodeId: NodeId; readonly address: Address }[];
 }
 
-export interface RollCallModules {
+export interface IdentityCheckModules {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
@@ -34,7 +34,7 @@ const CONNECT_MS_MAX = 1000;
 const ANSWER_MS_MAX = 3000;
 
 /** Rejects with StorageRefused if this broker must not take part. */
-export async function callTheRoll(call: RollCall, modules: RollCallModules): Promise<void> {
+export async function checkIdentity(call: IdentityCheck, modules: IdentityCheckModules): Promise<void> {
   const { directory, self } = call;
   const starts = await StartHistory.open(modules.disk, directory, modules.random);
   const answers = await Promise.all(
@@ -72,7 +72,7 @@ export function exclusion({ reason, cause }: Refusal, directory: string): Storag
   );
 }
 
-export interface RollAnswer {
+export interface IdentityResponse {
   /** Open: who asked closes it. */
   readonly connection: Connection;
   /** Undefined if what came is no valid answer. */
@@ -83,8 +83,8 @@ export interface RollAnswer {
 export async function askAt(
   address: Address,
   self: Hello,
-  modules: Pick<RollCallModules, 'clock' | 'network'>,
-): Promise<RollAnswer | undefined> {
+  modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
+): Promise<IdentityResponse | undefined> {
   const connection = await connectTo(address, modules);
   if (connection === undefined) return undefined;
   return { connection, opening: await ask(connection, self, modules.clock) };
@@ -92,7 +92,7 @@ export async function askAt(
 
 function connectTo(
   address: Address,
-  { clock, network }: Pick<RollCallModules, 'clock' | 'network'>,
+  { clock, network }: Pick<IdentityCheckModules, 'clock' | 'network'>,
 ): Promise<Connection | undefined> {
   return new Promise((resolve) => {
     let isLate = false;

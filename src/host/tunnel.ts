@@ -8,7 +8,7 @@
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
 import type { Connection, ConnectionHandlers } from '../platform/network.ts';
-import type { Greeted } from './greeting.ts';
+import type { HandshakeTarget } from './greeting.ts';
 import type { PassedClient } from './peer-hello.ts';
 
 export interface TunnelListener {
@@ -25,7 +25,7 @@ const KIND_BYTES = 0;
 const KIND_CLOSE = 1;
 const KIND_DRAIN = 2;
 
-export class Tunnel implements Connection, Greeted {
+export class Tunnel implements Connection, HandshakeTarget {
   /** The client, on both ends. */
   readonly remote: PassedClient;
   private readonly listener: TunnelListener;

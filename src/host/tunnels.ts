@@ -1,13 +1,13 @@
 /** The tunnels that this broker opened or accepted. They end with the link to the other broker. */
 import type { NodeId } from '../model/ids.ts';
-import { GreetingRefused } from './greeting.ts';
+import { HandshakeRejected } from './greeting.ts';
 import type { PassedClient } from './peer-hello.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** Takes a tunnel that another broker opened. */
-export type AcceptTunnel = (tunnel: Tunnel) => TunnelGuest;
+export type AcceptTunnel = (tunnel: Tunnel) => TunnelClient;
 
-export interface TunnelGuest {
+export interface TunnelClient {
   drain(): void;
 }
 
@@ -45,17 +45,17 @@ export class Tunnels {
     return { tunnel, opened: this.openTunnel(peer, tunnel) };
   }
 
-  /** Throws GreetingRefused. */
+  /** Throws HandshakeRejected. */
   accept(peer: NodeId, client: PassedClient): Tunnel {
     const accept = this.acceptTunnel;
-    if (accept === undefined) throw new GreetingRefused('this broker does not accept clients yet');
+    if (accept === undefined) throw new HandshakeRejected('this broker does not accept clients yet');
     if (this.arrived >= this.arrivedMax) {
-      throw new GreetingRefused(`this broker has ${this.arrived} tunnels, the maximum`);
+      throw new HandshakeRejected(`this broker has ${this.arrived} tunnels, the maximum`);
     }
-    let guest: TunnelGuest | undefined;
+    let unknownPeer: TunnelClient | undefined;
     const tunnel: Tunnel = new Tunnel(client, {
-      opened: () => (guest = accept(tunnel)),
-      draining: () => guest?.drain(),
+      opened: () => (unknownPeer = accept(tunnel)),
+      draining: () => unknownPeer?.drain(),
       ended: () => {
         this.arrived -= 1;
         this.forget(peer, tunnel);

@@ -18,7 +18,7 @@ export interface BrokerPlace {
   readonly address: Address;
 }
 
-export interface WhereaboutsModules {
+export interface AddressDiscoveryModules {
   readonly clock: Clock;
   readonly random: Random;
   /** The brokers with an open connection, and from which host they are connected. */
@@ -35,9 +35,9 @@ const FAILURES_SHOWN = 2;
 const UNCALLED_SHOWN = 5;
 const HOSTS_OF_NEW_MAX = 100;
 
-export class Whereabouts {
+export class AddressDiscovery {
   private readonly self: NodeId;
-  private readonly modules: WhereaboutsModules;
+  private readonly modules: AddressDiscoveryModules;
   private readonly book = new AddressBook();
   private readonly registered = new Map<NodeId, Address>();
   /** Where somebody has reached a broker since it is connected. */
@@ -52,7 +52,7 @@ export class Whereabouts {
   private timer: Timer | undefined;
   private stopped = false;
 
-  constructor(self: NodeId, modules: WhereaboutsModules) {
+  constructor(self: NodeId, modules: AddressDiscoveryModules) {
     this.self = self;
     this.modules = modules;
     this.checkLater();

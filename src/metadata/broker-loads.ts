@@ -9,18 +9,18 @@ export interface Place extends TopicPartition {
 }
 
 /** The brokers that take new replicas, and the racks of all brokers. */
-export interface Takers {
+export interface EligibleBrokers {
   readonly ids: readonly NodeId[];
   readonly rackOf: (broker: NodeId) => Rack;
 }
 
 export class BrokerLoads {
   private readonly counts: Map<NodeId, number>;
-  private readonly takers: Takers;
+  private readonly eligibleBrokers: EligibleBrokers;
 
-  constructor(places: readonly Place[], takers: Takers) {
-    this.takers = takers;
-    this.counts = new Map(takers.ids.map((id) => [id, 0]));
+  constructor(places: readonly Place[], eligibleBrokers: EligibleBrokers) {
+    this.eligibleBrokers = eligibleBrokers;
+    this.counts = new Map(eligibleBrokers.ids.map((id) => [id, 0]));
     for (const { replicas } of places) for (const id of replicas) this.add(id);
   }
 
@@ -46,7 +46,7 @@ export class BrokerLoads {
    * the fewest replicas.
    */
   nextFor(replicas: readonly NodeId[], except: readonly NodeId[] = []): NodeId | undefined {
-    const { ids, rackOf } = this.takers;
+    const { ids, rackOf } = this.eligibleBrokers;
     const neighbours = (id: NodeId) => neighboursOf(id, replicas, rackOf);
     return ids
       .filter((id) => !replicas.includes(id) && !except.includes(id))

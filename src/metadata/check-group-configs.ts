@@ -16,7 +16,7 @@ const TOPIC_NAME = /^(?!__)[\w.-]+$/;
 /** Spaces around a value are allowed, so its type alone does not bound it. */
 const VALUE_LENGTH_MAX = 1000;
 
-interface Surroundings {
+interface ClusterContext {
   readonly image: Pick<MetadataImage, 'topic'>;
   readonly broker: BrokerConfig;
 }
@@ -28,7 +28,7 @@ interface Surroundings {
 export function checkedGroupConfigs(
   before: ReadonlyMap<string, string>,
   changes: ReadonlyMap<string, string | null>,
-  { image, broker }: Surroundings,
+  { image, broker }: ClusterContext,
 ): ReadonlyMap<string, string> {
   for (const [name, value] of changes) checkValue(name, value, broker);
   const after = changedConfigs(before, changes);
@@ -71,7 +71,7 @@ function checkValue(name: string, text: string | null, broker: BrokerConfig): vo
 }
 
 /** The broker writes dead letters with its own rights, so the topic has to agree. */
-function checkDeadLetterTopic(name: string, { image, broker }: Surroundings): void {
+function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): void {
   if (!TOPIC_NAME.test(name)) {
     throw invalid(
       `${DEAD_LETTER_TOPIC} must be the name of a topic that does not begin with two underscores.`,

@@ -118,8 +118,8 @@ class Search<Broker> {
     return undefined;
   }
 
-  private isRelief(giver: Broker, taker: Broker): boolean {
-    return this.options.loadOf(giver) - this.options.loadOf(taker) > 1;
+  private isRelief(giver: Broker, eligibleBroker: Broker): boolean {
+    return this.options.loadOf(giver) - this.options.loadOf(eligibleBroker) > 1;
   }
 
   private isAllowed(partition: readonly Broker[], from: Broker, to: Broker): boolean {

@@ -16,7 +16,7 @@ import type {
 import { applyEntries, type EntriesChange, type Entry } from './entries.ts';
 import { ratePart, targetsOf, withArrived, without, withTargets } from './moves.ts';
 import { replicaOfGeneration } from '../model/replica-generation.ts';
-import { Namesakes } from './namesakes.ts';
+import { CollidingNames } from './namesakes.ts';
 import type { PartitionReplicas } from './placement.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
@@ -57,7 +57,7 @@ export class MetadataImage {
   private readonly brokersById = new Map<NodeId, BrokerRegistration>();
   private readonly topicsByName = new Map<string, Topic>();
   private readonly topicsById = new Map<Uuid, Topic>();
-  private readonly namesakes = new Namesakes();
+  private readonly namesakes = new CollidingNames();
   private partitions = 0;
   private producerIds = 0;
   private raisedTo = 0;

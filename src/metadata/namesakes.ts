@@ -2,7 +2,7 @@
  * Names of topics that differ only in dots and underscores, such as `a.b` and `a_b`. The metrics of Kafka and of many tools
  * have an underscore for both, so Kafka refuses the second of such a pair.
  */
-export class Namesakes {
+export class CollidingNames {
   /** Topics by their names with underscores for dots. A name without either sign has no namesakes and is left out. */
   private readonly names = new Map<string, Set<string>>();
 

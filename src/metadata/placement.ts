@@ -182,7 +182,7 @@ function evenOutLeaders(loads: readonly Load[], placed: readonly Load[][]): void
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const giver of loads) {
-      if (!loads.some((taker) => isRelief(giver, taker))) continue;
+      if (!loads.some((eligibleBroker) => isRelief(giver, eligibleBroker))) continue;
       const path = pathToFewerLeaders(giver, placed);
       hasChanged ||= path.length > 0;
       for (const step of path) handOver(step);
@@ -227,8 +227,8 @@ function pathToFewerLeaders(giver: Load, placed: readonly Load[][]): readonly Ha
   return [];
 }
 
-function isRelief(giver: Load, taker: Load): boolean {
-  const topic = giver.topicLeaders - taker.topicLeaders;
+function isRelief(giver: Load, eligibleBroker: Load): boolean {
+  const topic = giver.topicLeaders - eligibleBroker.topicLeaders;
   if (topic !== 1) return topic > 1;
-  return giver.leaders - taker.leaders > 1;
+  return giver.leaders - eligibleBroker.leaders > 1;
 }

@@ -1,6 +1,6 @@
 /** Moves that the cluster orders by itself, decided from the latest image. Undefined: there is nothing to move. */
 import type { NodeId } from '../model/ids.ts';
-import { BrokerLoads, type Place, type Takers } from './broker-loads.ts';
+import { BrokerLoads, type Place, type EligibleBrokers } from './broker-loads.ts';
 import type { Topic } from './entities.ts';
 import type { MetadataImage } from './image.ts';
 import type { WantedMove } from './membership-requests.ts';
@@ -15,11 +15,11 @@ import type { MetadataRequestOf } from './requests.ts';
 type Moves = MetadataRequestOf<'move-partitions'>;
 
 /** Spreads replicas to brokers that joined, as `cluster balance` does. */
-export function planForNewcomers(
+export function planForNewBrokers(
   image: MetadataImage,
   newcomers: ReadonlySet<NodeId>,
 ): Moves | undefined {
-  const moves = planBalance(placesOf(image), takersOf(image, new Set()));
+  const moves = planBalance(placesOf(image), eligibleBrokersOf(image, new Set()));
   if (moves.length === 0) return undefined;
   const reason = joinReason(newcomers);
   return { kind: 'move-partitions', moves: wantedOf(moves).slice(0, MOVES_MAX), reason };
@@ -32,8 +32,8 @@ export function planWithout(
   unreachable: ReadonlySet<NodeId>,
 ): Moves | undefined {
   if (!image.topics.some((topic) => movesTo(topic, lost).next().done !== true)) return undefined;
-  const takers = takersOf(image, unreachable);
-  const loads = new BrokerLoads(placesOf(image), takers);
+  const eligibleBrokers = eligibleBrokersOf(image, unreachable);
+  const loads = new BrokerLoads(placesOf(image), eligibleBrokers);
   const machine = (id: NodeId) => machineOf(image.broker(id)!);
   const moves: WantedMove[] = [];
   for (const topic of image.topics) {
@@ -41,7 +41,7 @@ export function planWithout(
       const replicas = target.map(({ nodeId }) => nodeId);
       const staying = replicas.filter((id) => id !== lost);
       // The move can wait for a machine that is down. Two replicas on one machine would outlast the outage.
-      const colocated = takers.ids.filter((id) => neighboursOf(id, staying, machine) > 0);
+      const colocated = eligibleBrokers.ids.filter((id) => neighboursOf(id, staying, machine) > 0);
       const next = loads.nextFor(staying, [lost, ...colocated]);
       if (next === undefined || moves.length === MOVES_MAX) continue;
       loads.move(lost, next);
@@ -75,7 +75,7 @@ export function placesOf({ topics }: MetadataImage): Place[] {
   );
 }
 
-export function takersOf(image: MetadataImage, unreachable: ReadonlySet<NodeId>): Takers {
+export function eligibleBrokersOf(image: MetadataImage, unreachable: ReadonlySet<NodeId>): EligibleBrokers {
   const ids = image.brokers.map(({ nodeId }) => nodeId);
   return {
     ids: ids.filter((id) => image.brokerState(id) === 'active' && !unreachable.has(id)),

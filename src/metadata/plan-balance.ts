@@ -1,7 +1,7 @@
 /** Which replicas should move so that racks and brokers are used evenly. Pure: people see the plan before it is carried out. */
 import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
-import { BrokerLoads, type Place, type Takers } from './broker-loads.ts';
+import { BrokerLoads, type Place, type EligibleBrokers } from './broker-loads.ts';
 import { evenOut } from './even-out.ts';
 import type { WantedMove } from './membership-requests.ts';
 import { neighboursOf } from './racks.ts';
@@ -15,27 +15,27 @@ export interface PlannedMove extends TopicPartition {
  * As few copies as possible until no two replicas of a partition share a rack without need, no two brokers differ by more
  * than one replica as far as racks allow that, and then by one preferred leader.
  */
-export function planBalance(places: readonly Place[], takers: Takers): PlannedMove[] {
+export function planBalance(places: readonly Place[], eligibleBrokers: EligibleBrokers): PlannedMove[] {
   const replicas = places.map((place) => [...place.replicas]);
-  const loads = new BrokerLoads(places, takers);
+  const loads = new BrokerLoads(places, eligibleBrokers);
   for (const partition of replicas) {
     for (;;) {
-      const step = stepApart(partition, loads, takers);
+      const step = stepApart(partition, loads, eligibleBrokers);
       if (step === undefined) break;
       partition[partition.indexOf(step.from)] = step.to;
       loads.move(step.from, step.to);
     }
   }
   const neighbours = (id: NodeId, partition: readonly NodeId[], from: NodeId): number =>
-    neighboursOf(id, without(partition, from), takers.rackOf);
+    neighboursOf(id, without(partition, from), eligibleBrokers.rackOf);
   evenOut(replicas, {
-    brokers: takers.ids,
+    brokers: eligibleBrokers.ids,
     loadOf: (id) => loads.of(id),
     mayReplace: (partition, from, to) =>
       neighbours(to, partition, from) <= neighbours(from, partition, from),
     replaced: ({ from, to }) => loads.move(from, to),
   });
-  balanceLeaders(replicas, takers);
+  balanceLeaders(replicas, eligibleBrokers);
   return places.flatMap((place, at) => {
     const after = replicas[at]!;
     return after.join() === place.replicas.join() ? [] : [moveOf(place, after)];
@@ -43,16 +43,16 @@ export function planBalance(places: readonly Place[], takers: Takers): PlannedMo
 }
 
 /** The partitions whose replicas share a rack or broker without need. */
-export function crowdedPlaces(places: readonly Place[], takers: Takers): Place[] {
-  const loads = new BrokerLoads(places, takers);
-  return places.filter(({ replicas }) => stepApart(replicas, loads, takers) !== undefined);
+export function crowdedPlaces(places: readonly Place[], eligibleBrokers: EligibleBrokers): Place[] {
+  const loads = new BrokerLoads(places, eligibleBrokers);
+  return places.filter(({ replicas }) => stepApart(replicas, loads, eligibleBrokers) !== undefined);
 }
 
 /** Puts another broker in the place of one that has more neighbours than that one would have. */
 function stepApart(
   replicas: readonly NodeId[],
   loads: BrokerLoads,
-  { ids, rackOf }: Takers,
+  { ids, rackOf }: EligibleBrokers,
 ): { readonly from: NodeId; readonly to: NodeId } | undefined {
   const neighbours = (id: NodeId) => neighboursOf(id, replicas, rackOf);
   const [from] = replicas
@@ -66,7 +66,7 @@ function stepApart(
 }
 
 /** Evens out leaders by reordering replicas; no data moves. */
-function balanceLeaders(replicas: readonly NodeId[][], { ids }: Takers): void {
+function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers): void {
   const led = new Map(ids.map((id) => [id, new Set<NodeId[]>()]));
   for (const partition of replicas) led.get(partition[0]!)?.add(partition);
   const leads = (id: NodeId) => led.get(id)?.size ?? Infinity;

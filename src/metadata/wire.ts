@@ -3,7 +3,7 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 import { uuidToBytes, uuidToText } from '../base/uuid.ts';
 import { NODE_ID_MAX, nodeId, type NodeId, uuid, type Uuid } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
-import type { AdvertisedListener, Door } from '../model/listeners.ts';
+import type { AdvertisedListener, ListenerKind } from '../model/listeners.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
 import type { BrokerRegistration, BrokerState, ProducerIdBlock } from './entities.ts';
 import type { PartitionReplicas } from './placement.ts';
@@ -57,7 +57,7 @@ export function producerIdsFromWire(wire: WireProducerIds): ProducerIdBlock {
 
 export function brokerToWire(broker: BrokerRegistration): WireBroker {
   const { kafkaPort, listeners = [], ...others } = broker;
-  const at = (door: Door): WireListener[] => listeners.filter((one) => one.door === door);
+  const at = (door: ListenerKind): WireListener[] => listeners.filter((one) => one.door === door);
   return {
     ...others,
     directoryId: idToWire(broker.directoryId),
@@ -68,7 +68,7 @@ export function brokerToWire(broker: BrokerRegistration): WireBroker {
 }
 
 function listenersFromWire(
-  door: Door,
+  door: ListenerKind,
   wire: readonly WireListener[] | null | undefined,
 ): AdvertisedListener[] {
   return (wire ?? []).map(({ name, host, port }) => {

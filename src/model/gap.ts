@@ -53,11 +53,11 @@ export function cutEntries(entries: LogEntry[], to: Position): number {
 /** Adds an entry behind the others. Two gaps of one term become one. */
 export function joinGaps(entries: LogEntry[], entry: LogEntry): void {
   const last = entries.at(-1);
-  const goesOn =
+  const shouldContinue =
     entry.kind === 'gap' &&
     last?.kind === 'gap' &&
     last.term === entry.term &&
     isSamePosition(last.end, entry.prev);
-  if (goesOn) entries[entries.length - 1] = { ...last, end: entry.end };
+  if (shouldContinue) entries[entries.length - 1] = { ...last, end: entry.end };
   else entries.push(entry);
 }

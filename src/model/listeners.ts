@@ -4,19 +4,19 @@
  */
 
 /** `kafka`: Kafka's protocol over TCP. `http`: HTTP and WebSocket. */
-export type Door = 'kafka' | 'http';
+export type ListenerKind = 'kafka' | 'http';
 
 /** The longest name of a host that DNS allows. */
 export const HOST_LENGTH_MAX = 255;
 
 /** The name of the only listener of a broker whose settings name none. */
-export const UNNAMED_LISTENER: Readonly<Record<Door, string>> = {
+export const UNNAMED_LISTENER: Readonly<Record<ListenerKind, string>> = {
   kafka: 'PLAINTEXT',
   http: 'HTTP',
 };
 
 export interface AdvertisedListener {
-  readonly door: Door;
+  readonly door: ListenerKind;
   readonly name: string;
   readonly host: string;
   readonly port: number;
@@ -38,7 +38,7 @@ export interface BrokerAddresses {
  */
 export function addressThrough(
   broker: BrokerAddresses,
-  door: Door,
+  door: ListenerKind,
   name: string,
 ): AdvertisedListener | undefined {
   const listeners = listenersOf(broker, door);
@@ -52,7 +52,7 @@ export function addressThrough(
 }
 
 /** Whatever version the broker has. */
-export function listenersOf(broker: BrokerAddresses, door: Door): readonly AdvertisedListener[] {
+export function listenersOf(broker: BrokerAddresses, door: ListenerKind): readonly AdvertisedListener[] {
   const { host, httpPort, kafkaPort, listeners } = broker;
   if (listeners !== undefined) return listeners.filter((listener) => listener.door === door);
   const port = door === 'http' ? httpPort : kafkaPort;

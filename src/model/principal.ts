@@ -1,5 +1,5 @@
 /** Says who a client is, behind every door. */
-import type { Door } from './listeners.ts';
+import type { ListenerKind } from './listeners.ts';
 
 export interface Principal {
   /** The user's name without Kafka's prefix `User:`. */
@@ -11,7 +11,7 @@ export interface Principal {
   readonly shownBy: 'none' | 'silence' | 'certificate' | 'password' | 'token' | 'broker';
   /** The address of the client. */
   readonly host: string;
-  readonly door: Door;
+  readonly door: ListenerKind;
   /** The name of the listener through which it came. */
   readonly listener: string;
   /** Wall clock, ms since 1970. Undefined if it does not expire. */

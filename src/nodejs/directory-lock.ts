@@ -17,7 +17,7 @@ import { asDiskFault } from './disk-fault.ts';
 import { announcementOf, isOfSameBoot, nextName, seeEachOther } from './lock-announcement.ts';
 import { holderHere, processesOf, type Holder } from './lock-holder.ts';
 import { UNKNOWN, type Processes } from './process-start.ts';
-import { SignOfLife, type SignTimes, type Watched } from './sign-of-life.ts';
+import { LockHeartbeat, type SignTimes, type Watched } from './sign-of-life.ts';
 
 /** libuv's UV_FS_O_EXLOCK on Windows, a share mode of 0. Node passes the number on and has no name for it. */
 const OPEN_FOR_NOBODY_ELSE = 0x1000_0000;
@@ -61,7 +61,7 @@ export async function lockByAnnouncement(
     lost?.(`another process has taken the lock ${path}`);
   };
   await announce();
-  const sign = new SignOfLife(`${path}/${own}`, whenGone, times);
+  const sign = new LockHeartbeat(`${path}/${own}`, whenGone, times);
   try {
     const holder = await otherHolder(path, own, { processes, sign });
     if (holder !== undefined) throw new DiskFault('locked', path, holder);
@@ -136,7 +136,7 @@ async function makeIfAbsent(path: string): Promise<void> {
 
 interface Senses {
   readonly processes: Processes;
-  readonly sign: SignOfLife;
+  readonly sign: LockHeartbeat;
 }
 
 /** Says which live process announced itself too; removes what dead ones left behind. */

@@ -29,7 +29,7 @@ export interface SignTimes {
  */
 export type WhenGone = (wasStopped: boolean) => Promise<void>;
 
-export class SignOfLife {
+export class LockHeartbeat {
   private readonly path: string;
   private readonly beatMs: number;
   private readonly silentMs: number;

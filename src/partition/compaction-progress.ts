@@ -39,7 +39,7 @@ export class CompactionProgress {
   status: CompactionStatus | undefined;
 
   /** The log has been reset. */
-  beginAnew(): void {
+  startOver(): void {
     this.setbacks += 1;
     this.cleanEnd = offset(0);
   }

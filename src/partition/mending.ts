@@ -13,8 +13,8 @@ import { GatheredEntries } from './gathered-entries.ts';
 /** Asks the other replicas for what is missing. Rejects when they do not have all of it now. */
 export type GatherElsewhere = (gathered: GatheredEntries) => Promise<void>;
 
-export interface MendingModules {
-  readonly log: Pick<Log, 'mender' | 'base'>;
+export interface RepairModules {
+  readonly log: Pick<Log, 'repairer' | 'base'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly gatherElsewhere: GatherElsewhere;
@@ -23,9 +23,9 @@ export interface MendingModules {
   /** These entries are written next. Resolves when what must be known of them is durable. */
   readonly rewriting?: (entries: readonly LogEntry[]) => Promise<void> | undefined;
   /** Something can be read again. */
-  readonly mended: () => void;
+  readonly repaired: () => void;
   /** Something cannot be read for now. */
-  readonly notMended: (fault: unknown) => void;
+  readonly notRepaired: (fault: unknown) => void;
 }
 
 const FIRST_PAUSE_MS = 2000;
@@ -37,8 +37,8 @@ interface Place {
   readonly reason: string;
 }
 
-export class Mending {
-  private readonly modules: MendingModules;
+export class ReplicaRepair {
+  private readonly modules: RepairModules;
   /** The places where reads failed and that are not repaired yet, by position. */
   private readonly open = new Map<string, Place>();
   private readonly underWay = new Map<string, Promise<boolean>>();
@@ -46,7 +46,7 @@ export class Mending {
   private timer: Timer | undefined;
   private stopped = false;
 
-  constructor(modules: MendingModules) {
+  constructor(modules: RepairModules) {
     this.modules = modules;
   }
 
@@ -66,9 +66,9 @@ export class Mending {
     if (this.stopped || this.open.has(key) || this.open.size >= PLACES_MAX) {
       return Promise.resolve(false);
     }
-    const mending = this.underWay.get(key) ?? this.begin(key, place);
-    this.underWay.set(key, mending);
-    return mending;
+    const repairs = this.underWay.get(key) ?? this.begin(key, place);
+    this.underWay.set(key, repairs);
+    return repairs;
   }
 
   stop(): void {
@@ -78,46 +78,46 @@ export class Mending {
 
   private async begin(key: string, place: Place): Promise<boolean> {
     this.modules.logger.warn('log-unreadable', { reason: place.reason });
-    const isMended = await this.tryToMend(key, place);
+    const isRepaired = await this.tryToRepair(key, place);
     this.underWay.delete(key);
-    return isMended;
+    return isRepaired;
   }
 
-  private async tryToMend(key: string, place: Place): Promise<boolean> {
-    const { logger, mended, notMended } = this.modules;
+  private async tryToRepair(key: string, place: Place): Promise<boolean> {
+    const { logger, repaired, notRepaired } = this.modules;
     try {
-      await this.mendFrom(place.from);
+      await this.repairFrom(place.from);
     } catch (error) {
       if (this.stopped) return false;
       logger.warn('log-not-mended', { reason: place.reason, fault: String(error) });
       this.open.set(key, place);
       this.tryAgainLater();
-      notMended(error);
+      notRepaired(error);
       return false;
     }
     logger.info('log-mended', { from: key });
     this.open.delete(key);
-    mended();
+    repaired();
     return true;
   }
 
-  private async mendFrom(from: Position): Promise<void> {
+  private async repairFrom(from: Position): Promise<void> {
     const { log } = this.modules;
     for (let last: Position | undefined; ;) {
-      const stretch = await log.mender.firstUnreadable(from);
+      const stretch = await log.repairer.firstUnreadable(from);
       if (stretch === undefined) return;
       if (last !== undefined && isSamePosition(last, stretch.from)) {
         throw new Error('the disk does not keep what is written there');
       }
       last = stretch.from;
-      await log.mender.mend(await this.fetch(stretch), (other) => this.fetch(other));
+      await log.repairer.repair(await this.fetch(stretch), (other) => this.fetch(other));
     }
   }
 
   private async fetch(stretch: Stretch): Promise<readonly LogEntry[]> {
     const { log, restoring, rewriting, gatherElsewhere } = this.modules;
     const gathered = new GatheredEntries(stretch);
-    gathered.add(await log.mender.readableOf(stretch));
+    gathered.add(await log.repairer.readableOf(stretch));
     await restoring(stretch.from);
     await gatherElsewhere(gathered);
     const entries = gathered.all ?? [];
@@ -134,7 +134,7 @@ export class Mending {
   }
 
   private async tryAgain(): Promise<void> {
-    for (const [key, place] of [...this.open]) await this.tryToMend(key, place);
+    for (const [key, place] of [...this.open]) await this.tryToRepair(key, place);
     this.timer = undefined;
     if (this.open.size > 0) this.tryAgainLater();
     else this.pauseMs = FIRST_PAUSE_MS;

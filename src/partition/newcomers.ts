@@ -21,7 +21,7 @@ const HEARD_MAX = 1000;
 /** After this many records, no batch from before the first one can still be on its way. */
 const RECORDS_OPEN_MAX = 2 ** 24;
 
-export class Newcomers {
+export class UnknownProducers {
   private readonly heard = new Map<number, Heard>();
 
   /** For a producer that has nothing in this log. Throws a BrokerError unless this is its first batch. */

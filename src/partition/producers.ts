@@ -15,7 +15,7 @@ import { baseOffsetAt, producerIdAt } from '../record/batch-header.ts';
 import { isInTransaction, isTransactionMarker } from '../record/transaction-marker.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 import type { Append } from './append.ts';
-import { Newcomers } from './newcomers.ts';
+import { UnknownProducers } from './newcomers.ts';
 import {
   ProducerTable,
   type KnownProducer,
@@ -23,7 +23,7 @@ import {
   type Sequence,
 } from './producer-table.ts';
 import { steadyDates } from './steady-dates.ts';
-import { ToldDeletion } from './told-deletion.ts';
+import { ReplicatedDeletion } from './told-deletion.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/admissions.ts';
 import {
@@ -59,7 +59,7 @@ export class Producers {
   readonly admissions = new Admissions(() => this.transactions);
   /** Records before this offset were deleted on request since the start. */
   private deletedTo: Offset | undefined;
-  private readonly toldDeletion: ToldDeletion;
+  private readonly toldDeletion: ReplicatedDeletion;
   private readonly options: ProducersOptions;
   private readonly modules: ProducersModules;
   private table: ProducerTable;
@@ -70,7 +70,7 @@ export class Producers {
   private presumedTo: Offset = offset(0);
   /** Uses the monotonic clock, so that a change of the wall clock does not expire producers. */
   private readonly dates: ReturnType<typeof steadyDates>;
-  private readonly newcomers = new Newcomers();
+  private readonly unknownProducers = new UnknownProducers();
   private bytesSinceCheckpoint = 0;
   /** The latest checkpoint, which may still be on its way to the disk. Undefined if it is outdated or was not written. */
   private checkpoint: { readonly at: Offset; readonly isStored: Promise<boolean> } | undefined;
@@ -81,7 +81,7 @@ export class Producers {
     this.modules = modules;
     this.table = table;
     this.dates = steadyDates(modules.clock);
-    this.toldDeletion = new ToldDeletion({
+    this.toldDeletion = new ReplicatedDeletion({
       logStart: () => modules.log.logStartOffset,
       deleteBefore: (before, commitIndex) => this.deleteBefore(before, commitIndex),
     });
@@ -155,10 +155,10 @@ export class Producers {
    * earlier topic with this name.
    */
   judge(sequence: Sequence, hasPast = false): ProducedBatch | undefined {
-    const { table, newcomers } = this;
+    const { table, unknownProducers } = this;
     if (hasPast && sequence.baseSequence !== 0) {
-      if (table.knows(sequence.producerId)) newcomers.refuseBeforeBeginning(sequence);
-      else if (table.isComplete) return newcomers.admit(sequence);
+      if (table.knows(sequence.producerId)) unknownProducers.refuseBeforeBeginning(sequence);
+      else if (table.isComplete) return unknownProducers.admit(sequence);
     }
     return table.judge(sequence, this.dates.now());
   }
@@ -174,8 +174,8 @@ export class Producers {
   }
 
   /** Call this when this replica becomes leader or stops being leader. */
-  officeChanged(): void {
-    this.newcomers.clear();
+  activeChanged(): void {
+    this.unknownProducers.clear();
     this.admissions.clear();
   }
 
@@ -273,7 +273,7 @@ export class Producers {
     if (this.bytesSinceCheckpoint >= this.options.checkpointEveryBytes) {
       void this.storeCheckpoint(commitIndex);
     }
-    this.carryOutDeletion(commitIndex);
+    this.executeDeletion(commitIndex);
   }
 
   /** The log restarts with the state that the leader sent. Throws MalformedBytes. */
@@ -316,10 +316,10 @@ export class Producers {
   /** The leader says that the records before this offset were deleted on request. */
   hearDeletion(before: Offset, commitIndex: Position): void {
     this.toldDeletion.told(before);
-    this.carryOutDeletion(commitIndex);
+    this.executeDeletion(commitIndex);
   }
 
-  private carryOutDeletion(commitIndex: Position): void {
+  private executeDeletion(commitIndex: Position): void {
     if (this.isTrueAt(commitIndex)) this.toldDeletion.deleteIfCommitted(commitIndex);
   }
 

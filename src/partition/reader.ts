@@ -120,7 +120,7 @@ export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Prom
     // Retention may have taken the segment away during the read.
     if (error instanceof LogDamage || error instanceof DiskFault) offsetInLog(replica, from);
     const isGone = error instanceof LogDamage && error.kind === 'gone';
-    const mayWork = isGone ? reads < READS_MAX : reads === 1 && (await isMended(replica, error));
+    const mayWork = isGone ? reads < READS_MAX : reads === 1 && (await isRepaired(replica, error));
     if (!mayWork) throw explained(replica, error);
     return readNow(replica, wanted, reads + 1);
   }
@@ -160,7 +160,7 @@ export async function readKnownCommitted(
     const batches = await recordsBetween(replica, wanted, before);
     return { ...state, batches, logStartOffset: replica.log.logStartOffset };
   } catch (error) {
-    void isMended(replica, error);
+    void isRepaired(replica, error);
     if (error instanceof LogDamage || error instanceof DiskFault) return undefined;
     throw error;
   }
@@ -274,22 +274,22 @@ export async function findCommitted(
   timestampMs: number,
   before: Offset,
 ): ReturnType<Replica['log']['findTimestamp']> {
-  for (let mayMend = true; ;) {
+  for (let mayRepair = true; ;) {
     const { logStartOffset } = replica.log;
     try {
       return await replica.log.findTimestamp(timestampMs, before);
     } catch (error) {
       const isGone = error instanceof LogDamage && error.kind === 'gone';
       if (isGone && replica.log.logStartOffset !== logStartOffset) continue;
-      if (!mayMend || !(await isMended(replica, error))) throw explained(replica, error);
-      mayMend = false;
+      if (!mayRepair || !(await isRepaired(replica, error))) throw explained(replica, error);
+      mayRepair = false;
     }
   }
 }
 
 /** Another replica may have what cannot be read here. */
-async function isMended({ mending }: Replica, error: unknown): Promise<boolean> {
-  return error instanceof LogDamage && error.kind === 'damaged' && mending.found(error);
+async function isRepaired({ repairs }: Replica, error: unknown): Promise<boolean> {
+  return error instanceof LogDamage && error.kind === 'damaged' && repairs.found(error);
 }
 
 function explained(replica: Replica, error: unknown): unknown {

@@ -22,7 +22,7 @@ import { BatchTraces } from './batch-trace.ts';
 import { CompactionProgress } from './compaction-progress.ts';
 import { EntrySender } from './entry-sender.ts';
 import { countInSync, inSyncReplicas } from './in-sync.ts';
-import { Mending } from './mending.ts';
+import { ReplicaRepair } from './mending.ts';
 import { PendingAcks } from './pending-acks.ts';
 import { PendingTransfers } from './pending-transfers.ts';
 import { endOffsetOf, type ProducedBatch } from './producer-table.ts';
@@ -48,7 +48,7 @@ export class Replica {
   private readonly modules: ReplicaModules<Replica>;
   private readonly acks: PendingAcks;
   private readonly reads = new PendingReads();
-  readonly mending: Mending;
+  readonly repairs: ReplicaRepair;
   private readonly sender: EntrySender;
   private readonly applier: Applier | undefined;
   private readonly appliedWaiters = new AppliedWaiters();
@@ -84,18 +84,18 @@ export class Replica {
       { hardState, log: modules.log.recovered },
       modules.log,
     );
-    this.mending = new Mending({
+    this.repairs = new ReplicaRepair({
       ...modules,
       restoring: (from) => this.compaction.setBack(this.log.rewriter, from.nextOffset),
       rewriting: (entries) => this.producers?.restoring(entries, this.commitIndex),
-      mended: () => this.applier?.goOn(),
-      notMended: (fault) => this.notMended(fault),
+      repaired: () => this.applier?.goOn(),
+      notRepaired: (fault) => this.notRepaired(fault),
     });
     this.sender = new EntrySender({
       log: modules.log,
       currentTerm: () => this.raft.currentTerm,
       send: modules.send,
-      damaged: (damage) => void this.mending.found(damage),
+      damaged: (damage) => void this.repairs.found(damage),
       failed: (reason) => this.fail(reason),
       deletedBefore: () => this.producers?.deletedBefore,
     });
@@ -133,7 +133,7 @@ export class Replica {
         ...{ log, stateMachine, before },
         baseAt: (position) => this.baseAt(position),
         applied: (upTo) => this.appliedWaiters.applied(upTo),
-        damaged: (damage) => void this.mending.found(damage),
+        damaged: (damage) => void this.repairs.found(damage),
         failed: (reason) => this.fail(reason),
       },
       this.options.snapshotEveryBytes,
@@ -331,11 +331,11 @@ export class Replica {
   /** Stops the replica and flushes its disk. Call it once. `isDoomed`: its files are deleted next. */
   async stop({ isDoomed = false } = {}): Promise<void> {
     this.stopped = true;
-    this.mending.stop();
+    this.repairs.stop();
     this.applier?.stop();
     this.waiters.wakeAll();
     this.reads.refuseAll();
-    this.modules.stateMachine?.officeChanged?.();
+    this.modules.stateMachine?.activeChanged?.();
     // Store this before the flush that `close` waits for, so that the next start need not read the log.
     if (this.fault === undefined && !isDoomed)
       void this.producers?.storeCheckpoint(this.commitIndex);
@@ -374,7 +374,7 @@ export class Replica {
     try {
       const effects = this.raft.drain();
       this.modules.watcher?.drained(this, effects);
-      for (const effect of effects) this.carryOut(effect);
+      for (const effect of effects) this.execute(effect);
       this.traces.observe(this);
       this.acks.settle(this);
     } catch (error) {
@@ -382,7 +382,7 @@ export class Replica {
     }
   }
 
-  private carryOut(effect: Effect): void {
+  private execute(effect: Effect): void {
     switch (effect.kind) {
       case 'persist-hard-state':
         return this.persistHardState(effect.hardState);
@@ -430,7 +430,7 @@ export class Replica {
       return this.fail(`what the leader sent to begin anew with is unusable: ${error.message}`);
     }
     this.log.reset(effect.base, offset(effect.logStartOffset), effect.state);
-    this.compaction.beginAnew();
+    this.compaction.startOver();
   }
 
   private persistHardState(hardState: HardState): void {
@@ -447,7 +447,7 @@ export class Replica {
     // The term-start does not move the high watermark, but requests that wait for a new leader wait for it.
     if (this.isServing && !this.wasServing) {
       this.waiters.wakeAll();
-      this.modules.stateMachine?.officeChanged?.();
+      this.modules.stateMachine?.activeChanged?.();
     }
     this.wasServing = this.isServing;
     this.waiters.advanced(highWatermark(commitIndex));
@@ -460,7 +460,7 @@ export class Replica {
     logger.info('role-changed', { role, term, leader, reason });
     if (role === 'pre-candidate') observer.elected(reason);
     this.wasServing = false;
-    this.producers?.officeChanged();
+    this.producers?.activeChanged();
     if (role !== 'leader') {
       this.uncommitted.clear();
       this.waiters.wakeAll();
@@ -468,7 +468,7 @@ export class Replica {
     if (reason === 'quorum-lost') this.acks.outOfTouch();
     this.watchInSync();
     this.modules.leadershipChanged(this);
-    this.modules.stateMachine?.officeChanged?.();
+    this.modules.stateMachine?.activeChanged?.();
   }
 
   private watchInSync(): void {
@@ -501,7 +501,7 @@ export class Replica {
   }
 
   /** Another replica may be able to read what this one cannot. */
-  private notMended(fault: unknown): void {
+  private notRepaired(fault: unknown): void {
     const isGone = fault instanceof BrokerError && fault.errorName === 'OFFSET_OUT_OF_RANGE';
     // The others have only a snapshot of what this state machine misses.
     if (isGone && this.applier?.isStuck === true) return this.fail(fault.message, true);
@@ -521,7 +521,7 @@ export class Replica {
     this.acks.abandon();
     this.refuseWaiting(storageError(this));
     this.modules.leadershipChanged(this);
-    this.modules.stateMachine?.officeChanged?.();
+    this.modules.stateMachine?.activeChanged?.();
   }
 
   private refuseWaiting(error: BrokerError): void {

@@ -15,7 +15,7 @@ export interface StateMachine {
   snapshot(): Uint8Array;
   restore(state: Uint8Array): void;
   /** The replica began to serve as leader, or lost or changed its office; called in the same turn. */
-  officeChanged?(): void;
+  activeChanged?(): void;
 }
 
 export interface ApplierModules {

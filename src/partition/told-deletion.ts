@@ -6,18 +6,18 @@
 import type { Offset } from '../model/ids.ts';
 import type { Position } from '../model/position.ts';
 
-export interface ToldDeletionModules {
+export interface ReplicatedDeletionModules {
   readonly logStart: () => Offset;
   /** Rejects when the disk is full, for example. */
   readonly deleteBefore: (before: Offset, commitIndex: Position) => Promise<void>;
 }
 
-export class ToldDeletion {
-  private readonly modules: ToldDeletionModules;
+export class ReplicatedDeletion {
+  private readonly modules: ReplicatedDeletionModules;
   private before: Offset | undefined;
   private isUnderWay = false;
 
-  constructor(modules: ToldDeletionModules) {
+  constructor(modules: ReplicatedDeletionModules) {
     this.modules = modules;
   }
 

@@ -103,7 +103,7 @@ export function describe(raft: RaftState): RaftDescription {
     resettingTo: role.kind === 'follower' ? role.resetting?.base : undefined,
     transferTo: raft.transfer?.to,
     withheldMessages: raft.outbox.withheldCount,
-    office: describeOffice(raft),
+    office: describeLeaderState(raft),
   };
 }
 
@@ -135,7 +135,7 @@ function inFlightBytesOf(progress: Progress): number {
   return progress.kind === 'probe' ? (progress.carried?.bytes ?? 0) : 0;
 }
 
-function describeOffice(raft: RaftState): RaftDescription['office'] {
+function describeLeaderState(raft: RaftState): RaftDescription['office'] {
   const { role } = raft;
   if (role.kind !== 'leader') return undefined;
   const { waiting, rounds } = role.reads;

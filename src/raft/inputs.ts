@@ -27,7 +27,7 @@ export type Input =
    * Retention dropped entries from the start of the log. They were committed and durable, and the new base is stored.
    */
   | { readonly kind: 'base-moved'; readonly base: LogBase }
-  /** Only when `obstacleToMembership()` is undefined. The rest of the change follows by itself, also under another leader. */
+  /** Only when `membershipBlocker()` is undefined. The rest of the change follows by itself, also under another leader. */
   | { readonly kind: 'membership-proposed'; readonly membership: Membership }
   /**
    * The learner may be sent `bytes` more; before, it has no limit. Undefined: it has none again. What is appended adds to

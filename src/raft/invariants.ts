@@ -14,7 +14,7 @@ export function checkState(raft: { describe(): RaftDescription }): void {
   checkLog(now);
   checkPositions(now);
   checkRole(now);
-  if (now.office !== undefined) checkOffice(now, now.office);
+  if (now.office !== undefined) checkLeaderState(now, now.office);
 }
 
 /** `before` and `after` are of one server, without a restart between them. */
@@ -96,7 +96,7 @@ function checkRole(now: RaftDescription): void {
   invariant(now.lastTerm === now.currentTerm, "a leader's log ends with an entry of its term");
 }
 
-function checkOffice(now: RaftDescription, office: NonNullable<RaftDescription['office']>): void {
+function checkLeaderState(now: RaftDescription, office: NonNullable<RaftDescription['office']>): void {
   invariant(isAtOrBefore(office.termStart, now.lastPosition), 'the term was opened in the log');
   invariant(office.committable === undefined, 'advanceCommitIndex is called wherever it is needed');
   for (const follower of office.followers) checkFollower(now, follower);

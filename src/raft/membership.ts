@@ -12,7 +12,7 @@ import { confirmReads } from './read-index.ts';
 import { appendEntry, becomeFollower, peersOf } from './roles.ts';
 import { isServing, send, type Leader, type RaftState } from './state.ts';
 
-export type ObstacleToMembership =
+export type MembershipBlocker =
   | 'not-leader'
   /** The leader is handing over. */
   | 'transferring'
@@ -26,10 +26,10 @@ export type ObstacleToMembership =
   /** A new voter is not a learner that keeps up, or most of the new voters do not. */
   | 'not-caught-up';
 
-export function obstacleToMembership(
+export function membershipBlocker(
   raft: RaftState,
   membership: Membership,
-): ObstacleToMembership | undefined {
+): MembershipBlocker | undefined {
   const { role, log } = raft;
   const now = log.configuration;
   if (role.kind !== 'leader') return 'not-leader';
@@ -49,7 +49,7 @@ export function obstacleToMembership(
 export function membershipProposed(raft: RaftState, membership: Membership): void {
   const { role, log } = raft;
   invariant(
-    role.kind === 'leader' && obstacleToMembership(raft, membership) === undefined,
+    role.kind === 'leader' && membershipBlocker(raft, membership) === undefined,
     'a change of the membership is proposed only if nothing stands against it',
   );
   const { voters, learners } = membership;

@@ -41,8 +41,8 @@ import type { LogIndex } from './log-index.ts';
 import {
   concludeChange,
   membershipProposed,
-  obstacleToMembership,
-  type ObstacleToMembership,
+  membershipBlocker,
+  type MembershipBlocker,
 } from './membership.ts';
 import type { Message } from './messages.ts';
 import { raftSettings, type RaftOptions } from './options.ts';
@@ -64,7 +64,7 @@ import { isServing, leaderOf, persistHardState, type RaftState } from './state.t
 import { peerDisconnected, tick } from './tick.ts';
 
 export type { FollowerView, RaftDescription } from './describe.ts';
-export type { ObstacleToMembership } from './membership.ts';
+export type { MembershipBlocker } from './membership.ts';
 export type { RaftOptions, TraceEvent } from './options.ts';
 
 export class Raft {
@@ -173,8 +173,8 @@ export class Raft {
   }
 
   /** Why this server cannot begin to change the configuration to `membership` now; undefined if it can. */
-  obstacleToMembership(membership: Membership): ObstacleToMembership | undefined {
-    return obstacleToMembership(this.state, membership);
+  membershipBlocker(membership: Membership): MembershipBlocker | undefined {
+    return membershipBlocker(this.state, membership);
   }
 
   /** True if this server leads and its term-start is committed. Only then does it know what is committed (5.4.2). */

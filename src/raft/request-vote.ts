@@ -25,7 +25,7 @@ import { covers } from './outbox.ts';
 /** Starts a campaign, unless this server may not. */
 export function timeout(raft: RaftState, reason: string): void {
   restartElectionTimer(raft);
-  const obstacle = obstacleToCampaign(raft);
+  const obstacle = campaignBlocker(raft);
   if (obstacle !== undefined) {
     raft.settings.trace?.({ mark: 'timeout/no-campaign', text: `${reason}, but ${obstacle}` });
     return;
@@ -37,7 +37,7 @@ export function timeout(raft: RaftState, reason: string): void {
 
 /** Without PreVote: TimeoutNow says that the leader itself wants this election (dissertation 3.10). */
 export function timeoutForTransfer(raft: RaftState): void {
-  const obstacle = obstacleToCampaign(raft);
+  const obstacle = campaignBlocker(raft);
   if (obstacle !== undefined) {
     raft.settings.trace?.({ mark: 'timeout/no-campaign', text: `TimeoutNow, but ${obstacle}` });
     return;
@@ -169,7 +169,7 @@ function awaitedVotes(
   return response.term === awaitedTerm ? role.votes : undefined;
 }
 
-function obstacleToCampaign(raft: RaftState): string | undefined {
+function campaignBlocker(raft: RaftState): string | undefined {
   if (raft.role.kind === 'leader') return 'leads already';
   if (isResetting(raft)) return 'its log is being reset';
   if (!raft.log.configurations.mayCampaign(raft.settings.self)) return 'no voter';

@@ -24,7 +24,7 @@ import {
   type MetaProperties,
 } from '../storage/meta-properties.ts';
 import { writeAddresses } from '../storage/new-addresses.ts';
-import { KAFKA_PORT, openDoors, WEB_SOCKET_PORT, type Doors } from './doors.ts';
+import { KAFKA_PORT, openGateways, WEB_SOCKET_PORT, type Gateways } from './doors.ts';
 import type { PowerCut } from './disk-tree.ts';
 import { noMeter, traceLogger } from './observers.ts';
 import type { Simulation } from './simulation.ts';
@@ -46,7 +46,7 @@ export interface SimClusterOptions {
   /** Replaces a broker's disk after it is formatted, for example with one that has other latencies. */
   readonly diskOf?: (id: number) => Disk;
   /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
-  readonly hasDoors?: boolean;
+  readonly hasGateways?: boolean;
   /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
   readonly metadataLevel?: number;
 }
@@ -65,7 +65,7 @@ export class SimCluster {
   private readonly simulation: Simulation;
   private readonly options: SimClusterOptions;
   private readonly running = new Map<number, BrokerNode>();
-  private readonly doors = new Map<number, Doors>();
+  private readonly gateways = new Map<number, Gateways>();
   /** The ports for other brokers that are not the usual one. */
   private readonly ports = new Map<number, number>();
   /** They are told of the new addresses before their next start. */
@@ -119,22 +119,22 @@ export class SimCluster {
       kafkaPort: KAFKA_PORT,
     });
     this.running.set(id, node);
-    if (this.options.hasDoors !== true) return;
-    this.doors.set(id, await openDoors(name, { ...modules, broker: node.broker }));
+    if (this.options.hasGateways !== true) return;
+    this.gateways.set(id, await openGateways(name, { ...modules, broker: node.broker }));
   }
 
   /** Nothing of it runs any more; its disk keeps what such a crash leaves. */
   kill(id: number, kind: 'process' | 'power' = 'process', cut: PowerCut = {}): void {
     this.running.delete(id);
-    this.doors.delete(id);
+    this.gateways.delete(id);
     this.simulation.killNode(hostOf(id), kind, cut);
   }
 
   async stopBroker(id: number): Promise<void> {
     const node = this.running.get(id);
     this.running.delete(id);
-    await this.doors.get(id)?.close();
-    this.doors.delete(id);
+    await this.gateways.get(id)?.close();
+    this.gateways.delete(id);
     await node?.stop();
     this.simulation.trace(`${hostOf(id)} is stopped`);
   }

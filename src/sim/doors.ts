@@ -1,33 +1,33 @@
 /** The doors of a simulated broker, the sessions that ship, on frames of the simulated network. */
 import type { LocalBroker } from '../broker/local-api.ts';
 import { SETTINGS } from '../config/settings.ts';
-import { startKafkaDoor } from '../gateway/kafka/door.ts';
+import { startKafkaGateway } from '../gateway/kafka/door.ts';
 import { KafkaSessions } from '../gateway/kafka/sessions.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Network } from '../platform/network.ts';
 import { noMeter } from './observers.ts';
-import { openSessionDoor } from './session-door.ts';
+import { openSessionGateway } from './session-door.ts';
 
 export const WEB_SOCKET_PORT = 8080;
 export const KAFKA_PORT = 9092;
 
-export interface DoorsModules {
+export interface GatewaysModules {
   readonly broker: LocalBroker;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;
 }
 
-export interface Doors {
+export interface Gateways {
   /** Closes the listeners, as a planned stop does before the broker itself stops. */
   close(): Promise<void>;
 }
 
 const DRAIN_MS = SETTINGS['websocket.drain.ms'].default;
 
-export async function openDoors(host: string, modules: DoorsModules): Promise<Doors> {
-  const webSocket = await openSessionDoor(modules, { host, port: WEB_SOCKET_PORT });
+export async function openGateways(host: string, modules: GatewaysModules): Promise<Gateways> {
+  const webSocket = await openSessionGateway(modules, { host, port: WEB_SOCKET_PORT });
   const sessions = new KafkaSessions(
     {
       autoCreatesTopics: false,
@@ -37,7 +37,7 @@ export async function openDoors(host: string, modules: DoorsModules): Promise<Do
     { ...modules, meter: noMeter },
   );
   const { network } = modules;
-  const kafka = await startKafkaDoor({ host, port: KAFKA_PORT }, { network, sessions });
+  const kafka = await startKafkaGateway({ host, port: KAFKA_PORT }, { network, sessions });
   return {
     close: async () => {
       await Promise.all([webSocket.drain(DRAIN_MS), kafka.close(), sessions.close()]);

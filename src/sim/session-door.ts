@@ -6,28 +6,28 @@ import { ByteBudget } from '../gateway/byte-budget.ts';
 import { createSessionMeter } from '../gateway/ws/session-meter.ts';
 import { Session, type SessionModules } from '../gateway/ws/session.ts';
 import { FanOut } from '../gateway/ws/fan-out.ts';
-import { Strangers } from '../gateway/strangers.ts';
+import { PendingLogins } from '../gateway/strangers.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Address, Network } from '../platform/network.ts';
 import { noMeter } from './observers.ts';
 
-export interface SessionDoorModules {
+export interface SessionGatewayModules {
   readonly broker: BrokerApi;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;
 }
 
-export interface SessionDoor {
+export interface SessionGateway {
   /** Takes nobody in any more, and tells the clients that the broker stops within so many ms. */
   drain(withinMs: number): Promise<void>;
 }
 
-export async function openSessionDoor(
-  { broker, clock, logger, network }: SessionDoorModules,
+export async function openSessionGateway(
+  { broker, clock, logger, network }: SessionGatewayModules,
   address: Address,
-): Promise<SessionDoor> {
+): Promise<SessionGateway> {
   const modules: SessionModules = {
     broker,
     clock,
@@ -38,7 +38,7 @@ export async function openSessionDoor(
     fanOut: new FanOut(broker, clock),
     allowance: new Allowance(SUBSCRIPTIONS_OF_ALL_MAX),
     // This door asks nobody who it is.
-    strangers: new Strangers(0),
+    pendingLogins: new PendingLogins(0),
     serverVersion: 'simulated',
   };
   const sessions = new Set<Session>();

@@ -183,14 +183,14 @@ export class Simulation {
     return this.recorded.digest();
   }
 
-  private async runWhile(goesOn: () => boolean, ms: number): Promise<void> {
+  private async runWhile(shouldContinue: () => boolean, ms: number): Promise<void> {
     invariant(!this.isRunning, 'a simulation is run by one at a time');
     this.isRunning = true;
     try {
       const skippedBeforeUs = this.skippedUs;
       const plannedEndUs = this.nowUs + Math.ceil(ms * 1000);
       await this.turns.repeat(
-        () => goesOn() && this.fireNext(plannedEndUs + this.skippedUs - skippedBeforeUs),
+        () => shouldContinue() && this.fireNext(plannedEndUs + this.skippedUs - skippedBeforeUs),
       );
     } finally {
       this.isRunning = false;

@@ -39,7 +39,7 @@ export interface LogWriterModules {
   /** A write that `enlist` began is over. `rest` has to run before the next change. */
   readonly journaled: (rest?: () => Promise<void>) => void;
   /** Called while a write waits for room, with retention that may free some. */
-  readonly carryOut: (work: DirectoryWork) => Promise<void>;
+  readonly execute: (work: DirectoryWork) => Promise<void>;
 }
 
 export class LogWriter {
@@ -239,9 +239,9 @@ export class LogWriter {
 
   /** Retention only needs entries that are synced. But after a reset, the files are those of the log before it. */
   private async freeRoom(resets: number): Promise<void> {
-    const { queue, carryOut } = this.modules;
+    const { queue, execute } = this.modules;
     for (const work of queue.overtaking()) {
-      if (resets === this.resets) await carryOut(work);
+      if (resets === this.resets) await execute(work);
     }
   }
 }

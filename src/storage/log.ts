@@ -46,7 +46,7 @@ export interface Log {
   readonly obstacle: string | undefined;
   /** It has something to write, and finds no room for it. */
   readonly isWaiting: boolean;
-  readonly mender: Mender;
+  readonly repairer: Repairer;
   readonly rewriter: Rewriter;
   /** Set once, before the first change. */
   listen(listener: LogListener): void;
@@ -143,7 +143,7 @@ export const NOT_COMPACTED: Compacted = {
 };
 
 /** For parts of a log that are synced and cannot be read any more. */
-export interface Mender {
+export interface Repairer {
   /** The first of them that makes a read from `from` on fail. Undefined if it does not fail any more. */
   firstUnreadable(from: Position): Promise<Stretch | undefined>;
   /** Reads a part and leaves out damaged entries. */
@@ -153,7 +153,7 @@ export interface Mender {
    * the whole segment is rewritten, and `fetch` supplies its other unreadable parts. Rejects with LogDamage if the entries are
    * not what this log had, and with a DiskFault if the disk does not take them there.
    */
-  mend(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void>;
+  repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void>;
 }
 
 /** Returns all entries of a part of the log, as this or other replicas have them. */

@@ -16,7 +16,7 @@ import {
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { plainBytes } from './framed-file.ts';
 import type { LogReader } from './log-reader.ts';
-import { LogDamage, type FetchEntries, type Mender, type Stretch } from './log.ts';
+import { LogDamage, type FetchEntries, type Repairer, type Stretch } from './log.ts';
 import type { ReadHandles } from './read-handles.ts';
 import { encodeRuns, entryBytes, RUN_BYTES_MAX } from './run-writer.ts';
 import { sealAt } from './scan-segment.ts';
@@ -26,7 +26,7 @@ import type { SegmentFiles, StretchPlace } from './segment-files.ts';
 import { COPY_BYTES, type SegmentRewriter } from './segment-rewriter.ts';
 import type { Segment } from './segment.ts';
 
-export interface MendingModules {
+export interface RepairModules {
   readonly files: SegmentFiles;
   readonly handles: ReadHandles;
   readonly identity: Uint8Array;
@@ -41,10 +41,10 @@ const OTHER_LENGTH = Symbol('other length');
 /** A disk loses at least this much at a time. */
 const BLOCK_BYTES = 512;
 
-export class LogMender implements Mender {
-  private readonly modules: MendingModules;
+export class LogRepairer implements Repairer {
+  private readonly modules: RepairModules;
 
-  constructor(modules: MendingModules) {
+  constructor(modules: RepairModules) {
     this.modules = modules;
   }
 
@@ -75,7 +75,7 @@ export class LogMender implements Mender {
     );
   }
 
-  async mend(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void> {
+  async repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void> {
     // A fault of this step is none of the log, which only goes on without the part.
     let fault: unknown;
     const { files, inTurn, rewriter } = this.modules;

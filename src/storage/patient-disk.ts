@@ -15,19 +15,19 @@ import type { Logger } from '../platform/logger.ts';
 
 const RETRY_MS = 100;
 
-export interface PatientDiskModules {
+export interface DescriptorRetryDiskModules {
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-export class PatientDisk implements Disk {
+export class DescriptorRetryDisk implements Disk {
   private readonly disk: Disk;
-  private readonly modules: PatientDiskModules;
+  private readonly modules: DescriptorRetryDiskModules;
   private readonly waiting = new Set<() => void>();
   private isGivenUp = false;
   private lack: string | undefined;
 
-  constructor(disk: Disk, modules: PatientDiskModules) {
+  constructor(disk: Disk, modules: DescriptorRetryDiskModules) {
     this.disk = disk;
     this.modules = modules;
   }

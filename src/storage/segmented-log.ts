@@ -29,7 +29,7 @@ import { LogReader } from './log-reader.ts';
 import { LogView } from './log-view.ts';
 import { LogWriter } from './log-writer.ts';
 import { LogDamage, type Log, type LogListener, type LogSettings } from './log.ts';
-import { LogMender } from './mend.ts';
+import { LogRepairer } from './mend.ts';
 import { listOrMakeDirectory } from './directory-repair.ts';
 import { ReadHandles } from './read-handles.ts';
 import { RecentEntries } from './recent-entries.ts';
@@ -55,7 +55,7 @@ const BEFORE_OTHERS = { mayOvertake: true };
 export class SegmentedLog implements Log {
   readonly recovered: RecoveredLog;
   readonly checkpoint: Uint8Array | undefined;
-  readonly mender: LogMender;
+  readonly repairer: LogRepairer;
   readonly rewriter: SegmentRewriter;
 
   private start: LogStart;
@@ -124,7 +124,7 @@ export class SegmentedLog implements Log {
       inOrder: (step) => this.work(() => this.room.unlessLacking(step)),
       compacted: recovered.compacted,
     });
-    this.mender = new LogMender({ ...modules, rewriter: this.rewriter });
+    this.repairer = new LogRepairer({ ...modules, rewriter: this.rewriter });
     this.writer = this.makeWriter();
     this.recovered = {
       base: this.start.base,
@@ -147,7 +147,7 @@ export class SegmentedLog implements Log {
       persisted: (end) => this.reportPersisted(end),
       filed: () => this.filed(),
       journaled: (rest) => (rest === undefined ? this.goOn() : void this.drain(rest)),
-      carryOut: (work) => this.carryOutWork(work),
+      execute: (work) => this.executeWork(work),
     });
   }
 
@@ -243,7 +243,7 @@ export class SegmentedLog implements Log {
       this.unsynced += entryBytesOf(entry);
     }
     this.queue.append(entries);
-    this.carryOut();
+    this.execute();
   }
 
   truncate(to: Position): void {
@@ -255,7 +255,7 @@ export class SegmentedLog implements Log {
     this.last = to;
     this.syncedTo(earlier(this.synced, to));
     this.queue.cut(to, this.writer.end);
-    this.carryOut();
+    this.execute();
   }
 
   reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void {
@@ -269,7 +269,7 @@ export class SegmentedLog implements Log {
     this.last = base.position;
     this.syncedTo(base.position);
     this.queue.reset(this.start);
-    this.carryOut();
+    this.execute();
   }
 
   boundaryAtOrBefore(position: Position): Position {
@@ -384,7 +384,7 @@ export class SegmentedLog implements Log {
     if (this.isShut) return Promise.resolve();
     return new Promise((resolve, reject) => {
       this.queue.work({ run, mayOvertake, done: resolve, failed: reject });
-      this.carryOut();
+      this.execute();
     });
   }
 
@@ -432,7 +432,7 @@ export class SegmentedLog implements Log {
     await this.files.dropBelowBase();
   }
 
-  private carryOut(): void {
+  private execute(): void {
     if (!this.isBusy) this.goOn();
   }
 
@@ -449,7 +449,7 @@ export class SegmentedLog implements Log {
     try {
       // Appends made later in this turn join the first write.
       await first?.();
-      while (!queue.isEmpty && !writer.isForJournal) await this.carryOutFirst(queue.first!);
+      while (!queue.isEmpty && !writer.isForJournal) await this.executeFirst(queue.first!);
     } catch (error) {
       this.fail(error);
     } finally {
@@ -457,7 +457,7 @@ export class SegmentedLog implements Log {
     }
   }
 
-  private async carryOutFirst(change: LogChange): Promise<void> {
+  private async executeFirst(change: LogChange): Promise<void> {
     if (change.kind === 'append') {
       await this.writer.write(change.entries);
       return;
@@ -465,7 +465,7 @@ export class SegmentedLog implements Log {
     if (change.kind === 'work') {
       await this.writer.settleBefore(change.work);
       // A reset may have dropped the work in the meantime, and a full disk may have let it overtake.
-      return this.queue.first === change ? this.carryOutWork(change.work) : undefined;
+      return this.queue.first === change ? this.executeWork(change.work) : undefined;
     }
     this.queue.shift();
     if (change.kind === 'cut') {
@@ -478,7 +478,7 @@ export class SegmentedLog implements Log {
   }
 
   /** If the disk is full, the work has changed nothing, so only the work fails and not the log. */
-  private async carryOutWork(work: DirectoryWork): Promise<void> {
+  private async executeWork(work: DirectoryWork): Promise<void> {
     this.queue.remove(work);
     try {
       await work.run();

@@ -7,18 +7,18 @@ import type { Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
 import type { PowerCut } from '../sim/disk-tree.ts';
 import {
-  closeDoors,
+  closeGateways,
   frameRoomOf,
   kafkaConnectionOptions,
   openBroker,
-  type Doors,
+  type Gateways,
 } from '../server.ts';
 import { formatDirectory, type MetaProperties } from '../storage/meta-properties.ts';
 import { TcpNetwork } from '../transport/tcp-network.ts';
 import type { Slot } from './slot.ts';
 import type { DrivenClock } from './driven-clock.ts';
 import type { HeldPort } from './held-port.ts';
-import { Life } from './life.ts';
+import { Incarnation } from './life.ts';
 import type { LocalNetwork } from './local-network.ts';
 import { TestingError } from './testing-error.ts';
 
@@ -60,9 +60,9 @@ export interface BrokerSlotOptions {
 }
 
 interface Running {
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   readonly node: BrokerNode;
-  readonly doors: Doors;
+  readonly gateways: Gateways;
 }
 
 /** The place of one broker in the cluster. Each start puts a new broker into it. */
@@ -74,13 +74,13 @@ export class BrokerSlot implements TestBroker, Slot {
   private readonly options: BrokerSlotOptions;
   private state: 'down' | 'starting' | 'running' | 'stopping' = 'down';
   syncDelayMs = 0;
-  private life: Life;
+  private incarnation: Incarnation;
   private running: Running | undefined;
   private isFormatted = false;
 
   constructor(options: BrokerSlotOptions) {
     this.options = options;
-    this.life = this.newLife();
+    this.incarnation = this.newLife();
     this.id = options.meta.nodeId;
     const { http, kafka } = options.ports;
     this.httpPort = http.address.port;
@@ -103,12 +103,12 @@ export class BrokerSlot implements TestBroker, Slot {
         `Broker ${this.id} is ${this.isRunning ? 'already running' : this.state}; call kill(${this.id}) or stop(${this.id}) before restart(${this.id}).`,
       );
     }
-    const life = this.newLife();
-    this.life = life;
+    const incarnation = this.newLife();
+    this.incarnation = incarnation;
     this.state = 'starting';
     try {
-      const running = await Promise.race([this.open(life), life.over]);
-      if (running === undefined || life.isOver) {
+      const running = await Promise.race([this.open(incarnation), incarnation.over]);
+      if (running === undefined || incarnation.isOver) {
         throw new TestingError(
           `Broker ${this.id} was killed while it started; await its start before kill(${this.id}).`,
         );
@@ -116,7 +116,7 @@ export class BrokerSlot implements TestBroker, Slot {
       this.running = running;
       this.state = 'running';
     } catch (error) {
-      if (!life.isOver) await this.end(life);
+      if (!incarnation.isOver) await this.end(incarnation);
       throw error;
     }
   }
@@ -124,7 +124,7 @@ export class BrokerSlot implements TestBroker, Slot {
   /** Like kill -9: the broker tells nobody and flushes nothing, and its connections are cut. */
   async kill(): Promise<void> {
     if (this.state === 'down') throw this.downAlready();
-    await this.end(this.life);
+    await this.end(this.incarnation);
   }
 
   /** Like a power cut of its machine: writes that were not synced are lost or torn. */
@@ -149,16 +149,16 @@ export class BrokerSlot implements TestBroker, Slot {
     this.state = 'stopping';
     for (const port of this.ports) port.detach();
     const stopping = async (): Promise<void> => {
-      await closeDoors(running.doors);
+      await closeGateways(running.gateways);
       await running.node.stop();
     };
-    await Promise.race([stopping(), running.life.over]);
-    if (!running.life.isOver) await this.end(running.life);
+    await Promise.race([stopping(), running.incarnation.over]);
+    if (!running.incarnation.isOver) await this.end(running.incarnation);
   }
 
   /** Ends the broker, whatever it is doing. */
   async dispose(): Promise<void> {
-    if (this.state !== 'down') await this.end(this.life);
+    if (this.state !== 'down') await this.end(this.incarnation);
     await Promise.all(this.ports.map((port) => port.close()));
   }
 
@@ -167,9 +167,9 @@ export class BrokerSlot implements TestBroker, Slot {
     return [http, kafka];
   }
 
-  private async end(life: Life): Promise<void> {
+  private async end(incarnation: Incarnation): Promise<void> {
     const { network } = this.options;
-    const ended = life.end();
+    const ended = incarnation.end();
     network.kill(this.id);
     for (const port of this.ports) port.cut();
     this.running = undefined;
@@ -177,9 +177,9 @@ export class BrokerSlot implements TestBroker, Slot {
     this.state = 'down';
   }
 
-  private async open(life: Life): Promise<Running> {
+  private async open(incarnation: Incarnation): Promise<Running> {
     const { config, meta, ports, network, random, logger } = this.options;
-    const disk = life.disk(this.options.storage.disk);
+    const disk = incarnation.disk(this.options.storage.disk);
     if (!this.isFormatted) await formatDirectory(disk, config.dataDir, meta);
     this.isFormatted = true;
     const kafkaFrameRoom = frameRoomOf(config);
@@ -188,9 +188,9 @@ export class BrokerSlot implements TestBroker, Slot {
       disk,
       random,
       logger,
-      clock: life.clock,
+      clock: incarnation.clock,
       meter: new PromMeter({ processMetrics: false }),
-      network: network.of(this.id, life.lifetime),
+      network: network.of(this.id, incarnation.lifetime),
       listen: async (server) => {
         ports.http.attach((socket) => server.emit('connection', socket));
         return ports.http.address;
@@ -198,11 +198,11 @@ export class BrokerSlot implements TestBroker, Slot {
       kafkaNetwork: socketsOf(ports.kafka, new TcpNetwork(kafkaOptions)),
       kafkaFrameRoom,
     });
-    return { life, ...opened };
+    return { incarnation, ...opened };
   }
 
-  private newLife(): Life {
-    return new Life({ clock: this.options.clock, syncDelayMs: () => this.syncDelayMs });
+  private newLife(): Incarnation {
+    return new Incarnation({ clock: this.options.clock, syncDelayMs: () => this.syncDelayMs });
   }
 
   private downAlready(): TestingError {

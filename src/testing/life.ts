@@ -10,12 +10,12 @@ import { Lifetime, never } from '../sim/lifetime.ts';
 
 const NO_TIMER: Timer = { cancel: () => undefined };
 
-export interface LifeOptions {
+export interface IncarnationOptions {
   readonly clock?: Clock;
   readonly syncDelayMs?: () => number;
 }
 
-export class Life {
+export class Incarnation {
   readonly lifetime = new Lifetime();
   readonly clock: Clock;
   /** Resolves when this life ends. The broker itself no longer resolves anything then. */
@@ -27,7 +27,7 @@ export class Life {
   private tellOver!: () => void;
 
   /** `syncDelayMs` is called before each sync or written-through write, and returns how much longer it should take. */
-  constructor({ clock: real = new NodeClock(), syncDelayMs = () => 0 }: LifeOptions = {}) {
+  constructor({ clock: real = new NodeClock(), syncDelayMs = () => 0 }: IncarnationOptions = {}) {
     this.over = new Promise((resolve) => (this.tellOver = resolve));
     this.syncDelayMs = syncDelayMs;
     this.clock = {

@@ -19,14 +19,14 @@ const FIRST_FREE_PORT = 40_000;
 
 interface Place {
   readonly node: number;
-  readonly life: Lifetime;
+  readonly incarnation: Lifetime;
   /** Undefined when the listener is closed. */
   accept: ((connection: Connection) => void) | undefined;
 }
 
 interface Caller {
   readonly node: number;
-  readonly life: Lifetime;
+  readonly incarnation: Lifetime;
 }
 
 export class LocalNetwork {
@@ -37,10 +37,10 @@ export class LocalNetwork {
   private lastPort = FIRST_FREE_PORT;
 
   /** Returns the network for one life of a broker. */
-  of(node: number, life: Lifetime): Network {
+  of(node: number, incarnation: Lifetime): Network {
     return {
-      listen: (address, accept) => this.listen({ node, life }, address.port, accept),
-      connect: (address) => this.connect({ node, life }, address.port),
+      listen: (address, accept) => this.listen({ node, incarnation }, address.port, accept),
+      connect: (address) => this.connect({ node, incarnation }, address.port),
     };
   }
 
@@ -61,22 +61,22 @@ export class LocalNetwork {
 
   /** Closes everything that a dead broker had open, as the kernel does. */
   kill(node: number): void {
-    for (const place of this.places.values()) if (place.life.isOver) place.accept = undefined;
+    for (const place of this.places.values()) if (place.incarnation.isOver) place.accept = undefined;
     for (const connection of this.connections) if (connection.node === node) connection.die();
     this.tryWaiting();
   }
 
   private async listen(
-    { node, life }: Caller,
+    { node, incarnation }: Caller,
     wanted: number,
     accept: (connection: Connection) => void,
   ): Promise<Listener> {
-    if (life.isOver) return never();
+    if (incarnation.isOver) return never();
     const port = wanted === 0 ? this.nextPort() : wanted;
     if (this.places.get(port)?.accept !== undefined) {
       throw new NetworkFault('address-in-use', `${HOST}:${port} is in use.`);
     }
-    const place: Place = { node, life, accept };
+    const place: Place = { node, incarnation, accept };
     this.places.set(port, place);
     this.tryWaiting();
     return {
@@ -91,7 +91,7 @@ export class LocalNetwork {
   private connect(caller: Caller, port: number): Promise<Connection> {
     return new Promise((resolve, reject) => {
       const attempt = (): void => {
-        if (caller.life.isOver) return void this.waiting.delete(attempt);
+        if (caller.incarnation.isOver) return void this.waiting.delete(attempt);
         const place = this.places.get(port);
         if (place === undefined || this.mustWait(caller, place)) {
           return void this.waiting.add(attempt);
@@ -110,7 +110,7 @@ export class LocalNetwork {
   }
 
   private mustWait({ node }: Caller, place: Place): boolean {
-    const isDown = place.accept === undefined && place.life.isOver;
+    const isDown = place.accept === undefined && place.incarnation.isOver;
     return isDown || this.isCut(node, place.node) || this.isCut(place.node, node);
   }
 

@@ -5,7 +5,7 @@ import { hostOf } from '../sim/cluster.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { ClusterControls, type ClientWorld } from './cluster-controls.ts';
 import { millisecondsOf, type Duration } from './duration.ts';
-import { DOOR_PORT, type SimulatedSlot } from './simulated-slot.ts';
+import { GATEWAY_PORT, type SimulatedSlot } from './simulated-slot.ts';
 import { TestingError } from './testing-error.ts';
 import { until } from './until.ts';
 
@@ -97,7 +97,7 @@ export class SimulatedCluster extends ClusterControls {
 async function connectTo(simulation: Simulation, url: string): Promise<Connection> {
   const { hostname } = new URL(url);
   try {
-    return await simulation.network.node(CLIENT).connect({ host: hostname, port: DOOR_PORT });
+    return await simulation.network.node(CLIENT).connect({ host: hostname, port: GATEWAY_PORT });
   } catch (error) {
     throw new BrokerError('NETWORK_EXCEPTION', `Cannot connect to ${url}: ${String(error)}.`);
   }

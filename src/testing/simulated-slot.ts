@@ -2,12 +2,12 @@ import type { BrokerNode } from '../broker/node.ts';
 import { hostOf, type SimCluster } from '../sim/cluster.ts';
 import type { PowerCut } from '../sim/disk-tree.ts';
 import { traceLogger } from '../sim/observers.ts';
-import { openSessionDoor, type SessionDoor } from '../sim/session-door.ts';
+import { openSessionGateway, type SessionGateway } from '../sim/session-door.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { Slot } from './slot.ts';
 import { TestingError } from './testing-error.ts';
 
-export const DOOR_PORT = 8080;
+export const GATEWAY_PORT = 8080;
 const DRAIN_MS = 200;
 
 /** The place of a simulated broker and its door. Each start puts a new broker into it. */
@@ -17,7 +17,7 @@ export class SimulatedSlot implements Slot {
   private readonly simulation: Simulation;
   private readonly cluster: SimCluster;
   private state: 'down' | 'starting' | 'running' | 'stopping' = 'down';
-  private door: SessionDoor | undefined;
+  private gateway: SessionGateway | undefined;
   /** Resolves the promise of those who wait for the end of the present life. */
   private endLife: () => void = () => undefined;
 
@@ -26,7 +26,7 @@ export class SimulatedSlot implements Slot {
     { simulation, cluster }: { simulation: Simulation; cluster: SimCluster },
   ) {
     this.id = id;
-    this.url = `ws://${hostOf(id)}:${DOOR_PORT}`;
+    this.url = `ws://${hostOf(id)}:${GATEWAY_PORT}`;
     this.simulation = simulation;
     this.cluster = cluster;
   }
@@ -90,7 +90,7 @@ export class SimulatedSlot implements Slot {
     this.state = 'stopping';
     const over = new Promise<'over'>((resolve) => (this.endLife = () => resolve('over')));
     const stopped = async (): Promise<void> => {
-      await this.door?.drain(DRAIN_MS);
+      await this.gateway?.drain(DRAIN_MS);
       await this.cluster.stopBroker(this.id);
     };
     if ((await Promise.race([stopped(), over])) !== 'over') await this.end('process', {});
@@ -102,7 +102,7 @@ export class SimulatedSlot implements Slot {
       return Promise.reject(new TestingError(text));
     }
     this.state = 'down';
-    this.door = undefined;
+    this.gateway = undefined;
     this.cluster.kill(this.id, kind, cut);
     this.endLife();
     return Promise.resolve();
@@ -118,6 +118,6 @@ export class SimulatedSlot implements Slot {
       logger: traceLogger((line) => simulation.trace(line), { node: id }),
       network: simulation.network.node(name),
     };
-    this.door = await openSessionDoor(modules, { host: name, port: DOOR_PORT });
+    this.gateway = await openSessionGateway(modules, { host: name, port: GATEWAY_PORT });
   }
 }

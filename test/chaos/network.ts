@@ -11,7 +11,7 @@ import type { BrokerPlace } from '../support/cluster-processes.ts';
 import { Link } from './link.ts';
 
 /** No greeting is longer. */
-const GREETING_BYTES_MAX = 1024;
+const HANDSHAKE_BYTES_MAX = 1024;
 
 export interface Target {
   readonly host: string;
@@ -46,7 +46,7 @@ export class FaultyNetwork implements AsyncDisposable {
         const at = { host: advertisedHost, port };
         network.proxies.push(await Proxy.start(at, { host, port }, choose));
       };
-      await open(peerPort, (dialer, listener) => joinByGreeting(dialer, listener, toPeer));
+      await open(peerPort, (dialer, listener) => joinByHandshake(dialer, listener, toPeer));
       for (const port of [httpPort, kafkaPort]) {
         const clients = network.clientsOf(nodeId);
         await open(port, (dialer, listener) => clients.join(dialer, listener, new Uint8Array()));
@@ -125,7 +125,7 @@ export class Proxy {
 }
 
 /** Reads the greeting of a broker and gives the connection to its link. */
-export function joinByGreeting(
+export function joinByHandshake(
   dialer: Socket,
   listener: Socket,
   linkOf: (dialer: number) => Pick<Link, 'join'> | undefined,
@@ -139,9 +139,9 @@ export function joinByGreeting(
     read = Buffer.concat([read, bytes]);
     if (read.length < FRAME_HEADER_BYTES) return;
     const end = FRAME_HEADER_BYTES + read.readUInt32BE(0);
-    if (read.length < end && end <= GREETING_BYTES_MAX) return;
+    if (read.length < end && end <= HANDSHAKE_BYTES_MAX) return;
     dialer.off('data', onData);
-    const link = end <= GREETING_BYTES_MAX ? linkOf(dialerOf(read.subarray(4, end))) : undefined;
+    const link = end <= HANDSHAKE_BYTES_MAX ? linkOf(dialerOf(read.subarray(4, end))) : undefined;
     if (link === undefined) refuse();
     else link.join(dialer, listener, read);
   };

@@ -206,13 +206,13 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       const { near, far } = pair;
       far.connection.pause();
       let sent = 0;
-      let goesOn = true;
-      while (goesOn && sent < 200) {
-        goesOn = near.connection.send([new Uint8Array(1 << 20)]);
+      let shouldContinue = true;
+      while (shouldContinue && sent < 200) {
+        shouldContinue = near.connection.send([new Uint8Array(1 << 20)]);
         sent += 1;
         await sleep(world.clock, 1);
       }
-      expect(goesOn).toBe(false);
+      expect(shouldContinue).toBe(false);
       expect(near.connection.bufferedBytes).toBeGreaterThanOrEqual(8 << 20);
       await sleep(world.clock, 20);
       expect(near.drainedCount).toBe(0);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type * as Full from '../../src/client/browser.ts';
 import { connect, Kafka } from '../../src/client/index.ts';
 import { systemClock } from '../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../src/gateway/http/server.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { scriptForBrowser } from '../support/browser-bundle.ts';
 import { chromiumPath } from '../support/chromium.ts';
@@ -19,7 +19,7 @@ const PAUSE_MS = 100;
 describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => {
   const ends: (() => unknown)[] = [];
   let cluster: Awaited<ReturnType<typeof startCluster>>;
-  let door: HttpDoor;
+  let gateway: HttpGateway;
   let browser: Browser;
 
   beforeAll(async () => {
@@ -29,7 +29,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
       () => cluster[Symbol.asyncDispose](),
       () => broker.close(),
     );
-    door = await startHttpDoor({
+    gateway = await startHttpGateway({
       listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
       broker,
       authentication: authenticationOf(
@@ -48,7 +48,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
       logger: recordingLogger(),
       meter: silentMeter,
     });
-    ends.push(() => door.close());
+    ends.push(() => gateway.close());
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     ends.push(() => browser.close());
   });
@@ -58,7 +58,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
 
   async function openPage(): Promise<Page> {
     const page = await browser.newPage({ bypassCSP: true });
-    await page.goto(`http://127.0.0.1:${door.address.port}/livez`);
+    await page.goto(`http://127.0.0.1:${gateway.address.port}/livez`);
     await page.addScriptTag({ content: await scriptForBrowser('browser', 'flotilla') });
     return page;
   }
@@ -90,7 +90,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
     readonly canRenew: boolean;
   }) {
     const page = await openPage();
-    const url = `ws://127.0.0.1:${door.address.port}`;
+    const url = `ws://127.0.0.1:${gateway.address.port}`;
     const seen = page.evaluate(
       async ({ topic, url, token, connections, tokens, canRenew }) => {
         const { Kafka } = (globalThis as unknown as { flotilla: typeof Full }).flotilla;
@@ -155,7 +155,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
       await connection.close();
       const { document } = globalThis as unknown as { document: { cookie: string } };
       return { before, status, name: topics[0]?.name, cookie: document.cookie };
-    }, `ws://127.0.0.1:${door.address.port}`);
+    }, `ws://127.0.0.1:${gateway.address.port}`);
     expect(seen).toMatchObject({ status: 200, name: 'cookie', cookie: '' });
     expect(seen.before).toContain('wants a login');
     await page.close();

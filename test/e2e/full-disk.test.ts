@@ -66,7 +66,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
         'journal.bytes': 4 << 20,
         'log.retention.check.interval.ms': 500,
       },
-      surroundings: (nodeId) => ({ dataRoot: mounts[nodeId - 1]! }),
+      clusterContext: (nodeId) => ({ dataRoot: mounts[nodeId - 1]! }),
     });
     const produce = (topic: string, bytes: number) =>
       cluster.ask((client) => {
@@ -78,7 +78,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
         () => false,
         (error: unknown) => /the disk of \S+ is full/.test(String(error)),
       );
-    const goesOn = (topic: string) => async () => (await produce(topic, 500_000)).baseOffset > 0;
+    const shouldContinue = (topic: string) => async () => (await produce(topic, 500_000)).baseOffset > 0;
     const fillAll = async (): Promise<void> => {
       await cluster.until('the reserves are there', async () =>
         cluster.places.every(
@@ -100,13 +100,13 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
     await cluster.waitLed();
     expect(await cluster.until('it says so', () => isRefused('kept'))).toBe(true);
     await cluster.ask((client) => client.alterTopicConfig('kept', { 'retention.ms': '1000' }));
-    await cluster.until('retention has made room', goesOn('kept'));
+    await cluster.until('retention has made room', shouldContinue('kept'));
     await cluster.waitHealthy();
 
     await cluster.ask((client) => client.alterTopicConfig('kept', { 'retention.ms': '-1' }));
     await fillAll();
     await cluster.ask((client) => client.deleteTopic('gone'));
-    await cluster.until('the deletion has made room', goesOn('kept'));
+    await cluster.until('the deletion has made room', shouldContinue('kept'));
     await cluster.waitHealthy();
   }, 120_000);
 });

@@ -36,7 +36,7 @@ interface Write {
 }
 
 /** One broker, asked in Kafka's words. */
-class Door {
+class ListenerKind {
   readonly cluster: TestCluster;
   private readonly address: string;
   private client: KafkaClient;
@@ -48,9 +48,9 @@ class Door {
     this.client = client;
   }
 
-  static async open(cluster: TestCluster, broker = 1): Promise<Door> {
+  static async open(cluster: TestCluster, broker = 1): Promise<ListenerKind> {
     const address = cluster.kafkaAddresses[broker - 1]!;
-    return new Door(cluster, address, await KafkaClient.connect(address));
+    return new ListenerKind(cluster, address, await KafkaClient.connect(address));
   }
 
   /** The time of the brokers. */
@@ -164,62 +164,62 @@ function outcomeOf(answer: { errorCode: number; errorMessage: string | null }): 
 
 describe('what a topic takes', () => {
   let cluster: TestCluster;
-  let door: Door;
+  let gateway: ListenerKind;
 
   beforeAll(async () => {
     cluster = await startCluster({ brokers: 1 });
-    door = await Door.open(cluster);
+    gateway = await ListenerKind.open(cluster);
   });
   afterAll(async () => {
-    await door?.[Symbol.asyncDispose]();
+    await gateway?.[Symbol.asyncDispose]();
     await cluster?.[Symbol.asyncDispose]();
   });
 
   it('max.message.bytes: no larger batch, compressed if it is', async () => {
     const topic = 'sizes';
-    await door.create(topic, { 'max.message.bytes': '1000' });
-    expect(await door.write(topic, { bytes: 2000 })).toBe('MESSAGE_TOO_LARGE');
-    expect(await door.write(topic, { bytes: 500 })).toBe(0);
-    expect(await door.write(topic, { bytes: 2000, compression: GZIP })).toBe(1);
-    await door.alter(topic, { 'max.message.bytes': '3000' });
-    expect(await door.write(topic, { bytes: 2000 })).toBe(2);
-    expect(await door.write(topic, { bytes: 4000 })).toBe('MESSAGE_TOO_LARGE');
-    await door.alter(topic, { 'max.message.bytes': null });
-    expect(await door.write(topic, { bytes: 1_000_000 })).toBe(3);
-    expect(await door.write(topic, { bytes: 1_100_000 })).toBe('MESSAGE_TOO_LARGE');
+    await gateway.create(topic, { 'max.message.bytes': '1000' });
+    expect(await gateway.write(topic, { bytes: 2000 })).toBe('MESSAGE_TOO_LARGE');
+    expect(await gateway.write(topic, { bytes: 500 })).toBe(0);
+    expect(await gateway.write(topic, { bytes: 2000, compression: GZIP })).toBe(1);
+    await gateway.alter(topic, { 'max.message.bytes': '3000' });
+    expect(await gateway.write(topic, { bytes: 2000 })).toBe(2);
+    expect(await gateway.write(topic, { bytes: 4000 })).toBe('MESSAGE_TOO_LARGE');
+    await gateway.alter(topic, { 'max.message.bytes': null });
+    expect(await gateway.write(topic, { bytes: 1_000_000 })).toBe(3);
+    expect(await gateway.write(topic, { bytes: 1_100_000 })).toBe('MESSAGE_TOO_LARGE');
   });
 
   it('max.message.bytes: up to what a frame between brokers takes', async () => {
     const topic = 'large';
     const bytesMax = 64 * 1024 * 1024;
     const limitNow = async () =>
-      (await door.describe(topic)).find(({ name }) => name === 'max.message.bytes')!.value;
-    await door.create(topic, { 'max.message.bytes': '104857600' });
+      (await gateway.describe(topic)).find(({ name }) => name === 'max.message.bytes')!.value;
+    await gateway.create(topic, { 'max.message.bytes': '104857600' });
     expect(await limitNow()).toBe(String(bytesMax - 1));
-    await door.alter(topic, { 'max.message.bytes': '1000' });
-    await door.alter(topic, { 'max.message.bytes': String(bytesMax) });
+    await gateway.alter(topic, { 'max.message.bytes': '1000' });
+    await gateway.alter(topic, { 'max.message.bytes': String(bytesMax) });
     expect(await limitNow()).toBe(String(bytesMax - 1));
-    expect(await door.write(topic, { bytes: 20_000_000 })).toBe(0);
+    expect(await gateway.write(topic, { bytes: 20_000_000 })).toBe(0);
   });
 
   it('message.timestamp.type: LogAppendTime puts the time of the leader in place of the producer’s', async () => {
     const topic = 'append-time';
-    const timestampMs = door.nowMs - 2 * DAY_MS;
+    const timestampMs = gateway.nowMs - 2 * DAY_MS;
     const stamp = async () => {
-      const { logAppendTimeMs } = await door.produce(topic, door.batch({ timestampMs }));
-      const [...records] = iterateRecords(lastBatch(await door.fetch(topic)));
+      const { logAppendTimeMs } = await gateway.produce(topic, gateway.batch({ timestampMs }));
+      const [...records] = iterateRecords(lastBatch(await gateway.fetch(topic)));
       return { logAppendTimeMs, timestampMs: records.at(-1)!.timestampMs };
     };
-    const before = door.nowMs;
-    await door.create(topic, { 'message.timestamp.type': 'LogAppendTime' });
+    const before = gateway.nowMs;
+    await gateway.create(topic, { 'message.timestamp.type': 'LogAppendTime' });
     const stamped = await stamp();
     expect(stamped.logAppendTimeMs).toBeGreaterThanOrEqual(before);
     expect(stamped.timestampMs).toBe(stamped.logAppendTimeMs);
-    await door.alter(topic, { 'message.timestamp.type': 'CreateTime' });
+    await gateway.alter(topic, { 'message.timestamp.type': 'CreateTime' });
     expect(await stamp()).toEqual({ logAppendTimeMs: NONE, timestampMs });
-    await door.alter(topic, { 'message.timestamp.type': 'LogAppendTime' });
+    await gateway.alter(topic, { 'message.timestamp.type': 'LogAppendTime' });
     expect((await stamp()).logAppendTimeMs).toBeGreaterThanOrEqual(before);
-    await door.alter(topic, { 'message.timestamp.type': null });
+    await gateway.alter(topic, { 'message.timestamp.type': null });
     expect(await stamp()).toEqual({ logAppendTimeMs: NONE, timestampMs });
   });
 
@@ -227,45 +227,45 @@ describe('what a topic takes', () => {
     ['message.timestamp.before.max.ms', -1, null],
     ['message.timestamp.after.max.ms', 1, HOUR_MS],
   ])('%s: no timestamp beyond it, unless the leader stamps', async (name, sign, unsetMs) => {
-    const at = (ms: number): Write => ({ timestampMs: door.nowMs + sign * ms });
-    await door.create(name, { [name]: String(60 * SECOND_MS) });
-    expect(await door.write(name, at(90 * SECOND_MS))).toBe('INVALID_TIMESTAMP');
-    expect(await door.write(name, at(30 * SECOND_MS))).toBe(0);
-    await door.alter(name, { [name]: String(2 * DAY_MS) });
-    expect(await door.write(name, at(DAY_MS))).toBe(1);
-    expect(await door.write(name, at(3 * DAY_MS))).toBe('INVALID_TIMESTAMP');
-    await door.alter(name, { 'message.timestamp.type': 'LogAppendTime' });
-    expect(await door.write(name, at(3 * DAY_MS))).toBe(2);
-    await door.alter(name, { 'message.timestamp.type': null, [name]: null });
-    const unset = await door.write(name, at(3 * DAY_MS));
+    const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
+    await gateway.create(name, { [name]: String(60 * SECOND_MS) });
+    expect(await gateway.write(name, at(90 * SECOND_MS))).toBe('INVALID_TIMESTAMP');
+    expect(await gateway.write(name, at(30 * SECOND_MS))).toBe(0);
+    await gateway.alter(name, { [name]: String(2 * DAY_MS) });
+    expect(await gateway.write(name, at(DAY_MS))).toBe(1);
+    expect(await gateway.write(name, at(3 * DAY_MS))).toBe('INVALID_TIMESTAMP');
+    await gateway.alter(name, { 'message.timestamp.type': 'LogAppendTime' });
+    expect(await gateway.write(name, at(3 * DAY_MS))).toBe(2);
+    await gateway.alter(name, { 'message.timestamp.type': null, [name]: null });
+    const unset = await gateway.write(name, at(3 * DAY_MS));
     expect(unset).toBe(unsetMs === null ? 3 : 'INVALID_TIMESTAMP');
   });
 
   it('compression.type: batches stay as their producer compressed them', async () => {
     const topic = 'compressed';
-    await door.create(topic, { 'compression.type': 'lz4' });
-    const sent = door.batch({ bytes: 1000, compression: GZIP });
-    await door.produce(topic, Uint8Array.from(sent));
+    await gateway.create(topic, { 'compression.type': 'lz4' });
+    const sent = gateway.batch({ bytes: 1000, compression: GZIP });
+    await gateway.produce(topic, Uint8Array.from(sent));
     // Base offset, length, epoch and magic lie before what the producer answers for.
-    expect(Buffer.from(await door.fetch(topic)).subarray(21)).toEqual(
+    expect(Buffer.from(await gateway.fetch(topic)).subarray(21)).toEqual(
       Buffer.from(sent).subarray(21),
     );
-    const refused = await door.alter(topic, { 'compression.type': 'rar' });
+    const refused = await gateway.alter(topic, { 'compression.type': 'rar' });
     expect(refused).toMatchObject({ error: 'INVALID_CONFIG' });
   });
 
   it('cleanup.policy: a list, which may be added to', async () => {
     const topic = 'lists';
-    await door.create(topic);
+    await gateway.create(topic);
     const change = async (name: string, configOperation: number, value: string) => {
       const configs = [{ name, configOperation, value }];
-      return (await door.change(topic, configs)).message;
+      return (await gateway.change(topic, configs)).message;
     };
     expect(await change('cleanup.policy', APPEND, 'delete')).toBe(null);
-    const [policy] = (await door.describe(topic)).filter(({ name }) => name === 'cleanup.policy');
+    const [policy] = (await gateway.describe(topic)).filter(({ name }) => name === 'cleanup.policy');
     expect([policy!.value, policy!.configType]).toEqual(['delete', LIST_TYPE]);
     const policyNow = async () =>
-      (await door.describe(topic)).find(({ name }) => name === 'cleanup.policy')!.value;
+      (await gateway.describe(topic)).find(({ name }) => name === 'cleanup.policy')!.value;
     expect(await change('cleanup.policy', APPEND, 'compact')).toBe(null);
     expect(await policyNow()).toBe('delete,compact');
     expect(await change('cleanup.policy', SUBTRACT, 'delete')).toBe(null);
@@ -279,12 +279,12 @@ describe('what a topic takes', () => {
   });
 
   it('takes all that another topic has, as tools that copy do, and what has no effect says so', async () => {
-    await door.create('original', { 'flush.ms': '1', 'retention.ms': '1000' });
-    const described = await door.describe('original');
+    await gateway.create('original', { 'flush.ms': '1', 'retention.ms': '1000' });
+    const described = await gateway.describe('original');
     const configs = Object.fromEntries(described.map(({ name, value }) => [name, value]));
-    expect(await door.create('copy', configs)).toEqual({ error: 'NONE', message: null });
-    expect(await door.alter('copy', configs)).toEqual({ error: 'NONE', message: null });
-    expect((await door.describe('copy')).map(({ name, value }) => [name, value])).toEqual(
+    expect(await gateway.create('copy', configs)).toEqual({ error: 'NONE', message: null });
+    expect(await gateway.alter('copy', configs)).toEqual({ error: 'NONE', message: null });
+    expect((await gateway.describe('copy')).map(({ name, value }) => [name, value])).toEqual(
       Object.entries(configs),
     );
     expect(configs).toMatchObject({ 'flush.ms': '1', 'retention.ms': '1000' });
@@ -301,23 +301,23 @@ describe('what a topic takes', () => {
       error: 'INVALID_CONFIG',
       message: '"retention.sm" is not a topic config; the nearest name is retention.ms.',
     };
-    expect(await door.create('misspelt', { 'retention.sm': '1' })).toEqual(refusal);
-    await door.create('spelt');
-    expect(await door.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
+    expect(await gateway.create('misspelt', { 'retention.sm': '1' })).toEqual(refusal);
+    await gateway.create('spelt');
+    expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
   it('deletes a config that it does not know, as MirrorMaker asks for each default of its source', async () => {
-    await door.create('mirrored');
+    await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
-    expect(await door.alter('mirrored', { ...defaults, 'retention.ms': '2592000000' })).toEqual(
+    expect(await gateway.alter('mirrored', { ...defaults, 'retention.ms': '2592000000' })).toEqual(
       accepted,
     );
-    expect(await door.describe('mirrored')).toContainEqual(
+    expect(await gateway.describe('mirrored')).toContainEqual(
       expect.objectContaining({ name: 'retention.ms', value: '2592000000' }),
     );
-    expect(await door.alter('mirrored', { 'added.by.kafka.5': null })).toEqual(accepted);
-    expect((await door.alter('missing', { 'added.by.kafka.5': null })).error).toBe(
+    expect(await gateway.alter('mirrored', { 'added.by.kafka.5': null })).toEqual(accepted);
+    expect((await gateway.alter('missing', { 'added.by.kafka.5': null })).error).toBe(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
   });
@@ -330,9 +330,9 @@ describe('what a topic takes', () => {
         new RegExp(`^${name} is "\\?"; it must be [^.]+(\\.[^.]+)*\\.`),
       ),
     };
-    expect(await door.create('nonsense', { [name]: '?' })).toEqual(refusal);
-    await door.create('sense');
-    expect(await door.alter('sense', { [name]: '?' })).toEqual(refusal);
+    expect(await gateway.create('nonsense', { [name]: '?' })).toEqual(refusal);
+    await gateway.create('sense');
+    expect(await gateway.alter('sense', { [name]: '?' })).toEqual(refusal);
   });
 });
 
@@ -340,76 +340,76 @@ describe('what a topic keeps', () => {
   const RETENTION_CHECK_MS = 6 * 60 * SECOND_MS;
   const KEEP_ALL = { 'retention.ms': '-1' };
 
-  async function withDoor(run: (door: Door) => Promise<void>): Promise<void> {
+  async function withGateway(run: (gateway: ListenerKind) => Promise<void>): Promise<void> {
     await using cluster = await startCluster({ brokers: 1 });
-    await using door = await Door.open(cluster);
-    await run(door);
+    await using gateway = await ListenerKind.open(cluster);
+    await run(gateway);
   }
 
   /** Each record takes a little less than 1,024 bytes on the disk. */
-  async function fill(door: Door, topic: string): Promise<void> {
-    for (let at = 0; at < 10; at += 1) await door.write(topic, { bytes: 900 });
+  async function fill(gateway: ListenerKind, topic: string): Promise<void> {
+    for (let at = 0; at < 10; at += 1) await gateway.write(topic, { bytes: 900 });
   }
 
   it('segment.bytes: the log is cut into segments of this size, and retention.bytes drops whole ones', async () => {
-    await withDoor(async (door) => {
+    await withGateway(async (gateway) => {
       const topics = ['one-segment', 'small-segments'];
       const configs = { ...KEEP_ALL, 'retention.bytes': '2500' };
-      await door.create('one-segment', configs);
-      await door.create('small-segments', { ...configs, 'segment.bytes': '1024' });
+      await gateway.create('one-segment', configs);
+      await gateway.create('small-segments', { ...configs, 'segment.bytes': '1024' });
       const startsWhenFilled = async (): Promise<() => Promise<number[]>> => {
-        for (const topic of topics) await fill(door, topic);
-        await door.advance(RETENTION_CHECK_MS);
-        return () => Promise.all(topics.map((topic) => door.start(topic)));
+        for (const topic of topics) await fill(gateway, topic);
+        await gateway.advance(RETENTION_CHECK_MS);
+        return () => Promise.all(topics.map((topic) => gateway.start(topic)));
       };
       await expect.poll(await startsWhenFilled()).toEqual([0, 7]);
-      await door.alter('one-segment', { 'segment.bytes': '1024' });
-      await door.alter('small-segments', { 'segment.bytes': null });
+      await gateway.alter('one-segment', { 'segment.bytes': '1024' });
+      await gateway.alter('small-segments', { 'segment.bytes': null });
       // What is one segment already goes as a whole; the last of the small ones is written on.
       await expect.poll(await startsWhenFilled()).toEqual([17, 9]);
     });
   });
 
   it('retention.bytes: set, altered and taken back', async () => {
-    await withDoor(async (door) => {
+    await withGateway(async (gateway) => {
       const topic = 'bytes';
-      await door.create(topic, {
+      await gateway.create(topic, {
         ...KEEP_ALL,
         'segment.bytes': '1024',
         'retention.bytes': '5000',
       });
-      await fill(door, topic);
-      await door.advance(RETENTION_CHECK_MS);
-      await expect.poll(() => door.start(topic)).toBe(5);
-      await door.alter(topic, { 'retention.bytes': null });
-      await fill(door, topic);
-      await door.advance(RETENTION_CHECK_MS);
-      expect(await door.start(topic)).toBe(5);
-      await door.alter(topic, { 'retention.bytes': '2500' });
-      await door.advance(RETENTION_CHECK_MS);
-      await expect.poll(() => door.start(topic)).toBe(17);
+      await fill(gateway, topic);
+      await gateway.advance(RETENTION_CHECK_MS);
+      await expect.poll(() => gateway.start(topic)).toBe(5);
+      await gateway.alter(topic, { 'retention.bytes': null });
+      await fill(gateway, topic);
+      await gateway.advance(RETENTION_CHECK_MS);
+      expect(await gateway.start(topic)).toBe(5);
+      await gateway.alter(topic, { 'retention.bytes': '2500' });
+      await gateway.advance(RETENTION_CHECK_MS);
+      await expect.poll(() => gateway.start(topic)).toBe(17);
     });
   });
 
   it('segment.ms: a segment of this age is followed by a new one, so that retention.ms can take it', async () => {
-    await withDoor(async (door) => {
+    await withGateway(async (gateway) => {
       const kept = { 'retention.ms': String(DAY_MS) };
-      await door.create('together', kept);
-      await door.create('apart', { ...kept, 'segment.ms': String(HOUR_MS) });
-      await door.create('apart-later', kept);
+      await gateway.create('together', kept);
+      await gateway.create('apart', { ...kept, 'segment.ms': String(HOUR_MS) });
+      await gateway.create('apart-later', kept);
       const topics = ['together', 'apart', 'apart-later'];
-      for (const topic of topics) await door.write(topic);
-      await door.alter('apart-later', { 'segment.ms': String(HOUR_MS) });
-      await door.advance(2 * HOUR_MS);
-      for (const topic of topics) await door.write(topic);
-      await door.advance(DAY_MS - HOUR_MS);
-      const starts = () => Promise.all(topics.map((topic) => door.start(topic)));
+      for (const topic of topics) await gateway.write(topic);
+      await gateway.alter('apart-later', { 'segment.ms': String(HOUR_MS) });
+      await gateway.advance(2 * HOUR_MS);
+      for (const topic of topics) await gateway.write(topic);
+      await gateway.advance(DAY_MS - HOUR_MS);
+      const starts = () => Promise.all(topics.map((topic) => gateway.start(topic)));
       await expect.poll(starts).toEqual([0, 1, 1]);
     });
   });
 
   it('cleanup.policy: with compact alone everything stays, whatever retention says', async () => {
-    await withDoor(async (door) => {
+    await withGateway(async (gateway) => {
       const limits = { 'segment.bytes': '1024', 'retention.bytes': '2500' };
       const starts = new Map([
         ['delete', 7],
@@ -419,39 +419,39 @@ describe('what a topic keeps', () => {
       ]);
       const topics = [...starts.keys()].map((policy) => `kept-${policy.replace(',', '-')}`);
       for (const [at, policy] of [...starts.keys()].entries()) {
-        const created = await door.create(topics[at]!, { ...limits, 'cleanup.policy': policy });
+        const created = await gateway.create(topics[at]!, { ...limits, 'cleanup.policy': policy });
         expect(created).toEqual({ error: 'NONE', message: null });
-        for (let i = 0; i < 10; i += 1) await door.write(topics[at]!, { key: 'k', bytes: 900 });
+        for (let i = 0; i < 10; i += 1) await gateway.write(topics[at]!, { key: 'k', bytes: 900 });
       }
-      const read = () => Promise.all(topics.map((topic) => door.start(topic)));
-      await door.advance(RETENTION_CHECK_MS);
+      const read = () => Promise.all(topics.map((topic) => gateway.start(topic)));
+      await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(read).toEqual([...starts.values()]);
       // By age as well: the default is seven days. Then the policy changes where records are.
-      await door.advance(8 * DAY_MS);
+      await gateway.advance(8 * DAY_MS);
       await expect.poll(read).toEqual([10, 10, 0, 0]);
-      await door.alter('kept-compact', { 'cleanup.policy': 'delete' });
-      await door.advance(RETENTION_CHECK_MS);
+      await gateway.alter('kept-compact', { 'cleanup.policy': 'delete' });
+      await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(read).toEqual([10, 10, 10, 0]);
     });
   });
 
   it('retention.ms: set, altered and taken back', async () => {
-    await withDoor(async (door) => {
+    await withGateway(async (gateway) => {
       const topic = 'ages';
-      await door.create(topic, { 'segment.ms': String(HOUR_MS), 'retention.ms': '-1' });
+      await gateway.create(topic, { 'segment.ms': String(HOUR_MS), 'retention.ms': '-1' });
       for (let day = 0; day < 10; day += 1) {
-        await door.write(topic);
-        await door.advance(DAY_MS);
+        await gateway.write(topic);
+        await gateway.advance(DAY_MS);
       }
       // The ten are 1 to 10 days old.
-      expect(await door.start(topic)).toBe(0);
-      await door.alter(topic, { 'retention.ms': String(8.5 * DAY_MS) });
-      await door.advance(RETENTION_CHECK_MS);
-      await expect.poll(() => door.start(topic)).toBe(2);
+      expect(await gateway.start(topic)).toBe(0);
+      await gateway.alter(topic, { 'retention.ms': String(8.5 * DAY_MS) });
+      await gateway.advance(RETENTION_CHECK_MS);
+      await expect.poll(() => gateway.start(topic)).toBe(2);
       // The default is seven days.
-      await door.alter(topic, { 'retention.ms': null });
-      await door.advance(RETENTION_CHECK_MS);
-      await expect.poll(() => door.start(topic)).toBe(4);
+      await gateway.alter(topic, { 'retention.ms': null });
+      await gateway.advance(RETENTION_CHECK_MS);
+      await expect.poll(() => gateway.start(topic)).toBe(4);
     });
   });
 });
@@ -460,21 +460,21 @@ describe('min.insync.replicas', () => {
   it('is what a write with acks=all needs, at creation and altered', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     const topic = 'three';
-    await using maker = await Door.open(cluster);
+    await using maker = await ListenerKind.open(cluster);
     await maker.create(topic, { 'min.insync.replicas': '3' });
     const leader = await cluster.leaderOf(topic);
-    await using door = await Door.open(cluster, leader);
-    await expect.poll(() => door.inSync(topic)).toBe(3);
-    expect(await door.write(topic)).toBe(0);
+    await using gateway = await ListenerKind.open(cluster, leader);
+    await expect.poll(() => gateway.inSync(topic)).toBe(3);
+    expect(await gateway.write(topic)).toBe(0);
     await cluster.kill(cluster.brokers.find(({ id }) => id !== leader)!.id);
-    await expect.poll(() => door.inSync(topic), { timeout: 10_000 }).toBe(2);
-    expect(await door.write(topic)).toBe('NOT_ENOUGH_REPLICAS');
-    expect(await door.write(topic, { acks: 1 })).toBe(1);
+    await expect.poll(() => gateway.inSync(topic), { timeout: 10_000 }).toBe(2);
+    expect(await gateway.write(topic)).toBe('NOT_ENOUGH_REPLICAS');
+    expect(await gateway.write(topic, { acks: 1 })).toBe(1);
     // The leader of the metadata decides, this one hears of it.
-    await door.alter(topic, { 'min.insync.replicas': '2' });
-    await expect.poll(() => door.write(topic)).toBe(2);
-    await door.alter(topic, { 'min.insync.replicas': '3' });
-    await expect.poll(() => door.write(topic)).toBe('NOT_ENOUGH_REPLICAS');
+    await gateway.alter(topic, { 'min.insync.replicas': '2' });
+    await expect.poll(() => gateway.write(topic)).toBe(2);
+    await gateway.alter(topic, { 'min.insync.replicas': '3' });
+    await expect.poll(() => gateway.write(topic)).toBe('NOT_ENOUGH_REPLICAS');
   });
 });
 

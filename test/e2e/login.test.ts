@@ -9,7 +9,7 @@ import { connect, Kafka } from '../../src/client/index.ts';
 import { socketFactory } from '../../src/client/kafkajs/index.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla } from '../support/run-command.ts';
-import { twoDoors, urlForUsers } from './two-doors.ts';
+import { bothProtocols, urlForUsers } from './two-doors.ts';
 
 const PASSWORD = 'correct horse';
 const SASL = { mechanism: 'scram-sha-256', username: 'alice', password: PASSWORD } as const;
@@ -23,7 +23,7 @@ beforeAll(async () => {
   cluster = await ClusterProcesses.start({
     brokers: 2,
     settings: { 'super.users': 'User:alice' },
-    settingsOf: twoDoors,
+    settingsOf: bothProtocols,
   });
   await cluster.createTopic('orders');
   directory = mkdtempSync(join(tmpdir(), 'flotilla-login-'));

@@ -7,7 +7,7 @@ import { AclRules } from '../../src/broker/guard/acl/acl-rules.ts';
 import { connect, Kafka } from '../../src/client/index.ts';
 import { CompressionTypes } from '../../src/client/constants.ts';
 import { systemClock } from '../../src/client/system-clock.ts';
-import { startHttpDoor } from '../../src/gateway/http/server.ts';
+import { startHttpGateway } from '../../src/gateway/http/server.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { authenticationOf } from '../support/known-clients.ts';
 import { acl, entriesOf } from '../unit/broker/acl/acls.ts';
@@ -29,7 +29,7 @@ beforeAll(async () => {
   const grants = [
     { operations: ['read', 'write'], topic: 'orders', group: 'page', keyPrefix: MINE },
   ];
-  const door = await startHttpDoor({
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker,
     authorizer: new AclAuthorizer(
@@ -43,11 +43,11 @@ beforeAll(async () => {
     logger: recordingLogger(),
     meter: silentMeter,
   });
-  url = `ws://127.0.0.1:${door.address.port}`;
+  url = `ws://127.0.0.1:${gateway.address.port}`;
   ends.push(
     () => cluster[Symbol.asyncDispose](),
     () => broker.close(),
-    () => door.close(),
+    () => gateway.close(),
   );
 });
 afterAll(async () => {

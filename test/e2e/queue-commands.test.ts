@@ -21,13 +21,13 @@ async function run(words: string): Promise<string> {
 it('shows who holds what, and lists, shows and puts back dead letters', async () => {
   await produceText(await cluster.client(), 'mails', ['slow', 'bad\u001b[2J', 'worse']);
   await run('consume mails -g archive -n 1');
-  let isMended = false;
+  let isRepaired = false;
   const done: string[] = [];
   const worker = cluster.kafka({ logLevel: 0 }).shareConsumer({ groupId: 'mailer' });
   await worker.subscribe({ topics: ['mails'] });
   await worker.run(async (job) => {
     if (String(job.value) === 'slow') await new Promise(() => undefined);
-    if (isMended) done.push(String(job.value));
+    if (isRepaired) done.push(String(job.value));
     else await job.reject(`No ${String(job.value)}`);
   });
   await vi.waitFor(async () => {
@@ -38,7 +38,7 @@ it('shows who holds what, and lists, shows and puts back dead letters', async ()
   }, 60_000);
   expect(await run('group describe mailer')).toMatch(/^mails\/0 +0 +acquired +1 +\S{20}/m);
   expect(await run('group dead-letters show mailer mails/0/1')).toContain('Value:     bad?[2J\n');
-  isMended = true;
+  isRepaired = true;
   expect(await run('group dead-letters retry mailer')).toContain('No record is named');
   expect(await run('group dead-letters retry mailer --all --dry-run')).toContain('now archive.');
   expect(await run('group dead-letters delete mailer mails/0/1')).toContain('Deleted 1 dead');

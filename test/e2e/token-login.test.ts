@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect, Kafka } from '../../src/client/index.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla } from '../support/run-command.ts';
-import { twoDoors, urlForUsers } from './two-doors.ts';
+import { bothProtocols, urlForUsers } from './two-doors.ts';
 
 const ISSUER = 'https://login.example.org';
 const AUDIENCE = 'flotilla';
@@ -38,7 +38,7 @@ beforeAll(async () => {
       'sasl.oauthbearer.expected.audience': AUDIENCE,
       'sasl.oauthbearer.clock.skew.seconds': 0,
     },
-    settingsOf: twoDoors,
+    settingsOf: bothProtocols,
   });
   await cluster.createTopic('orders');
   await cluster.createTopic('payments');

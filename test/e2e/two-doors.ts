@@ -2,7 +2,7 @@
 import type { BrokerPlace } from '../support/cluster-processes.ts';
 
 /** The port for Kafka's clients is taken for the second. */
-export function twoDoors({ host, httpPort, kafkaPort }: BrokerPlace) {
+export function bothProtocols({ host, httpPort, kafkaPort }: BrokerPlace) {
   return {
     'http.host': null,
     'http.port': null,

@@ -62,7 +62,7 @@ export class Locals {
     const { moves } = this.at(number);
     let move = moves.get(key);
     if (move === undefined) {
-      move = this.carryOut(number, key);
+      move = this.execute(number, key);
       moves.set(key, move);
     }
     return move;
@@ -118,7 +118,7 @@ export class Locals {
     throw new InvariantViolation(`an answer that nobody awaits has an effect: ${text}`);
   }
 
-  private carryOut(number: number, key: number): Move {
+  private execute(number: number, key: number): Move {
     const { server } = this.at(number);
     try {
       const outcome = this.model.act(server, this.actionOf(number, key));

@@ -111,7 +111,7 @@ export class ServerModel {
       }
     }
     for (const membership of bounds.members?.next ?? []) {
-      const isPossible = raft.obstacleToMembership(membership) === undefined;
+      const isPossible = raft.membershipBlocker(membership) === undefined;
       if (isPossible) actions.push({ kind: 'change', membership });
     }
     if (disk.hasWrites) actions.push({ kind: 'sync-log' });
@@ -210,7 +210,7 @@ class Act {
     const { raft, disk } = server;
     for (let round = 0; ; round += 1) {
       invariant(round < 20, 'a server comes to rest');
-      for (const effect of raft.drain()) this.carryOut(effect);
+      for (const effect of raft.drain()) this.execute(effect);
       checkState(raft);
       checkConfiguration(raft, disk);
       if (this.bounds.areDisksSlow) break;
@@ -228,7 +228,7 @@ class Act {
     return { server, sent, effects, isElected, committed };
   }
 
-  private carryOut(effect: Effect): void {
+  private execute(effect: Effect): void {
     const { server, effects } = this;
     const { disk } = server;
     effects.push(effect);

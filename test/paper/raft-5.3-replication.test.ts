@@ -14,7 +14,7 @@ function leader(size = 3): LoneServer {
 }
 
 /** A leader with everybody in replicate and its term-start committed. */
-function leaderInOffice(size = 3): LoneServer {
+function activeLeader(size = 3): LoneServer {
   const server = leader(size);
   for (let id = 2; id <= size; id += 1) server.receive(id, success(1, '(0,1)'));
   server.tick();
@@ -23,7 +23,7 @@ function leaderInOffice(size = 3): LoneServer {
 
 describe('5.3 log replication: the leader', () => {
   it('"appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel to each of the other servers"', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     expect(server.propose(2)).toEqual([
       '2: AppendEntries term 1 prev (0,1)^1 [0..1 (2,0)^1] commit (0,1)',
       '3: AppendEntries term 1 prev (0,1)^1 [0..1 (2,0)^1] commit (0,1)',
@@ -40,7 +40,7 @@ describe('5.3 log replication: the leader', () => {
   ])(
     '"a log entry is committed once the leader that created the entry has replicated it on a majority of the servers" ($acks and itself of $size)',
     ({ size, acks, commit }) => {
-      const server = leaderInOffice(size);
+      const server = activeLeader(size);
       server.propose();
       for (const id of acks) server.receive(id, success(1, '(1,0)'));
       expect(showPosition(server.raft.commitIndex)).toBe(commit);
@@ -48,7 +48,7 @@ describe('5.3 log replication: the leader', () => {
   );
 
   it('... its own copy counts once it is synced', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     server.world.hold(1);
     server.propose();
     server.receive(2, success(1, '(1,0)'));
@@ -58,7 +58,7 @@ describe('5.3 log replication: the leader', () => {
   });
 
   it('... and is not needed: the leader need not be in the majority', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     server.world.hold(1);
     server.propose();
     server.receive(2, success(1, '(1,0)'));
@@ -76,7 +76,7 @@ describe('5.3 log replication: the leader', () => {
   });
 
   it('"the leader keeps track of the highest index it knows to be committed, and it includes that index in future AppendEntries RPCs (including heartbeats)"', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     server.propose();
     server.receive(2, success(1, '(1,0)'));
     expect(server.propose()).toEqual([
@@ -110,7 +110,7 @@ describe('5.3 log replication: the leader', () => {
   });
 
   it('"AppendEntries RPCs [are] idempotent": repeated or late answers change nothing', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     server.propose();
     server.receive(2, success(1, '(1,0)'));
     const before = server.raft.describe();
@@ -121,13 +121,13 @@ describe('5.3 log replication: the leader', () => {
   });
 
   it('matchIndex beyond the own log is no answer to anything, and is ignored', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     server.receive(2, success(1, '(99,0)'));
     expect(showPosition(server.raft.followers()[0]!.match)).toBe('(0,1)');
   });
 
   it('Leader Append-Only (Figure 3): a leader refuses to follow another one of its term', () => {
-    const server = leaderInOffice();
+    const server = activeLeader();
     expect(() => server.receive(3, appendEntries({ term: 1, entries: 's1' }))).toThrow(
       'a term has one leader',
     );

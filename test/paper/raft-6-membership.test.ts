@@ -246,12 +246,12 @@ describe('6 new servers', () => {
   it('"once the new servers have caught up with the rest of the cluster, the reconfiguration can proceed": not before', () => {
     const world = ledBy1('1,2,3');
     const next = voters(1, 2, 3, 4);
-    expect(world.raft(1).obstacleToMembership(next)).toBe('not-caught-up');
+    expect(world.raft(1).membershipBlocker(next)).toBe('not-caught-up');
     change(world, '1,2,3+4');
     world.stabilize(({ to }) => to !== 4);
-    expect(world.raft(1).obstacleToMembership(next)).toBe('not-caught-up');
+    expect(world.raft(1).membershipBlocker(next)).toBe('not-caught-up');
     world.tickAll(10);
-    expect(world.raft(1).obstacleToMembership(next)).toBeUndefined();
+    expect(world.raft(1).membershipBlocker(next)).toBeUndefined();
   });
 
   it('(!) a learner votes when asked, and follows whoever leads: it may be a voter in a configuration that it lacks', () => {

@@ -1,7 +1,7 @@
 // Goal: consumers that share too little memory get every record, however they ask, and give all of it back. Method: the Kafka door
 // of a broker in virtual time; its clients end their connections at random, also in the middle of a Fetch.
 import { expect, test } from 'vitest';
-import { startKafkaDoor } from '../../src/gateway/kafka/door.ts';
+import { startKafkaGateway } from '../../src/gateway/kafka/door.ts';
 import { KafkaSessions } from '../../src/gateway/kafka/sessions.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
@@ -97,7 +97,7 @@ test.each(SEEDS)('seed %i: every record comes, and all memory comes back', async
         },
       },
     );
-    await startKafkaDoor(PLACE, { network: simulation.network.node(PLACE.host), sessions });
+    await startKafkaGateway(PLACE, { network: simulation.network.node(PLACE.host), sessions });
     await broker.createTopic({ name: TOPIC, partitionCount: PARTITIONS, replicationFactor: 2 });
     const ends = Array.from({ length: PARTITIONS }, () => 0);
     for (let batch = 0; batch < BATCHES; batch += 1) {

@@ -32,7 +32,7 @@ async function configsAfter(
   first: readonly [string, string],
   second: (client: RawKafkaClient, topic: string) => Promise<void>,
 ): Promise<object[]> {
-  return inWorld({ brokers: 3, hasDoors: true }, async (world) => {
+  return inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     const results: object[] = [];
     for (const id of cluster.ids) {
@@ -62,7 +62,7 @@ test('compact that was set a moment ago stays when delete is added', async () =>
 });
 
 test('two brokers add to a list at the same moment, and it has both', async () => {
-  await inWorld({ brokers: 3, hasDoors: true }, async (world) => {
+  await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster } = world;
     const configs = { 'cleanup.policy': '' };
     await cluster.broker(1).createTopic({ name: 'table', placed: [[1, 2, 3]], configs });

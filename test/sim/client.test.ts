@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { RecordMetadata } from '../../src/client/types.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import type { Connection } from '../../src/platform/network.ts';
-import { clientIn, openDoorOf } from '../support/sim-clients.ts';
+import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
 import { inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
@@ -25,7 +25,7 @@ async function trouble(world: World, round: number): Promise<void> {
     cluster.kill(leader, 'power');
     await pause(simulation, 2500);
     await cluster.startBroker(leader);
-    await openDoorOf(world, leader);
+    await openGatewayOf(world, leader);
   } else if (round % 3 === 1) {
     for (const id of others) simulation.network.partition(hostOf(leader), hostOf(id));
     await pause(simulation, 3000);
@@ -49,7 +49,7 @@ describe('the client on real brokers', () => {
           .broker(1)
           .createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
         await pause(simulation, 1000);
-        for (const id of cluster.ids) await openDoorOf(world, id);
+        for (const id of cluster.ids) await openGatewayOf(world, id);
         const sockets = new Set<Connection>();
         const random = simulation.random('disconnects');
         const kafka = clientIn(world, { sockets });

@@ -39,7 +39,7 @@ const headerOnly = (batch: Uint8Array): Uint8Array => replaceRecords(batch, new 
 
 /** The last entry of the log is no record, so all records lie in closed segments. */
 async function withTable(keptOf: KeptOf, script: (world: World) => Promise<void>): Promise<void> {
-  await inWorld({ brokers: 3, hasDoors: true, settings: SETTINGS }, async (world) => {
+  await inWorld({ brokers: 3, hasGateways: true, settings: SETTINGS }, async (world) => {
     const { cluster, simulation } = world;
     const configs = { 'segment.bytes': '1024', 'retention.ms': '-1' };
     const broker = cluster.broker(1);

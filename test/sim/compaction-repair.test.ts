@@ -24,7 +24,7 @@ test('a bad block that spans two index intervals is repaired, and compaction res
     await pause(simulation, 20_000);
     await cluster.startBroker(3);
     await pause(simulation, 20_000);
-    expect(replica(3).mending.obstacle).toBeUndefined();
+    expect(replica(3).repairs.obstacle).toBeUndefined();
     expect(await recordsOf(replica(3))).toEqual(await recordsOf(replica(1)));
     expect(replica(3).compaction.cleanEnd).toBe(40);
   });
@@ -41,7 +41,7 @@ test('compaction resumes soon after a repair that succeeds only on a retry', () 
     for (const id of [2, 3]) cluster.kill(id);
     simulation.disk(hostOf(1)).corrupt(FIRST_SEGMENT, 8192);
     await pause(simulation, 10_000);
-    expect(replica(1).mending.obstacle).toBeDefined();
+    expect(replica(1).repairs.obstacle).toBeDefined();
     for (const id of [2, 3]) await cluster.startBroker(id);
     await pause(simulation, 20_000);
     expect(replica(1).compaction.status?.obstacle).toBeUndefined();

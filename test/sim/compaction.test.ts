@@ -202,16 +202,16 @@ test('a pass during which old records come back does not make the log clean', as
       rate: new CopyRate(1e9, clock),
     };
     let looks = 0;
-    const goesOn = (): boolean => {
+    const shouldContinue = (): boolean => {
       looks += 1;
       if (looks === 2) void replica.compaction.setBack(replica.log.rewriter, offset(3));
       return true;
     };
     const { closed } = replica.log.rewriter;
-    const disturbed = new CompactionPass(replica, options, { ...modules, goesOn });
+    const disturbed = new CompactionPass(replica, options, { ...modules, shouldContinue });
     expect(await disturbed.run(closed)).toBe(false);
     expect(replica.compaction.cleanEnd).toBe(0);
-    const next = new CompactionPass(replica, options, { ...modules, goesOn: () => true });
+    const next = new CompactionPass(replica, options, { ...modules, shouldContinue: () => true });
     expect(await next.run(replica.log.rewriter.closed)).toBe(true);
     expect(replica.compaction.cleanEnd).toBe(20);
   });

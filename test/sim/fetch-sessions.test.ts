@@ -169,7 +169,7 @@ function endOf(records: Uint8Array): number {
 async function live(seed: number): Promise<void> {
   const random = new SimRandom(seed, 'consumer');
   const pick = <T>(some: readonly T[]): T => some[random.integer(0, some.length - 1)]!;
-  await inWorld({ brokers: 3, hasDoors: true, seed, virtualMsMax: 1e7 }, async (world) => {
+  await inWorld({ brokers: 3, hasGateways: true, seed, virtualMsMax: 1e7 }, async (world) => {
     const { simulation, cluster } = world;
     const broker = cluster.broker(1);
     const settle = (): Promise<void> => pause(simulation, SETTLE_MS);

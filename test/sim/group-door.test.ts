@@ -21,7 +21,7 @@ const TOPIC = 'orders';
 const GROUP = 'billing';
 const PORT = 8080;
 
-async function openDoors({ simulation, cluster }: World): Promise<void> {
+async function openGateways({ simulation, cluster }: World): Promise<void> {
   for (const id of cluster.ids) {
     const host = hostOf(id);
     const logger = traceLogger((line) => simulation.trace(line), { door: id });
@@ -47,7 +47,7 @@ test('members join, sync, beat, commit and leave over connections to different b
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const wait = (ms: number) => pause(simulation, ms);
-    await openDoors(world);
+    await openGateways(world);
     const clients = await Promise.all(cluster.ids.map((id) => connect(world, `client-${id}`, id)));
     const [one, two, three] = clients;
     await one!.createTopic({ name: TOPIC, partitionCount: 2, replicationFactor: 3 });
@@ -76,7 +76,7 @@ test('each fault has its typed error', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation } = world;
     const wait = (ms: number) => pause(simulation, ms);
-    await openDoors(world);
+    await openGateways(world);
     const client = await connect(world, 'client', 1);
     await client.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
     await client.findCoordinator(GROUP);
@@ -104,7 +104,7 @@ test('a connection that closes is forgotten by the coordinator that it waits for
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const wait = (ms: number) => pause(simulation, ms);
-    await openDoors(world);
+    await openGateways(world);
     await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
     const coordinator = (await cluster.broker(1).findCoordinator(GROUP)).nodeId;
     await persistently(() => committedOffset(cluster.broker(1), GROUP, TOPIC), wait);

@@ -7,7 +7,7 @@ import { nameOf } from '../support/kafka-door-world.ts';
 import { batchOf, pause, inWorld, type World } from '../support/sim-broker.ts';
 import { A, GROUP, onStage, STATES } from '../support/transaction-stage.ts';
 
-const CLUSTER = { hasDoors: true };
+const CLUSTER = { hasGateways: true };
 const ALONE = { ...CLUSTER, brokers: 1 };
 /** Partition n has one replica, on broker n + 1. */
 const SPREAD = [0, 1, 2].map((partition): TopicPartition => ({ topic: 'spread', partition }));

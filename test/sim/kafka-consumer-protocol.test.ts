@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/operations.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atDoor, JOBS, nameOf, type DoorWorld } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-door-world.ts';
 import { pause } from '../support/sim-broker.ts';
 
 const NEW_KEYS = [68, 69, 76, 77, 78, 79, 90, 91, 92];
@@ -21,7 +21,7 @@ function beat(client: RawKafkaClient, fields: Beat) {
 
 /** Member `a` has both partitions, and has said so. Returns its epoch. */
 async function settled(
-  { client, simulation, topicId }: DoorWorld,
+  { client, simulation, topicId }: GatewayWorld,
   fields: Beat = {},
 ): Promise<number> {
   const joined = await beat(client, fields);
@@ -45,7 +45,7 @@ async function announced(client: RawKafkaClient) {
 }
 
 test('the requests are announced and served once the upgrade is finalized', () =>
-  atDoor(
+  atGateway(
     async ({ client, cluster }) => {
       expect(await announced(client)).toEqual({
         keys: [],
@@ -68,7 +68,7 @@ test('the requests are announced and served once the upgrade is finalized', () =
   ));
 
 test('a broker announces them right after its start, before it has its metadata', () =>
-  atDoor(
+  atGateway(
     async ({ cluster, connect, simulation }) => {
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
       await pause(simulation, 500);
@@ -82,7 +82,7 @@ test('a broker announces them right after its start, before it has its metadata'
   ));
 
 test('tools see the type of a group, and old ones do not take it for dead', () =>
-  atDoor(async (world) => {
+  atGateway(async (world) => {
     const { client } = world;
     await settled(world);
     await client.ask('ShareGroupHeartbeat', 1, { ...JOIN, groupId: 'queue' });
@@ -106,7 +106,7 @@ test('tools see the type of a group, and old ones do not take it for dead', () =
   }));
 
 test('a commit needs version 9, and an epoch that the member has had', () =>
-  atDoor(async (world) => {
+  atGateway(async (world) => {
     const epoch = await settled(world);
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];
     const commit = async (version: number, generationIdOrMemberEpoch: number) => {
@@ -129,7 +129,7 @@ test('a commit needs version 9, and an epoch that the member has had', () =>
   }));
 
 test('an assigned topic is found by its id, also with the empty name that Java sends', () =>
-  atDoor(async ({ client, topicId }) => {
+  atGateway(async ({ client, topicId }) => {
     const { topics } = await client.ask('Metadata', 13, { topics: [{ name: '', topicId }] });
     expect(topics).toMatchObject([{ errorCode: 0, name: JOBS, topicId }]);
   }));
@@ -145,7 +145,7 @@ describe('a bad heartbeat', () => {
     ['with a backreference', { subscribedTopicRegex: '(a)\\1' }, 'INVALID_REGULAR_EXPRESSION'],
     ['with the instance id of another', { instanceId: 'one' }, 'UNRELEASED_INSTANCE_ID'],
   ])('%s is refused, and the group stays as it is', (_, fields, error) =>
-    atDoor(async (world) => {
+    atGateway(async (world) => {
       const own = { instanceId: 'one' };
       const memberEpoch = await settled(world, own);
       expect(nameOf(await beat(world.client, { memberId: 'b', ...fields }))).toBe(error);
@@ -156,7 +156,7 @@ describe('a bad heartbeat', () => {
   );
 
   test('with an old epoch is fenced', () =>
-    atDoor(async (world) => {
+    atGateway(async (world) => {
       const first = await settled(world);
       let memberEpoch = first;
       for (const other of ['x', 'y']) {
@@ -171,7 +171,7 @@ describe('a bad heartbeat', () => {
 
   // A matcher that backtracks would need 2^200 steps for the long name.
   test('with a regex that backtracks is served like any other', () =>
-    atDoor(async (world) => {
+    atGateway(async (world) => {
       await world.cluster.broker(1).createTopic({ name: `${'a'.repeat(200)}-` });
       await settled(world, { subscribedTopicNames: [], subscribedTopicRegex: '(a+)+b|jobs' });
     }));

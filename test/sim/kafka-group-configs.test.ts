@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { changeOfGroupConfigs, groupConfigOf } from '../../src/metadata/group-configs.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atDoor, JOBS, nameOf } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf } from '../support/kafka-door-world.ts';
 
 const GROUP = { resourceType: 32, resourceName: 'mails' };
 const LIMIT = 'share.delivery.count.limit';
@@ -34,7 +34,7 @@ async function own(client: RawKafkaClient): Promise<Record<string, string | null
 }
 
 test('configs are set one by one or all at once, listed, and count at once', () =>
-  atDoor(async ({ client }) => {
+  atGateway(async ({ client }) => {
     const listed = async () =>
       (await client.ask('ListConfigResources', 1, { resourceTypes: [32] })).configResources;
     expect(await alter(client, { [LIMIT]: '3' }, true)).toBe('ok');
@@ -70,7 +70,7 @@ test.each([
   [{ [LETTERS]: '__consumer_offsets' }, 'two underscores'],
   [{ [LETTERS]: 'dlq.none' }, 'There is no topic dlq.none'],
 ])('%j is refused, and nothing of the request is set', (changes, reason) =>
-  atDoor(async ({ client }) => {
+  atGateway(async ({ client }) => {
     const answer = await alter(client, {
       'share.isolation.level': 'read_committed',
       ...changes,
@@ -82,7 +82,7 @@ test.each([
 );
 
 test('a topic has to agree to dead letters; when it is gone, other configs can still change', () =>
-  atDoor(async ({ client, cluster }) => {
+  atGateway(async ({ client, cluster }) => {
     const broker = cluster.broker(1);
     await broker.createTopic({ name: 'dlq.mails' });
     expect(await alter(client, { [LETTERS]: 'dlq.mails' })).toContain('takes no dead letters');
@@ -93,7 +93,7 @@ test('a topic has to agree to dead letters; when it is gone, other configs can s
   }));
 
 test('before the upgrade is finalized, no group has configs', () =>
-  atDoor(
+  atGateway(
     async ({ client }) =>
       expect(await alter(client, { [LIMIT]: '2' })).toContain('cluster upgrade --finalize'),
     { metadataLevel: 5 },

@@ -1,9 +1,9 @@
 // Goal: descriptions of repeated and unknown groups are those of Kafka. Method: one simulated broker, and single requests.
 import { expect, test } from 'vitest';
-import { atDoor, JOBS } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS } from '../support/kafka-door-world.ts';
 
 test('a group that is named many times is described once', () =>
-  atDoor(async ({ client }) => {
+  atGateway(async ({ client }) => {
     await client.ask('ConsumerGroupHeartbeat', 1, {
       ...{ groupId: 'g', memberId: 'a', memberEpoch: 0, rebalanceTimeoutMs: 10_000 },
       ...{ subscribedTopicNames: [JOBS], topicPartitions: [] },
@@ -16,7 +16,7 @@ test('a group that is named many times is described once', () =>
   }));
 
 test('DescribeGroups reports the authorized operations of an unknown group, unless that is an error', () =>
-  atDoor(async ({ client }) => {
+  atGateway(async ({ client }) => {
     const request = { groups: ['nobody'], includeAuthorizedOperations: true };
     expect((await client.ask('DescribeGroups', 5, request)).groups).toMatchObject([
       { errorCode: 0, groupState: 'Dead', authorizedOperations: 3400 },

@@ -45,7 +45,7 @@ const timesOf = (timestamp: number) => ({
 });
 
 test('the largest offset is out of range for its own partition, and no record has the largest timestamp', () =>
-  onStage({ hasDoors: true, brokers: 1 }, async (stage) => {
+  onStage({ hasGateways: true, brokers: 1 }, async (stage) => {
     await stage.plain(A, 'a');
     await stage.plain(B, 'b');
     const client = await connect(stage, 1, LARGEST);
@@ -58,7 +58,7 @@ test('the largest offset is out of range for its own partition, and no record ha
   }));
 
 test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is answered', (value) =>
-  onStage({ hasDoors: true }, async (stage) => {
+  onStage({ hasGateways: true }, async (stage) => {
     await stage.plain(A, 'a');
     await stage.producer('pay');
     const { topicId } = await stage.located(A);

@@ -5,7 +5,7 @@ import { BrokerError } from '../../src/model/errors.ts';
 import { ProfiledClient } from '../support/kafka-client-profiles.ts';
 import { A, B, onStage, STATES } from '../support/transaction-stage.ts';
 
-const CLUSTER = { hasDoors: true };
+const CLUSTER = { hasGateways: true };
 const ALONE = { ...CLUSTER, brokers: 1 };
 
 describe('an EndTxn that arrives after the client has repeated it at another coordinator (KAFKA-17754)', () => {

@@ -14,7 +14,7 @@ async function listed({ simulation }: World, name: string, version: 12 | 13): Pr
 }
 
 test('Metadata lists a dead broker for 9 s, only for a librdkafka that would forget it', () =>
-  inWorld({ brokers: 3, hasDoors: true }, async (world) => {
+  inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     for (let death = 1; death <= 2; death += 1) {
       await pause(simulation, 2000);

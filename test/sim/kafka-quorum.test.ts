@@ -27,7 +27,7 @@ const idsOf = (replicas: readonly { readonly replicaId: number }[]) =>
 
 describe('DescribeQuorum', () => {
   test('tells voters from observers, and since when each has not been heard', async () => {
-    await inWorld({ brokers: 3, hasDoors: true }, async (world) => {
+    await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.join(4);
       await pause(simulation, 5000);
@@ -58,7 +58,7 @@ describe('DescribeQuorum', () => {
 
 describe('AddRaftVoter and RemoveRaftVoter', () => {
   test('change nothing, and say what leads to the wish', async () => {
-    await inWorld({ brokers: 3, hasDoors: true }, async (world) => {
+    await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
       await world.cluster.join(4);
       await pause(world.simulation, 5000);
       await using client = await clientOf(world, 2);

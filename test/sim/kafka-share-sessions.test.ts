@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atDoor, JOBS, nameOf, type DoorWorld } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-door-world.ts';
 import { batchOf, pause } from '../support/sim-broker.ts';
 
 const [ACCEPT, RELEASE, RENEW] = [1, 2, 4];
@@ -13,11 +13,11 @@ type Fetch = Partial<RequestDraft<'ShareFetch'>>;
 type Range = readonly [first: number, last: number, ...types: number[]];
 
 class Member {
-  private readonly world: DoorWorld;
+  private readonly world: GatewayWorld;
   private readonly client: RawKafkaClient;
   private readonly id: { readonly groupId: string; readonly memberId: string };
 
-  constructor(world: DoorWorld, memberId: string, client = world.client) {
+  constructor(world: GatewayWorld, memberId: string, client = world.client) {
     this.world = world;
     this.client = client;
     this.id = { groupId: 'queue', memberId };
@@ -64,8 +64,8 @@ class Member {
   }
 }
 
-function withQueue(script: (a: Member, world: DoorWorld) => Promise<void>): Promise<void> {
-  return atDoor(async (world) => {
+function withQueue(script: (a: Member, world: GatewayWorld) => Promise<void>): Promise<void> {
+  return atGateway(async (world) => {
     const records = batchOf('one', 'two', 'three');
     await world.cluster
       .broker(1)
@@ -225,7 +225,7 @@ describe('bad input', () => {
 });
 
 test('the state of a share partition is found at the coordinator of its group', () =>
-  atDoor(async ({ client, topicId }) => {
+  atGateway(async ({ client, topicId }) => {
     const coordinatorKeys = [`a:b:${topicId}:0`, 'queue'];
     const { coordinators } = await client.ask('FindCoordinator', 6, {
       keyType: 2,

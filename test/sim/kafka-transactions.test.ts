@@ -116,7 +116,7 @@ function withClient(
   script: (client: Client, world: World & { committed(): Promise<string[]> }) => Promise<void>,
   options: Partial<SimClusterOptions> = {},
 ): Promise<void> {
-  return inWorld({ brokers: 1, hasDoors: true, ...options }, async (world) => {
+  return inWorld({ brokers: 1, hasGateways: true, ...options }, async (world) => {
     const broker = world.cluster.broker(1);
     await broker.createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 1 });
     const client = await Client.connect(world);

@@ -64,7 +64,7 @@ test('any broker deletes records on all replicas', async () => {
 });
 
 test('while the disk of the broker hangs that is asked, the records come from their leader', async () => {
-  await inWorld({ brokers: 3, hasDoors: true }, async ({ simulation, cluster }) => {
+  await inWorld({ brokers: 3, hasGateways: true }, async ({ simulation, cluster }) => {
     await cluster.broker(2).createTopic({ name: TP.topic, placed: [[2, 1, 3]] });
     const request = { ...TP, acks: -1 as const, timeoutMs: 5000 };
     await cluster.broker(2).produce({ ...request, records: batchOf('a record') });

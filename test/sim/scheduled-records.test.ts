@@ -22,7 +22,7 @@ import {
   type ScheduleWorld,
 } from '../support/schedule-world.ts';
 import { batchOf } from '../support/sim-broker.ts';
-import { clientIn, openDoorOf } from '../support/sim-clients.ts';
+import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
 
 // Nothing can be loaded in virtual time.
 await import('../../src/client/producer/schedule.ts');
@@ -31,7 +31,7 @@ const DAY_MS = 86_400_000;
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
 
 async function producerIn(world: ScheduleWorld): Promise<Producer> {
-  for (const id of world.cluster.ids) await openDoorOf(world, id);
+  for (const id of world.cluster.ids) await openGatewayOf(world, id);
   const producer = clientIn(world).producer();
   await producer.connect();
   return producer;

@@ -5,8 +5,8 @@ import { BrokerClient } from '../../src/client/broker-client.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { iterateRecords } from '../../src/record/records.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
-import { DOOR_PORT, ResumingReader } from '../support/resuming-reader.ts';
-import { openDoorOf } from '../support/sim-clients.ts';
+import { GATEWAY_PORT, ResumingReader } from '../support/resuming-reader.ts';
+import { openGatewayOf } from '../support/sim-clients.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
 
 const CLIENT = { clientName: 'client', requestTimeoutMs: 3000, silenceMsMax: 5000 };
@@ -23,7 +23,7 @@ function readerOf({ simulation, cluster }: World, first: number): ResumingReader
     tp: TP,
     addressOf: (attempt) => ({
       host: hostOf(((first - 1 + attempt) % cluster.ids.length) + 1),
-      port: DOOR_PORT,
+      port: GATEWAY_PORT,
     }),
   });
 }
@@ -43,7 +43,7 @@ async function prepare(world: World, configs: Record<string, string> = {}): Prom
     .broker(1)
     .createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3, configs });
   await pause(world.simulation, 1000);
-  for (const id of world.cluster.ids) await openDoorOf(world, id);
+  for (const id of world.cluster.ids) await openGatewayOf(world, id);
 }
 
 function valuesOf(batch: Uint8Array): string[] {
@@ -78,7 +78,7 @@ describe('subscriptions on real brokers', () => {
             cluster.kill(leader, 'power');
             for (let i = 0; i < 20; i += 1) await writeAnywhere(world, `${round}-without-${i}`);
             await cluster.startBroker(leader);
-            await openDoorOf(world, leader);
+            await openGatewayOf(world, leader);
           } else {
             const others = cluster.ids.filter((id) => id !== leader);
             for (const id of others) simulation.network.partition(hostOf(leader), hostOf(id));
@@ -152,7 +152,7 @@ describe('subscriptions on real brokers', () => {
       await prepare(world);
       for (let i = 0; i < 10; i += 1) await writeAnywhere(world, `old-${i}`);
       const network = simulation.network.node('client');
-      const socket = await network.connect({ host: hostOf(1), port: DOOR_PORT });
+      const socket = await network.connect({ host: hostOf(1), port: GATEWAY_PORT });
       const client = new BrokerClient(socket, simulation.clock('client'), CLIENT);
       await client.greet('0');
       const read: string[] = [];
@@ -191,7 +191,7 @@ describe('subscriptions on real brokers', () => {
       await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
       await pause(simulation, 3000);
       const leader = (await leaderOf(cluster.broker(1), TOPIC))!;
-      await openDoorOf(world, leader);
+      await openGatewayOf(world, leader);
       const reader = readerOf(world, leader);
       const running = reader.run();
       while (reader.next < 10) await pause(simulation, 10);

@@ -137,7 +137,7 @@ test('a replica that was mended with what another one had not compacted', async 
     await table.agree([1, 2, 3]);
     await table.compact([3]);
     await table.damage(3);
-    await table.mend(3);
+    await table.repair(3);
     await table.compact([1, 2, 3]);
     for (const id of [1, 2, 3]) expect(await table.valueOn(id)).toBeUndefined();
   });

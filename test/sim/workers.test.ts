@@ -2,7 +2,7 @@
 // killed. Method: whole simulated brokers, real sessions, the client as applications have it.
 import { expect, test } from 'vitest';
 import type { ConsumerRunConfig } from '../../src/client/types.ts';
-import { clientIn, openDoorOf } from '../support/sim-clients.ts';
+import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
 import { inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
@@ -20,7 +20,7 @@ async function killLeader(world: World, partition: number): Promise<void> {
   cluster.kill(leader, 'power');
   await pause(simulation, 2500);
   await cluster.startBroker(leader);
-  await openDoorOf(world, leader);
+  await openGatewayOf(world, leader);
 }
 
 test.each<[string, number, ConsumerRunConfig['retryLater']]>([
@@ -36,7 +36,7 @@ test.each<[string, number, ConsumerRunConfig['retryLater']]>([
       const topic = { name: TOPIC, partitionCount: PARTITIONS, replicationFactor: 3 };
       await cluster.broker(1).createTopic(topic);
       await pause(simulation, 1000);
-      for (const id of cluster.ids) await openDoorOf(world, id);
+      for (const id of cluster.ids) await openGatewayOf(world, id);
       const random = simulation.random('work');
       const finished = new Set<string>();
       const faults: string[] = [];

@@ -18,7 +18,7 @@ import {
   turnsOfTimers,
   type Expectation,
 } from '../support/log-rig.ts';
-import { carryOut, newLogWorld, perform, type LogWorld } from '../support/log-steps.ts';
+import { execute, newLogWorld, perform, type LogWorld } from '../support/log-steps.ts';
 import { Violation, type Figures } from './figures.ts';
 import { afterHardCut, imagesOf } from './images.ts';
 import { drawStep, messageOf, recoverAgain } from './log-life.ts';
@@ -81,7 +81,7 @@ async function liveOn(world: LogWorld, random: SimRandom): Promise<Outcome> {
     const step = drawStep(random);
     if (step.kind === 'crash') continue;
     try {
-      await carryOut(world, step);
+      await execute(world, step);
     } catch (error) {
       // A read, a retention run, a clean stop or a start that is refused. A cut that failed half-way leaves less to read.
       // And a sector that cannot be read is damage, which names the fault.

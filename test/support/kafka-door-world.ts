@@ -8,7 +8,7 @@ import { inWorld, pause, type World } from './sim-broker.ts';
 
 export const JOBS = 'jobs';
 
-export interface DoorWorld extends World {
+export interface GatewayWorld extends World {
   readonly client: RawKafkaClient;
   readonly topicId: Uuid;
   readonly connect: () => Promise<RawKafkaClient>;
@@ -18,12 +18,12 @@ export function nameOf({ errorCode }: { readonly errorCode: number }): string {
   return errorCode === 0 ? 'ok' : errorNameOf(errorCode);
 }
 
-export function atDoor(
-  script: (world: DoorWorld) => Promise<void>,
+export function atGateway(
+  script: (world: GatewayWorld) => Promise<void>,
   options: Partial<SimClusterOptions> = {},
 ): Promise<void> {
   return inWorld(
-    { brokers: 1, hasDoors: true, settings: { 'default.replication.factor': 1 }, ...options },
+    { brokers: 1, hasGateways: true, settings: { 'default.replication.factor': 1 }, ...options },
     async (world) => {
       const { cluster, simulation } = world;
       const connect = async (): Promise<RawKafkaClient> => {

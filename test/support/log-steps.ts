@@ -54,12 +54,12 @@ export function pick<T>(items: readonly T[], share: number): T {
 }
 
 export async function perform(world: LogWorld, one: Step): Promise<void> {
-  await carryOut(world, one);
+  await execute(world, one);
   checkAnswers(world.rig);
 }
 
 /** A log that fails meanwhile rejects, or does nothing. */
-export async function carryOut(world: LogWorld, one: Step): Promise<void> {
+export async function execute(world: LogWorld, one: Step): Promise<void> {
   const { rig } = world;
   const { log, maker } = rig;
   if (one.kind === 'append') {

@@ -34,10 +34,10 @@ export class MemoryLog implements Log {
   readonly recovered: RecoveredLog;
   readonly checkpoint = undefined;
   /** Memory has no unreadable places. */
-  readonly mender = {
+  readonly repairer = {
     firstUnreadable: () => Promise.resolve(undefined),
     readableOf: () => Promise.resolve([]),
-    mend: () => Promise.resolve(),
+    repair: () => Promise.resolve(),
   };
 
   /** Nor segments. */

@@ -1,9 +1,9 @@
 /** One side of a broker pair: identities on a disk, links, and the greeting, in a simulated world. */
 import {
-  greetAsDialer,
-  greetAsListener,
-  greetForTunnel,
-  type GreetingModules,
+  handshakeAsDialer,
+  handshakeAsListener,
+  handshakeForTunnel,
+  type HandshakeModules,
   type Refusal,
 } from '../../src/host/greeting.ts';
 import type { Hello } from '../../src/host/peer-hello.ts';
@@ -69,7 +69,7 @@ export class PeerSide {
   atWork: Refusal | undefined;
   readonly links = new Map<NodeId, PeerLink>();
   readonly tunnels: Tunnels;
-  private readonly greeting: GreetingModules;
+  private readonly handshake: HandshakeModules;
   private readonly simulation: Simulation;
 
   private constructor(
@@ -83,7 +83,7 @@ export class PeerSide {
     const host = hostOf(self.nodeId);
     this.network = simulation.network.node(host);
     this.clock = simulation.clock(host);
-    this.greeting = {
+    this.handshake = {
       clock: this.clock,
       ...opened,
       self,
@@ -91,7 +91,7 @@ export class PeerSide {
       isRemoved: () => false,
       hosts: () => [hostOf(1), hostOf(2)],
       linkOf: (peer) => this.links.get(peer),
-      guests: { mayCome: () => false, welcome: (peer) => this.links.get(peer)! },
+      unknownPeers: { mayCome: () => false, welcome: (peer) => this.links.get(peer)! },
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
       otherAtWork: () => Promise.resolve(this.atWork),
       lostDisk: () => undefined,
@@ -103,7 +103,7 @@ export class PeerSide {
     this.tunnels = new Tunnels(tunnelsMax, async (peer, tunnel) => {
       const connection = await this.network.connect({ host: hostOf(peer), port: PEER_PORT });
       const client = tunnel.remote;
-      await greetForTunnel(this.greeting, connection, { peer, client, tunnel });
+      await handshakeForTunnel(this.handshake, connection, { peer, client, tunnel });
     });
   }
 
@@ -120,7 +120,7 @@ export class PeerSide {
   async listen(isFor?: Connection['isFor']): Promise<void> {
     await this.network.listen({ host: hostOf(this.self.nodeId), port: PEER_PORT }, (connection) => {
       Object.assign(connection, { isFor });
-      greetAsListener(this.greeting, connection).catch((error: Error) => {
+      handshakeAsListener(this.handshake, connection).catch((error: Error) => {
         this.refusals.push(error.message);
       });
     });
@@ -129,7 +129,7 @@ export class PeerSide {
   /** Connects and greets once, as the links do again and again. */
   async dial(peer: number, at = peer): Promise<void> {
     const connection = await this.network.connect({ host: hostOf(at), port: PEER_PORT });
-    await greetAsDialer(this.greeting, connection, nodeId(peer));
+    await handshakeAsDialer(this.handshake, connection, nodeId(peer));
   }
 
   linkTo(peer: number, options: Partial<PeerLinkOptions> = {}): PeerLink {
@@ -152,7 +152,7 @@ export class PeerSide {
           ...SILENT,
           warn: (event, fields) => this.note(`${event}: ${String(fields?.['reason'])}`),
         },
-        greet: (connection, node) => greetAsDialer(this.greeting, connection, node),
+        runHandshake: (connection, node) => handshakeAsDialer(this.handshake, connection, node),
         encode: encodeIds,
         received: (_from, frame) => this.frames.push([...frame]),
         opened: (node) => this.note(`opened ${node}`),

@@ -239,7 +239,7 @@ export class RaftSchedule {
         { voters: wish, learners: [] },
         { voters: now, learners: joining },
       ];
-      const step = steps.find((membership) => raft.obstacleToMembership(membership) === undefined);
+      const step = steps.find((membership) => raft.membershipBlocker(membership) === undefined);
       if (step !== undefined) this.world.changeMembership(id, step);
     }
   }

@@ -154,7 +154,7 @@ export class RaftScript {
 
   private changeMembership(id: number, text: string): void {
     const membership = configurationFrom(text);
-    const obstacle = this.world!.raft(id).obstacleToMembership(membership);
+    const obstacle = this.world!.raft(id).membershipBlocker(membership);
     if (obstacle === undefined) this.world!.changeMembership(id, membership);
     else this.print(id, `members ${text}: refused, ${obstacle}`);
   }

@@ -262,7 +262,7 @@ export class RaftWorld {
   private settle(server: RaftServer): void {
     for (let round = 0; ; round += 1) {
       invariant(round < 100, 'a server comes to rest');
-      for (const effect of server.raft!.drain()) this.carryOut(server, effect);
+      for (const effect of server.raft!.drain()) this.execute(server, effect);
       checkState(server.raft!);
       checkConfiguration(server.raft!, server.disk);
       const inputs = [
@@ -282,7 +282,7 @@ export class RaftWorld {
     checkStep(before, raft.describe());
   }
 
-  private carryOut(server: RaftServer, effect: Effect): void {
+  private execute(server: RaftServer, effect: Effect): void {
     const { disk } = server;
     this.properties.effect(server, effect);
     server.effects.push(effect);

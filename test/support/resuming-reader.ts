@@ -15,14 +15,14 @@ import { leaderEpochAt, recordsCountAt } from '../../src/record/batch-header.ts'
 import { iterateRecords } from '../../src/record/records.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 
-export const DOOR_PORT = 8080;
+export const GATEWAY_PORT = 8080;
 const PAUSE_MS_MAX = 30;
 const CREDIT_BYTES_MAX = 4000;
 const CREDIT_RECORDS_MAX = 8;
 
 /** Sessions of a broker, on a simulated network. */
-export async function openDoor(network: Network, modules: SessionModules): Promise<void> {
-  await network.listen({ host: 'any', port: DOOR_PORT }, (connection) => {
+export async function openGateway(network: Network, modules: SessionModules): Promise<void> {
+  await network.listen({ host: 'any', port: GATEWAY_PORT }, (connection) => {
     new Session(modules, connection);
   });
 }

@@ -52,8 +52,8 @@ export class ShareStage {
     );
   }
 
-  async join(memberId: string, door = 1, wishes: Partial<HeartbeatRequest> = {}): Promise<Member> {
-    const member = new Member(this.stage, memberId, door);
+  async join(memberId: string, gateway = 1, wishes: Partial<HeartbeatRequest> = {}): Promise<Member> {
+    const member = new Member(this.stage, memberId, gateway);
     const join = { memberEpoch: 0, topics: [A.topic], fromBeginning: true, ...wishes };
     await this.stage.insist(() => member.heartbeat(join));
     return member;
@@ -110,16 +110,16 @@ export class Member {
   heard: HeartbeatResponse | undefined;
   connection = new AbortController();
   private readonly stage: Stage;
-  private readonly door: number;
+  private readonly gateway: number;
 
-  constructor(stage: Stage, memberId: string, door: number) {
+  constructor(stage: Stage, memberId: string, gateway: number) {
     this.stage = stage;
     this.identity = { groupId: QUEUE, memberId };
-    this.door = door;
+    this.gateway = gateway;
   }
 
   get broker(): Stage['broker'] {
-    return this.stage.cluster.broker(this.door);
+    return this.stage.cluster.broker(this.gateway);
   }
 
   async heartbeat(fields: Partial<HeartbeatRequest> = {}): Promise<HeartbeatResponse> {

@@ -5,18 +5,18 @@ import type { Connection } from '../../src/platform/network.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { recordingLogger } from '../unit/gateway/broker.ts';
 import { sessionModules } from '../unit/gateway/session-modules.ts';
-import { DOOR_PORT, openDoor } from './resuming-reader.ts';
+import { GATEWAY_PORT, openGateway } from './resuming-reader.ts';
 import type { World } from './sim-broker.ts';
 
 /** After each start of the broker. `broker` answers the requests, if a test stands between door and broker. */
-export async function openDoorOf(
+export async function openGatewayOf(
   { simulation, cluster }: World,
   id: number,
   broker: BrokerApi = cluster.broker(id),
 ): Promise<void> {
   const clock = simulation.clock(hostOf(id));
   const modules = sessionModules(broker, clock, recordingLogger());
-  await openDoor(simulation.network.node(hostOf(id)), modules);
+  await openGateway(simulation.network.node(hostOf(id)), modules);
 }
 
 interface ClientOptions {
@@ -32,12 +32,12 @@ export function clientIn(
 ): Kafka {
   const network = simulation.network.node(host);
   const createSocket = async (url: string): Promise<Connection> => {
-    const socket = await network.connect({ host: new URL(url).hostname, port: DOOR_PORT });
+    const socket = await network.connect({ host: new URL(url).hostname, port: GATEWAY_PORT });
     sockets?.add(socket);
     return socket;
   };
   return new Kafka(
-    { brokers: cluster.ids.map((id) => `ws://${hostOf(id)}:${DOOR_PORT}`), logLevel: 0 },
+    { brokers: cluster.ids.map((id) => `ws://${hostOf(id)}:${GATEWAY_PORT}`), logLevel: 0 },
     {
       clock: simulation.clock(host),
       random: simulation.random(host),

@@ -98,14 +98,14 @@ export class Table {
   }
 
   /** Its broker gets what is damaged from another one. */
-  async mend(id: number): Promise<void> {
-    const { log, mending } = this.replica(id)!;
+  async repair(id: number): Promise<void> {
+    const { log, repairs } = this.replica(id)!;
     try {
       await log.readEntries(log.base.position, log.lastPosition);
       expect.unreachable();
     } catch (error) {
       if (!(error instanceof LogDamage)) throw error;
-      expect(await mending.found(error)).toBe(true);
+      expect(await repairs.found(error)).toBe(true);
     }
   }
 
@@ -162,6 +162,6 @@ async function compact(replica: Replica, clock: Clock): Promise<void> {
   const options = { memoryBytes: 1 << 20, deleteRetentionMs: 0, batchBytesMax: 1 << 20 };
   const hash = new SipHash(new Uint8Array(SIP_KEY_BYTES));
   const rate = new CopyRate(Infinity, clock);
-  const modules = { clock, hash, rate, goesOn: () => true };
+  const modules = { clock, hash, rate, shouldContinue: () => true };
   expect(await new CompactionPass(replica, options, modules).run(log.rewriter.closed)).toBe(true);
 }

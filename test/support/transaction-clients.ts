@@ -5,7 +5,7 @@ import type { Producer, ProducerConfig } from '../../src/client/types.ts';
 import type { GroupRequest } from '../../src/group/requests.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TransactionRequest } from '../../src/transaction/requests.ts';
-import { clientIn, openDoorOf } from './sim-clients.ts';
+import { clientIn, openGatewayOf } from './sim-clients.ts';
 import { inWorld, leaderOf, pause, type World } from './sim-broker.ts';
 
 export const IN = { topic: 'in', partition: 0 };
@@ -41,7 +41,7 @@ export function withTopics(
         .broker(1)
         .createTopic({ name, partitionCount, replicationFactor: cluster.ids.length });
     }
-    for (const id of cluster.ids) await openMeddledDoor(world, id);
+    for (const id of cluster.ids) await openInterceptedGateway(world, id);
     await script(world);
   });
 }
@@ -86,7 +86,7 @@ export async function killLeader(world: World, topic: string): Promise<number> {
 
 export async function restart(world: TransactionWorld, id: number): Promise<void> {
   await world.cluster.startBroker(id);
-  await openMeddledDoor(world, id);
+  await openInterceptedGateway(world, id);
 }
 
 /** What a door says when its connection to the next broker breaks. */
@@ -94,7 +94,7 @@ export function lostAnswer(): BrokerError {
   return new BrokerError('NETWORK_EXCEPTION');
 }
 
-function openMeddledDoor(world: TransactionWorld, id: number): Promise<void> {
+function openInterceptedGateway(world: TransactionWorld, id: number): Promise<void> {
   const broker = world.cluster.broker(id);
   const through = <T>(request: Meddled, pass: () => Promise<T>): Promise<T> =>
     (world.meddler?.(request, pass) as Promise<T> | undefined) ?? pass();
@@ -108,5 +108,5 @@ function openMeddledDoor(world: TransactionWorld, id: number): Promise<void> {
     const found: unknown = (meddled as Partial<BrokerApi>)[name] ?? broker[name];
     return typeof found === 'function' ? found.bind(broker) : found;
   };
-  return openDoorOf(world, id, new Proxy<BrokerApi>(broker, { get }));
+  return openGatewayOf(world, id, new Proxy<BrokerApi>(broker, { get }));
 }

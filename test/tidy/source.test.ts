@@ -80,8 +80,8 @@ describe('the pure folders', () => {
   });
 
   it('are all below the doors', () => {
-    const { floors } = readJson('src/floors.json') as { floors: Record<string, number> };
-    const below = Object.keys(floors).filter((folder) => floors[folder]! <= 6);
+    const { layers } = readJson('src/layers.json') as { layers: Record<string, number> };
+    const below = Object.keys(layers).filter((folder) => layers[folder]! <= 6);
     expect(below.filter((folder) => !PURE.includes(folder))).toEqual([]);
   });
 

@@ -12,8 +12,8 @@ import type { StateMachine } from '../../partition/state-machine.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
-import { Incumbency } from './incumbency.ts';
-import { GroupOffice, type GroupObserver, type GroupOfficeOptions } from './office.ts';
+import { CoordinatorLeadership } from './incumbency.ts';
+import { ActiveGroupCoordinator, type GroupObserver, type ActiveGroupCoordinatorOptions } from './office.ts';
 
 export interface CoordinatorReplicaModules {
   readonly clock: Clock;
@@ -32,8 +32,8 @@ const CATCH_UP_RETRY_MS = 1000;
 
 export class CoordinatorReplica implements StateMachine {
   readonly id: PartitionId;
-  readonly incumbency: Incumbency<GroupOffice>;
-  private readonly options: GroupOfficeOptions;
+  readonly leadership: CoordinatorLeadership<ActiveGroupCoordinator>;
+  private readonly options: ActiveGroupCoordinatorOptions;
   private readonly modules: CoordinatorReplicaModules;
   private committed = new GroupImage();
   /** Set while the metadata may be older than what earlier coordinators knew; see `lookForDeletedTopics`. */
@@ -42,17 +42,17 @@ export class CoordinatorReplica implements StateMachine {
   /** Callers that wait until the next batch is applied. */
   private readonly waiting = new Set<() => void>();
 
-  constructor(id: PartitionId, options: GroupOfficeOptions, modules: CoordinatorReplicaModules) {
+  constructor(id: PartitionId, options: ActiveGroupCoordinatorOptions, modules: CoordinatorReplicaModules) {
     this.id = id;
     this.options = options;
     this.modules = modules;
-    this.incumbency = new Incumbency({
+    this.leadership = new CoordinatorLeadership({
       clock: modules.clock,
       replica: () => modules.host.replica(partitionKey(id)),
-      open: (replica, ended) => this.openOffice(replica, ended),
-      opened: (office) => {
+      open: (replica, ended) => this.activateCoordinator(replica, ended),
+      opened: (activeCoordinator) => {
         this.deletedMeanwhile = new Set();
-        void this.lookForDeletedTopics(office, this.deletedMeanwhile);
+        void this.lookForDeletedTopics(activeCoordinator, this.deletedMeanwhile);
       },
       left: () => {
         this.deletedMeanwhile = undefined;
@@ -69,7 +69,7 @@ export class CoordinatorReplica implements StateMachine {
 
   apply(batch: Uint8Array): void {
     this.committed.apply(batch);
-    this.officeIfAny?.applied(batch);
+    this.activeIfAny?.applied(batch);
     this.wakeWaiting();
   }
 
@@ -81,8 +81,8 @@ export class CoordinatorReplica implements StateMachine {
     this.committed = GroupImage.fromSnapshot(state);
   }
 
-  officeChanged(): void {
-    this.incumbency.changed();
+  activeChanged(): void {
+    this.leadership.changed();
   }
 
   /** Resolves when `isReached` returns true, when the office ends, or after `msMax`. */
@@ -95,7 +95,7 @@ export class CoordinatorReplica implements StateMachine {
         resolve();
       };
       const look = (): void => {
-        if (this.officeIfAny === undefined || isReached()) end();
+        if (this.activeIfAny === undefined || isReached()) end();
       };
       const timer = this.modules.clock.setTimer(msMax, end);
       this.waiting.add(look);
@@ -103,23 +103,23 @@ export class CoordinatorReplica implements StateMachine {
   }
 
   /** Undefined if there is no replica here, or not yet. */
-  get officeIfAny(): GroupOffice | undefined {
-    return this.incumbency.office;
+  get activeIfAny(): ActiveGroupCoordinator | undefined {
+    return this.leadership.activeCoordinator;
   }
 
   /** Call this for every metadata change, before the next one is replayed. */
   topicsDeleted(names: readonly string[]): void {
     for (const name of names) {
-      if (this.deletedMeanwhile === undefined) this.officeIfAny?.topicDeleted(name);
+      if (this.deletedMeanwhile === undefined) this.activeIfAny?.topicDeleted(name);
       else this.deletedMeanwhile.add(name);
     }
   }
 
-  private openOffice(replica: Replica, ended: () => void): GroupOffice {
+  private activateCoordinator(replica: Replica, ended: () => void): ActiveGroupCoordinator {
     const { clock, random, observer, addedAtMs, skippedSince, logger } = this.modules;
     const partition = replica.options.name;
     logger.info('group-coordinator-ready', { partition, groups: this.committed.groupIds.size });
-    return new GroupOffice(replica, this.committed, this.options, {
+    return new ActiveGroupCoordinator(replica, this.committed, this.options, {
       clock,
       random,
       observer,
@@ -143,29 +143,29 @@ export class CoordinatorReplica implements StateMachine {
    * was deleted. Every deletion replayed after that is later than all offsets here, because no offset of an unknown
    * topic is accepted.
    */
-  private async lookForDeletedTopics(office: GroupOffice, meanwhile: Set<string>): Promise<void> {
+  private async lookForDeletedTopics(activeCoordinator: ActiveGroupCoordinator, meanwhile: Set<string>): Promise<void> {
     const { clock, metadataCaughtUp, topicId } = this.modules;
     try {
       await metadataCaughtUp();
     } catch {
-      if (this.officeIfAny !== office) return;
+      if (this.activeIfAny !== activeCoordinator) return;
       this.catchUpRetry = clock.setTimer(CATCH_UP_RETRY_MS, () => {
-        void this.lookForDeletedTopics(office, meanwhile);
+        void this.lookForDeletedTopics(activeCoordinator, meanwhile);
       });
       return;
     }
-    if (this.officeIfAny !== office) return;
+    if (this.activeIfAny !== activeCoordinator) return;
     this.deletedMeanwhile = undefined;
-    office.metadataCaughtUp();
+    activeCoordinator.metadataCaughtUp();
     for (const { topic } of this.committed.allOffsets()) meanwhile.add(topic);
     for (const { topic } of this.committed.pending.all()) meanwhile.add(topic);
-    for (const name of meanwhile) if (topicId(name) === undefined) office.topicDeleted(name);
+    for (const name of meanwhile) if (topicId(name) === undefined) activeCoordinator.topicDeleted(name);
     // Share groups know their topics by id, so they can tell one that was created again.
     const { shares } = this.committed;
     const gone = [...shares.groupIds].flatMap((groupId) =>
       [...shares.all('topic', groupId)].filter(([id, { name }]) => topicId(name) !== id),
     );
     for (const name of new Set(gone.map(([, topic]) => topic.name)))
-      office.sharedTopicDeleted(name);
+      activeCoordinator.sharedTopicDeleted(name);
   }
 }

@@ -87,15 +87,15 @@ interface Place extends TopicPartition, Delivered {
 
 /** From where groups have to read on. */
 function* placesOf(groups: GroupRouter, logs: LogEnds): Generator<Place, void, undefined> {
-  for (const { officeIfAny, image } of groups.hosted) {
-    if (officeIfAny === undefined) continue;
+  for (const { activeIfAny, image } of groups.hosted) {
+    if (activeIfAny === undefined) continue;
     yield* image.allOffsets();
     for (const groupId of image.shares.groupIds) {
       for (const place of sharePlacesOf(image.shares, groupId)) yield { ...place, groupId };
     }
     // A consumer that fails at its first record commits nothing, and must not look as if it kept up. Whether it began at
     // the first record or at the end, only the client knows.
-    for (const assigned of officeIfAny.assigned()) {
+    for (const assigned of activeIfAny.assigned()) {
       const { groupId, topic, partition } = assigned;
       if (image.offset(groupId, topic, partition) !== undefined) continue;
       yield { ...assigned, offset: logs.get(assigned, 'earliest') };

@@ -123,7 +123,7 @@ export class GroupRouter {
     if (gone.length === 0 && !hasGrown) return;
     for (const replica of this.replicas.values()) {
       replica.topicsDeleted(gone);
-      replica.officeIfAny?.topicsChanged();
+      replica.activeIfAny?.topicsChanged();
     }
   }
 
@@ -186,10 +186,10 @@ export class GroupRouter {
 
   /** Resolves when the marker is committed on this broker's partition of `__consumer_offsets`. */
   async endTransaction(partition: PartitionId, marker: TransactionMarker): Promise<void> {
-    const incumbency = this.replicas.get(partitionKey(partition))?.incumbency;
-    if (incumbency === undefined) throw new BrokerError('NOT_COORDINATOR');
-    await incumbency.loaded(this.options.leaderWaitMs);
-    await incumbency.inOffice().handle({ kind: 'end-transaction', marker });
+    const leadership = this.replicas.get(partitionKey(partition))?.leadership;
+    if (leadership === undefined) throw new BrokerError('NOT_COORDINATOR');
+    await leadership.loaded(this.options.leaderWaitMs);
+    await leadership.requireActive().handle({ kind: 'end-transaction', marker });
   }
 
   forwardedCallEnded(call: string): void {
@@ -244,7 +244,7 @@ export class GroupRouter {
     options: GroupCallOptions,
   ): Promise<GroupResponse> {
     if (partition === undefined) throw new BrokerError('NOT_COORDINATOR');
-    await this.replicas.get(partitionKey(partition))?.incumbency.loaded(this.options.leaderWaitMs);
+    await this.replicas.get(partitionKey(partition))?.leadership.loaded(this.options.leaderWaitMs);
     return this.handleNow(partition, request, options);
   }
 

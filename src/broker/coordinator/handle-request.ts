@@ -17,9 +17,9 @@ import { decodeCall, onlyReads } from '../../share/coordinator-calls.ts';
 import type { GroupCallOptions } from '../api.ts';
 import type { Admit } from '../transactions/transaction-gate.ts';
 import { deadGroup } from './several-coordinators.ts';
-import type { LagTrails } from './lag-trails.ts';
+import type { LagHistory } from './lag-trails.ts';
 import type { LogStarts } from './log-starts.ts';
-import type { GroupOffice } from './office.ts';
+import type { ActiveGroupCoordinator } from './office.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
 import { asCoordinatorError } from './incumbency.ts';
 
@@ -28,7 +28,7 @@ export interface HandlerModules {
   /** Resolves when this broker's metadata has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   readonly logStarts: Pick<LogStarts, 'instead'>;
-  readonly trails: Pick<LagTrails, 'committed' | 'list' | 'listOn' | 'show'>;
+  readonly trails: Pick<LagHistory, 'committed' | 'list' | 'listOn' | 'show'>;
   readonly admit: Admit;
 }
 
@@ -45,7 +45,7 @@ export async function handleRequest(
   const { image } = modules.metadata;
   switch (request.kind) {
     case 'fetch-offsets': {
-      await replica.incumbency.confirmedInOffice();
+      await replica.leadership.confirmedActive();
       await untilStable(replica, request);
       const response = fetchOffsets(replica.image, request);
       // Only tools ask for all offsets of a group; members do not.
@@ -54,8 +54,8 @@ export async function handleRequest(
     }
     case 'heartbeat':
       // As in Kafka. Every member gets a new session when the loading ends, and hears the rest then.
-      if (replica.incumbency.isLoading) return { kind: 'heartbeat' };
-      return replica.incumbency.inOffice().handle(request);
+      if (replica.leadership.isLoading) return { kind: 'heartbeat' };
+      return replica.leadership.requireActive().handle(request);
     case 'consumer-heartbeat': {
       // A client that is refused stops for good, or falls back to the classic protocol.
       if (image.level < GROUPS_LEVEL) await metadataCaughtUp(modules);
@@ -65,16 +65,16 @@ export async function handleRequest(
         'Groups can use the new consumer protocol',
       );
       const { mayDescribe, signal } = options;
-      return replica.incumbency.inOffice().handle({ ...request, mayDescribe }, signal);
+      return replica.leadership.requireActive().handle({ ...request, mayDescribe }, signal);
     }
     case 'sync':
       if (!areKnown(request, image)) await metadataCaughtUp(modules);
-      return replica.incumbency.inOffice().handle(request, options.signal);
+      return replica.leadership.requireActive().handle(request, options.signal);
     case 'share': {
-      if (onlyReads(decodeCall(request.call))) await replica.incumbency.confirmedInOffice();
-      const office = replica.incumbency.inOffice();
-      const response = await office.handle(request);
-      modules.trails.committed(request.groupId, replica, office);
+      if (onlyReads(decodeCall(request.call))) await replica.leadership.confirmedActive();
+      const activeCoordinator = replica.leadership.requireActive();
+      const response = await activeCoordinator.handle(request);
+      modules.trails.committed(request.groupId, replica, activeCoordinator);
       return response;
     }
     case 'list':
@@ -82,21 +82,21 @@ export async function handleRequest(
     case 'inspect':
       return inspect(replica, request, modules);
     case 'delete-offsets':
-      return (await replica.incumbency.confirmedInOffice()).handle(request);
+      return (await replica.leadership.confirmedActive()).handle(request);
     case 'describe':
-      return describe(await replica.incumbency.confirmedInOffice(), request);
+      return describe(await replica.leadership.confirmedActive(), request);
     case 'delete':
-      return deleteGroups(await replica.incumbency.confirmedInOffice(), request);
+      return deleteGroups(await replica.leadership.confirmedActive(), request);
     case 'commit-offsets': {
-      const office = replica.incumbency.inOffice();
+      const activeCoordinator = replica.leadership.requireActive();
       const commit =
         request.transaction && (await admitted(replica, request, request.transaction, modules));
-      const response = await commitKnown(office, commit ?? request, modules.metadata.image);
-      modules.trails.committed(request.groupId, replica, office);
+      const response = await commitKnown(activeCoordinator, commit ?? request, modules.metadata.image);
+      modules.trails.committed(request.groupId, replica, activeCoordinator);
       return response;
     }
     default:
-      return replica.incumbency.inOffice().handle(request, options.signal);
+      return replica.leadership.requireActive().handle(request, options.signal);
   }
 }
 
@@ -113,7 +113,7 @@ async function untilStable(
   const isStable = (): boolean =>
     awaited.every((one) => !replica.image.pending.at(one).includes(one));
   await replica.until(isStable, PENDING_MS_MAX);
-  replica.incumbency.inOffice();
+  replica.leadership.requireActive();
 }
 
 /** Asks the coordinator of the transaction. The group's coordinator checks that no marker has overtaken the answer. */
@@ -135,16 +135,16 @@ async function list(
   request: GroupRequestOf<'list'>,
   { trails }: HandlerModules,
 ): Promise<GroupResponse> {
-  const office = await replica.incumbency.confirmedInOffice();
-  const response = (await office.handle(request)) as GroupResponseOf<'list'>;
+  const activeCoordinator = await replica.leadership.confirmedActive();
+  const response = (await activeCoordinator.handle(request)) as GroupResponseOf<'list'>;
   const { topic } = request;
   if (request.withLag !== true && topic === undefined) return response;
   const ids = response.groups.map(({ groupId }) => groupId);
   const lags =
     topic === undefined
-      ? trails.list(ids, replica, office)
-      : trails.listOn(topic, ids, replica, office);
-  const members = office.memberCounts();
+      ? trails.list(ids, replica, activeCoordinator)
+      : trails.listOn(topic, ids, replica, activeCoordinator);
+  const members = activeCoordinator.memberCounts();
   const listed = response.groups.filter(({ groupId }) => lags.has(groupId));
   const groups = listed.map((group) => {
     const { groupId } = group;
@@ -162,16 +162,16 @@ async function inspect(
   { groupId }: GroupRequestOf<'inspect'>,
   { trails }: HandlerModules,
 ): Promise<GroupResponse> {
-  const office = await replica.incumbency.confirmedInOffice();
-  const atMs = Math.floor(office.nowMs());
+  const activeCoordinator = await replica.leadership.confirmedActive();
+  const atMs = Math.floor(activeCoordinator.nowMs());
   // To be compared with `atMs` and the signs of the members.
-  const aheadMs = office.clockAheadMs();
-  const partitions = trails.show(groupId, replica, office).map((one) => {
+  const aheadMs = activeCoordinator.clockAheadMs();
+  const partitions = trails.show(groupId, replica, activeCoordinator).map((one) => {
     if (one.committedAtMs === undefined) return one;
-    const committedAtMs = office.repeatedAtMs(groupId, one) ?? one.committedAtMs;
+    const committedAtMs = activeCoordinator.repeatedAtMs(groupId, one) ?? one.committedAtMs;
     return { ...one, committedAtMs: committedAtMs - aheadMs };
   });
-  return { kind: 'inspect', atMs, members: office.signsOf(groupId), partitions };
+  return { kind: 'inspect', atMs, members: activeCoordinator.signsOf(groupId), partitions };
 }
 
 /**
@@ -198,13 +198,13 @@ async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
  * safely only because no offset of an unknown topic is ever accepted (coordinator-replica.ts).
  */
 async function commitKnown(
-  office: GroupOffice,
+  activeCoordinator: ActiveGroupCoordinator,
   request: GroupRequestOf<'commit-offsets'> | AdmittedCommit,
   image: MetadataImage,
 ): Promise<GroupResponse> {
   const known = new Set(request.offsets.filter((tp) => image.replicas(tp) !== undefined));
-  if (known.size === request.offsets.length) return office.handle(request);
-  const response = await office.handle({ ...request, offsets: [...known] });
+  if (known.size === request.offsets.length) return activeCoordinator.handle(request);
+  const response = await activeCoordinator.handle({ ...request, offsets: [...known] });
   const taken = (response as GroupResponseOf<'commit-offsets'>).partitions.values();
   const partitions = request.offsets.map((committed): PartitionOutcome => {
     const { topic, partition } = committed;
@@ -216,12 +216,12 @@ async function commitKnown(
 
 /** A coordinator takes one group at a time. */
 async function describe(
-  office: GroupOffice,
+  activeCoordinator: ActiveGroupCoordinator,
   { groupIds }: GroupRequestOf<'describe'>,
 ): Promise<GroupResponse> {
   const described = groupIds.map(async (groupId) => {
     try {
-      const response = await office.handle({ kind: 'describe', groupIds: [groupId] });
+      const response = await activeCoordinator.handle({ kind: 'describe', groupIds: [groupId] });
       return (response as GroupResponseOf<'describe'>).groups;
     } catch (error) {
       return [deadGroup(groupId, brokerErrorOf(error))];
@@ -232,24 +232,24 @@ async function describe(
 
 /** A few at a time. Each time waits for its commit, so that others are answered while thousands of groups are deleted. */
 async function deleteGroups(
-  office: GroupOffice,
+  activeCoordinator: ActiveGroupCoordinator,
   { groupIds }: GroupRequestOf<'delete'>,
 ): Promise<GroupResponse> {
   const groups: GroupResponseOf<'delete'>['groups'][number][] = [];
   for (let first = 0; first < groupIds.length; first += DELETED_AT_ONCE) {
     const some = groupIds.slice(first, first + DELETED_AT_ONCE);
-    const deleted = await Promise.all(some.map((groupId) => deleteGroup(office, groupId)));
+    const deleted = await Promise.all(some.map((groupId) => deleteGroup(activeCoordinator, groupId)));
     groups.push(...deleted.flat());
   }
   return { kind: 'delete', groups };
 }
 
 async function deleteGroup(
-  office: GroupOffice,
+  activeCoordinator: ActiveGroupCoordinator,
   groupId: string,
 ): Promise<GroupResponseOf<'delete'>['groups']> {
   try {
-    const response = await office.handle({ kind: 'delete', groupIds: [groupId] });
+    const response = await activeCoordinator.handle({ kind: 'delete', groupIds: [groupId] });
     return (response as GroupResponseOf<'delete'>).groups;
   } catch (error) {
     return [{ groupId, error: brokerErrorOf(error).errorName }];

@@ -1,9 +1,9 @@
 /** Assembles the parts of consumer groups with the settings of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
-import type { ConsumerSurroundings } from '../../group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../group/modern/surroundings.ts';
 import type { GroupEvent } from '../../group/outcome.ts';
 import type { GroupSettings } from '../../group/settings.ts';
-import type { ShareSurroundings } from '../../group/share/share-turn.ts';
+import type { ShareGroupContext } from '../../group/share/share-turn.ts';
 import type { Host } from '../../host/host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -18,7 +18,7 @@ import { LogStarts } from './log-starts.ts';
 import { observeGroups, showGroups } from './metrics.ts';
 import { CoordinatorReplica } from './coordinator-replica.ts';
 import { GroupRouter } from './group-router.ts';
-import { LagTrails } from './lag-trails.ts';
+import { LagHistory } from './lag-trails.ts';
 import { StateTopic } from './state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { LogEnds, type LogEndsModules } from '../replicas/log-ends.ts';
@@ -69,11 +69,11 @@ export function hostGroups(
   const catchUp = new MetadataCatchUp(self, leaderWaitMs, { clock, host, lookup });
   const metadataCaughtUp = (): Promise<void> => catchUp.run();
   const observer = observeGroups(meter, logger, modules.remember);
-  const office = {
+  const activeCoordinator = {
     settings: groupSettingsOf(config),
     commitMsMax: config.offsetsCommitTimeoutMs,
-    consumers: consumerSurroundings(config, modules),
-    shares: shareSurroundings(config, metadata),
+    consumers: consumerGroupContext(config, modules),
+    shares: shareGroupContext(config, metadata),
   };
   const logs = new LogEnds(modules);
   const tails = new EmptyTails(modules);
@@ -97,7 +97,7 @@ export function hostGroups(
         },
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
-      trails: new LagTrails(logs, tails),
+      trails: new LagHistory(logs, tails),
       topic: new StateTopic(
         {
           name: GROUPS_TOPIC,
@@ -110,7 +110,7 @@ export function hostGroups(
       ),
       admit: modules.admit,
       makeReplica: (partition) =>
-        new CoordinatorReplica(partition, office, {
+        new CoordinatorReplica(partition, activeCoordinator, {
           ...modules,
           observer,
           metadataCaughtUp,
@@ -123,10 +123,10 @@ export function hostGroups(
   return router;
 }
 
-function consumerSurroundings(
+function consumerGroupContext(
   config: BrokerConfig,
   { metadata, lookup }: GroupHostingModules,
-): ConsumerSurroundings {
+): ConsumerGroupContext {
   return {
     migrationPolicy: config.groupConsumerMigrationPolicy,
     topic: (name) => {
@@ -141,7 +141,7 @@ function consumerSurroundings(
   };
 }
 
-function shareSurroundings(config: BrokerConfig, metadata: MetadataPartition): ShareSurroundings {
+function shareGroupContext(config: BrokerConfig, metadata: MetadataPartition): ShareGroupContext {
   return {
     topic: (name) => {
       const topic = metadata.image.topic(name);

@@ -16,34 +16,34 @@ interface Office {
   end(): void;
 }
 
-export interface IncumbencyModules<Own extends Office> {
+export interface CoordinatorLeadershipModules<Own extends Office> {
   readonly clock: Clock;
   /** Undefined if there is no replica here, or not yet. */
   readonly replica: () => Replica | undefined;
   /** The state machine has applied the whole log. The office calls `ended` if it cannot continue. */
   readonly open: (replica: Replica, ended: () => void) => Own;
-  readonly opened?: (office: Own) => void;
+  readonly opened?: (activeCoordinator: Own) => void;
   readonly left?: () => void;
 }
 
-export class Incumbency<Own extends Office> {
-  private readonly modules: IncumbencyModules<Own>;
+export class CoordinatorLeadership<Own extends Office> {
+  private readonly modules: CoordinatorLeadershipModules<Own>;
   private own: Own | undefined;
   private loadingTerm: Term | undefined;
   /** Callers that wait until this replica is in office or no longer leads. */
   private readonly waiting = new Set<() => void>();
 
-  constructor(modules: IncumbencyModules<Own>) {
+  constructor(modules: CoordinatorLeadershipModules<Own>) {
     this.modules = modules;
   }
 
-  get office(): Own | undefined {
+  get activeCoordinator(): Own | undefined {
     return this.own;
   }
 
   /** Call this when the replica begins to serve as leader, or loses or changes its office. */
   changed(): void {
-    const replica = this.replicaInOffice();
+    const replica = this.activeReplica();
     const term = replica?.raft.currentTerm;
     if (this.own !== undefined && this.own.term !== term) this.leave();
     if (this.modules.replica()?.isLeader !== true) this.wakeWaiting();
@@ -52,16 +52,16 @@ export class Incumbency<Own extends Office> {
   }
 
   /** Throws NOT_COORDINATOR, or COORDINATOR_LOAD_IN_PROGRESS. */
-  inOffice(): Own {
-    const { currentOffice } = this;
-    if (currentOffice !== undefined) return currentOffice;
+  requireActive(): Own {
+    const { currentCoordinator } = this;
+    if (currentCoordinator !== undefined) return currentCoordinator;
     if (this.isLoading) throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS');
     throw new BrokerError('NOT_COORDINATOR');
   }
 
   /** True if this replica leads but is not in office yet. */
   get isLoading(): boolean {
-    return this.currentOffice === undefined && this.modules.replica()?.isLeader === true;
+    return this.currentCoordinator === undefined && this.modules.replica()?.isLeader === true;
   }
 
   /** Resolves when loading has ended, or after `msMax`. */
@@ -82,20 +82,20 @@ export class Incumbency<Own extends Office> {
    * Call this before a read. When it resolves, the state machine has everything that any coordinator acknowledged before the
    * call.
    */
-  async confirmedInOffice(): Promise<Own> {
-    this.inOffice();
+  async confirmedActive(): Promise<Own> {
+    this.requireActive();
     const replica = this.modules.replica()!;
     try {
       await replica.appliedUpTo(await replica.confirmLeadership());
     } catch (error) {
       throw asCoordinatorError(error);
     }
-    return this.inOffice();
+    return this.requireActive();
   }
 
-  private get currentOffice(): Own | undefined {
+  private get currentCoordinator(): Own | undefined {
     const { own } = this;
-    return own?.term === this.replicaInOffice()?.raft.currentTerm ? own : undefined;
+    return own?.term === this.activeReplica()?.raft.currentTerm ? own : undefined;
   }
 
   private async load(replica: Replica, term: Term): Promise<void> {
@@ -110,18 +110,18 @@ export class Incumbency<Own extends Office> {
     } finally {
       if (this.loadingTerm === term) this.loadingTerm = undefined;
     }
-    const isInOffice = this.replicaInOffice() === replica && replica.raft.currentTerm === term;
-    if (isInOffice && this.own === undefined) this.takeOffice(replica);
+    const isActive = this.activeReplica() === replica && replica.raft.currentTerm === term;
+    if (isActive && this.own === undefined) this.activate(replica);
     else this.changed();
   }
 
-  private takeOffice(replica: Replica): void {
-    const office = this.modules.open(replica, () => {
-      if (this.own === office) this.leave();
+  private activate(replica: Replica): void {
+    const activeCoordinator = this.modules.open(replica, () => {
+      if (this.own === activeCoordinator) this.leave();
       this.changed();
     });
-    this.own = office;
-    this.modules.opened?.(office);
+    this.own = activeCoordinator;
+    this.modules.opened?.(activeCoordinator);
     this.wakeWaiting();
   }
 
@@ -135,7 +135,7 @@ export class Incumbency<Own extends Office> {
     this.modules.left?.();
   }
 
-  private replicaInOffice(): Replica | undefined {
+  private activeReplica(): Replica | undefined {
     const replica = this.modules.replica();
     return replica?.isServing === true ? replica : undefined;
   }

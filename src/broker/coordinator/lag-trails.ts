@@ -8,7 +8,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import type { LogEnds } from '../replicas/log-ends.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
 import type { EmptyTails } from './empty-tails.ts';
-import type { GroupOffice } from './office.ts';
+import type { ActiveGroupCoordinator } from './office.ts';
 import { lagAt, sharePlacesOf, type Delivered } from './share-places.ts';
 
 interface Trail {
@@ -51,7 +51,7 @@ const PARTITIONS_MAX = 50_000;
 /** A list of groups measures so many partitions anew; the next list goes on with the others. */
 const MEASURED_AT_ONCE = 5000;
 
-export class LagTrails {
+export class LagHistory {
   private readonly logs: Pick<LogEnds, 'get' | 'known'>;
   private readonly tails: Pick<EmptyTails, 'lag'>;
   /** The one that was measured last is at the end. */
@@ -65,19 +65,19 @@ export class LagTrails {
   }
 
   /** Leaders on other brokers are not asked for that. */
-  committed(groupId: string, replica: CoordinatorReplica, office: GroupOffice): void {
+  committed(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): void {
     const trail = this.trails.get(groupId);
-    if (trail !== undefined && office.nowMs() - trail.placedAtMs < INTERVAL_MS) {
+    if (trail !== undefined && activeCoordinator.nowMs() - trail.placedAtMs < INTERVAL_MS) {
       trail.isOutdated = true;
       return;
     }
-    this.measure(groupId, { replica, office, endOf: (tp, end) => this.logs.known(tp, end) });
+    this.measure(groupId, { replica, activeCoordinator, endOf: (tp, end) => this.logs.known(tp, end) });
   }
 
-  show(groupId: string, replica: CoordinatorReplica, office: GroupOffice): OffsetTrail[] {
-    if (this.isDue(groupId, office)) this.measureAll(groupId, replica, office);
+  show(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): OffsetTrail[] {
+    if (this.isDue(groupId, activeCoordinator)) this.measureAll(groupId, replica, activeCoordinator);
     const details = this.details.get(groupId);
-    return Array.from(placesOf(groupId, replica, office), (place) => {
+    return Array.from(placesOf(groupId, replica, activeCoordinator), (place) => {
       const { topic, partition, committedAtMs } = place;
       const samples = details?.get(showTopicPartition(place)) ?? [];
       const position = { topic, partition, samples };
@@ -89,14 +89,14 @@ export class LagTrails {
   list(
     groupIds: readonly string[],
     replica: CoordinatorReplica,
-    office: GroupOffice,
+    activeCoordinator: ActiveGroupCoordinator,
   ): ReadonlyMap<string, GroupLag> {
     const age = (groupId: string): number => this.trails.get(groupId)?.measuredAtMs ?? 0;
-    const due = groupIds.filter((groupId) => this.isDue(groupId, office));
+    const due = groupIds.filter((groupId) => this.isDue(groupId, activeCoordinator));
     let measured = 0;
     for (const groupId of due.toSorted((a, b) => age(a) - age(b))) {
       if (measured >= MEASURED_AT_ONCE) break;
-      measured += 1 + this.measureAll(groupId, replica, office);
+      measured += 1 + this.measureAll(groupId, replica, activeCoordinator);
     }
     return new Map(groupIds.map((groupId) => [groupId, this.lagOf(groupId)]));
   }
@@ -106,14 +106,14 @@ export class LagTrails {
     topic: string,
     groupIds: readonly string[],
     replica: CoordinatorReplica,
-    office: GroupOffice,
+    activeCoordinator: ActiveGroupCoordinator,
   ): ReadonlyMap<string, GroupLag> {
     const places = new Map<string, readonly string[]>();
     for (const groupId of groupIds) {
-      const read = [...placesOn(topic, { groupId, replica, office })].map(showTopicPartition);
+      const read = [...placesOn(topic, { groupId, replica, activeCoordinator })].map(showTopicPartition);
       if (read.length > 0) places.set(groupId, read);
     }
-    this.list([...places.keys()], replica, office);
+    this.list([...places.keys()], replica, activeCoordinator);
     return new Map(
       Array.from(places, ([groupId, names]) => {
         const details = this.details.get(groupId);
@@ -128,26 +128,26 @@ export class LagTrails {
     return isTotalKnown ? lagIn(total) : {};
   }
 
-  private isDue(groupId: string, office: GroupOffice): boolean {
+  private isDue(groupId: string, activeCoordinator: ActiveGroupCoordinator): boolean {
     const trail = this.trails.get(groupId);
     return (
-      trail === undefined || trail.isOutdated || office.nowMs() - trail.measuredAtMs >= FRESH_MS
+      trail === undefined || trail.isOutdated || activeCoordinator.nowMs() - trail.measuredAtMs >= FRESH_MS
     );
   }
 
-  private measureAll(groupId: string, replica: CoordinatorReplica, office: GroupOffice): number {
-    return this.measure(groupId, { replica, office, endOf: (tp, end) => this.logs.get(tp, end) });
+  private measureAll(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): number {
+    return this.measure(groupId, { replica, activeCoordinator, endOf: (tp, end) => this.logs.get(tp, end) });
   }
 
-  private measure(groupId: string, { replica, office, endOf }: Measurement): number {
+  private measure(groupId: string, { replica, activeCoordinator, endOf }: Measurement): number {
     const before = this.trails.get(groupId);
-    const atMs = Math.floor(office.nowMs());
+    const atMs = Math.floor(activeCoordinator.nowMs());
     const isNew = before === undefined || atMs - before.placedAtMs >= INTERVAL_MS;
     const detailsBefore = this.details.get(groupId);
     const details = new Map<string, readonly LagSample[]>();
     const log = { tails: this.tails, endOf };
     let sum: number | undefined = 0;
-    for (const place of placesOf(groupId, replica, office)) {
+    for (const place of placesOf(groupId, replica, activeCoordinator)) {
       const name = showTopicPartition(place);
       const end = endOf(place, 'latest');
       const from = place.offset ?? endOf(place, 'earliest');
@@ -189,19 +189,19 @@ export class LagTrails {
 
 interface Measurement {
   readonly replica: CoordinatorReplica;
-  readonly office: GroupOffice;
+  readonly activeCoordinator: ActiveGroupCoordinator;
   readonly endOf: LogEnds['get'];
 }
 
 function* placesOf(
   groupId: string,
   { image }: CoordinatorReplica,
-  office: GroupOffice,
+  activeCoordinator: ActiveGroupCoordinator,
 ): Generator<Place, void, undefined> {
   yield* image.offsetsOf(groupId);
   yield* sharePlacesOf(image.shares, groupId);
   // A consumer that fails at its first record commits nothing, and must not look as if it kept up.
-  for (const { topic, partition } of office.assignedTo(groupId)) {
+  for (const { topic, partition } of activeCoordinator.assignedTo(groupId)) {
     if (image.offset(groupId, topic, partition) !== undefined) continue;
     yield { topic, partition, offset: undefined, committedAtMs: undefined };
   }
@@ -212,13 +212,13 @@ function* placesOn(
   {
     groupId,
     replica,
-    office,
-  }: { groupId: string; replica: CoordinatorReplica; office: GroupOffice },
+    activeCoordinator,
+  }: { groupId: string; replica: CoordinatorReplica; activeCoordinator: ActiveGroupCoordinator },
 ): Generator<TopicPartition, void, undefined> {
   const { image } = replica;
   yield* image.offsetsOfTopic(groupId, topic);
   for (const one of sharePlacesOf(image.shares, groupId)) if (one.topic === topic) yield one;
-  for (const one of office.assignedTo(groupId)) {
+  for (const one of activeCoordinator.assignedTo(groupId)) {
     if (one.topic === topic && image.offset(groupId, topic, one.partition) === undefined) yield one;
   }
 }

@@ -85,8 +85,8 @@ function kafkaLabels({ groupId, topic, partition }: GroupLag): Readonly<Record<s
 
 function countStates(groups: GroupRouter): GaugeSample[] {
   const counts = new Map<string, number>();
-  for (const { officeIfAny } of groups.hosted) {
-    for (const { state } of officeIfAny?.listings() ?? []) {
+  for (const { activeIfAny } of groups.hosted) {
+    for (const { state } of activeIfAny?.listings() ?? []) {
       counts.set(state, (counts.get(state) ?? 0) + 1);
     }
   }

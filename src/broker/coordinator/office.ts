@@ -16,11 +16,11 @@ import {
   GroupCoordinator,
 } from '../../group/coordinator.ts';
 import type { GroupImage } from '../../group/image.ts';
-import type { ConsumerSurroundings } from '../../group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../group/modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from '../../group/outcome.ts';
 import type { GroupListing, GroupResponse, MemberSigns } from '../../group/requests.ts';
 import type { GroupSettings } from '../../group/settings.ts';
-import type { ShareSurroundings } from '../../group/share/share-turn.ts';
+import type { ShareGroupContext } from '../../group/share/share-turn.ts';
 import type { PartitionAge } from '../../group/turn.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term } from '../../model/ids.ts';
@@ -32,17 +32,17 @@ import type { Random } from '../../platform/random.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { baseOffsetAt, leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
 import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
-import { OwnWork } from './own-work.ts';
+import { CoordinatorTasks } from './own-work.ts';
 
-export interface GroupOfficeOptions {
+export interface ActiveGroupCoordinatorOptions {
   readonly settings: GroupSettings;
   /** offsets.commit.timeout.ms: how long a request waits for its commit. */
   readonly commitMsMax: number;
-  readonly consumers?: ConsumerSurroundings;
-  readonly shares?: ShareSurroundings;
+  readonly consumers?: ConsumerGroupContext;
+  readonly shares?: ShareGroupContext;
 }
 
-export interface GroupOfficeModules {
+export interface ActiveGroupCoordinatorModules {
   readonly clock: Clock;
   readonly random: Random;
   readonly observer: GroupObserver;
@@ -86,32 +86,32 @@ const HAS_NO_TIME_LIMIT: ReadonlySet<string> = new Set([
 ]);
 const WRITES_NOTHING: ReadonlySet<string> = new Set(['describe', 'list']);
 
-export class GroupOffice {
+export class ActiveGroupCoordinator {
   readonly term: Term;
   private readonly replica: Replica;
-  private readonly options: GroupOfficeOptions;
-  private readonly modules: GroupOfficeModules;
+  private readonly options: ActiveGroupCoordinatorOptions;
+  private readonly modules: ActiveGroupCoordinatorModules;
   private readonly coordinator: GroupCoordinator;
   private readonly waiting = new Map<number, Waiting>();
   /** In the order of their batches. */
   private readonly decided: Decided[] = [];
   private nextToken = 1;
-  private readonly ownWork: OwnWork;
+  private readonly ownWork: CoordinatorTasks;
   private hasEnded = false;
 
   /** The image has applied everything in the log of this leader. */
   constructor(
     replica: Replica,
     image: GroupImage,
-    options: GroupOfficeOptions,
-    modules: GroupOfficeModules,
+    options: ActiveGroupCoordinatorOptions,
+    modules: ActiveGroupCoordinatorModules,
   ) {
     const { clock, random } = modules;
     this.replica = replica;
     this.term = replica.raft.currentTerm;
     this.options = options;
     this.modules = modules;
-    this.ownWork = new OwnWork({
+    this.ownWork = new CoordinatorTasks({
       clock,
       canWrite: () => this.obstacle() === undefined,
       decide: (decision) => this.decide(decision),
@@ -271,11 +271,11 @@ export class GroupOffice {
     } catch (error) {
       return this.give(`the coordinator failed: ${String(error)}`);
     }
-    this.carryOut(outcome);
+    this.execute(outcome);
     this.ownWork.setTimer();
   }
 
-  private carryOut({ replies, records, transactional, events }: Outcome): void {
+  private execute({ replies, records, transactional, events }: Outcome): void {
     if (records.length > 0) this.append(batchOf(records, this.nowMs()));
     if (transactional !== undefined) this.append(transactionalBatchOf(transactional, this.nowMs()));
     if (this.hasEnded) return;

@@ -22,7 +22,7 @@ interface OwnWorkModules {
 const TIMER_MS_MAX = 3_600_000;
 const RETRY_MS = 100;
 
-export class OwnWork {
+export class CoordinatorTasks {
   private readonly modules: OwnWorkModules;
   /** Uses the monotonic clock, so that a change of the wall clock neither ends nor extends sessions. */
   private readonly dates: { now(): number };

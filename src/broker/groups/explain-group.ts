@@ -70,10 +70,10 @@ function wasAllReadAt({ partitions }: GroupView, ms: number): boolean {
 
 function expired({ events, view, nowMs }: GroupFacts): Finding[] {
   const last = events.findLast(({ kind }) => kind === 'offsets-expired');
-  const isMended = view.partitions.some(
+  const isRepaired = view.partitions.some(
     ({ committedAtMs = 0 }) => committedAtMs > (last?.atMs ?? 0),
   );
-  if (last === undefined || isMended) return [];
+  if (last === undefined || isRepaired) return [];
   return [
     {
       ...{ kind: 'offsets-expired', level: 'problem', atMs: last.atMs },

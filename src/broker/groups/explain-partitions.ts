@@ -13,7 +13,7 @@ const WITHOUT_LEADER: ReadonlySet<string | undefined> = new Set([
   'NETWORK_EXCEPTION',
 ]);
 
-export interface Surroundings {
+export interface ClusterContext {
   readonly unknownTopics: readonly string[];
   readonly moves: readonly MovingPartition[];
   readonly quotas: readonly Quota[];
@@ -21,7 +21,7 @@ export interface Surroundings {
 
 export function explainPartitions(
   { group, partitions }: GroupView,
-  { unknownTopics, moves }: Surroundings,
+  { unknownTopics, moves }: ClusterContext,
   nowMs: number,
 ): Finding[] {
   const findings: (Finding | undefined)[] = [
@@ -95,7 +95,7 @@ function moving(
 /** A quota that may be the reason why a group falls behind. */
 export function explainQuota(
   { group }: GroupView,
-  { quotas }: Pick<Surroundings, 'quotas'>,
+  { quotas }: Pick<ClusterContext, 'quotas'>,
 ): Finding | undefined {
   const clients = new Set(group.members.map(({ clientId }) => clientId));
   const quota = quotas.find(({ clientId, limits }) => {

@@ -26,7 +26,7 @@ export function explainRecords(view: GroupView): Finding[] {
   );
   return [
     ...blockedLetters(view),
-    ...otherObstacle(view),
+    ...otherBlocker(view),
     ...locksTaken(view),
     ...failures(view, failing),
     ...longHolders(view, ranges),
@@ -63,7 +63,7 @@ function blockedLetters(view: GroupView): Finding[] {
   ];
 }
 
-function otherObstacle({ partitions: all }: GroupView): Finding[] {
+function otherBlocker({ partitions: all }: GroupView): Finding[] {
   const held = all.filter(({ delivery, fault }) => {
     const obstacle = fault === undefined ? delivery?.obstacle : undefined;
     return obstacle !== undefined && !LETTERS_FAIL.test(obstacle) && !LOCKS_TAKEN.test(obstacle);

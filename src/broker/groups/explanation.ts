@@ -54,7 +54,7 @@ async function factsOf(
     ifAllowed(broker.ask(listMoves, {}), []),
     ifAllowed(broker.ask(listQuotas, {}), []),
     topics.length === 0 ? [] : ifAllowed(broker.describeTopics(topics), []),
-    ifAllowed(officesOf(broker, offsetsPartition), []),
+    ifAllowed(coordinatorsOf(broker, offsetsPartition), []),
     transactionsBefore(broker, view),
   ]);
   const unknownTopics = described
@@ -75,7 +75,7 @@ async function offsetsPartitionOf(broker: Asking, groupId: string): Promise<numb
 }
 
 /** Finds the brokers that have coordinated the group, the oldest first. */
-async function officesOf(
+async function coordinatorsOf(
   broker: Asking,
   partition: number | undefined,
 ): Promise<readonly Leadership[]> {

@@ -1,11 +1,11 @@
 /** All that an explanation of a group rests on. */
 import type { BrokerEvent } from '../history/event.ts';
 import type { Leadership } from '../history/leaderships.ts';
-import type { Surroundings } from './explain-partitions.ts';
+import type { ClusterContext } from './explain-partitions.ts';
 import type { TransactionFacts } from './explain-transactions.ts';
 import type { GroupView } from './group-view.ts';
 
-export interface GroupFacts extends Surroundings, TransactionFacts {
+export interface GroupFacts extends ClusterContext, TransactionFacts {
   readonly nowMs: number;
   readonly view: GroupView;
   /** The oldest first. */

@@ -13,11 +13,11 @@ import { absenceReasons } from './absence-reasons.ts';
 import type { ClusterHealth } from '../api.ts';
 import { clockReasons } from './clock-differences.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
-import type { LeaderObstacle, UncompactedPartition } from '../operations/list-loads.ts';
+import type { LeaderBlocker, UncompactedPartition } from '../operations/list-loads.ts';
 import { rackReasons } from './rack-reasons.ts';
 import {
   Moves,
-  unwellPartitions,
+  unhealthyPartitions,
   withoutCopies,
   withoutLeader,
   type Reason,
@@ -48,7 +48,7 @@ export interface HealthQuestions extends ReplicaQuestions {
 
 export interface BrokerState {
   /** Why a partition that it leads takes no records. */
-  readonly obstacle?: LeaderObstacle | undefined;
+  readonly obstacle?: LeaderBlocker | undefined;
   /** Why a partition there cannot be compacted. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly clockAheadMs?: number | undefined;
@@ -63,7 +63,7 @@ export async function clusterHealthOf(
   const away = brokers
     .filter((broker) => !host.peers.isConnected(broker.nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId);
-  const unwell = unwellPartitions(image, host);
+  const unwell = unhealthyPartitions(image, host);
   // Whoever is told how to start the brokers that are away needs no other command first.
   const isExplained = away.length > 0;
   const reasons = withoutLeader(unwell, { isExplained });
@@ -141,7 +141,7 @@ async function reasonsOf(
   return answers.filter((reason) => reason !== undefined);
 }
 
-function faultReason(nodeId: NodeId, { partition, reason }: LeaderObstacle): Reason {
+function faultReason(nodeId: NodeId, { partition, reason }: LeaderBlocker): Reason {
   const text = `Broker ${nodeId}, ${partition}: ${reason.replace(/\.$/, '')}.`;
   return saysWhatHelps(reason)
     ? { text }

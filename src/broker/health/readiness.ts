@@ -36,18 +36,18 @@ export function readinessOf({
   if (fault !== undefined)
     reasons.push(`The metadata partition has failed on this broker: ${fault}.`);
   // A replica that has to vote shows it, too; but until then, or once that is deleted, nobody would know.
-  const { votesFault, votesObstacle, filesObstacle, diskObstacle } = host;
+  const { votesFault, votesBlocker, filesBlocker, diskBlocker } = host;
   if (votesFault !== undefined)
     reasons.push(`This broker cannot store its votes: ${votesFault}; restart it.`);
-  if (votesObstacle !== undefined) reasons.push(`Votes have to wait: ${votesObstacle}.`);
-  if (filesObstacle !== undefined) reasons.push(`This broker waits: ${filesObstacle}.`);
-  if (diskObstacle !== undefined) reasons.push(`No partition here takes records: ${diskObstacle}.`);
+  if (votesBlocker !== undefined) reasons.push(`Votes have to wait: ${votesBlocker}.`);
+  if (filesBlocker !== undefined) reasons.push(`This broker waits: ${filesBlocker}.`);
+  if (diskBlocker !== undefined) reasons.push(`No partition here takes records: ${diskBlocker}.`);
   if (!isRegistered) reasons.push('This broker is not registered with the cluster yet.');
   for (const [key, spec] of wanted.all) {
     const name = `${spec.topic}/${spec.id.partition}`;
     const damage = host.failures.of(key);
     // One sentence says it for all.
-    if (damage !== undefined && damage === diskObstacle) continue;
+    if (damage !== undefined && damage === diskBlocker) continue;
     if (damage !== undefined) reasons.push(`${name} has failed on this broker: ${damage}.`);
     else if (host.replica(key) === undefined) reasons.push(`${name} is still opening.`);
     else if (lookup.known(spec.id) === undefined) reasons.push(`${name} has no leader.`);

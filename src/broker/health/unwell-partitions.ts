@@ -24,7 +24,7 @@ export interface ReplicaQuestions {
 
 /** What people miss first: nobody can write there, or read what is new. `isExplained`: the next reasons say why. */
 export function withoutLeader(
-  unwell: readonly UnwellPartition[],
+  unwell: readonly UnhealthyPartition[],
   { isExplained }: { readonly isExplained: boolean },
 ): Reason[] {
   const found = unwell.filter(({ hasLeader }) => !hasLeader);
@@ -44,14 +44,14 @@ export function withoutLeader(
 
 /** Names the partitions of a broker that is known to be away or at fault in one sentence, and all others one by one. */
 export async function withoutCopies(
-  unwell: readonly UnwellPartition[],
+  unwell: readonly UnhealthyPartition[],
   isExplained: (broker: NodeId) => boolean,
   shownMax: number,
   moves: Moves,
 ): Promise<{ readonly reasons: Reason[]; readonly left: number }> {
   const led = unwell.filter(({ hasLeader }) => hasLeader);
-  const byBrokers = new Map<string, UnwellPartition[]>();
-  const single: UnwellPartition[] = [];
+  const byBrokers = new Map<string, UnhealthyPartition[]>();
+  const single: UnhealthyPartition[] = [];
   for (const one of led) {
     if (moves.isMoving(one) || !one.missing.every(isExplained)) single.push(one);
     else {
@@ -68,11 +68,11 @@ export async function withoutCopies(
   return { reasons, left: single.length - shown.length };
 }
 
-function named(found: readonly UnwellPartition[]): string {
+function named(found: readonly UnhealthyPartition[]): string {
   return showPartitions(found.map(({ tp }) => showTopicPartition(tp)));
 }
 
-function plainReason({ tp, missing, replicaCount }: UnwellPartition): Reason {
+function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): Reason {
   const name = showTopicPartition(tp);
   return {
     text: `${name} has ${replicaCount - missing.length} of ${replicaCount} replicas in sync.`,
@@ -92,11 +92,11 @@ export class Moves {
     this.questions = questions;
   }
 
-  isMoving({ tp }: UnwellPartition): boolean {
+  isMoving({ tp }: UnhealthyPartition): boolean {
     return this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move !== undefined;
   }
 
-  async reasonOf(unwell: UnwellPartition): Promise<Reason> {
+  async reasonOf(unwell: UnhealthyPartition): Promise<Reason> {
     const { tp } = unwell;
     const plain = plainReason(unwell);
     const move = this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move;
@@ -117,7 +117,7 @@ export class Moves {
   }
 }
 
-export interface UnwellPartition {
+export interface UnhealthyPartition {
   readonly tp: TopicPartition;
   readonly hasLeader: boolean;
   /** The brokers whose replicas are not in sync: all of them when there is no leader. */
@@ -126,8 +126,8 @@ export interface UnwellPartition {
 }
 
 /** Returns the partitions that have no leader, or fewer replicas in sync than they should. */
-export function unwellPartitions(image: MetadataImage, host: Host): UnwellPartition[] {
-  const found: UnwellPartition[] = [];
+export function unhealthyPartitions(image: MetadataImage, host: Host): UnhealthyPartition[] {
+  const found: UnhealthyPartition[] = [];
   for (const topic of image.topics) {
     for (const [partition, replicas] of topic.partitions.entries()) {
       const row = host.leadership.get(partitionKey({ topicId: topic.topicId, partition }));

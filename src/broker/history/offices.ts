@@ -5,30 +5,30 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Effect } from '../../raft/effects.ts';
 import { closedConnections, handedOver, heardNothing, steppedDown } from './reasons.ts';
 
-export interface Office {
+export interface LeaderTerm {
   readonly sinceMs: number;
   /** One sentence. Undefined if nobody led before, as far as this broker knows. */
   readonly reason?: string;
 }
 
-export class Offices {
+export class LeaderTerms {
   private readonly clock: Clock;
   /** Why the last leader of a partition no longer leads it, for partitions that this broker does not lead. */
   private readonly reasons = new Map<PartitionKey, string>();
-  private readonly offices = new Map<PartitionKey, Office>();
+  private readonly leaderTerms = new Map<PartitionKey, LeaderTerm>();
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
   /** Undefined unless the replica leads. */
-  of(key: PartitionKey): Office | undefined {
-    return this.offices.get(key);
+  of(key: PartitionKey): LeaderTerm | undefined {
+    return this.leaderTerms.get(key);
   }
 
   forget(key: PartitionKey): void {
     this.reasons.delete(key);
-    this.offices.delete(key);
+    this.leaderTerms.delete(key);
   }
 
   roleChanged(
@@ -40,10 +40,10 @@ export class Offices {
     if (role === 'leader') {
       const reason = this.reasons.get(key);
       const sinceMs = Math.floor(this.clock.now());
-      this.offices.set(key, reason === undefined ? { sinceMs } : { sinceMs, reason });
+      this.leaderTerms.set(key, reason === undefined ? { sinceMs } : { sinceMs, reason });
       return;
     }
-    this.offices.delete(key);
+    this.leaderTerms.delete(key);
     // Once there is another leader, the past does not matter.
     if (leader !== undefined) this.reasons.delete(key);
     const reason = reasonOf(self, change);

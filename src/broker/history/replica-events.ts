@@ -9,7 +9,7 @@ import type { Effect } from '../../raft/effects.ts';
 import type { Message } from '../../raft/messages.ts';
 import type { EventFiles } from '../../storage/event-files.ts';
 import { encodeEvent, type HistoryEvent } from './event.ts';
-import { Offices } from './offices.ts';
+import { LeaderTerms } from './offices.ts';
 
 export interface ReplicaEventsModules {
   readonly clock: Clock;
@@ -24,21 +24,21 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
   private readonly modules: ReplicaEventsModules;
   /** A server without a majority campaigns again and again: that is one event. */
   private readonly roles = new Map<PartitionKey, string>();
-  readonly offices: Offices;
+  readonly leaderTerms: LeaderTerms;
 
   constructor(modules: ReplicaEventsModules) {
     this.modules = modules;
-    this.offices = new Offices(modules.clock);
+    this.leaderTerms = new LeaderTerms(modules.clock);
   }
 
   opened(replica: Replica): void {
     this.roles.delete(replica.key);
-    this.offices.forget(replica.key);
+    this.leaderTerms.forget(replica.key);
     this.modules.next?.opened(replica);
   }
 
   drained(replica: Replica, effects: readonly Effect[]): void {
-    for (const effect of effects) this.carriedOut(replica, effect);
+    for (const effect of effects) this.executed(replica, effect);
     this.modules.next?.drained(replica, effects);
   }
 
@@ -46,7 +46,7 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
     this.modules.next?.received?.(replica, from, message);
   }
 
-  private carriedOut(replica: Replica, effect: Effect): void {
+  private executed(replica: Replica, effect: Effect): void {
     const { currentTerm: term } = replica.raft;
     switch (effect.kind) {
       case 'role-changed':
@@ -79,7 +79,7 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
 
   removed({ key }: Replica): void {
     this.roles.delete(key);
-    this.offices.forget(key);
+    this.leaderTerms.forget(key);
     this.modules.files.forget(key);
   }
 
@@ -93,7 +93,7 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
       ...(votedFor === undefined || currentTerm !== term ? {} : { votedFor }),
       ...(former && { formerLeader: former.nodeId, connection: former.connection }),
     };
-    this.offices.roleChanged(replica.key, replica.options.self.nodeId, effect);
+    this.leaderTerms.roleChanged(replica.key, replica.options.self.nodeId, effect);
     const text = JSON.stringify(event);
     if (this.roles.get(replica.key) === text) return;
     this.roles.set(replica.key, text);

@@ -10,19 +10,19 @@ const WAITING_MAX = 10_000;
 export class LeaderLookup {
   private readonly table: LeadershipTable;
   private readonly clock: Clock;
-  private readonly obstacleOf: (id: PartitionKey) => string | undefined;
+  private readonly blockedReasonOf: (id: PartitionKey) => string | undefined;
   private readonly waiting = new Map<PartitionKey, Set<(leader: NodeId) => void>>();
   private waitingCount = 0;
 
-  /** `obstacleOf`: what keeps the replica of this broker from taking part. */
+  /** `blockedReasonOf`: what keeps the replica of this broker from taking part. */
   constructor(
     table: LeadershipTable,
     clock: Clock,
-    obstacleOf: (id: PartitionKey) => string | undefined = () => undefined,
+    blockedReasonOf: (id: PartitionKey) => string | undefined = () => undefined,
   ) {
     this.table = table;
     this.clock = clock;
-    this.obstacleOf = obstacleOf;
+    this.blockedReasonOf = blockedReasonOf;
     table.onNews((row) => {
       if (row.leader === undefined) return;
       for (const found of this.waiting.get(partitionKey(row.id)) ?? []) found(row.leader);
@@ -65,7 +65,7 @@ export class LeaderLookup {
   }
 
   private noLeader(id: PartitionKey, name: string): BrokerError {
-    const obstacle = this.obstacleOf(id);
+    const obstacle = this.blockedReasonOf(id);
     const advice = obstacle === undefined ? '; try again in a second' : `: ${obstacle}`;
     return new BrokerError('LEADER_NOT_AVAILABLE', `${name} has no leader at the moment${advice}.`);
   }

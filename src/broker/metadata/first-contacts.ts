@@ -1,6 +1,6 @@
 /** The brokers that a broker knows at its start, from the file `meta.properties` in its data directory. */
 import type { PeerAddress } from '../../host/peers.ts';
-import { callTheRoll, type RollCallModules } from '../../host/roll-call.ts';
+import { checkIdentity, type IdentityCheckModules } from '../../host/roll-call.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
@@ -21,10 +21,10 @@ export function peerAddressOf({
 export async function refuseCopies(
   directory: string,
   meta: MetaProperties,
-  modules: RollCallModules,
+  modules: IdentityCheckModules,
 ): Promise<void> {
   const { nodeId, directoryId, clusterId, formatId } = meta;
-  await callTheRoll(
+  await checkIdentity(
     {
       directory,
       self: { nodeId, directoryId, clusterId, formatId },

@@ -23,7 +23,7 @@ export interface MetadataMembersModules {
 
 const LOOK_MS = 1000;
 /** One removed broker after the other is told, in case that it returns. */
-const FAREWELL_LOOKS = 10;
+const REMOVAL_NOTICE_CHECKS = 10;
 /** Long enough for a restart. To vote again costs a broker that returns nothing, since it kept its copy. */
 const LOST_MS = 60_000;
 
@@ -61,14 +61,14 @@ export class MetadataMembers {
       return;
     }
     this.looks += 1;
-    if (this.looks % FAREWELL_LOOKS === 0) this.sayFarewell(this.looks / FAREWELL_LOOKS);
+    if (this.looks % REMOVAL_NOTICE_CHECKS === 0) this.sendRemovalNotice(this.looks / REMOVAL_NOTICE_CHECKS);
     const { raft } = replica;
     const silent = silentMembers(replica);
     const known = brokers.map((broker) => {
       return { ...broker, isLost: this.isLost(broker.nodeId, silent.has(broker.nodeId)) };
     });
     const membership = nextMetadataMembers(raft.configuration, known, votersMax);
-    if (membership === undefined || raft.obstacleToMembership(membership) !== undefined) return;
+    if (membership === undefined || raft.membershipBlocker(membership) !== undefined) return;
     replica.step({ kind: 'membership-proposed', membership });
   }
 
@@ -85,7 +85,7 @@ export class MetadataMembers {
     host.peers.remove(removed.filter((id) => !has(members, id)));
   }
 
-  private sayFarewell(turn: number): void {
+  private sendRemovalNotice(turn: number): void {
     const { host, image } = this.modules;
     const { brokers, removedBrokers } = image();
     const leaver = removedBrokers[turn % removedBrokers.length];
@@ -93,7 +93,7 @@ export class MetadataMembers {
     const { nodeId, directoryId, host: name, peerPort: port } = leaver;
     // Its machine may have joined again as another broker.
     if (brokers.some((broker) => broker.host === name && broker.peerPort === port)) return;
-    void host.peers.sayFarewell({ nodeId, directoryId, address: { host: name, port } });
+    void host.peers.sendRemovalNotice({ nodeId, directoryId, address: { host: name, port } });
   }
 
   private isLost(broker: NodeId, isSilent: boolean): boolean {

@@ -7,7 +7,7 @@
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
-import { planForNewcomers, planWithout } from '../../metadata/plan-automatic-moves.ts';
+import { planForNewBrokers, planWithout } from '../../metadata/plan-automatic-moves.ts';
 import type { MetadataRequest } from '../../metadata/requests.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
@@ -139,7 +139,7 @@ export class AutomaticMoves {
     let isDecided = false;
     await change((latest) => {
       isDecided = this.isQuiet(latest);
-      return isDecided ? planForNewcomers(latest, brokers) : undefined;
+      return isDecided ? planForNewBrokers(latest, brokers) : undefined;
     });
     if (!isDecided) return;
     for (const id of brokers) this.newcomers.delete(id);

@@ -157,15 +157,15 @@ function nextStep({ raft }: Replica, { target }: PartitionMove): Membership | un
   const keepsUp = (learner: ReplicaId): boolean => {
     const others = learners.filter((one) => one !== learner);
     const promoted = { voters: [...voters, learner], learners: others };
-    return raft.obstacleToMembership(promoted) === undefined;
+    return raft.membershipBlocker(promoted) === undefined;
   };
   const membership = nextMembership(raft.configuration, target, keepsUp);
   if (membership === undefined) return undefined;
-  return raft.obstacleToMembership(membership) === undefined ? membership : undefined;
+  return raft.membershipBlocker(membership) === undefined ? membership : undefined;
 }
 
 function hasArrived({ raft }: Replica, { target }: PartitionMove): boolean {
-  return raft.obstacleToMembership({ voters: target, learners: [] }) === 'unchanged';
+  return raft.membershipBlocker({ voters: target, learners: [] }) === 'unchanged';
 }
 
 function reachedTarget({ topicId, partition }: PartitionId, move: PartitionMove): ReachedTarget {

@@ -14,7 +14,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { TransactionRequestOf, TransactionResponseOf } from '../../transaction/requests.ts';
 import type { AclAuthorizer } from '../guard/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../history/history-reader.ts';
-import type { Offices } from '../history/offices.ts';
+import type { LeaderTerms } from '../history/offices.ts';
 import type { SchedulerHost } from '../schedule/requests.ts';
 import type { RecentTraffic } from '../traffic/recent-traffic.ts';
 import type { BrokerAnswer } from './broker-answer.ts';
@@ -28,7 +28,7 @@ export interface AnsweringBroker {
   readonly host: Host;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;
-  readonly offices: Pick<Offices, 'of'>;
+  readonly offices: Pick<LeaderTerms, 'of'>;
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
   readonly scheduling: SchedulerHost;

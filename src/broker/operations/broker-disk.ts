@@ -37,7 +37,7 @@ export const brokerDisk = operation({
     }),
   ),
   question: ownDisk,
-  carryOut: ({ askEach }, { nodeId }: OfNode) => askEach(ownDisk, {}, [nodeId]),
+  execute: ({ askEach }, { nodeId }: OfNode) => askEach(ownDisk, {}, [nodeId]),
 });
 
 function isDisk({ logs }: BrokerDisk): boolean {

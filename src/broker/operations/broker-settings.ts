@@ -42,5 +42,5 @@ export const brokerSettings = operation({
     }),
   ),
   question: ownSettings,
-  carryOut: ({ askEach }, { nodeId }: OfNode) => askEach(ownSettings, {}, [nodeId]),
+  execute: ({ askEach }, { nodeId }: OfNode) => askEach(ownSettings, {}, [nodeId]),
 });

@@ -36,7 +36,7 @@ export function byController<Kind extends MetadataRequest['kind']>(
       const details = detailsOf(change);
       return details === undefined ? [] : [['cluster-changed', { operation: kind, ...details }]];
     },
-    carryOut: async ({ changeMetadata }, change) => {
+    execute: async ({ changeMetadata }, change) => {
       await changeMetadata(requestOf(change));
     },
   });

@@ -18,7 +18,7 @@ export const changeQuotas = operation({
   ),
   answer: DONE,
   changesIn: (changes) => changes.map(changed),
-  carryOut: async (broker, changes) => {
+  execute: async (broker, changes) => {
     for (const one of changes) checkQuota(one);
     await changeEntries(broker, (image) => changeOfQuotas(image, changes));
   },

@@ -57,7 +57,7 @@ export const changeUsers = operation({
       ...removed.filter(isDone).map((one) => changed('remove', one)),
     ];
   },
-  carryOut: async (broker, request) => {
+  execute: async (broker, request) => {
     if (request.each === true) return changeEach(broker, request);
     await changeEntries(broker, (image) => entriesOfChange(image, request, broker.randomBytes));
     return [];

@@ -16,7 +16,7 @@ export const createAcls = operation({
   ),
   answer: DONE,
   changesIn: (acls) => permissionsChanged('added', acls),
-  carryOut: async (broker, acls) => {
+  execute: async (broker, acls) => {
     for (const acl of acls) checkAcl(acl);
     await changeAcls(broker, acls, (some) => ({ set: some.map(aclEntry), removed: [] }));
   },

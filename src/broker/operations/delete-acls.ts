@@ -20,7 +20,7 @@ export const deleteAcls = operation({
     (byFilter) => ({ byFilter: byFilter.map((acls) => ({ acls: [...acls] })) }),
   ),
   changesIn: (_, byFilter) => permissionsChanged('removed', byFilter.flat()),
-  carryOut: async (broker, filters) => {
+  execute: async (broker, filters) => {
     await broker.caughtUp();
     const byFilter = filters.map((filter) => findAcls(broker, filter));
     const acls = [...new Set(byFilter.flat())];

@@ -63,7 +63,7 @@ export const deleteRecords = operation({
     (kept) => ({ kept: [...kept] }),
   ),
   changesIn: (request, kept) => deletionsIn(request, new Set(kept.map((one) => one.partition))),
-  carryOut: async (broker, request) => {
+  execute: async (broker, request) => {
     const { partitions } = request;
     await broker.caughtUp();
     refuseAnother(broker, request);

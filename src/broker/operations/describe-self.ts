@@ -1,7 +1,7 @@
 /** What the broker that is asked says of itself: its version, clock, settings and metrics, and where clients are sent. */
 import { listenersOf as settingsOfListeners } from '../../config/listeners.ts';
 import { nodeId, type NodeId } from '../../model/ids.ts';
-import { listenersOf, type Door } from '../../model/listeners.ts';
+import { listenersOf, type ListenerKind } from '../../model/listeners.ts';
 import { isEncrypted } from '../../model/security-protocol.ts';
 import type { AnsweringBroker } from './answering-broker.ts';
 import { operation } from './operation.ts';
@@ -36,7 +36,7 @@ interface BrokerSetting {
 
 export interface AdvertisedAddress {
   readonly nodeId: NodeId;
-  readonly door: Door;
+  readonly door: ListenerKind;
   readonly listener: string;
   readonly host: string;
   readonly port: number;
@@ -83,7 +83,7 @@ export const describeSelf = operation({
       addresses: [...self.addresses],
     }),
   ),
-  carryOut: async (broker, { metrics }) => {
+  execute: async (broker, { metrics }) => {
     const { self, clock, program, describeSettings, readiness } = broker;
     const text = metrics.length === 0 ? '' : ((await program?.metricsText()) ?? '');
     return {
@@ -101,9 +101,9 @@ export const describeSelf = operation({
 
 /** Listeners of one name have the same protocol on all brokers, as far as this one knows. */
 function addressesOf({ config, image }: AnsweringBroker): AdvertisedAddress[] {
-  const doors = ['http', 'kafka'] as const;
+  const gateways = ['http', 'kafka'] as const;
   return image().brokers.flatMap((broker) =>
-    doors.flatMap((door) => {
+    gateways.flatMap((door) => {
       const own = settingsOfListeners(config, door);
       return listenersOf(broker, door).map(({ name, host, port }) => {
         const protocol = own.find((one) => one.name === name)?.protocol ?? 'PLAINTEXT';

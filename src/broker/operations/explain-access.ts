@@ -26,7 +26,7 @@ export const explainAccess = operation({
     }),
     (answer) => answer,
   ),
-  carryOut: async ({ authorizer, caughtUp }, question) => {
+  execute: async ({ authorizer, caughtUp }, question) => {
     await caughtUp();
     return authorizer.explain(question);
   },

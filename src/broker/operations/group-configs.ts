@@ -47,7 +47,7 @@ export const groupConfigs = operation({
     ({ configs }) => readJson<readonly GroupConfigEntry[]>(configs, Array.isArray) ?? [],
     (configs) => ({ configs: JSON.stringify(configs) }),
   ),
-  carryOut: async (broker, { groupId }) => {
+  execute: async (broker, { groupId }) => {
     checkGroupId(groupId, true);
     const own = ownGroupConfigs(await latestImage(broker), groupId);
     return describeGroupConfigs(own, broker.config);
@@ -64,7 +64,7 @@ export const listConfiguredGroups = operation({
     ({ groupIds }): readonly string[] => groupIds ?? [],
     (groupIds) => ({ groupIds: [...groupIds] }),
   ),
-  carryOut: async (broker) => groupsWithConfigs(await latestImage(broker)),
+  execute: async (broker) => groupsWithConfigs(await latestImage(broker)),
 });
 
 /** All or none. */
@@ -90,7 +90,7 @@ export const changeGroupConfigs = operation({
   ),
   answer: DONE,
   changesIn: (change) => (change.validateOnly === true ? [] : [audited(change)]),
-  carryOut: async (broker, change) => {
+  execute: async (broker, change) => {
     const { groupId, validateOnly = false } = change;
     checkGroupId(groupId, true);
     if (!validateOnly) {

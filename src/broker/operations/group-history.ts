@@ -31,7 +31,7 @@ export const describeGroupHistory = operation({
   ),
   answer: HISTORIES,
   question: ownEvents,
-  carryOut: askAll,
+  execute: askAll,
 });
 
 export interface GroupHistory extends JoinedHistory {

@@ -11,7 +11,7 @@ export const listAcls = operation({
     ({ acls }) => (acls ?? []).map(aclOf),
     (acls) => ({ acls }),
   ),
-  carryOut: async (broker, filter) => {
+  execute: async (broker, filter) => {
     // Whoever has just changed something through another broker finds it.
     await broker.caughtUp();
     return findAcls(broker, filter);

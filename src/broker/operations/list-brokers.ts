@@ -55,7 +55,7 @@ export const listBrokers = operation({
       brokers: brokers.map((one) => ({ ...one, directoryId: uuidToBytes(one.directoryId) })),
     }),
   ),
-  carryOut: async (broker) => brokersOf(await latestImage(broker)),
+  execute: async (broker) => brokersOf(await latestImage(broker)),
 });
 
 function brokersOf(image: MetadataImage): BrokerList {

@@ -33,7 +33,7 @@ export const listLags = operation({
     (lags) => ({ byLeader: lags.map((one) => JSON.stringify(one)) }),
   ),
   question: ownLags,
-  carryOut: async ({ askEach }) => saidIn(await askEach(ownLags, {})).map(({ own }) => own),
+  execute: async ({ askEach }) => saidIn(await askEach(ownLags, {})).map(({ own }) => own),
 });
 
 export function lagsOf(

@@ -9,13 +9,13 @@ import { operation } from './operation.ts';
 import { answerIn, emptyIn, readJson, textIn, type Empty } from './wire-form.ts';
 
 /** Why a replica takes no records. */
-export interface LeaderObstacle {
+export interface LeaderBlocker {
   /** The partition as people write it: `topic/0`. */
   readonly partition: string;
   readonly reason: string;
 }
 
-export interface UncompactedPartition extends LeaderObstacle {
+export interface UncompactedPartition extends LeaderBlocker {
   /** How many others on this broker cannot be compacted either. */
   readonly others: number;
 }
@@ -24,7 +24,7 @@ export interface Load {
   /** Partitions that this broker leads, the cluster's own ones included. */
   readonly leads: number;
   /** One is enough: a full disk is the same for all partitions on it. */
-  readonly obstacle?: LeaderObstacle;
+  readonly obstacle?: LeaderBlocker;
   /** A partition that cannot be compacted. The others go on. */
   readonly uncompacted?: UncompactedPartition;
   readonly traffic: TrafficBySecond;
@@ -54,7 +54,7 @@ export const listLoads = operation({
     }),
   ),
   question: ownLoad,
-  carryOut: ({ askEach }) => askEach(ownLoad, {}),
+  execute: ({ askEach }) => askEach(ownLoad, {}),
 });
 
 function loadOf(
@@ -62,7 +62,7 @@ function loadOf(
   traffic: Pick<RecentTraffic, 'latest'>,
 ): Load {
   let leads = 0;
-  let obstacle: LeaderObstacle | undefined;
+  let obstacle: LeaderBlocker | undefined;
   let uncompacted: UncompactedPartition | undefined;
   for (const replica of replicas) {
     if (replica.isLeader) leads += 1;

@@ -43,7 +43,7 @@ export const listMoves = operation({
       })),
     }),
   ),
-  carryOut: async (broker) => movesOf(await latestImage(broker)),
+  execute: async (broker) => movesOf(await latestImage(broker)),
 });
 
 function movesOf(image: MetadataImage): MovingPartition[] {

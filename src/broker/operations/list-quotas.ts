@@ -12,7 +12,7 @@ export const listQuotas = operation({
     ({ quotas }) => (quotas ?? []).map(quotaFromWire),
     (quotas) => ({ quotas: quotas.map(quotaToWire) }),
   ),
-  carryOut: async ({ image, caughtUp }) => {
+  execute: async ({ image, caughtUp }) => {
     // Whoever has just changed something through another broker finds it.
     await caughtUp();
     return readQuotas(image());

@@ -19,7 +19,7 @@ export const listUsers = operation({
       users: users.map(({ iterations, ...id }) => ({ id: idToWire(id), iterations })),
     }),
   ),
-  carryOut: async ({ image, caughtUp }) => {
+  execute: async ({ image, caughtUp }) => {
     // Whoever has just changed something through another broker finds it.
     await caughtUp();
     return usersIn(image());

@@ -78,7 +78,7 @@ export const logSizes = operation({
     }),
   ),
   question: ownSizes,
-  carryOut: async ({ locate, askEach }, request) => {
+  execute: async ({ locate, askEach }, request) => {
     if (request.topic !== undefined) locate({ topic: request.topic, partition: 0 });
     return askEach(ownSizes, request);
   },

@@ -79,7 +79,7 @@ export const openTransactions = operation({
     (answers) => ({ brokers: answersToWire(answers, (open) => ({ open: JSON.stringify(open) })) }),
   ),
   question: ownOpen,
-  carryOut: judged,
+  execute: judged,
 });
 
 /**

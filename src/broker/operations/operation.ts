@@ -25,7 +25,7 @@ export interface Definition<Request, Answer> {
   /** What was changed, for the audit. Undefined: nothing ever is. */
   changesIn?(request: NoInfer<Request>, answer: NoInfer<Answer>): readonly AuditedChange[];
   /** On the broker that was asked, once it is clear that the client may ask. */
-  carryOut(broker: AnsweringBroker, request: NoInfer<Request>): Promise<NoInfer<Answer>>;
+  execute(broker: AnsweringBroker, request: NoInfer<Request>): Promise<NoInfer<Answer>>;
   /** What that one asks the other brokers. */
   readonly question?: BrokerQuestion;
 }

@@ -34,7 +34,7 @@ export const describePartitionHistory = operation({
   ),
   answer: HISTORIES,
   question: ownEvents,
-  carryOut: async (broker, { atMs, ...tp }) =>
+  execute: async (broker, { atMs, ...tp }) =>
     askAll(broker, { partition: partitionKey(broker.locate(tp).id), atMs }),
 });
 

@@ -6,7 +6,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { topicOf } from '../guard/access.ts';
 import type { BrokerApi } from '../api.ts';
-import type { Office } from '../history/offices.ts';
+import type { LeaderTerm } from '../history/offices.ts';
 import { partitionFromWire, partitionRequest } from '../wire/requests.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';
@@ -33,7 +33,7 @@ export interface RaftServerState extends Omit<
   readonly followers?: readonly (Omit<FollowerProgress, 'lastContactMs'> & {
     readonly lastContactMs: number | null;
   })[];
-  readonly office: Office | null;
+  readonly office: LeaderTerm | null;
   /** The latest that it has sent, the oldest first. Kept only while somebody looks, so the first answer has none. */
   readonly messages: readonly SeenMessage[];
 }
@@ -63,7 +63,7 @@ export const describeRaftGroup = operation({
     }),
   ),
   question: ownServer,
-  carryOut: async ({ locate, askEach }, tp) => askEach(ownServer, tp, locate(tp).replicas),
+  execute: async ({ locate, askEach }, tp) => askEach(ownServer, tp, locate(tp).replicas),
 });
 
 function isState({ messages }: RaftServerState): boolean {
@@ -75,7 +75,7 @@ const EPOCHS_MAX = 100;
 function serverStateOf(
   replica: Replica,
   { votedFor, leader, followers, fault, ...state }: ReplicaState,
-  { host, offices, config }: AnsweringBroker,
+  { host, leaderTerms, config }: AnsweringBroker,
 ): RaftServerState {
   const { raft, isLeader } = replica;
   // A quiet replica rests, and its timers with it. A look rouses it.
@@ -99,7 +99,7 @@ function serverStateOf(
     ...(followers && {
       followers: followers.map((one) => ({ ...one, lastContactMs: one.lastContactMs ?? null })),
     }),
-    office: (isLeader && offices.of(replica.key)) || null,
+    office: (isLeader && leaderTerms.of(replica.key)) || null,
     messages,
   };
 }

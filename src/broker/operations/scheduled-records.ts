@@ -21,7 +21,7 @@ export const scheduleRecords = operation({
   request: requestIn('scheduleRecords', scheduleFromWire, scheduleToWire),
   answer: DONE,
   restrict: (request, access) => withKeyPrefixes(request, access, 'write'),
-  carryOut: (broker, request) => broker.scheduling.schedule(request),
+  execute: (broker, request) => broker.scheduling.schedule(request),
 });
 
 /** Responds with the ids that were pending. */
@@ -36,7 +36,7 @@ export const cancelScheduled = operation({
     (ids) => ({ ids: [...ids] }),
   ),
   restrict: (request, access) => withKeyPrefixes(request, access, 'write'),
-  carryOut: (broker, request) => broker.scheduling.cancel(request),
+  execute: (broker, request) => broker.scheduling.cancel(request),
 });
 
 export const listScheduled = operation({
@@ -46,7 +46,7 @@ export const listScheduled = operation({
   request: requestIn('listScheduled', listRequestFromWire, listRequestToWire),
   answer: answerIn('pendingRecords', listFromWire, listToWire),
   restrict: (request, access) => withKeyPrefixes(request, access, 'read'),
-  carryOut: (broker, request) => broker.scheduling.list(request),
+  execute: (broker, request) => broker.scheduling.list(request),
 });
 
 function withKeyPrefixes<Request extends { readonly topic: string }>(

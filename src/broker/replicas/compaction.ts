@@ -132,7 +132,7 @@ export class Compaction {
     });
     // Nothing is to be done any more that could fail again.
     if (!need.isDue) known.obstacle = undefined;
-    if (known.awaitsRepair && replica.mending.obstacle === undefined) {
+    if (known.awaitsRepair && replica.repairs.obstacle === undefined) {
       known.awaitsRepair = false;
       known.pausesUntilMs = nowMs;
     }
@@ -173,7 +173,7 @@ export class Compaction {
         pauseMs = this.options.backoffMs;
       }
     } catch (error) {
-      if (this.goesOn(replica) && !isGone(error)) {
+      if (this.shouldContinue(replica) && !isGone(error)) {
         const reason = error instanceof Error ? error.message : String(error);
         known.obstacle = reason;
         pauseMs = FAILURE_PAUSES * this.options.backoffMs;
@@ -185,7 +185,7 @@ export class Compaction {
   }
 
   private async resumeAfterRepair(replica: Replica, damage: LogDamage): Promise<void> {
-    const isRepaired = await replica.mending.found(damage);
+    const isRepaired = await replica.repairs.found(damage);
     const known = this.known.get(replica)!;
     known.awaitsRepair = !isRepaired;
     if (isRepaired) known.pausesUntilMs = this.modules.clock.monotonic() + this.options.backoffMs;
@@ -208,10 +208,10 @@ export class Compaction {
       deleteRetentionMs: settings.deleteRetentionMs,
       batchBytesMax: settings.maxMessageBytes,
     };
-    const goesOn = (): boolean => this.goesOn(replica);
+    const shouldContinue = (): boolean => this.shouldContinue(replica);
     this.hash ??= new SipHash(random.bytes(SIP_KEY_BYTES));
     const { hash, rate } = this;
-    const modules = { clock, hash, rate, goesOn, skippedSince: skippedTime.since };
+    const modules = { clock, hash, rate, shouldContinue, skippedSince: skippedTime.since };
     const startedMs = clock.monotonic();
     const pass = new CompactionPass(replica, options, modules);
     if (!(await pass.run(ready.segments))) return;
@@ -225,7 +225,7 @@ export class Compaction {
     });
   }
 
-  private goesOn(replica: Replica): boolean {
+  private shouldContinue(replica: Replica): boolean {
     return (
       !this.stopped &&
       replica.faultReason === undefined &&

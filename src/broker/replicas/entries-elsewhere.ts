@@ -56,7 +56,7 @@ export async function entriesHere(
     return await log.readEntries(from, to);
   } catch (error) {
     if (!(error instanceof LogDamage) || error.kind === 'gone') throw error;
-    void replica.mending.found(error);
-    return log.mender.readableOf({ from, to });
+    void replica.repairs.found(error);
+    return log.repairer.readableOf({ from, to });
   }
 }

@@ -23,7 +23,7 @@ const READS_MAX = 64;
 const LARGE_BATCH_BYTES = 256 * 1024;
 
 /** What a fetch has acquired so far. It stays valid when a later read fails. */
-export class Haul {
+export class FetchedRecords {
   readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];
   private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
 
@@ -53,7 +53,7 @@ export class Haul {
 }
 
 /** No other acquisition may run in this partition meanwhile. Acknowledgements and time-outs may. */
-export async function acquire(what: Acquisition, haul: Haul): Promise<void> {
+export async function acquire(what: Acquisition, haul: FetchedRecords): Promise<void> {
   const { delivery, reader, portion, readCommitted, end } = what;
   let reads = 0;
   const read = async (offset: number): Promise<OpenBatch | undefined> => {
@@ -79,7 +79,7 @@ export async function acquire(what: Acquisition, haul: Haul): Promise<void> {
 }
 
 /** False: the batch has records left. */
-function takeNew(what: Acquisition, haul: Haul, batch: OpenBatch): boolean {
+function takeNew(what: Acquisition, haul: FetchedRecords, batch: OpenBatch): boolean {
   const { delivery, portion } = what;
   for (;;) {
     const offset = batch.firstFrom(delivery.nextOffset);
@@ -94,7 +94,7 @@ function takeNew(what: Acquisition, haul: Haul, batch: OpenBatch): boolean {
 /** A batch counts with its whole size, since cutting it may fail. */
 function take(
   { delivery, portion, lease, nowMs }: Acquisition,
-  haul: Haul,
+  haul: FetchedRecords,
   { batch, offset }: { batch: OpenBatch; offset: number },
 ): boolean {
   const bytes = haul.has(batch) ? 0 : batch.bytes.length;

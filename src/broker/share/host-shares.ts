@@ -19,7 +19,7 @@ import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { FetchObserver } from '../replicas/partition-service.ts';
 import { coordinatorAccess } from './ask-coordinator.ts';
 import { LedShares, type LedSharesModules } from './led-shares.ts';
-import { postLetters, type LetterPostModules } from './letter-post.ts';
+import { sendDeadLetters, type DeadLetterSenderModules } from './letter-post.ts';
 import { RecentBatches } from './recent-batches.ts';
 import { remoteLeader } from './remote-leader.ts';
 import { ShareRouter, type ShareRouterModules } from './share-router.ts';
@@ -34,7 +34,7 @@ export interface ShareHostingModules {
   readonly lookup: LeaderLookup;
   readonly groups: GroupRouter;
   readonly fetches: FetchObserver;
-  readonly broker: LetterPostModules['broker'];
+  readonly broker: DeadLetterSenderModules['broker'];
   readonly replicaOf: LedSharesModules['replicaOf'];
   readonly metadataCaughtUp: () => Promise<void>;
 }
@@ -54,7 +54,7 @@ export function hostShares(
     writes: new StateWrites(clock, coordinators.anywhere),
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
-    postLetters: (topic, from, records) => postLetters(post, topic, { from, records }),
+    sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),
     ended: countEndings(modules.meter),
     lost: countLosses(modules.meter),
     // With a last batch of any size, the answer must fit into a frame between brokers.

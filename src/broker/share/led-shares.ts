@@ -12,7 +12,7 @@ import type {
   SharedPartition,
 } from '../../share/requests.ts';
 import { checkedAcknowledgements } from '../../share/validate.ts';
-import { Haul } from './acquire.ts';
+import { FetchedRecords } from './acquire.ts';
 import { measured } from './measure.ts';
 import {
   problemOf,
@@ -89,7 +89,7 @@ export class LedShares implements ShareLeader {
       ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
-    const taker = takerOf(holder, fetch);
+    const eligibleBroker = eligibleBrokerOf(holder, fetch);
     const isWanted = (): boolean => holder.running.has(serial);
     let partitions: FetchedPartition[] = [];
     const sources = new Map<FetchedPartition, SharePartition>();
@@ -101,13 +101,13 @@ export class LedShares implements ShareLeader {
       at += 1
     ) {
       const tp = wanted[(first + at) % wanted.length]!;
-      const haul = new Haul();
+      const haul = new FetchedRecords();
       let partition: SharePartition | undefined;
       try {
         partition = this.partitionOf(groupId, tp);
         if (partition.refusal !== undefined) throw partition.refusal;
-        partition.visit(taker);
-        if (!partition.hasNewsFor(taker)) continue;
+        partition.visit(eligibleBroker);
+        if (!partition.hasNewsFor(eligibleBroker)) continue;
         holder.partitions.add(partition);
         await partition.acquire({ portion, lease, isWanted }, haul);
       } catch (error) {
@@ -139,13 +139,13 @@ export class LedShares implements ShareLeader {
     const { groupId, partitions: wanted = [], waitMsMax } = fetch.request;
     const { clock } = this.modules;
     const holder = this.holderOf(fetch, fetch.request);
-    const taker = takerOf(holder, fetch);
+    const eligibleBroker = eligibleBrokerOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
-    for (const partition of partitions) partition.visit(taker);
+    for (const partition of partitions) partition.visit(eligibleBroker);
     // The caller has just found nothing. If that repeats, the event loop must get its turn.
-    if (partitions.some((partition) => partition.hasNewsFor(taker))) return sleep(clock, 1);
+    if (partitions.some((partition) => partition.hasNewsFor(eligibleBroker))) return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
-      const stops = partitions.map((one) => one.watch(taker, wake));
+      const stops = partitions.map((one) => one.watch(eligibleBroker, wake));
       stops.push(holder.ended.add(wake));
       return () => stops.forEach((stop) => stop());
     });
@@ -319,7 +319,7 @@ async function onceStored(
   return fetched.filter((_, at) => isSafe[at]);
 }
 
-function takerOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Taker {
+function eligibleBrokerOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Taker {
   return { stamp, takesLast, prefersCommitted: request.prefersCommitted ?? false };
 }
 

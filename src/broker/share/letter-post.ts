@@ -7,7 +7,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { createDeadLetterTopic, deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { BrokerApi } from '../api.ts';
 
-export interface LetterPostModules {
+export interface DeadLetterSenderModules {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
   readonly broker: () => Pick<BrokerApi, 'produce' | 'createTopic'>;
@@ -16,8 +16,8 @@ export interface LetterPostModules {
 const ENABLE = 'errors.deadletterqueue.group.enable';
 const PRODUCE_MS_MAX = 10_000;
 
-export async function postLetters(
-  { config, image, broker }: LetterPostModules,
+export async function sendDeadLetters(
+  { config, image, broker }: DeadLetterSenderModules,
   name: string,
   { from, records }: { readonly from: TopicPartition; readonly records: Uint8Array },
 ): Promise<void> {

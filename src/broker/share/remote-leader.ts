@@ -59,10 +59,10 @@ export async function answerLeaderCall(
   bytes: Uint8Array,
 ): Promise<Uint8Array> {
   const call = guarded('a call to a leader', () => LeaderCall.decode(bytes));
-  return plainBytes(LeaderAnswer.encode(await carryOut(leader, call)).finish());
+  return plainBytes(LeaderAnswer.encode(await execute(leader, call)).finish());
 }
 
-async function carryOut(leader: ShareLeader, call: WireCall): Promise<WireAnswer> {
+async function execute(leader: ShareLeader, call: WireCall): Promise<WireAnswer> {
   const worker = { broker: nodeId(call.broker ?? 0), worker: call.worker ?? 0 };
   if (call.acknowledge) {
     const request = ofKind(decodeShareRequest(call.acknowledge), 'acknowledge');

@@ -27,7 +27,7 @@ import {
 import { isLastOfSuspect, type Portion } from '../../share/portion.ts';
 import type { Acknowledgement } from '../../share/requests.ts';
 import { encodeDelivery } from '../../share/stored-delivery.ts';
-import { acquire, type Haul } from './acquire.ts';
+import { acquire, type FetchedRecords } from './acquire.ts';
 import { begin } from './begin.ts';
 import { DeadLetters } from './dead-letters.ts';
 import { BatchReader, type RecentBatches } from './recent-batches.ts';
@@ -49,7 +49,7 @@ export interface SharePartitionModules {
   readonly recent: RecentBatches;
   /** Numbers that rise, to tell which of two things happened first. */
   readonly nextStamp: () => number;
-  readonly postLetters: (topic: string, from: TopicPartition, batch: Uint8Array) => Promise<void>;
+  readonly sendDeadLetters: (topic: string, from: TopicPartition, batch: Uint8Array) => Promise<void>;
   readonly ended: (ending: Ending) => void;
   readonly lost: (how: Loss, count: number) => void;
 }
@@ -139,16 +139,16 @@ export class SharePartition implements Writer {
   }
 
   /** Whether a fetch would find something: records, an error, or that this one has closed. */
-  hasNewsFor(taker: Taker): boolean {
+  hasNewsFor(eligibleBroker: Taker): boolean {
     const { delivery, end } = this;
     if (!this.isCurrent || this.refusal !== undefined) return true;
     if (delivery === undefined) return false;
-    if (this.confirmedStamp < taker.stamp) return false;
+    if (this.confirmedStamp < eligibleBroker.stamp) return false;
     delivery.beginAt(this.replica.log.logStartOffset);
     if (delivery.hasRoom && delivery.nextOffset < end) return true;
     const { attemptsMax } = this.rules();
     for (const [offset, record] of delivery.retries()) {
-      if (offset < end && (taker.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
+      if (offset < end && (eligibleBroker.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
     }
     return false;
   }
@@ -166,8 +166,8 @@ export class SharePartition implements Writer {
   }
 
   /** Calls `wake` when there is news for the taker. Returns how to stop. */
-  watch(taker: Taker, wake: () => void): () => void {
-    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(taker), wake });
+  watch(eligibleBroker: Taker, wake: () => void): () => void {
+    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(eligibleBroker), wake });
     this.watchLog();
     return stop;
   }
@@ -175,7 +175,7 @@ export class SharePartition implements Writer {
   /** Acquisitions take turns, so that two of them do not read the same records. Throws BrokerErrors. */
   acquire(
     fetch: { portion: Portion; lease: Lease; isWanted: () => boolean },
-    haul: Haul,
+    haul: FetchedRecords,
   ): Promise<void> {
     const isWanted = (): boolean => this.isCurrent && fetch.isWanted();
     const run = async (): Promise<void> => {
@@ -332,7 +332,7 @@ export class SharePartition implements Writer {
       isOpen: () => this.isCurrent,
       destination: async () => (await this.currentConfig()).deadLetters,
       recordAt: (offset) => this.recordAt(offset),
-      post: (topic, batch) => modules.postLetters(topic, place, batch),
+      post: (topic, batch) => modules.sendDeadLetters(topic, place, batch),
       changed: () => this.changed(),
       failed: (obstacle) => this.warn('dead-letters-failed', obstacle),
     });

@@ -21,8 +21,8 @@ import type {
   TransactionResponse,
 } from '../../transaction/requests.ts';
 import { checkTimeout } from '../../transaction/validate.ts';
-import { asCoordinatorError, type Incumbency } from '../coordinator/incumbency.ts';
-import type { TransactionOffice } from './transaction-office.ts';
+import { asCoordinatorError, type CoordinatorLeadership } from '../coordinator/incumbency.ts';
+import type { ActiveTransactionCoordinator } from './transaction-office.ts';
 
 export type CoordinatorRequest = Exclude<TransactionRequest, { kind: 'mark' | 'abort-hanging' }>;
 
@@ -44,29 +44,29 @@ export interface HandlerModules {
 const MARKERS_MS_MAX = 1000;
 
 export async function handleRequest(
-  incumbency: Incumbency<TransactionOffice>,
+  leadership: CoordinatorLeadership<ActiveTransactionCoordinator>,
   request: CoordinatorRequest,
   modules: HandlerModules,
 ): Promise<TransactionResponse> {
-  const office = incumbency.inOffice();
+  const activeCoordinator = leadership.requireActive();
   if (request.kind === 'list') {
-    const all = (await incumbency.confirmedInOffice()).list();
+    const all = (await leadership.confirmedActive()).list();
     return { kind: 'list', transactions: matching(all, request) };
   }
   const { transactionalId: id } = request;
-  const marked = () => office.untilMarked(id, modules.clock.monotonic() + MARKERS_MS_MAX);
+  const marked = () => activeCoordinator.untilMarked(id, modules.clock.monotonic() + MARKERS_MS_MAX);
   switch (request.kind) {
     case 'init':
       checkTimeout(request.timeoutMs, modules.timeoutMsMax);
       return {
         kind: 'init',
-        ...(await office.decide(id, (state, at) => init(state, request, at))),
+        ...(await activeCoordinator.decide(id, (state, at) => init(state, request, at))),
       };
     case 'add':
-      return addPartitions(office, request, modules);
+      return addPartitions(activeCoordinator, request, modules);
     case 'admit': {
       const { partition, addsPartition } = request;
-      const transactionNumber = await office.decide(
+      const transactionNumber = await activeCoordinator.decide(
         id,
         (state, at) =>
           addsPartition ? add(state, request, [partition], at) : verify(state, request, partition),
@@ -76,17 +76,17 @@ export async function handleRequest(
       return { kind: 'admit', transactionNumber };
     }
     case 'end': {
-      const next = await office.decide(id, (state, at) => end(state, request, at));
+      const next = await activeCoordinator.decide(id, (state, at) => end(state, request, at));
       await marked();
       return { kind: 'end', ...next };
     }
     case 'terminate': {
-      const wasOpen = await office.decide(id, terminate);
+      const wasOpen = await activeCoordinator.decide(id, terminate);
       await marked();
       return { kind: 'terminate', wasOpen };
     }
     case 'describe': {
-      const description = (await incumbency.confirmedInOffice()).describe(id);
+      const description = (await leadership.confirmedActive()).describe(id);
       if (description === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
       return { kind: 'describe', ...description };
     }
@@ -103,7 +103,7 @@ function matching(all: TransactionListing[], request: ListRequest): TransactionL
 }
 
 async function addPartitions(
-  office: TransactionOffice,
+  activeCoordinator: ActiveTransactionCoordinator,
   request: AddRequest,
   modules: HandlerModules,
 ): Promise<TransactionResponse> {
@@ -137,7 +137,7 @@ async function addPartitions(
   if (groupId !== undefined) {
     wanted.set(GROUPS_TOPIC, { ...(await modules.partitionOfGroup(groupId)), topic: GROUPS_TOPIC });
   }
-  const transactionNumber = await office.decide(transactionalId, (state, at) =>
+  const transactionNumber = await activeCoordinator.decide(transactionalId, (state, at) =>
     add(state, request, [...wanted.values()], at),
   );
   return { kind: 'add', refused, transactionNumber };

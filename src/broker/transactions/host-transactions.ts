@@ -11,8 +11,8 @@ import { StateTopic } from '../coordinator/state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
-import { MarkerPosts } from './marker-posts.ts';
-import type { TransactionOfficeModules } from './transaction-office.ts';
+import { MarkerSender } from './marker-posts.ts';
+import type { ActiveTransactionCoordinatorModules } from './transaction-office.ts';
 import { TransactionReplica } from './transaction-replica.ts';
 import { TransactionRouter } from './transaction-router.ts';
 
@@ -23,7 +23,7 @@ export interface TransactionHostingOptions {
 }
 
 export interface TransactionHostingModules extends Pick<
-  TransactionOfficeModules,
+  ActiveTransactionCoordinatorModules,
   'takeProducerId' | 'skippedSince'
 > {
   readonly clock: Clock;
@@ -48,7 +48,7 @@ export function hostTransactions(
 ): TransactionRouter {
   const { meter, groups } = modules;
   const leaderWaitMs = config.raftElectionTimeoutMaxMs;
-  const posts = new MarkerPosts(
+  const posts = new MarkerSender(
     { self, leaderWaitMs, commitMsMax: COMMIT_MS_MAX },
     { ...modules, markGroups: (partition, marker) => groups.endTransaction(partition, marker) },
   );
@@ -57,7 +57,7 @@ export function hostTransactions(
     'Transactions that this broker has ended as coordinator, by how: commit, abort or time-out.',
     ['outcome'],
   );
-  const office = {
+  const activeCoordinator = {
     waitMsMax: COMMIT_MS_MAX,
     expirationMs: config.transactionalIdExpirationMs,
     stateBytesMax: Math.floor(config.peerFrameMaxBytes / 4),
@@ -78,7 +78,7 @@ export function hostTransactions(
       topic: new StateTopic(topic, modules),
       partitionOfGroup: (groupId) => groups.partitionOf(groupId),
       makeReplica: (id) =>
-        new TransactionReplica(id, office, {
+        new TransactionReplica(id, activeCoordinator, {
           ...modules,
           mark: (partition, marker) => posts.deliver(partition, marker),
           counted: (outcome) => ended.add(1, { outcome }),

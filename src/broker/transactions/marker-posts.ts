@@ -25,7 +25,7 @@ import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { PartitionPlaces } from '../leaders/partition-places.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 
-export interface MarkerPostsOptions {
+export interface MarkerSenderOptions {
   readonly self: NodeId;
   /** How long a marker waits while an election is in progress. */
   readonly leaderWaitMs: number;
@@ -33,7 +33,7 @@ export interface MarkerPostsOptions {
   readonly commitMsMax: number;
 }
 
-export interface MarkerPostsModules {
+export interface MarkerSenderModules {
   readonly clock: Clock;
   readonly host: Host;
   readonly lookup: LeaderLookup;
@@ -43,12 +43,12 @@ export interface MarkerPostsModules {
   readonly markGroups: (partition: PartitionId, marker: TransactionMarker) => Promise<void>;
 }
 
-export class MarkerPosts {
-  private readonly options: MarkerPostsOptions;
-  private readonly modules: MarkerPostsModules;
+export class MarkerSender {
+  private readonly options: MarkerSenderOptions;
+  private readonly modules: MarkerSenderModules;
   private readonly places: PartitionPlaces;
 
-  constructor(options: MarkerPostsOptions, modules: MarkerPostsModules) {
+  constructor(options: MarkerSenderOptions, modules: MarkerSenderModules) {
     this.options = options;
     this.modules = modules;
     this.places = new PartitionPlaces(modules);

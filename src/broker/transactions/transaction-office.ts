@@ -19,7 +19,7 @@ import { MarkerDelivery, type MarkerDeliveryModules } from './marker-delivery.ts
 import { Signal } from './signal.ts';
 import { TransactionLog } from './transaction-log.ts';
 
-export interface TransactionOfficeOptions {
+export interface ActiveTransactionCoordinatorOptions {
   /** How long a request waits for its commit, and for the markers of the transaction before. */
   readonly waitMsMax: number;
   /** transactional.id.expiration.ms */
@@ -28,7 +28,7 @@ export interface TransactionOfficeOptions {
   readonly stateBytesMax: number;
 }
 
-export interface TransactionOfficeModules {
+export interface ActiveTransactionCoordinatorModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly mark: MarkerDeliveryModules['mark'];
@@ -59,12 +59,12 @@ const EXPIRED_AT_ONCE = 1000;
 /** Beyond it an open transaction takes no more partitions either. */
 const GROWTH_MAX = 2;
 
-export class TransactionOffice {
+export class ActiveTransactionCoordinator {
   readonly term: Term;
   private readonly replica: Replica;
   private readonly image: TransactionImage;
-  private readonly options: TransactionOfficeOptions;
-  private readonly modules: TransactionOfficeModules;
+  private readonly options: ActiveTransactionCoordinatorOptions;
+  private readonly modules: ActiveTransactionCoordinatorModules;
   private readonly log: TransactionLog;
   /** Setting the wall clock ends no transaction. */
   private readonly dates: { now(): number };
@@ -82,8 +82,8 @@ export class TransactionOffice {
   constructor(
     replica: Replica,
     image: TransactionImage,
-    options: TransactionOfficeOptions,
-    modules: TransactionOfficeModules & { readonly ended: () => void },
+    options: ActiveTransactionCoordinatorOptions,
+    modules: ActiveTransactionCoordinatorModules & { readonly ended: () => void },
   ) {
     const { clock, logger, ended } = modules;
     this.term = replica.raft.currentTerm;

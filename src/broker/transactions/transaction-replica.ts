@@ -4,35 +4,35 @@ import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { StateMachine } from '../../partition/state-machine.ts';
 import { iterateRecords } from '../../record/records.ts';
 import { TransactionImage } from '../../transaction/image.ts';
-import { Incumbency } from '../coordinator/incumbency.ts';
+import { CoordinatorLeadership } from '../coordinator/incumbency.ts';
 import {
-  TransactionOffice,
-  type TransactionOfficeModules,
-  type TransactionOfficeOptions,
+  ActiveTransactionCoordinator,
+  type ActiveTransactionCoordinatorModules,
+  type ActiveTransactionCoordinatorOptions,
 } from './transaction-office.ts';
 
 const NO_BYTES = new Uint8Array();
 
 export class TransactionReplica implements StateMachine {
-  readonly incumbency: Incumbency<TransactionOffice>;
+  readonly leadership: CoordinatorLeadership<ActiveTransactionCoordinator>;
   private image = new TransactionImage();
 
   constructor(
     id: PartitionId,
-    options: TransactionOfficeOptions,
-    modules: TransactionOfficeModules & { readonly host: Host },
+    options: ActiveTransactionCoordinatorOptions,
+    modules: ActiveTransactionCoordinatorModules & { readonly host: Host },
   ) {
-    this.incumbency = new Incumbency({
+    this.leadership = new CoordinatorLeadership({
       clock: modules.clock,
       replica: () => modules.host.replica(partitionKey(id)),
       open: (replica, ended) =>
-        new TransactionOffice(replica, this.image, options, { ...modules, ended }),
+        new ActiveTransactionCoordinator(replica, this.image, options, { ...modules, ended }),
     });
   }
 
   apply(batch: Uint8Array): void {
     for (const { key, value } of iterateRecords(batch)) this.image.replay(key ?? NO_BYTES, value);
-    this.incumbency.office?.applied(batch);
+    this.leadership.activeCoordinator?.applied(batch);
   }
 
   snapshot(): Uint8Array {
@@ -43,7 +43,7 @@ export class TransactionReplica implements StateMachine {
     this.image = TransactionImage.fromSnapshot(state);
   }
 
-  officeChanged(): void {
-    this.incumbency.changed();
+  activeChanged(): void {
+    this.leadership.changed();
   }
 }

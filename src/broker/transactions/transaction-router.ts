@@ -40,7 +40,7 @@ import { partitionOfGroup, type StateTopic } from '../coordinator/state-topic.ts
 import { RemoteBroker } from '../forwarding.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { handleRequest, type CoordinatorRequest, type HandlerModules } from './handle-request.ts';
-import type { MarkerPosts } from './marker-posts.ts';
+import type { MarkerSender } from './marker-posts.ts';
 import type { TransactionReplica } from './transaction-replica.ts';
 
 export interface TransactionRouterOptions {
@@ -55,7 +55,7 @@ export interface TransactionRouterModules extends HandlerModules {
   readonly host: Host;
   readonly lookup: LeaderLookup;
   readonly topic: StateTopic;
-  readonly posts: MarkerPosts;
+  readonly posts: MarkerSender;
   readonly makeReplica: (partition: PartitionId) => TransactionReplica;
 }
 
@@ -91,7 +91,7 @@ export class TransactionRouter {
   /** The transactions that this broker coordinates, and that have not ended. Includes decisions that are not committed yet. */
   listOpen(): TransactionListing[] {
     return [...this.replicas.values()].flatMap(
-      ({ replica }) => replica.incumbency.office?.listOpen() ?? [],
+      ({ replica }) => replica.leadership.activeCoordinator?.listOpen() ?? [],
     );
   }
 
@@ -193,10 +193,10 @@ export class TransactionRouter {
     id: PartitionId,
     request: CoordinatorRequest,
   ): Promise<TransactionResponse> {
-    const incumbency = this.replicas.get(partitionKey(id))?.replica.incumbency;
-    if (incumbency === undefined) throw new BrokerError('NOT_COORDINATOR');
-    if (incumbency.isLoading) await incumbency.loaded(this.options.leaderWaitMs);
-    return handleRequest(incumbency, request, this.modules);
+    const leadership = this.replicas.get(partitionKey(id))?.replica.leadership;
+    if (leadership === undefined) throw new BrokerError('NOT_COORDINATOR');
+    if (leadership.isLoading) await leadership.loaded(this.options.leaderWaitMs);
+    return handleRequest(leadership, request, this.modules);
   }
 
   private async findLeader(id: PartitionId): Promise<NodeId> {

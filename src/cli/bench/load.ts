@@ -41,7 +41,7 @@ export function makeHistogram(): Histogram {
 }
 
 export function runLoad(options: LoadOptions, clock: Clock, send: Send): Promise<LoadResult> {
-  return new Promise((resolve) => new Load(options, clock, send, resolve).pump());
+  return new Promise((resolve) => new Load(options, clock, send, resolve).readInput());
 }
 
 class Load {
@@ -77,7 +77,7 @@ class Load {
   }
 
   /** Sends all that may be sent now. Reentrant calls (an answer from within `send`) leave it to the outer one. */
-  pump(): void {
+  readInput(): void {
     if (this.isPumping) return;
     this.isPumping = true;
     while (this.issued - this.answered < this.options.inFlight && this.hasMore()) {
@@ -105,7 +105,7 @@ class Load {
         this.failures += 1;
         this.firstFailure ??= error;
       }
-      this.pump();
+      this.readInput();
     });
   }
 
@@ -128,7 +128,7 @@ class Load {
     this.isWaiting = true;
     this.clock.setTimer(delayMs, () => {
       this.isWaiting = false;
-      this.pump();
+      this.readInput();
     });
   }
 

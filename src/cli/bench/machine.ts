@@ -122,12 +122,12 @@ async function tcpSink(durationMs: number): Promise<number> {
   socket.on('error', () => undefined);
   const block = Buffer.alloc(256 * 1024, 1);
   const endAt = performance.now() + durationMs;
-  const pump = (): void => {
+  const readInput = (): void => {
     while (performance.now() < endAt) if (!socket.write(block)) return;
     socket.end();
   };
-  socket.on('drain', pump);
-  socket.on('connect', pump);
+  socket.on('drain', readInput);
+  socket.on('connect', readInput);
   const { bytes, elapsedMs } = await next();
   sink.disconnect();
   return megabytesPerSecond(bytes, elapsedMs);

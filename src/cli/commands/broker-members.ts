@@ -56,8 +56,8 @@ function registerReplace(broker: Command): void {
       .argument('<old>', 'node id', parseNode)
       .argument('<new>', 'node id of a broker that has joined', parseNode),
   ).action(async (old: NodeId, next: NodeId, options: MoveOptions) => {
-    const { takers } = await readPlaces(options);
-    if (!takers.ids.includes(next)) {
+    const { eligibleBrokers } = await readPlaces(options);
+    if (!eligibleBrokers.ids.includes(next)) {
       throw new CliError(
         `Broker ${next} cannot take over: it has not joined, or is draining.`,
         'start it with: npx flotilla broker join',
@@ -78,7 +78,7 @@ function registerRemove(broker: Command): void {
 
 /** Safe to repeat: it continues wherever the last attempt stopped. */
 async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<void> {
-  const { places, brokers, takers } = await readPlaces(options);
+  const { places, brokers, eligibleBrokers } = await readPlaces(options);
   const state = brokers.find((broker) => broker.nodeId === id)?.state;
   if (state === undefined) {
     throw new CliError(
@@ -87,7 +87,7 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
     );
   }
   if (state !== 'removed') {
-    const moves = planToLeave(places, id, takers, next);
+    const moves = planToLeave(places, id, eligibleBrokers, next);
     if (options.dryRun !== true) await setState(id, 'draining', options);
     const reason = next === undefined ? leaveReason(id) : `broker ${next} replaces ${id}`;
     await startMoves(moves, reason, { ...options, watch: true });

@@ -27,7 +27,7 @@ export function registerClusterMoves(cluster: Command): void {
   ).action(async (options: MoveOptions) => {
     const found = await readPlaces(options);
     showRacks(found);
-    await startMoves(planBalance(found.places, found.takers), BALANCE_REASON, options);
+    await startMoves(planBalance(found.places, found.eligibleBrokers), BALANCE_REASON, options);
   });
   addWatchOptions(
     addBrokerOption(

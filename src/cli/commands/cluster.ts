@@ -92,7 +92,7 @@ export function registerCluster(program: Command): void {
   registerClusterMoves(cluster);
 }
 
-interface Surroundings {
+interface ClusterContext {
   /** Groups that fall behind. The cluster is well all the same. */
   readonly behind?: readonly Check[];
   readonly options?: BrokerOption;
@@ -100,7 +100,7 @@ interface Surroundings {
 
 export function renderHealth(
   state: ClusterHealth,
-  { behind = [], options = {} }: Surroundings = {},
+  { behind = [], options = {} }: ClusterContext = {},
 ): string {
   const { reasons, commands = [] } = state;
   const lines = [

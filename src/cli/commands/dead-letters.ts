@@ -154,7 +154,7 @@ function registerChange(letters: Command, change: Change): void {
       if (options.dryRun === true)
         return tell(`${change.refused.slice(0, -1)}: this is a dry run.`);
       await ask(found, change, options);
-      await carryOut(found, change, options);
+      await execute(found, change, options);
     },
   );
 }
@@ -173,7 +173,7 @@ async function ask(
 }
 
 /** Only those that were shown. Nothing is tried twice here: a step that failed may have put its records back. */
-async function carryOut(
+async function execute(
   { mailbox, letters }: FoundLetters,
   { change, done }: Change,
   options: ChangeOptions,

@@ -94,8 +94,8 @@ function registerReplicationFactor(topic: Command): void {
       .argument('<n>', 'number of replicas', parseCount),
   ).action(async (name: string, count: number, options: MoveOptions) => {
     await readFromCluster(options, (broker) => findTopic(broker, name));
-    const { places, takers } = await readPlaces(options);
-    const moves = planReplicationFactor(places, name, count, takers);
+    const { places, eligibleBrokers } = await readPlaces(options);
+    const moves = planReplicationFactor(places, name, count, eligibleBrokers);
     await startMoves(moves, replicationReason(count), { ...options, topic: name });
   });
 }

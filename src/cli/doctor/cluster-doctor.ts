@@ -66,7 +66,7 @@ function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
   return reasons.map((reason, at) => problem(where, reason, commands[at] || undefined));
 }
 
-interface Surroundings {
+interface ClusterContext {
   readonly cluster: ClusterDescription;
   readonly scheme: 'ws' | 'wss';
   readonly connector: Connector;
@@ -75,7 +75,7 @@ interface Surroundings {
 /** `answer`: undefined if the broker cannot be reached. */
 async function examineBroker(
   broker: BrokerDescription,
-  { cluster, scheme, connector }: Surroundings,
+  { cluster, scheme, connector }: ClusterContext,
 ): Promise<{ readonly check: Check; readonly answer?: AskedBroker }> {
   const { nodeId, httpPort } = broker;
   const where = { name: 'websocket', broker: nodeId };

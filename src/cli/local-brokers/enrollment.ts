@@ -23,7 +23,7 @@ import {
   isBalancePending,
   markBalancePending,
 } from './local-files.ts';
-import { obstacleToAddress, obstacleToBalancing, obstacleToJoining } from './preconditions.ts';
+import { addressBlocker, balancingBlocker, joinBlocker } from './preconditions.ts';
 
 export interface EnrollmentModules {
   readonly broker: BrokerApi;
@@ -89,8 +89,8 @@ async function joinOne(
     : { directoryId: undefined };
   const cluster = await readCluster(broker);
   const obstacle =
-    obstacleToJoining(cluster.list, firstMeta.nodeId, first) ??
-    obstacleToAddress(cluster.list, { ...addressesOf(config, voterHost), dataDir, directoryId });
+    joinBlocker(cluster.list, firstMeta.nodeId, first) ??
+    addressBlocker(cluster.list, { ...addressesOf(config, voterHost), dataDir, directoryId });
   if (obstacle !== undefined) return obstacle;
   await markBalancePending(first.dataDir);
   const nodeId = await formatAndRegister(config, cluster, {
@@ -116,15 +116,15 @@ function balancer(
     const connected = (await broker.describeCluster()).brokers
       .filter(({ isConnected }) => isConnected)
       .map(({ nodeId }) => nodeId);
-    const obstacle = obstacleToBalancing(brokers, connected, moving.length);
+    const obstacle = balancingBlocker(brokers, connected, moving.length);
     if (obstacle !== undefined || brokers.length !== stable.brokers) {
       stable = { brokers: brokers.length, sinceMs: performance.now() };
     }
     if (performance.now() - stable.sinceMs < SETTLE_MS) {
       return obstacle ?? 'Waiting for further brokers to join.';
     }
-    const { places, takers } = await placesIn(broker);
-    const moves = wantedOf(planBalance(places, takers));
+    const { places, eligibleBrokers } = await placesIn(broker);
+    const moves = wantedOf(planBalance(places, eligibleBrokers));
     if (moves.length === 0) return undefined;
     await broker.ask(movePartitions, { moves: moves.slice(0, MOVES_MAX), reason: BALANCE_REASON });
     logger.info('local-brokers-balancing', { partitions: moves.length });

@@ -8,7 +8,7 @@ import type { NodeId, Uuid } from '../../model/ids.ts';
 const MACHINE_AWARE_LEVEL = 7;
 
 /** `self` is the machine's first broker. */
-export function obstacleToJoining(
+export function joinBlocker(
   { level, brokers }: BrokerList,
   self: NodeId,
   config: Pick<BrokerConfig, 'brokerRack' | 'defaultReplicationFactor'>,
@@ -33,7 +33,7 @@ export function obstacleToJoining(
 }
 
 /** A lost or unmounted data directory must not be replaced silently: the cluster still counts on its replicas. */
-export function obstacleToAddress(
+export function addressBlocker(
   { brokers }: BrokerList,
   joining: { host: string; peerPort: number; dataDir: string; directoryId: Uuid | undefined },
 ): string | undefined {
@@ -43,7 +43,7 @@ export function obstacleToAddress(
   return `Broker ${owner.nodeId} is registered at ${host}:${peerPort}, but its data is not in ${dataDir}. Restore that directory, or run: npx flotilla broker remove ${owner.nodeId}`;
 }
 
-export function obstacleToBalancing(
+export function balancingBlocker(
   brokers: readonly BrokerEntry[],
   connected: readonly NodeId[],
   moves: number,

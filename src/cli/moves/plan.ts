@@ -1,5 +1,5 @@
 /** Where replicas should go when a broker leaves or a topic gets more or fewer. Pure, as plan-balance.ts is. */
-import { BrokerLoads, type Place, type Takers } from '../../metadata/broker-loads.ts';
+import { BrokerLoads, type Place, type EligibleBrokers } from '../../metadata/broker-loads.ts';
 import { moveOf, type PlannedMove } from '../../metadata/plan-balance.ts';
 import { neighboursOf } from '../../metadata/racks.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -12,10 +12,10 @@ const SHOWN_MAX = 5;
 export function planToLeave(
   places: readonly Place[],
   leaving: NodeId,
-  takers: Takers,
+  eligibleBrokers: EligibleBrokers,
   to?: NodeId,
 ): PlannedMove[] {
-  const loads = new BrokerLoads(places, takers);
+  const loads = new BrokerLoads(places, eligibleBrokers);
   const homeless: string[] = [];
   const moves = places.flatMap((place) => {
     if (!place.replicas.includes(leaving)) return [];
@@ -46,21 +46,21 @@ export function planReplicationFactor(
   places: readonly Place[],
   topic: string,
   replicationFactor: number,
-  takers: Takers,
+  eligibleBrokers: EligibleBrokers,
 ): PlannedMove[] {
-  const { length: brokerCount } = takers.ids;
+  const { length: brokerCount } = eligibleBrokers.ids;
   if (replicationFactor > brokerCount) {
     throw new CliError(
       `${replicationFactor} replicas need as many brokers, but there are ${brokerCount}.`,
       'add a broker with: npx flotilla broker join',
     );
   }
-  const loads = new BrokerLoads(places, takers);
+  const loads = new BrokerLoads(places, eligibleBrokers);
   return places.flatMap((place) => {
     if (place.topic !== topic || place.replicas.length === replicationFactor) return [];
     const replicas = [...place.replicas];
     while (replicas.length > replicationFactor) {
-      const leaving = mostCrowded(replicas, takers);
+      const leaving = mostCrowded(replicas, eligibleBrokers);
       replicas.splice(replicas.indexOf(leaving), 1);
       loads.remove(leaving);
     }
@@ -74,7 +74,7 @@ export function planReplicationFactor(
 }
 
 /** The last of those that share their rack with the most others. */
-function mostCrowded(replicas: readonly NodeId[], { rackOf }: Takers): NodeId {
+function mostCrowded(replicas: readonly NodeId[], { rackOf }: EligibleBrokers): NodeId {
   const neighbours = (id: NodeId) => neighboursOf(id, replicas, rackOf);
   return replicas.toReversed().toSorted((a, b) => neighbours(b) - neighbours(a))[0]!;
 }

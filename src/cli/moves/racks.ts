@@ -7,7 +7,7 @@ import type { ClusterPlaces } from './start-moves.ts';
 
 const SHOWN_MAX = 5;
 
-export function showRacks({ places, brokers, takers }: ClusterPlaces): void {
+export function showRacks({ places, brokers, eligibleBrokers }: ClusterPlaces): void {
   const members = brokers.filter(({ state }) => state !== 'removed');
   const homeless = members.filter(({ rack }) => rack === undefined).map(({ nodeId }) => nodeId);
   if (homeless.length > 0 && homeless.length < members.length) {
@@ -15,7 +15,7 @@ export function showRacks({ places, brokers, takers }: ClusterPlaces): void {
       `Without broker.rack, a broker counts as a rack of its own: ${homeless.join(', ')}. Set it, and restart the broker.`,
     );
   }
-  const crowded = crowdedPlaces(places, takers);
+  const crowded = crowdedPlaces(places, eligibleBrokers);
   if (crowded.length === 0) return;
   const names = crowded.slice(0, SHOWN_MAX).map(showTopicPartition).join(', ');
   const more = crowded.length > SHOWN_MAX ? ', ...' : '';

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { BrokerApi } from '../../broker/api.ts';
 import { listBrokers, listMoves, movePartitions } from '../../broker/operations.ts';
 import type { BrokerList } from '../../broker/operations/list-brokers.ts';
-import type { Place, Takers } from '../../metadata/broker-loads.ts';
+import type { Place, EligibleBrokers } from '../../metadata/broker-loads.ts';
 import type { CopyRate } from '../../metadata/entities.ts';
 import { ratePart } from '../../metadata/moves.ts';
 import { wantedOf, type PlannedMove } from '../../metadata/plan-balance.ts';
@@ -49,7 +49,7 @@ export function addWatchOptions(command: Command): Command {
 export interface ClusterPlaces {
   readonly places: readonly Place[];
   readonly brokers: BrokerList['brokers'];
-  readonly takers: Takers;
+  readonly eligibleBrokers: EligibleBrokers;
 }
 
 export async function readPlaces(option: BrokerOption): Promise<ClusterPlaces> {
@@ -69,11 +69,11 @@ export async function placesIn(broker: BrokerApi): Promise<ClusterPlaces> {
     }),
   );
   const racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]));
-  const takers = {
+  const eligibleBrokers = {
     ids: brokers.filter(({ state }) => state === 'active').map(({ nodeId }) => nodeId),
     rackOf: racksBy((id) => racks.get(id)),
   };
-  return { places, brokers, takers };
+  return { places, brokers, eligibleBrokers };
 }
 
 const PLAN_COLUMNS: readonly Column<PlannedMove>[] = [

@@ -11,7 +11,7 @@ import {
   KafkaJSProtocolError,
 } from '../../client/errors.ts';
 import type { OutboxBatch, SendOptions } from '../../client/producer/outbox-batch.ts';
-import type { LaneObserver, SettledBatch } from '../../client/producer/partition-lane.ts';
+import type { PartitionQueueObserver, SettledBatch } from '../../client/producer/partition-lane.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { COMPRESSION_NAMES, type CompressionName } from '../../record/compression.ts';
@@ -20,7 +20,7 @@ import { type Compress, decompressed } from '../compression.ts';
 import { countOf } from '../show.ts';
 import { splitStep } from '../split-step.ts';
 import { LineGroup } from './line-group.ts';
-import { openLanes, type OpenLanes } from './open-lanes.ts';
+import { openAccumulator, type OpenAccumulator } from './open-lanes.ts';
 import { PartitionChooser } from './partition-chooser.ts';
 import type { ProduceReport } from './produce-report.ts';
 import type { TraceReport } from './trace-report.ts';
@@ -54,11 +54,11 @@ const IN_FLIGHT_MAX = 2;
 const RETRY = { initialRetryTime: 100, maxRetryTime: 1000 };
 const SEE_BROKERS = 'see which brokers are running: npx flotilla cluster health';
 
-export class LineProducer implements LaneObserver {
+export class LineProducer implements PartitionQueueObserver {
   private readonly options: LineProducerOptions;
   private readonly chooser: PartitionChooser;
   private readonly sendOptions: SendOptions;
-  private open: OpenLanes | undefined;
+  private open: OpenAccumulator | undefined;
   /** By partition: what was appended since the last `send`. */
   private readonly groups = new Map<number, LineGroup>();
   /** The group of the last record: the next one usually belongs there, too. */
@@ -100,7 +100,7 @@ export class LineProducer implements LaneObserver {
     const compress = (_: CompressionTypes, batch: Uint8Array) => this.compress(batch);
     // On a slow line, what was read waits for minutes.
     const hooks = { compress, decompress: decompressed, observer: this, hasPatientQueue: true };
-    this.open = await openLanes(kafka, config, hooks, signal).catch((error: Error) => {
+    this.open = await openAccumulator(kafka, config, hooks, signal).catch((error: Error) => {
       throw notConnected(causeOf(error));
     });
     return this;
@@ -127,7 +127,7 @@ export class LineProducer implements LaneObserver {
   /** Resolves when everything is settled. */
   async flush(): Promise<void> {
     this.send();
-    this.open?.lanes.flush();
+    this.open?.accumulator.flush();
     await this.until(() => this.waitingBytes === 0);
   }
 
@@ -179,7 +179,7 @@ export class LineProducer implements LaneObserver {
     failure.cause = error;
     this.failure = { error: failure };
     // What comes behind it in its partition must not take its place.
-    this.open?.lanes.to(topic, partition).close(failure);
+    this.open?.accumulator.to(topic, partition).close(failure);
     this.wakeAll();
   }
 
@@ -202,7 +202,7 @@ export class LineProducer implements LaneObserver {
     for (const [partition, group] of this.groups) {
       if (this.failure !== undefined) break;
       this.waitingBytes += group.bytes;
-      this.open!.lanes.to(topic, partition).add(group.records, this.sendOptions, group);
+      this.open!.accumulator.to(topic, partition).add(group.records, this.sendOptions, group);
       group.records.length = 0;
     }
     this.groups.clear();

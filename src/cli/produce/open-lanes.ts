@@ -4,26 +4,26 @@
  */
 import { contextOf, createParts } from '../../client/context.ts';
 import { nodePlatform } from '../../client/node/node-platform.ts';
-import { Lanes, type LanesOptions } from '../../client/producer/lanes.ts';
+import { RecordAccumulator, type RecordAccumulatorOptions } from '../../client/producer/lanes.ts';
 import { producerSettings } from '../../client/producer/producer-settings.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import type { ProducerConfig } from '../../client/types/producer.ts';
 
-export interface OpenLanes {
-  readonly lanes: Lanes;
+export interface OpenAccumulator {
+  readonly accumulator: RecordAccumulator;
   /** What is not written yet fails. */
   readonly close: () => Promise<void>;
 }
 
-type Hooks = Pick<LanesOptions, 'compress' | 'decompress' | 'observer' | 'hasPatientQueue'>;
+type Hooks = Pick<RecordAccumulatorOptions, 'compress' | 'decompress' | 'observer' | 'hasPatientQueue'>;
 
 /** Rejects when no broker answers, or when the signal comes first. */
-export async function openLanes(
+export async function openAccumulator(
   kafka: KafkaConfig,
   config: ProducerConfig,
   hooks: Hooks,
   signal: AbortSignal,
-): Promise<OpenLanes> {
+): Promise<OpenAccumulator> {
   const context = contextOf(kafka, nodePlatform);
   const { cluster } = createParts(context, { namespace: 'producer', config });
   // A batch ends with its time. Connecting and logging in end by number, or the command would hang.
@@ -31,12 +31,12 @@ export async function openLanes(
   const settings = producerSettings({ ...config, retry }, context.retry);
   // The topic was there when the command began.
   const refreshTopic = async (): Promise<void> => undefined;
-  const lanes = new Lanes({ ...settings, ...hooks, cluster, refreshTopic });
+  const accumulator = new RecordAccumulator({ ...settings, ...hooks, cluster, refreshTopic });
   await cluster.connect({ signal });
   return {
-    lanes,
+    accumulator,
     close: async () => {
-      lanes.close(new Error('The command has ended.'));
+      accumulator.close(new Error('The command has ended.'));
       await cluster.disconnect();
     },
   };

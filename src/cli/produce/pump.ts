@@ -14,7 +14,7 @@ import { valueBytesMax } from './record-size.ts';
 
 export type InputFormat = 'text' | 'json';
 
-export interface PumpOptions {
+export interface ReadInputOptions {
   readonly input: AsyncIterable<Uint8Array>;
   readonly interrupted: AbortSignal;
   readonly format: InputFormat;
@@ -41,8 +41,8 @@ const JSON_BYTES_PER_BYTE = 16;
 const DECODED_FIELDS_BYTES_MAX = 2 * DECODED_BYTES_MAX;
 
 /** Resolves when all that was read is delivered or refused. */
-export async function pump(
-  options: PumpOptions,
+export async function readInput(
+  options: ReadInputOptions,
   producer: LineProducer,
   report: ProduceReport,
 ): Promise<void> {
@@ -86,20 +86,20 @@ export function lineBytesMaxOf({
   format,
   key,
   messageBytesMax,
-}: Pick<PumpOptions, 'format' | 'key' | 'messageBytesMax'>): number {
+}: Pick<ReadInputOptions, 'format' | 'key' | 'messageBytesMax'>): number {
   if (format === 'json') return messageBytesMax * JSON_BYTES_PER_BYTE + DECODED_FIELDS_BYTES_MAX;
   return valueBytesMax(key?.length, messageBytesMax);
 }
 
 /** The line is the value. */
-function takeValue({ key }: PumpOptions, producer: LineProducer, report: ProduceReport): TakeLine {
+function takeValue({ key }: ReadInputOptions, producer: LineProducer, report: ProduceReport): TakeLine {
   return (value, line, timestampMs) => {
     report.bytes += value.length;
     producer.append({ key, value, timestampMs }, line);
   };
 }
 
-function takeJson(options: PumpOptions, producer: LineProducer, report: ProduceReport): TakeLine {
+function takeJson(options: ReadInputOptions, producer: LineProducer, report: ProduceReport): TakeLine {
   const { partitionCount, messageBytesMax, isCompressed } = options;
   const batchBytesMax = isCompressed ? DECOMPRESSED_BYTES_MAX : messageBytesMax;
   let isFirst = true;

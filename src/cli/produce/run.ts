@@ -14,7 +14,7 @@ import { findTopic } from '../topics.ts';
 import type { Encoding } from './input-text.ts';
 import { LineProducer } from './line-producer.ts';
 import { ProduceReport } from './produce-report.ts';
-import { type InputFormat, lineBytesMaxOf, pump, type PumpOptions } from './pump.ts';
+import { type InputFormat, lineBytesMaxOf, readInput, type ReadInputOptions } from './pump.ts';
 import { StallWatch } from './stall-watch.ts';
 import { TraceReport } from './trace-report.ts';
 
@@ -98,7 +98,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   const stopProgress = showProgress(report);
   const watch = new StallWatch({ topic, report, interrupted, tell: tellAboveProgress });
   try {
-    const pumping: PumpOptions = {
+    const pumping: ReadInputOptions = {
       input: run.input,
       interrupted,
       format,
@@ -111,7 +111,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
       stopsOnError: options.stopOnError === true,
       tell: tellAboveProgress,
     };
-    await Promise.race([pump(pumping, producer, report), watch.givenUp]);
+    await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
   } finally {
     watch.stop();
     stopProgress();

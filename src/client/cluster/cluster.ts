@@ -41,7 +41,7 @@ import { InFlight } from './in-flight.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
 import { StatusFeed } from './status-feed.ts';
 import { TopicCache } from './topic-cache.ts';
-import { Touch } from './touch.ts';
+import { BrokerHealth } from './touch.ts';
 
 export interface ClusterOptions {
   readonly platform: ClientPlatform;
@@ -105,7 +105,7 @@ export class Cluster {
   private endedSoon = 0;
   /** Since when `current` is there. */
   private connectedMs = -Infinity;
-  private readonly touch = new Touch();
+  private readonly brokerHealth = new BrokerHealth();
   private readonly inFlight = new InFlight();
 
   constructor(options: ClusterOptions) {
@@ -253,7 +253,7 @@ export class Cluster {
       const answer = await this.inFlight.during(api, connection, () =>
         this.observer.observe(api, connection.url, () => call(connection)),
       );
-      if (connection === this.current) this.touch.succeeded(api, about);
+      if (connection === this.current) this.brokerHealth.succeeded(api, about);
       return answer;
     } catch (cause) {
       const error = toKafkaJSError(cause, connection.url);
@@ -266,7 +266,7 @@ export class Cluster {
 
   /** A subscription heard from the leader of its partition. */
   pushed(about: string): void {
-    this.touch.succeeded('Fetch', about);
+    this.brokerHealth.succeeded('Fetch', about);
   }
 
   /** Handles a refused subscription like a refused request. `startedMs`: since when its partition is not served. */
@@ -280,14 +280,14 @@ export class Cluster {
     error: Error,
     asked: { readonly startedMs: number; readonly about?: string },
   ): void {
-    this.touch.failed(error, asked);
-    if (this.touch.isLost(this.options.platform.clock.monotonic())) this.leaveAlone(connection);
+    this.brokerHealth.failed(error, asked);
+    if (this.brokerHealth.isLost(this.options.platform.clock.monotonic())) this.leaveAlone(connection);
   }
 
   /** The broker seems to be cut off from others. What is in flight there may still be answered. */
   private leaveAlone(connection: FlotillaConnection): void {
     const { clock } = this.options.platform;
-    this.touch.left(clock.monotonic());
+    this.brokerHealth.left(clock.monotonic());
     this.options.logger.warn(
       'The broker has not reached a leader for a long time; trying another broker',
       {
@@ -390,7 +390,7 @@ export class Cluster {
     if (!this.life) return void connection.close();
     this.current = connection;
     this.connectedMs = this.options.platform.clock.monotonic();
-    this.touch.moved();
+    this.brokerHealth.moved();
     this.options.logger.debug('Connected', { broker: connection.url });
     void connection.closed.then((reason) => this.lost(connection, reason));
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
@@ -411,7 +411,7 @@ export class Cluster {
   /** The broker says that it stops: another one takes over at once, and what is in flight gets its answers. */
   private leave(connection: FlotillaConnection, withinMs: number): void {
     if (this.current !== connection) return;
-    this.touch.leaving();
+    this.brokerHealth.leaving();
     this.feed.push({ kind: 'draining', broker: connection.url, withinMs });
     const { clock } = this.options.platform;
     const timer = clock.setTimer(withinMs + DRAIN_GRACE_MS, () => void connection.close());

@@ -9,7 +9,7 @@ import { KafkaJSProtocolError } from '../errors.ts';
 import type { ApiName } from './request-observer.ts';
 
 /** A majority elects in half of this, with the default settings. */
-const OUT_OF_TOUCH_MS = 2000;
+const UNHEALTHY_MS = 2000;
 const PATIENCE_MS_MAX = 32_000;
 const CALM_MS = 60_000;
 
@@ -28,10 +28,10 @@ const FROM_MEMORY: readonly ApiName[] = ['Metadata'];
 /** All that is not about one partition. */
 const ALL = '';
 
-export class Touch {
+export class BrokerHealth {
   /** Since when each kind of request fails. */
   private readonly outSinceMs = new Map<string, number>();
-  private patienceMs = OUT_OF_TOUCH_MS;
+  private patienceMs = UNHEALTHY_MS;
   /** The request because of which the client left the last broker. */
   private leftFor: string | undefined;
   private leftMs = -Infinity;
@@ -43,7 +43,7 @@ export class Touch {
     this.outSinceMs.delete(about);
     if (about !== this.leftFor) return;
     this.leftFor = undefined;
-    this.patienceMs = OUT_OF_TOUCH_MS;
+    this.patienceMs = UNHEALTHY_MS;
   }
 
   failed(error: Error, { startedMs, about = ALL }: { startedMs: number; about?: string }): void {
@@ -87,6 +87,6 @@ export class Touch {
 
   private patienceFor(about: string): number {
     const sinceMs = this.outSinceMs.get(about) ?? this.leftMs;
-    return sinceMs - this.leftMs >= CALM_MS ? OUT_OF_TOUCH_MS : this.patienceMs;
+    return sinceMs - this.leftMs >= CALM_MS ? UNHEALTHY_MS : this.patienceMs;
   }
 }

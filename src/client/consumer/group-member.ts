@@ -64,9 +64,9 @@ export class GroupMember {
   /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
   async leave(): Promise<void> {
     const { cluster, logger } = this.context;
-    const farewells = this.membership.step({ kind: 'leave' }, this.nowMs());
+    const removalNotices = this.membership.step({ kind: 'leave' }, this.nowMs());
     this.timer?.cancel();
-    for (const effect of farewells) {
+    for (const effect of removalNotices) {
       const connection = cluster.currentConnection();
       if (effect.kind !== 'leave' || connection === undefined) continue;
       const leave = (broker: FlotillaConnection) => broker.group<'leave'>(effect.body);
@@ -80,11 +80,11 @@ export class GroupMember {
 
   private step(input: MemberInput): void {
     const effects = this.membership.step(input, this.nowMs());
-    for (const effect of effects) this.carryOut(effect);
+    for (const effect of effects) this.execute(effect);
     this.arm();
   }
 
-  private carryOut(effect: MemberEffect): void {
+  private execute(effect: MemberEffect): void {
     switch (effect.kind) {
       case 'join':
       case 'sync':

@@ -1,43 +1,43 @@
 /** The lanes of one producer, one for each partition that it writes to, and the producer id that they share. */
 import type { ProducerIdentity } from '../../broker/api.ts';
-import { type LaneOptions, PartitionLane } from './partition-lane.ts';
+import { type PartitionQueueOptions, PartitionQueue } from './partition-lane.ts';
 import { SpareBuffers } from './spare-buffers.ts';
 
 /** Without `identify`, the lanes ask a broker for their producer id. */
-export type LanesOptions = Omit<LaneOptions, 'identify'> & Partial<Pick<LaneOptions, 'identify'>>;
+export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> & Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
-export class Lanes {
-  private readonly options: LaneOptions;
-  private readonly lanes = new Map<string, Map<number, PartitionLane>>();
+export class RecordAccumulator {
+  private readonly options: PartitionQueueOptions;
+  private readonly accumulator = new Map<string, Map<number, PartitionQueue>>();
   private identity: Promise<ProducerIdentity> | undefined;
 
-  constructor(options: LanesOptions) {
+  constructor(options: RecordAccumulatorOptions) {
     const spares = new SpareBuffers();
     this.options = { identify: (spentId) => this.identify(spentId), spares, ...options };
   }
 
-  to(topic: string, partition: number): PartitionLane {
-    const lanes = this.lanes.get(topic) ?? new Map<number, PartitionLane>();
-    this.lanes.set(topic, lanes);
-    const lane = lanes.get(partition) ?? new PartitionLane(topic, partition, this.options);
-    lanes.set(partition, lane);
-    return lane;
+  to(topic: string, partition: number): PartitionQueue {
+    const accumulator = this.accumulator.get(topic) ?? new Map<number, PartitionQueue>();
+    this.accumulator.set(topic, accumulator);
+    const partitionQueue = accumulator.get(partition) ?? new PartitionQueue(topic, partition, this.options);
+    accumulator.set(partition, partitionQueue);
+    return partitionQueue;
   }
 
   /** Sends what is queued without waiting for more. */
   flush(): void {
-    for (const lane of this.all()) lane.flush();
+    for (const partitionQueue of this.all()) partitionQueue.flush();
   }
 
   /** What is not written yet fails. New lanes can be opened afterwards. */
   close(error: Error): void {
-    for (const lane of this.all()) lane.close(error);
-    this.lanes.clear();
+    for (const partitionQueue of this.all()) partitionQueue.close(error);
+    this.accumulator.clear();
     this.identity = undefined;
   }
 
-  private all(): PartitionLane[] {
-    return [...this.lanes.values()].flatMap((lanes) => [...lanes.values()]);
+  private all(): PartitionQueue[] {
+    return [...this.accumulator.values()].flatMap((accumulator) => [...accumulator.values()]);
   }
 
   /** One producer id for all partitions, until it is spent for one of them. */

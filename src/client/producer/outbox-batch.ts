@@ -128,7 +128,7 @@ export class OutboxBatch {
   /**
    * Call this only if the batch is certainly not in the log and never will be. It starts again with another sequence.
    */
-  startAnew(): void {
+  startAgain(): void {
     this.isSealed = false;
     this.isInDoubt = false;
     this.error = undefined;

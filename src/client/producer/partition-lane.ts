@@ -35,7 +35,7 @@ import { splitBatch } from './split-batch.ts';
 import * as verdict from './verdict.ts';
 
 /** For whoever wants to know more than what becomes of each record. */
-export interface LaneObserver {
+export interface PartitionQueueObserver {
   /** The batch takes no more records, and is on its way. */
   left(partition: number, batch: OutboxBatch): void;
   /** An attempt at a batch failed; others may follow. */
@@ -52,7 +52,7 @@ export interface SettledBatch {
   readonly tookMs: number;
 }
 
-export interface LaneOptions {
+export interface PartitionQueueOptions {
   readonly cluster: Cluster;
   readonly retry: RetryOptions & { readonly retries: number };
   readonly lingerMs: number;
@@ -67,7 +67,7 @@ export interface LaneOptions {
   readonly decompress: (batch: Uint8Array) => Promise<Uint8Array>;
   /** Looks the topic up again, and creates it if that is allowed. */
   readonly refreshTopic: (topic: string) => Promise<unknown>;
-  readonly observer?: LaneObserver;
+  readonly observer?: PartitionQueueObserver;
   readonly spares?: SpareBuffers;
 }
 
@@ -76,10 +76,10 @@ export interface LaneOptions {
  */
 const STUBBORN_MAX = 5;
 
-export class PartitionLane {
+export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  private readonly options: LaneOptions;
+  private readonly options: PartitionQueueOptions;
   private readonly queue: BatchQueue;
   private readonly sequencer: Sequencer;
   /** In sending order: batches in flight, failed batches, and batches that must wait for something first. */
@@ -93,7 +93,7 @@ export class PartitionLane {
   private linger: Timer | undefined;
   private isScheduled = false;
 
-  constructor(topic: string, partition: number, options: LaneOptions) {
+  constructor(topic: string, partition: number, options: PartitionQueueOptions) {
     this.topic = topic;
     this.partition = partition;
     this.options = options;
@@ -111,14 +111,14 @@ export class PartitionLane {
     // Wait for the end of the turn, so that all records of a turn share a batch.
     void Promise.resolve().then(() => {
       this.isScheduled = false;
-      this.pump();
+      this.readInput();
     });
   }
 
   /** Sends the queued records without waiting for more. */
   flush(): void {
     this.queue.flush();
-    this.pump();
+    this.readInput();
   }
 
   /** Fails everything that is queued or in flight. */
@@ -132,7 +132,7 @@ export class PartitionLane {
     }
   }
 
-  private pump(): void {
+  private readInput(): void {
     while (this.state === 'sending' && this.headMayGo()) {
       const connection = this.options.cluster.currentConnection();
       if (this.unanswered > 0 && connection !== this.connection) return;
@@ -168,7 +168,7 @@ export class PartitionLane {
   private armLinger(waitMs: number): void {
     this.linger ??= this.options.cluster.options.platform.clock.setTimer(waitMs, () => {
       this.linger = undefined;
-      this.pump();
+      this.readInput();
     });
   }
 
@@ -212,7 +212,7 @@ export class PartitionLane {
       if (this.state === 'sending') this.state = 'settling';
     }
     if (this.state === 'settling' && this.unanswered === 0) void this.work();
-    else this.pump();
+    else this.readInput();
   }
 
   private written(batch: OutboxBatch, receipt: ProduceReceipt | undefined): void {
@@ -256,7 +256,7 @@ export class PartitionLane {
     if (this.life.signal.aborted) return;
     const isDone = this.sent.every(({ isAwaitingAnswer }) => isAwaitingAnswer);
     this.state = isDone ? 'sending' : 'settling';
-    this.pump();
+    this.readInput();
   }
 
   private hasFailed(): boolean {
@@ -349,7 +349,7 @@ export class PartitionLane {
       // The broker has forgotten this producer and did not write the batch.
       if (verdict.typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
       else this.sequencer.startNewEpoch();
-      for (const batch of this.sent) this.startAnew(batch);
+      for (const batch of this.sent) this.startAgain(batch);
     }
   }
 
@@ -371,7 +371,7 @@ export class PartitionLane {
       if (failed.isInDoubt && batch.isInDoubt) {
         this.settle(batch, { kind: 'failed', error: outcomeUnknown(failed.error!) });
       } else {
-        this.startAnew(batch);
+        this.startAgain(batch);
         this.sent.push(batch);
       }
     }
@@ -384,12 +384,12 @@ export class PartitionLane {
   private goOnInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);
     else this.sequencer.startNewProducer();
-    for (const batch of this.sent) this.startAnew(batch);
+    for (const batch of this.sent) this.startAgain(batch);
   }
 
   /** A definite refusal stays one. */
-  private startAnew(batch: OutboxBatch): void {
-    if (!batch.isRefused) batch.startAnew();
+  private startAgain(batch: OutboxBatch): void {
+    if (!batch.isRefused) batch.startAgain();
   }
 
   private newBackoff(): Backoff {

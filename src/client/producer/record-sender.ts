@@ -13,7 +13,7 @@ import type { Message, PartitionMetadata, RecordMetadata } from '../types/produc
 import { bytesMaxOf } from './batch-queue.ts';
 import { Delivery } from './delivery.ts';
 import { encodeMessage } from './encode-message.ts';
-import { Lanes, type LanesOptions } from './lanes.ts';
+import { RecordAccumulator, type RecordAccumulatorOptions } from './lanes.ts';
 import type { SendOptions } from './outbox-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
@@ -32,7 +32,7 @@ interface Sending extends Queued {
 /** What a sender for a transaction does not make itself. */
 interface Given {
   readonly buffer: SendBuffer;
-  readonly lanes: Pick<LanesOptions, 'identify'>;
+  readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
 }
 
 /** Retries for a topic that is not there, or not there yet. */
@@ -43,7 +43,7 @@ export class RecordSender {
   private readonly cluster: Cluster;
   private readonly settings: ProducerSettings;
   readonly partitioner: Partitioner;
-  private readonly lanes: Lanes;
+  private readonly accumulator: RecordAccumulator;
   /** The queues of topics for which records wait. */
   private readonly queues = new Map<string, SendQueue<Sending>>();
   private readonly deliveries = new Set<Delivery>();
@@ -64,9 +64,9 @@ export class RecordSender {
     this.buffer =
       given?.buffer ??
       new SendBuffer({ clock, bytesMax: bufferBytesMax, waitMsMax: bufferWaitMsMax });
-    this.lanes = new Lanes({
+    this.accumulator = new RecordAccumulator({
       ...settings,
-      ...given?.lanes,
+      ...given?.accumulator,
       cluster,
       compress: (type, batch) => compressBatch(type, batch, toBytes),
       decompress: (batch) => decompressBatch(batch, toBytes),
@@ -90,7 +90,7 @@ export class RecordSender {
         'Earlier records of this transaction have failed; abort it.',
       );
     };
-    return new RecordSender(cluster, settings, partitioner, { buffer, lanes: { identify } });
+    return new RecordSender(cluster, settings, partitioner, { buffer, accumulator: { identify } });
   }
 
   /**
@@ -148,16 +148,16 @@ export class RecordSender {
 
   /** When everything that was sent before has its answer, good or bad. */
   async flush(): Promise<void> {
-    this.lanes.flush();
+    this.accumulator.flush();
     await Promise.all([...this.queues.values()].map((queue) => queue.left()));
-    this.lanes.flush();
+    this.accumulator.flush();
     await Promise.all([...this.deliveries].map((delivery) => delivery.end()));
   }
 
   /** Records that are not written yet fail. After `open`, new ones are accepted again. */
   close(error: Error): void {
     this.life.abort(error);
-    this.lanes.close(error);
+    this.accumulator.close(error);
   }
 
   /** Undefined when something has to be waited for first. */
@@ -230,7 +230,7 @@ export class RecordSender {
     const delivery = new Delivery({ topic, bytes, isTraced: options.isTraced === true }, this);
     this.deliveries.add(delivery);
     for (const [partition, records] of assignment) {
-      this.lanes.to(topic, partition).add(records, options, delivery);
+      this.accumulator.to(topic, partition).add(records, options, delivery);
     }
     return delivery;
   }

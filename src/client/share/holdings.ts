@@ -45,7 +45,7 @@ interface Held {
   renewingSinceMs: number | undefined;
 }
 
-export class Holdings {
+export class AcquiredRecords {
   private readonly context: MemberContext;
   private readonly host: DeliveryHost;
   private readonly acknowledgements: Acknowledgements;

@@ -10,11 +10,11 @@ import { Deadlines } from './deadlines.ts';
 import { type Delivery, UNSTARTED } from './delivery.ts';
 import { Fetcher } from './fetcher.ts';
 import { setUpGroup } from './group-setup.ts';
-import { type Fetched, Holdings } from './holdings.ts';
+import { type Fetched, AcquiredRecords } from './holdings.ts';
 import { ShareMembership } from './membership.ts';
 import { RateLimiter } from './rate-limiter.ts';
-import { Stock } from './stock.ts';
-import type { Taker } from './takers.ts';
+import { PrefetchBuffer } from './stock.ts';
+import type { Receiver } from './takers.ts';
 
 /** A crash repeats finished records whose acknowledgements are not stored yet. So many, for each place at work, may wait. */
 const UNCONFIRMED_A_PLACE = 8;
@@ -27,9 +27,9 @@ const BLOCKING_MS = 500;
 
 export class ShareRun {
   private readonly context: MemberContext;
-  private readonly taker: Taker;
+  private readonly eligibleBroker: Receiver;
   private readonly membership: ShareMembership;
-  private readonly holdings: Holdings;
+  private readonly acquiredRecords: AcquiredRecords;
   private readonly deadlines: Deadlines;
   private readonly limiter: RateLimiter | undefined;
   /** Each takes one of the `concurrency` places, until the application is done with it or its time is up. */
@@ -37,7 +37,7 @@ export class ShareRun {
   /** Those of them that the application has not seen yet. */
   private readonly waiting: Delivery[] = [];
   /** Those that have no place yet. */
-  private readonly stock: Stock;
+  private readonly prefetched: PrefetchBuffer;
   /** The last attempt of a job that may have crashed its workers. It runs alone, so that a crash is charged to the right job. */
   private suspect: { readonly delivery: Delivery; isStarting: boolean } | undefined;
   private wasBlocked = false;
@@ -52,21 +52,21 @@ export class ShareRun {
   private unlisten: (() => void) | undefined;
   private readonly watchers = new Set<() => void>();
 
-  constructor(context: MemberContext, taker: Taker) {
+  constructor(context: MemberContext, eligibleBroker: Receiver) {
     const { platform, rateLimit } = context;
     this.context = context;
-    this.taker = taker;
+    this.eligibleBroker = eligibleBroker;
     this.membership = new ShareMembership(context);
     this.deadlines = new Deadlines(platform.clock, (delivery, ms) => this.timeOut(delivery, ms));
     const host = {
       isStopping: () => this.isStopping,
       extend: (delivery: Delivery, ms: number) => this.deadlines.extend(delivery, ms),
     };
-    this.holdings = new Holdings(context, host, () => this.wake());
+    this.acquiredRecords = new AcquiredRecords(context, host, () => this.wake());
     const parts = { membership: this.membership, proceed: () => this.proceed() };
     this.limiter = rateLimit && new RateLimiter(context, rateLimit, parts);
-    const fetchesAhead = taker.isEager && rateLimit === undefined;
-    this.stock = new Stock(platform.clock, fetchesAhead ? context.fetchAhead : 0);
+    const fetchesAhead = eligibleBroker.isEager && rateLimit === undefined;
+    this.prefetched = new PrefetchBuffer(platform.clock, fetchesAhead ? context.fetchAhead : 0);
   }
 
   async start(): Promise<void> {
@@ -78,7 +78,7 @@ export class ShareRun {
       connected: (connection) => this.connected(connection),
       refused: (error) => this.refused(error),
     });
-    const fetchesNow = this.taker.demand > 0 && !this.context.isPaused();
+    const fetchesNow = this.eligibleBroker.demand > 0 && !this.context.isPaused();
     if (!this.context.fromBeginning && fetchesNow) await this.untilBegun();
   }
 
@@ -111,7 +111,7 @@ export class ShareRun {
     this.isStopping = true;
     this.backoff?.cancel();
     this.limiter?.stop();
-    this.taker.end();
+    this.eligibleBroker.end();
     this.wake();
     await this.until(() => this.places.size === 0, graceMs);
   }
@@ -124,9 +124,9 @@ export class ShareRun {
       delivery.abort(why, hasFailed ? { type: 'release', reason: why.message } : UNSTARTED);
       this.vacate(delivery);
     }
-    await this.until(() => this.holdings.unconfirmed === 0, LAST_WORDS_MS_MAX);
+    await this.until(() => this.acquiredRecords.unconfirmed === 0, LAST_WORDS_MS_MAX);
     this.unlisten?.();
-    this.holdings.close(why);
+    this.acquiredRecords.close(why);
     let hasLeft = false;
     void Promise.all([this.fetcher?.release(), this.membership.leave()]).then(() => {
       hasLeft = true;
@@ -138,7 +138,7 @@ export class ShareRun {
   private connected(connection: FlotillaConnection): void {
     void this.fetcher?.release();
     this.fetcher = new Fetcher(this.context, connection);
-    this.holdings.renewAll({ evenIfPending: true });
+    this.acquiredRecords.renewAll({ evenIfPending: true });
     this.backoff?.cancel();
     this.backoff = undefined;
     this.wake();
@@ -150,7 +150,7 @@ export class ShareRun {
   }
 
   private get isIdle(): boolean {
-    return this.places.size === 0 && this.holdings.unconfirmed === 0;
+    return this.places.size === 0 && this.acquiredRecords.unconfirmed === 0;
   }
 
   private get takesJobs(): boolean {
@@ -168,12 +168,12 @@ export class ShareRun {
 
   private handOut(): void {
     const { clock } = this.context.platform;
-    this.place(this.stock.take(Math.max(this.context.concurrency - this.places.size, 0)));
+    this.place(this.prefetched.take(Math.max(this.context.concurrency - this.places.size, 0)));
     // A handler may pause or stop the worker.
     while (this.waiting.length > 0 && this.takesJobs) {
       const delivery = this.waiting[0]!;
       const mayStart = (): boolean =>
-        this.taker.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
+        this.eligibleBroker.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
       if (!delivery.isOver && !mayStart()) return;
       this.waiting.shift();
       if (delivery.isOver) {
@@ -182,7 +182,7 @@ export class ShareRun {
       }
       const startedMs = clock.monotonic();
       this.deadlines.start(delivery, this.timeoutMs);
-      this.taker.take(delivery, () => this.ended(delivery));
+      this.eligibleBroker.take(delivery, () => this.ended(delivery));
       this.wasBlocked = clock.monotonic() - startedMs >= BLOCKING_MS;
       if (this.wasBlocked) this.putBackUnstarted();
     }
@@ -203,7 +203,7 @@ export class ShareRun {
   }
 
   private putBackUnstarted(): void {
-    this.stock.putBack();
+    this.prefetched.putBack();
     const suspect = this.suspect?.delivery;
     if (suspect && !this.places.has(suspect)) suspect.putBack();
     for (const delivery of this.waiting.splice(0)) {
@@ -215,12 +215,12 @@ export class ShareRun {
   private fetchIfDue(): void {
     const { fetcher, context, wasBlocked } = this;
     if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
-    if (this.suspect || (wasBlocked && this.holdings.unconfirmed > 0)) return;
+    if (this.suspect || (wasBlocked && this.acquiredRecords.unconfirmed > 0)) return;
     const unconfirmedMax =
-      UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.stock.wanted;
-    if (this.holdings.backlog >= unconfirmedMax) return;
+      UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
+    if (this.acquiredRecords.backlog >= unconfirmedMax) return;
     const demand =
-      Math.min(this.taker.demand, context.rateLimit?.max ?? Infinity) - this.waiting.length;
+      Math.min(this.eligibleBroker.demand, context.rateLimit?.max ?? Infinity) - this.waiting.length;
     const room = Math.min(
       context.concurrency - this.places.size,
       demand,
@@ -234,10 +234,10 @@ export class ShareRun {
     const fetchNumber = (this.fetches += 1);
     let failure: Error | undefined;
     try {
-      const wanted = { recordsMax: room, aheadMax: this.stock.wanted, fetchNumber };
+      const wanted = { recordsMax: room, aheadMax: this.prefetched.wanted, fetchNumber };
       const response = await fetcher.fetch(wanted);
       if (response === undefined) return;
-      const fetched = await this.holdings.receive(response, fetchNumber);
+      const fetched = await this.acquiredRecords.receive(response, fetchNumber);
       this.accept(fetched, room);
       if (fetched.deliveries.length === 0)
         failure = fetched.refusal && toKafkaJSError(fetched.refusal);
@@ -272,7 +272,7 @@ export class ShareRun {
     }
     const room = Math.min(wanted, Math.max(0, this.context.concurrency - this.places.size));
     this.place(deliveries.slice(0, room));
-    this.stock.add(deliveries.slice(room));
+    this.prefetched.add(deliveries.slice(room));
   }
 
   private place(deliveries: readonly Delivery[]): void {
@@ -289,7 +289,7 @@ export class ShareRun {
   }
 
   private ended(delivery: Delivery): void {
-    this.stock.jobTook(this.deadlines.end(delivery));
+    this.prefetched.jobTook(this.deadlines.end(delivery));
     this.vacate(delivery);
   }
 

@@ -9,7 +9,7 @@ import type { Delivery } from './delivery.ts';
 const QUICK_MS = 25;
 const LIES_MS_MAX = 100;
 
-export class Stock {
+export class PrefetchBuffer {
   private readonly clock: Clock;
   private readonly sizeMax: number;
   private deliveries: Delivery[] = [];

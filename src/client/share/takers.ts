@@ -3,7 +3,7 @@ import { type Deferred, deferred } from '../deferred.ts';
 import type { SharedMessage } from '../types/share.ts';
 import { ACCEPT, type Delivery } from './delivery.ts';
 
-export interface Taker {
+export interface Receiver {
   /** How many records it would take now. */
   readonly demand: number;
   /** It takes a record whenever a place is free, so records may be fetched before that. */
@@ -14,7 +14,7 @@ export interface Taker {
   end(): void;
 }
 
-export function handlerTaker(handler: (message: SharedMessage) => unknown): Taker {
+export function handlerReceiver(handler: (message: SharedMessage) => unknown): Receiver {
   const handle = async (delivery: Delivery): Promise<void> => {
     try {
       await handler(delivery.message);
@@ -35,7 +35,7 @@ type Step = IteratorResult<SharedMessage, undefined>;
 export const DONE: Step = { done: true, value: undefined };
 
 /** Nothing is fetched before the loop asks: nobody knows when it will. */
-export class LoopTaker implements Taker {
+export class LoopReceiver implements Receiver {
   readonly isEager = false;
   private readonly waiting: Deferred<Step>[] = [];
   private hasEnded = false;

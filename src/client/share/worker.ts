@@ -8,7 +8,7 @@ import { onAbort } from '../on-abort.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
 import type { ShareContext } from './context.ts';
 import { ShareRun } from './run.ts';
-import { DONE, handlerTaker, LoopTaker, type Taker } from './takers.ts';
+import { DONE, handlerReceiver, LoopReceiver, type Receiver } from './takers.ts';
 
 interface Running {
   readonly run: ShareRun;
@@ -60,11 +60,11 @@ export class ShareWorker {
     if (typeof handler !== 'function') {
       throw refusal('run expects a function: run(async (message) => { ... }).');
     }
-    await this.start(handlerTaker(handler));
+    await this.start(handlerReceiver(handler));
   }
 
   async messages(signal: AbortSignal | undefined): Promise<AsyncIterator<SharedMessage>> {
-    const loop = new LoopTaker();
+    const loop = new LoopReceiver();
     const running = await this.start(loop, signal);
     return {
       next: async () => {
@@ -95,13 +95,13 @@ export class ShareWorker {
     await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
   }
 
-  private async start(taker: Taker, signal?: AbortSignal): Promise<Running> {
+  private async start(eligibleBroker: Receiver, signal?: AbortSignal): Promise<Running> {
     const { running: before, stops } = this;
     if (before?.stopped) {
       await before.stopped;
       // A stop that came meanwhile was meant for this run, too.
       if (this.stops !== stops) {
-        taker.end();
+        eligibleBroker.end();
         return before;
       }
     }
@@ -111,7 +111,7 @@ export class ShareWorker {
     const memberId = uuidToText(context.platform.random.bytes(16));
     const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
     const abort = (): void => void this.halt(running, undefined);
-    const run = new ShareRun(member, taker);
+    const run = new ShareRun(member, eligibleBroker);
     const running: Running = { run, unlisten: onAbort(signal, abort) };
     this.running = running;
     if (signal?.aborted) abort();

@@ -7,13 +7,13 @@ import {
   type UserId,
 } from '../../model/users.ts';
 import { scramKeysOf } from '../../protocol/scram-keys.ts';
-import type { Obstacle } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/obstacles.ts';
 
 const SALT_BYTES = 24;
 const SUGGESTED_BYTES = 18;
 
 /** Browsers have Web Crypto only on some pages. */
-export function obstacleToPasswords(): Obstacle | undefined {
+export function passwordBlocker(): BlockedReason | undefined {
   if ((globalThis as { isSecureContext?: boolean }).isSecureContext !== false) return undefined;
   return {
     text: 'Browsers let a page set passwords only if it comes from https or localhost. From a terminal:',

@@ -6,7 +6,7 @@ import { QUOTA_LIMITS, type Quota, type QuotaEntity, type QuotaLimit } from '../
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import type { Obstacle } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/obstacles.ts';
 import { administer } from '../live/administer.ts';
 import { bytesPerSecond } from '../text.ts';
 import { entityKey, limitFields, limitsFrom, refuseKnown, showEntityName } from './limit-fields.ts';
@@ -19,7 +19,7 @@ export function Limits({
   readonly quotas: readonly Quota[];
   /** Only of this one. */
   readonly user?: string;
-  readonly whyNot: Obstacle | undefined;
+  readonly whyNot: BlockedReason | undefined;
 }) {
   const open = useSignal<Quota | 'new' | undefined>(undefined);
   const onClose = (): void => void (open.value = undefined);

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import type { Obstacle } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/obstacles.ts';
 import { Command } from './command.tsx';
 import { Dialog } from './dialog.tsx';
 
@@ -22,7 +22,7 @@ export function Button({
   readonly type?: 'button' | 'submit';
   readonly isDisabled?: boolean;
   /** Why it does nothing for this user. Whoever tries is told, also without a mouse. */
-  readonly whyNot?: Obstacle | undefined;
+  readonly whyNot?: BlockedReason | undefined;
   /** For people who do not see what is around it. */
   readonly label?: string;
   readonly title?: string;

@@ -14,7 +14,7 @@ import { Failure, Loading } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';
 import { connection } from '../live/link.ts';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import type { ViewError } from '../live/use-view.ts';
 import { write } from '../live/write.ts';
 import { href } from '../router.ts';
@@ -116,7 +116,7 @@ function Letter({ letter, choose }: { readonly letter: DeadLetter; readonly choo
       </span>
       <div class="reason">
         <UserText text={reason} />
-        <Button whyNot={obstacleTo('write', `topic ${topic}`, undefined)} onClick={choose}>
+        <Button whyNot={blockedReason('write', `topic ${topic}`, undefined)} onClick={choose}>
           Put back
         </Button>
       </div>

@@ -7,7 +7,7 @@ import { Button } from '../components/button.tsx';
 import { Command } from '../components/command.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { connection } from '../live/link.ts';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { canWrite, write } from '../live/write.ts';
 import { count, counted } from '../text.ts';
 import {
@@ -180,7 +180,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
         <Button
           kind="main"
           isDisabled={moves.length === 0}
-          whyNot={obstacleTo('read', `group ${shellWord(group.groupId)}`, group.allowed)}
+          whyNot={blockedReason('read', `group ${shellWord(group.groupId)}`, group.allowed)}
           onClick={() => void apply()}
         >
           Move {counted(moves.length, 'offset')}

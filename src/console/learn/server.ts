@@ -105,7 +105,7 @@ export class Server {
   }
 
   changeMembers(membership: Membership): void {
-    const obstacle = this.raft?.obstacleToMembership(membership);
+    const obstacle = this.raft?.membershipBlocker(membership);
     if (obstacle === undefined) this.step({ kind: 'membership-proposed', membership });
     else this.modules.tell(`Server ${this.id} does not change the members: ${obstacle}.`);
   }
@@ -113,13 +113,13 @@ export class Server {
   /** The disk is done at once, and the core hears of it. */
   private settle(): void {
     for (;;) {
-      const inputs = this.raft!.drain().flatMap((effect) => this.carryOut(effect));
+      const inputs = this.raft!.drain().flatMap((effect) => this.execute(effect));
       if (inputs.length === 0) return;
       for (const input of inputs) this.raft!.step(input);
     }
   }
 
-  private carryOut(effect: Effect): readonly Input[] {
+  private execute(effect: Effect): readonly Input[] {
     const { log, modules } = this;
     const sentence = sentenceOf(effect, this);
     if (sentence !== undefined) modules.tell(sentence);

@@ -3,24 +3,24 @@ import { shellWord } from '../../base/shell-word.ts';
 import { connection } from './link.ts';
 import { canWrite } from './write.ts';
 
-export interface Obstacle {
+export interface BlockedReason {
   readonly text: string;
   /** For somebody who may lift it. */
   readonly command?: string;
 }
 
-const READ_ONLY: Obstacle = {
+const READ_ONLY: BlockedReason = {
   text: 'This console only reads. Set console.writes to true in the settings of the broker to change something here.',
 };
 
-const CUT_OFF: Obstacle = { text: 'There is no connection to the broker now.' };
+const CUT_OFF: BlockedReason = { text: 'There is no connection to the broker now.' };
 
 /** `allowed`: what he may do with the target; undefined while that is not known. */
-export function obstacleTo(
+export function blockedReason(
   operation: string,
   target: string,
   allowed: readonly string[] | undefined,
-): Obstacle | undefined {
+): BlockedReason | undefined {
   if (connection.value === undefined) return CUT_OFF;
   if (!canWrite.value) return READ_ONLY;
   if (allowed === undefined || allowed.includes(operation)) return undefined;

@@ -13,7 +13,7 @@ import type { ParkedRecord } from '../../client/parked/parked-records.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { write } from '../live/write.ts';
 import { counted } from '../text.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';
@@ -44,7 +44,7 @@ export function Parked({
         {counted(facts.failures, 'failure')}: <UserText text={facts.reason} />
       </p>
       <Button
-        whyNot={obstacleTo('write', `topic ${target.topic}`, target.allowed)}
+        whyNot={blockedReason('write', `topic ${target.topic}`, target.allowed)}
         onClick={() => (isOpen.value = true)}
       >
         Put back

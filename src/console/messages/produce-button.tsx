@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { ProduceDialog, type ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/read-record.ts';
 
@@ -16,7 +16,7 @@ export function ProduceButton({
   return (
     <>
       <Button
-        whyNot={obstacleTo('write', `topic ${target.topic}`, target.allowed)}
+        whyNot={blockedReason('write', `topic ${target.topic}`, target.allowed)}
         onClick={() => (isOpen.value = true)}
       >
         {record === undefined ? 'Write a message' : 'Send again'}

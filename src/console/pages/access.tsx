@@ -7,12 +7,12 @@ import { NewRule } from '../access/rule-dialog.tsx';
 import { useAccess } from '../access/shapes.ts';
 import { Trusted } from '../access/trusted.tsx';
 import { NewUser } from '../access/user-dialogs.tsx';
-import { obstacleToPasswords } from '../access/credentials.ts';
+import { passwordBlocker } from '../access/credentials.ts';
 import { Button } from '../components/button.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Tabs } from '../components/tabs.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { useRights } from '../live/rights.ts';
 import { href } from '../router.ts';
 
@@ -21,7 +21,7 @@ export function Access() {
   const rights = useRights()?.cluster;
   const open = useSignal<'user' | 'rule' | undefined>(undefined);
   const onClose = (): void => void (open.value = undefined);
-  const mayNot = obstacleTo('alter', 'cluster', rights);
+  const mayNot = blockedReason('alter', 'cluster', rights);
   const [error] = errors;
   return (
     <>
@@ -34,7 +34,7 @@ export function Access() {
           <Button whyNot={mayNot} onClick={() => (open.value = 'rule')}>
             New permission
           </Button>
-          <Button whyNot={mayNot ?? obstacleToPasswords()} onClick={() => (open.value = 'user')}>
+          <Button whyNot={mayNot ?? passwordBlocker()} onClick={() => (open.value = 'user')}>
             New user
           </Button>
         </div>
@@ -106,7 +106,7 @@ function AccessTabs({
             content: () => (
               <Limits
                 quotas={known.quotas}
-                whyNot={obstacleTo('alter-configs', 'cluster', rights)}
+                whyNot={blockedReason('alter-configs', 'cluster', rights)}
               />
             ),
           },

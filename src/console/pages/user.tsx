@@ -1,7 +1,7 @@
 /** `#/access/User:NAME`: one user with everything that he may do. */
 import { useSignal } from '@preact/signals';
 import '../access/access.css';
-import { obstacleToPasswords } from '../access/credentials.ts';
+import { passwordBlocker } from '../access/credentials.ts';
 import { Limits } from '../access/limits.tsx';
 import { nameOf, personOf, userOf, type Known, type Person } from '../access/people.ts';
 import { ChangeRule, NewRule } from '../access/rule-dialog.tsx';
@@ -13,7 +13,7 @@ import { Button } from '../components/button.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { obstacleTo, type Obstacle } from '../live/obstacles.ts';
+import { blockedReason, type BlockedReason } from '../live/obstacles.ts';
 import { useRights } from '../live/rights.ts';
 import { WILDCARD } from '../../model/acl.ts';
 
@@ -51,7 +51,7 @@ function Details({
 }) {
   const { principal, quotas } = person;
   const user = userOf(principal);
-  const mayNot = obstacleTo('alter', 'cluster', rights);
+  const mayNot = blockedReason('alter', 'cluster', rights);
   return (
     <>
       <Trusted principal={principal} />
@@ -63,7 +63,7 @@ function Details({
           <Limits
             quotas={quotas}
             user={user}
-            whyNot={obstacleTo('alter-configs', 'cluster', rights)}
+            whyNot={blockedReason('alter-configs', 'cluster', rights)}
           />
         </section>
       )}
@@ -73,7 +73,7 @@ function Details({
 
 interface PartProps {
   readonly person: Person;
-  readonly mayNot: Obstacle | undefined;
+  readonly mayNot: BlockedReason | undefined;
 }
 
 function Password({ person, mayNot }: PartProps) {
@@ -92,7 +92,7 @@ function Password({ person, mayNot }: PartProps) {
       ) : (
         <div class="topic-actions">
           <Button
-            whyNot={mayNot ?? obstacleToPasswords()}
+            whyNot={mayNot ?? passwordBlocker()}
             onClick={() => (open.value = 'password')}
           >
             New password

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { Dialog } from '../components/dialog.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { write } from '../live/write.ts';
 import { settingText } from './setting-text.ts';
 
@@ -23,7 +23,7 @@ export function ChangeSetting(props: ChangeSettingProps) {
       <Button
         kind="link"
         label={`Change ${props.name}`}
-        whyNot={obstacleTo('alter-configs', `topic ${props.topic}`, props.allowed)}
+        whyNot={blockedReason('alter-configs', `topic ${props.topic}`, props.allowed)}
         onClick={() => (isOpen.value = true)}
       >
         Change

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { useRights } from '../live/rights.ts';
 import { write } from '../live/write.ts';
 import { href } from '../router.ts';
@@ -14,7 +14,7 @@ export function CreateTopic() {
   return (
     <>
       <Button
-        whyNot={obstacleTo('create', 'cluster', allowed)}
+        whyNot={blockedReason('create', 'cluster', allowed)}
         onClick={() => (isOpen.value = true)}
       >
         New topic

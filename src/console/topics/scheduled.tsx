@@ -8,7 +8,7 @@ import { Table, type Column } from '../components/table.tsx';
 import { Time } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';
 import { administer } from '../live/administer.ts';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { useView } from '../live/use-view.ts';
 import { bytes, count } from '../text.ts';
 import type { TopicView } from './shapes.ts';
@@ -55,7 +55,7 @@ export function Scheduled({ topic: { name, allowed } }: { readonly topic: TopicV
       <Button
         kind="link"
         label={`Cancel ${id}`}
-        whyNot={obstacleTo('write', `topic ${shellWord(name)}`, allowed)}
+        whyNot={blockedReason('write', `topic ${shellWord(name)}`, allowed)}
         onClick={() => (cancelling.value = id)}
       >
         Cancel

@@ -1,7 +1,7 @@
 /** What can be done with a whole topic. */
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
-import { obstacleTo, type Obstacle } from '../live/obstacles.ts';
+import { blockedReason, type BlockedReason } from '../live/obstacles.ts';
 import { AddPartitions } from './add-partitions.tsx';
 import { contentsOf } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';
@@ -13,7 +13,7 @@ type Action = 'add-partitions' | 'empty' | 'delete';
 export function TopicActions({ topic }: { readonly topic: TopicView }) {
   const open = useSignal<Action | undefined>(undefined);
   const { name, partitions, allowed } = topic;
-  const obstacle = (operation: string) => obstacleTo(operation, `topic ${name}`, allowed);
+  const obstacle = (operation: string) => blockedReason(operation, `topic ${name}`, allowed);
   const onClose = (): void => void (open.value = undefined);
   return (
     <div class="topic-actions">
@@ -41,7 +41,7 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
 }
 
 /** The broker refuses it, too: who reads such a topic could not know what it lost. */
-function keptByKey({ configs }: TopicView): Obstacle | undefined {
+function keptByKey({ configs }: TopicView): BlockedReason | undefined {
   const policy = configs?.find(({ name }) => name === 'cleanup.policy')?.value;
   if (policy !== 'compact') return undefined;
   return {

@@ -3,7 +3,7 @@ import { shellWord } from '../../base/shell-word.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { obstacleTo } from '../live/obstacles.ts';
+import { blockedReason } from '../live/obstacles.ts';
 import { write } from '../live/write.ts';
 import type { TransactionRow } from './shapes.ts';
 
@@ -24,7 +24,7 @@ export function AbortButton({
     <Button
       kind="link"
       label={`Abort the transaction of ${transactionalId ?? `producer ${producerId}`}`}
-      whyNot={obstacleTo(operation, target, mayAbort ? [operation] : [])}
+      whyNot={blockedReason(operation, target, mayAbort ? [operation] : [])}
       onClick={onClick}
     >
       Abort

@@ -23,16 +23,16 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
 import type { Schema, SchemaQuery } from '../../schema/schema.ts';
-import { KNOWS_NOBODY } from '../knows-nobody.ts';
+import { REJECT_ALL_LOGINS } from '../knows-nobody.ts';
 import { mayAsk } from '../origin.ts';
 import { RefusalLog } from '../refusal-log.ts';
 import {
-  DOOR_LIMITS,
+  GATEWAY_LIMITS,
   PREFIX_HINT,
-  WebSocketDoor,
-  type DoorLimits,
+  WebSocketGateway,
+  type GatewayLimits,
   type Entrance,
-  type KafkaGuests,
+  type KafkaOverWebSocket,
 } from '../ws/door.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
 import { ByteBudget } from '../byte-budget.ts';
@@ -65,7 +65,7 @@ export interface HttpTls {
   userOf(socket: Socket): string | undefined;
 }
 
-export interface HttpDoorOptions {
+export interface HttpGatewayOptions {
   /** Port 0 picks a free one. */
   readonly listeners: readonly HttpListener[];
   /** Does everything that it is asked. */
@@ -77,7 +77,7 @@ export interface HttpDoorOptions {
   /** Checks logins, for the listeners whose protocol wants one. */
   readonly authentication?: Authentication;
   /** Undefined if this listener does not offer the subprotocol of Kafka's clients. */
-  readonly kafka?: KafkaGuests;
+  readonly kafka?: KafkaOverWebSocket;
   /** Why this broker is not ready, one sentence each; empty when it is. */
   readonly readiness: () => readonly string[];
   readonly metricsText: () => Promise<string>;
@@ -86,7 +86,7 @@ export interface HttpDoorOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: Meter;
-  readonly limits?: Partial<HttpDoorLimits>;
+  readonly limits?: Partial<HttpGatewayLimits>;
   /** The origins of other web pages that may connect. See gateway/origin.ts. */
   readonly allowedOrigins?: readonly string[];
   /** Where clients are told to find this broker. */
@@ -102,12 +102,12 @@ export interface HttpDoorOptions {
 /** Brings connections to the server by other means than its own listening; resolves with where they come in. */
 export type ListenForHttp = (server: Server) => Promise<Address>;
 
-export interface HttpDoorLimits extends SessionLimits, DoorLimits {
+export interface HttpGatewayLimits extends SessionLimits, GatewayLimits {
   /** The limit for the requests of all WebSocket clients together. */
   readonly bytesInFlightOfAllMax: number;
 }
 
-export interface HttpDoor {
+export interface HttpGateway {
   /** The address of the first listener. */
   readonly address: Address;
   /** The addresses in the order of the options. */
@@ -125,16 +125,16 @@ const KEEP_ALIVE_MS = 65_000;
 const PLAIN_CONNECTIONS_MAX = 256;
 
 /** Rejects with a NetworkFault. */
-export async function startHttpDoor(options: HttpDoorOptions): Promise<HttpDoor> {
-  const limits: HttpDoorLimits = {
+export async function startHttpGateway(options: HttpGatewayOptions): Promise<HttpGateway> {
+  const limits: HttpGatewayLimits = {
     ...SESSION_LIMITS,
-    ...DOOR_LIMITS,
+    ...GATEWAY_LIMITS,
     bytesInFlightOfAllMax: SETTINGS['inflight.max.bytes'].default,
     ...options.limits,
   };
   const refusals = new RefusalLog(options);
   const opened = await openListeners(options, limits);
-  const door = createDoor(options, limits, refusals);
+  const door = createGateway(options, limits, refusals);
   const addresses = new AddressBounds(new AddressLimits(limits, options.clock), refusals);
   for (const { server, policy, tls } of opened) {
     const entranceOf = (request: IncomingMessage): Entrance => {
@@ -184,8 +184,8 @@ interface OpenListener {
 
 /** All of them or none. */
 async function openListeners(
-  options: HttpDoorOptions,
-  limits: HttpDoorLimits,
+  options: HttpGatewayOptions,
+  limits: HttpGatewayLimits,
 ): Promise<readonly OpenListener[]> {
   const opened: OpenListener[] = [];
   try {
@@ -204,7 +204,7 @@ async function openListeners(
         advertisedHosts: options.advertisedHosts ?? [],
         isOpen: !authenticates(protocol) && !isEncrypted(protocol),
         authentication: authenticates(protocol)
-          ? audited(options.authentication ?? KNOWS_NOBODY, options.authorizer?.audit)
+          ? audited(options.authentication ?? REJECT_ALL_LOGINS, options.authorizer?.audit)
           : undefined,
         isEncrypted: isEncrypted(protocol),
       };
@@ -244,11 +244,11 @@ function closedOf(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
 
-function createDoor(
-  options: HttpDoorOptions,
-  limits: HttpDoorLimits,
+function createGateway(
+  options: HttpGatewayOptions,
+  limits: HttpGatewayLimits,
   refusals: RefusalLog,
-): WebSocketDoor {
+): WebSocketGateway {
   const { broker, authorizer, quotas, kafka, clock, logger, meter, serverVersion = '' } = options;
   const { consoleWrites = false } = options;
   const modules = {
@@ -266,7 +266,7 @@ function createDoor(
     consoleWrites,
     viewSource: viewsOf(options),
   };
-  const door = new WebSocketDoor(modules, limits);
+  const door = new WebSocketGateway(modules, limits);
   meter.gauge('flotilla_websocket_connections', 'Open WebSocket connections.', [], () => [
     { labels: {}, value: door.connections },
   ]);
@@ -300,7 +300,7 @@ function asFault(error: NodeJS.ErrnoException, host: string, port: number): Netw
   return new NetworkFault('unreachable', `Cannot listen on ${at}: ${error.message}.`);
 }
 
-type Asked = HttpDoorOptions & { readonly refusals: RefusalLog };
+type Asked = HttpGatewayOptions & { readonly refusals: RefusalLog };
 
 async function answerRequest(
   options: Asked,
@@ -341,15 +341,15 @@ async function answerQuestion(
   const { listener, authentication, certifiedName } = entrance;
   const isOpen = isOpenToEverybody(path);
   const shown = isOpen ? undefined : await principalOf(request, entrance);
-  const isStranger = authentication !== undefined && shown === undefined;
-  if (isStranger && !isOpen)
+  const isUnauthenticated = authentication !== undefined && shown === undefined;
+  if (isUnauthenticated && !isOpen)
     return errorAnswer(401, 'SASL_AUTHENTICATION_FAILED', howToLogIn(request, entrance));
   const host = request.socket.remoteAddress ?? '';
   const principal = shown ?? newcomer({ host, door: 'http', listener }, certifiedName);
   const access = accessOf(options.authorizer ?? ALLOW_ALL, () => principal);
   const broker = guardedApi(options.broker, access);
   // They name topics.
-  const maySeeReasons = !isStranger && access.allows('describe', { kind: 'cluster' });
+  const maySeeReasons = !isUnauthenticated && access.allows('describe', { kind: 'cluster' });
   const readiness = maySeeReasons ? options.readiness : () => hideReasons(options.readiness());
   const query = (request.url ?? '').slice(path.length + 1);
   const acceptsGzip = takesGzip(String(request.headers['accept-encoding']));

@@ -5,7 +5,7 @@ import { byAddress } from './brokers.ts';
 import type { KafkaClientWay } from './session.ts';
 import type { KafkaSessions } from './sessions.ts';
 
-export interface KafkaDoor {
+export interface KafkaGateway {
   readonly address: Address;
   /** Accepts no new clients. The sessions take care of the connected ones. */
   close(): Promise<void>;
@@ -18,10 +18,10 @@ export interface KafkaListener
 }
 
 /** Rejects with a NetworkFault. */
-export async function startKafkaDoor(
+export async function startKafkaGateway(
   { name = UNNAMED_LISTENER.kafka, authentication, isEncrypted, ...listen }: KafkaListener,
   { network, sessions }: { readonly network: Pick<Network, 'listen'>; sessions: KafkaSessions },
-): Promise<KafkaDoor> {
+): Promise<KafkaGateway> {
   const nodeOf = byAddress(name);
   const way = { nodeOf, listener: name, authentication, isEncrypted };
   const listener = await network.listen(listen, (connection) => sessions.admit(connection, way));

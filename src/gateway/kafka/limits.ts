@@ -1,7 +1,7 @@
 /** What one client of the Kafka door may cost. */
 import { SETTINGS } from '../../config/settings.ts';
 import type { AddressLimitsOptions } from '../address-limits.ts';
-import { strangersWithin } from '../strangers.ts';
+import { pendingLoginsWithin } from '../strangers.ts';
 import type { FetchSessionLimits } from './fetch-sessions.ts';
 import type { ShareSessionLimits } from './share-sessions.ts';
 
@@ -19,13 +19,13 @@ export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits, S
   /** A connection that has sent no request by then is closed. */
   readonly firstRequestMsMax: number;
   /** Connections that have not logged in where they must. */
-  readonly strangersMax: number;
+  readonly pendingLoginsMax: number;
   /** A client that has to log in has done so by then. */
   readonly loginMsMax: number;
   /** For a frame of a client that has not logged in. Tokens are smaller. */
-  readonly strangerFrameBytesMax: number;
+  readonly unauthenticatedFrameBytesMax: number;
   /** The most bytes that a client may send before it has logged in. */
-  readonly strangerBytesMax: number;
+  readonly unauthenticatedBytesMax: number;
   /** Kafka's connections.max.idle.ms. */
   readonly idleMsMax: number;
   /** At this number of requests, the broker reads no more until it has answered one. */
@@ -54,10 +54,10 @@ export const KAFKA_LIMITS: KafkaLimits = {
   frameBytesMax: SETTINGS['socket.request.max.bytes'].default,
   requestBytesMax: 8 * MIB,
   firstRequestMsMax: 10_000,
-  strangersMax: strangersWithin(SETTINGS['connections.max'].default),
+  pendingLoginsMax: pendingLoginsWithin(SETTINGS['connections.max'].default),
   loginMsMax: 10_000,
-  strangerFrameBytesMax: 64 * KIB,
-  strangerBytesMax: 256 * KIB,
+  unauthenticatedFrameBytesMax: 64 * KIB,
+  unauthenticatedBytesMax: 256 * KIB,
   idleMsMax: 600_000,
   requestsInFlightMax: 64,
   bytesInFlightMax: SETTINGS['connection.inflight.max.bytes'].default,

@@ -20,7 +20,7 @@ import type { KafkaLimits } from './limits.ts';
 
 export interface LoginModules {
   readonly clock: Clock;
-  readonly limits: Pick<KafkaLimits, 'strangerBytesMax'>;
+  readonly limits: Pick<KafkaLimits, 'unauthenticatedBytesMax'>;
   /** Undefined: everybody is known from the start. */
   readonly authentication: Authentication | undefined;
   /** The client is this principal from now on. */
@@ -43,7 +43,7 @@ interface Known {
   readonly untilMs: number;
 }
 
-const FOR_STRANGERS: ReadonlySet<ApiName> = new Set<ApiName>([
+const UNAUTHENTICATED_SHARE: ReadonlySet<ApiName> = new Set<ApiName>([
   'ApiVersions',
   'SaslHandshake',
   'SaslAuthenticate',
@@ -57,7 +57,7 @@ export class Login {
   private known: Known | undefined;
   /** Why the connection is to end once everything is answered. */
   private refusal: string | undefined;
-  private strangerBytes = 0;
+  private unauthenticatedBytes = 0;
   private endWatch: (() => void) | undefined;
 
   constructor(client: ClientPlace, modules: LoginModules) {
@@ -69,7 +69,7 @@ export class Login {
     this.endWatch?.();
   }
 
-  get isStranger(): boolean {
+  get isUnauthenticated(): boolean {
     return this.modules.authentication !== undefined && this.known === undefined;
   }
 
@@ -86,7 +86,7 @@ export class Login {
   check(api: ApiName | undefined, bytes: number): void {
     if (this.modules.authentication === undefined) return;
     this.count(bytes);
-    if (api !== undefined && FOR_STRANGERS.has(api)) return;
+    if (api !== undefined && UNAUTHENTICATED_SHARE.has(api)) return;
     const what = api ?? 'a request';
     if (this.known === undefined) throw new Disconnect(`${what} before the client has logged in`);
     if (this.modules.clock.monotonic() >= this.known.untilMs) {
@@ -96,11 +96,11 @@ export class Login {
 
   /** Throws if a client that has not logged in has sent too much. */
   count(bytes: number): void {
-    if (!this.isStranger) return;
-    const { strangerBytesMax } = this.modules.limits;
-    this.strangerBytes += bytes;
-    if (this.strangerBytes <= strangerBytesMax) return;
-    throw new Disconnect(`the client has sent ${strangerBytesMax} bytes and not logged in`);
+    if (!this.isUnauthenticated) return;
+    const { unauthenticatedBytesMax } = this.modules.limits;
+    this.unauthenticatedBytes += bytes;
+    if (this.unauthenticatedBytes <= unauthenticatedBytesMax) return;
+    throw new Disconnect(`the client has sent ${unauthenticatedBytesMax} bytes and not logged in`);
   }
 
   handshake(version: number, mechanism: string): ResponseDraft<'SaslHandshake'> {

@@ -38,7 +38,7 @@ import type { RefusalLog } from '../refusal-log.ts';
 import { connectionEndOf, type ConnectionEnd } from '../connection-end.ts';
 import type { SessionConnection } from '../session-connection.ts';
 import type { SharedFetches } from '../shared-fetches.ts';
-import type { Strangers } from '../strangers.ts';
+import type { PendingLogins } from '../strangers.ts';
 import { SessionAccess } from '../session-access.ts';
 import { Throttle } from '../throttle.ts';
 import { ConnectionAnswers, type AnswerMemory, type FetchRoom } from './answer-memory.ts';
@@ -77,7 +77,7 @@ export interface KafkaSessionModules {
   readonly fetchSessions: FetchSessions;
   readonly shareSessions: ShareSessions;
   readonly lateRequests: LateRequests;
-  readonly strangers: Strangers;
+  readonly pendingLogins: PendingLogins;
   /** Logs refused requests. */
   readonly refusals: Pick<RefusalLog, 'tell'>;
   readonly autoCreatesTopics: boolean;
@@ -116,7 +116,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly nodeOf: Naming;
   private readonly access: SessionAccess<LocalBroker>;
   private readonly login: Login;
-  private leaveStrangers: () => void = () => undefined;
+  private endPendingLogin: () => void = () => undefined;
   private readonly throttle: Throttle;
   private readonly outbox: Outbox;
   private readonly replies: Replies;
@@ -200,13 +200,13 @@ export class KafkaSession implements ConnectionHandlers {
       ...{ clock, limits, memory: modules.memory },
       cutShort: () => modules.meter.cutShort(),
     });
-    const { isStranger } = this.login;
+    const { isUnauthenticated } = this.login;
     this.silence = new Silence(modules, {
-      isStranger,
+      isUnauthenticated,
       isWaiting: () => this.requests > 0,
       end: (reason, code) => this.end(reason, code),
     });
-    if (isStranger) this.receiveStranger();
+    if (isUnauthenticated) this.receiveUnauthenticated();
     connection.handle(this);
   }
 
@@ -232,7 +232,7 @@ export class KafkaSession implements ConnectionHandlers {
   refused(why: Error): void {
     const { remote } = this.connection;
     const { message: reason } = why;
-    if (this.login.isStranger) {
+    if (this.login.isUnauthenticated) {
       // Anyone can cause it, again and again.
       return this.modules.refusals.tell(`${remote.host} ${reason}`, {
         remote: remote.host,
@@ -382,10 +382,10 @@ export class KafkaSession implements ConnectionHandlers {
     );
   }
 
-  private receiveStranger(): void {
-    const { limits, strangers } = this.modules;
-    this.connection.limitFrames?.(limits.strangerFrameBytesMax);
-    this.leaveStrangers = strangers.enter(() =>
+  private receiveUnauthenticated(): void {
+    const { limits, pendingLogins } = this.modules;
+    this.connection.limitFrames?.(limits.unauthenticatedFrameBytesMax);
+    this.endPendingLogin = pendingLogins.enter(() =>
       this.end('too many clients have not logged in', CLOSE.tryAgainLater),
     );
   }
@@ -394,7 +394,7 @@ export class KafkaSession implements ConnectionHandlers {
     const isFirst = this.access.principal.shownBy === 'none';
     this.access.principal = principal;
     if (!isFirst) return;
-    this.leaveStrangers();
+    this.endPendingLogin();
     this.connection.limitFrames?.(this.modules.limits.frameBytesMax);
     this.silence.begun();
   }
@@ -478,7 +478,7 @@ export class KafkaSession implements ConnectionHandlers {
 
   private leave(how?: ConnectionEnd): void {
     this.state = 'ended';
-    this.leaveStrangers();
+    this.endPendingLogin();
     this.leaving.abort();
     this.gone.abort(how);
     this.silence.stop();

@@ -10,8 +10,8 @@ import { ByteBudget } from '../byte-budget.ts';
 import { RefusalLog } from '../refusal-log.ts';
 import type { SessionConnection } from '../session-connection.ts';
 import { SharedFetches } from '../shared-fetches.ts';
-import { Strangers } from '../strangers.ts';
-import { turnAway } from '../turn-away.ts';
+import { PendingLogins } from '../strangers.ts';
+import { rejectConnection } from '../turn-away.ts';
 import { AnswerMemory } from './answer-memory.ts';
 import { FetchSessions } from './fetch-sessions.ts';
 import { LateRequests } from './late-requests.ts';
@@ -60,7 +60,7 @@ export class KafkaSessions {
       ...modules,
       meter: createKafkaMeter(meter),
       limits,
-      strangers: new Strangers(limits.strangersMax),
+      pendingLogins: new PendingLogins(limits.pendingLoginsMax),
       refusals: new RefusalLog(modules),
       fetches: new SharedFetches(new NearbyReads(modules.broker, modules.clock), modules.clock),
       budget: new ByteBudget(options.bytesInFlightOfAllMax),
@@ -107,7 +107,7 @@ export class KafkaSessions {
       return;
     }
     this.modules.refusals.tell(refusal, { remote: host, reason: refusal });
-    turnAway(connection, refusal);
+    rejectConnection(connection, refusal);
   }
 
   /** `ended` is called once. */

@@ -10,7 +10,7 @@ export interface SilenceModules {
 
 export interface SilentClient {
   /** Whether the client still has to log in. */
-  readonly isStranger: boolean;
+  readonly isUnauthenticated: boolean;
   /** One that waits for an answer need not send anything. */
   readonly isWaiting: () => boolean;
   readonly end: (reason: string, code?: number) => void;
@@ -27,7 +27,7 @@ export class Silence {
     this.modules = modules;
     this.client = client;
     const { firstRequestMsMax, loginMsMax } = modules.limits;
-    const [missing, afterMs] = client.isStranger
+    const [missing, afterMs] = client.isUnauthenticated
       ? ['login', loginMsMax]
       : ['request', firstRequestMsMax];
     this.timer = modules.clock.setTimer(afterMs, () =>
@@ -38,7 +38,7 @@ export class Silence {
   hear(): void {
     const isFirst = this.heardMs < 0;
     this.heardMs = this.modules.clock.monotonic();
-    if (isFirst && !this.client.isStranger) this.begun();
+    if (isFirst && !this.client.isUnauthenticated) this.begun();
   }
 
   /** Called after the login: the client may now be silent for as long as any. */

@@ -8,13 +8,13 @@ import type { NodeId } from '../../model/ids.ts';
 import type { Authentication } from '../../model/authentication.ts';
 import { UNNAMED_LISTENER } from '../../model/listeners.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { AcceptTunnel, TunnelGuest } from '../../host/tunnels.ts';
+import type { AcceptTunnel, TunnelClient } from '../../host/tunnels.ts';
 import type { PassedClient } from '../../host/peer-hello.ts';
 import type { Tunnel } from '../../host/tunnel.ts';
 import { CLOSE } from '../close-codes.ts';
-import { KNOWS_NOBODY } from '../knows-nobody.ts';
+import { REJECT_ALL_LOGINS } from '../knows-nobody.ts';
 import type { SessionConnection } from '../session-connection.ts';
-import { turnAway } from '../turn-away.ts';
+import { rejectConnection } from '../turn-away.ts';
 import { byName } from './brokers.ts';
 import { ByteStream } from './byte-stream.ts';
 import { Relay } from './relay.ts';
@@ -44,7 +44,7 @@ export interface WebSocketClientsModules {
 }
 
 /** The functions of a connected client that the door uses. */
-export interface WebSocketClient extends TunnelGuest {
+export interface WebSocketClient extends TunnelClient {
   stop(): void;
 }
 
@@ -73,7 +73,7 @@ export class KafkaWebSocketClients {
     const broker = (wanted ?? self) as NodeId;
     if (broker === self) return guest(this.serve(connection, login));
     if (!others.isKnown(broker)) {
-      turnAway(connection, `There is no broker ${broker} in this cluster.`, CLOSE.policy);
+      rejectConnection(connection, `There is no broker ${broker} in this cluster.`, CLOSE.policy);
       return NOBODY;
     }
     return others.isConnected(broker)
@@ -86,7 +86,7 @@ export class KafkaWebSocketClients {
     login: PassedClient['login'],
     ended?: () => void,
   ): KafkaSession {
-    const { sessions, clock, frameRoom, authentication = KNOWS_NOBODY } = this.modules;
+    const { sessions, clock, frameRoom, authentication = REJECT_ALL_LOGINS } = this.modules;
     const { frameBytesMax } = sessions.limits;
     const limits = { frameBytesMax, frameMsMax: FRAME_MS_MAX, frameRoom };
     const stream = new ByteStream(messages, clock, limits);

@@ -19,14 +19,14 @@ import { refuseUpgrade } from './refuse.ts';
 import { Session, type SessionModules } from './session.ts';
 import { FanOut, SLICE_PUSHES } from './fan-out.ts';
 import { SharedViews, type ViewSource } from '../shared-views.ts';
-import { Strangers, strangersWithin } from '../strangers.ts';
+import { PendingLogins, pendingLoginsWithin } from '../strangers.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { WsConnection } from './ws-connection.ts';
 
-export interface DoorLimits extends AddressLimitsOptions {
+export interface GatewayLimits extends AddressLimitsOptions {
   readonly connectionsMax: number;
   /** Connections that have not logged in where they must. */
-  readonly strangersMax: number;
+  readonly pendingLoginsMax: number;
   readonly pingMs: number;
   readonly pingsPerIntervalMax: number;
   readonly closeMsMax: number;
@@ -36,11 +36,11 @@ export interface DoorLimits extends AddressLimitsOptions {
 }
 
 /** What has a setting has its default here, as in SESSION_LIMITS. */
-export const DOOR_LIMITS: DoorLimits = {
+export const GATEWAY_LIMITS: GatewayLimits = {
   connectionsMax: SETTINGS['connections.max'].default,
   connectionsPerAddressMax: SETTINGS['max.connections.per.ip'].default,
   newConnectionsPerAddressMax: SETTINGS['max.connection.creation.rate.per.ip'].default,
-  strangersMax: strangersWithin(SETTINGS['connections.max'].default),
+  pendingLoginsMax: pendingLoginsWithin(SETTINGS['connections.max'].default),
   pingMs: SETTINGS['websocket.ping.interval.ms'].default,
   pingsPerIntervalMax: 150,
   closeMsMax: 1000,
@@ -49,7 +49,7 @@ export const DOOR_LIMITS: DoorLimits = {
 };
 
 /** What happens to a client when the broker stops. */
-interface Guest {
+interface UnknownPeer {
   /** Answers what is in flight, and ends. */
   drain(withinMs: number): void;
   stop(): void;
@@ -58,17 +58,17 @@ interface Guest {
 }
 
 /** Takes the clients of the subprotocol `kafka`. */
-export interface KafkaGuests {
+export interface KafkaOverWebSocket {
   /** `broker`: for whom it is; undefined when any will do. `login`: undefined if the listener wants none. */
   accept(
     connection: WsConnection,
     broker: number | undefined,
     login: { readonly listener: string; readonly isEncrypted: boolean } | undefined,
-  ): Guest;
+  ): UnknownPeer;
 }
 
 interface Client {
-  readonly guest: Guest;
+  readonly guest: UnknownPeer;
   readonly socket: WebSocket;
   readonly connection: WsConnection;
   /** Called when the connection no longer counts for its address. */
@@ -107,28 +107,28 @@ type Refusal = readonly [status: number, sentence: string];
 /** Somebody who comes in. */
 type Visitor = Entrance & { readonly principal: Principal | undefined };
 
-export type DoorModules = Omit<SessionModules, 'fanOut' | 'views' | 'allowance' | 'strangers'> & {
+export type GatewayModules = Omit<SessionModules, 'fanOut' | 'views' | 'allowance' | 'pendingLogins'> & {
   /** What clients can watch. */
   readonly viewSource: ViewSource;
   readonly refusals: RefusalLog;
-  readonly kafka?: KafkaGuests;
+  readonly kafka?: KafkaOverWebSocket;
 };
 
-export class WebSocketDoor {
+export class WebSocketGateway {
   private readonly modules: SessionModules;
   private readonly refusals: RefusalLog;
-  private readonly kafka: KafkaGuests | undefined;
+  private readonly kafka: KafkaOverWebSocket | undefined;
   /** The subprotocols that this door accepts. */
   private readonly protocols: readonly string[];
   private readonly allowance: Allowance;
-  private readonly limits: DoorLimits;
+  private readonly limits: GatewayLimits;
   private readonly server: WebSocketServer;
   private readonly clients = new Set<Client>();
   private readonly addresses: AddressLimits;
   private heartbeat: Timer;
   private isClosing = false;
 
-  constructor(modules: DoorModules, limits: DoorLimits) {
+  constructor(modules: GatewayModules, limits: GatewayLimits) {
     this.refusals = modules.refusals;
     this.kafka = modules.kafka;
     this.protocols = modules.kafka ? [SUBPROTOCOL, KAFKA_SUBPROTOCOL] : [SUBPROTOCOL];
@@ -138,7 +138,7 @@ export class WebSocketDoor {
       fanOut: new FanOut(modules.broker, modules.clock),
       views: new SharedViews(modules.viewSource, modules.clock),
       allowance: this.allowance,
-      strangers: new Strangers(limits.strangersMax),
+      pendingLogins: new PendingLogins(limits.pendingLoginsMax),
     };
     this.limits = limits;
     this.addresses = new AddressLimits(limits, modules.clock);
@@ -306,7 +306,7 @@ export class WebSocketDoor {
     connection: WsConnection,
     visitor: Visitor,
     { protocol, url }: { readonly protocol: string; readonly url: string },
-  ): Guest {
+  ): UnknownPeer {
     const { kafka } = this;
     if (kafka === undefined || protocol !== KAFKA_SUBPROTOCOL) {
       const { listener, pathPrefix, authentication, isEncrypted, principal } = visitor;

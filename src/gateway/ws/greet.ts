@@ -47,7 +47,7 @@ export async function introduction(modules: {
   ];
   const mechanisms = [...login.mechanisms];
   const hello = { protocolVersion: PROTOCOL_VERSION, features, mechanisms };
-  if (login.isStranger) return hello;
+  if (login.isUnauthenticated) return hello;
   const { clusterId, nodeId } = await broker.describeCluster();
   return { ...hello, serverVersion, clusterId, nodeId, limits, login: login.describe() ?? null };
 }

@@ -90,7 +90,7 @@ export class InFlight {
   }
 
   /** The memory of the request is free, even if the client has to wait for its answer. */
-  carriedOut(correlationId: number): void {
+  executed(correlationId: number): void {
     this.free(this.requests.get(correlationId));
   }
 

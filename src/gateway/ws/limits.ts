@@ -13,7 +13,7 @@ export interface SessionLimits extends OutboxLimits {
   /** The time for the hello, and for the login if the listener wants one. */
   readonly helloMsMax: number;
   /** For all frames of a client that is still to log in. A token is smaller. */
-  readonly strangerBytesMax: number;
+  readonly unauthenticatedBytesMax: number;
   /** At this number of requests, the broker reads no more until it has answered one. */
   readonly requestsInFlightMax: number;
   readonly bytesInFlightMax: number;
@@ -37,7 +37,7 @@ export const SESSION_LIMITS: SessionLimits = {
   frameBytesMax: SETTINGS['frame.max.bytes'].default,
   requestBytesMax: MIB,
   helloMsMax: SETTINGS['websocket.hello.timeout.ms'].default,
-  strangerBytesMax: 128 * KIB,
+  unauthenticatedBytesMax: 128 * KIB,
   requestsInFlightMax: SETTINGS['connection.inflight.max.requests'].default,
   bytesInFlightMax: SETTINGS['connection.inflight.max.bytes'].default,
   fetchesInFlightMax: 128,

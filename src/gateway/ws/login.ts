@@ -21,7 +21,7 @@ type AuthenticateRequest = flotilla.v1.AuthenticateRequest.$Properties;
 
 export interface LoginModules {
   readonly clock: Clock;
-  readonly limits: Pick<SessionLimits, 'strangerBytesMax'>;
+  readonly limits: Pick<SessionLimits, 'unauthenticatedBytesMax'>;
   /** Undefined: the listener asks nobody. */
   readonly authentication: Authentication | undefined;
   /** The client is this principal from now on. */
@@ -40,7 +40,7 @@ export class Login {
   private known: Principal | undefined;
   private expiry: Timer | undefined;
   private endWatch: (() => void) | undefined;
-  private strangerBytes = 0;
+  private unauthenticatedBytes = 0;
 
   /** `known`: whoever the client has shown to be before the first frame. A login in the hello takes its place. */
   constructor(client: ClientPlace, modules: LoginModules, known: Principal | undefined) {
@@ -49,13 +49,13 @@ export class Login {
     if (known !== undefined) this.remember(known);
   }
 
-  get isStranger(): boolean {
+  get isUnauthenticated(): boolean {
     return this.modules.authentication !== undefined && this.known === undefined;
   }
 
   /** What comes next depends on an answer that is still to come. */
   get isUndecided(): boolean {
-    return this.isAnswering && this.isStranger;
+    return this.isAnswering && this.isUnauthenticated;
   }
 
   /** No exchange is under way. */
@@ -78,9 +78,9 @@ export class Login {
 
   /** False if a stranger has sent more than a login takes. */
   mayReceive(bytes: number): boolean {
-    if (!this.isStranger) return true;
-    this.strangerBytes += bytes;
-    return this.strangerBytes <= this.modules.limits.strangerBytesMax;
+    if (!this.isUnauthenticated) return true;
+    this.unauthenticatedBytes += bytes;
+    return this.unauthenticatedBytes <= this.modules.limits.unauthenticatedBytesMax;
   }
 
   /** Rejects with a BrokerError if the listener wants more than the hello shows. */

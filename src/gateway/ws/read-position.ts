@@ -125,7 +125,7 @@ export class ReadPosition {
   }
 
   /** What can be done about a fetch that has failed. */
-  async mend(error: unknown): Promise<Remedy> {
+  async repair(error: unknown): Promise<Remedy> {
     if (!(error instanceof BrokerError)) return { kind: 'none', error };
     try {
       const remedy = await this.remedyFor(error);

@@ -59,7 +59,7 @@ import { Throttle } from '../throttle.ts';
 import type { SessionMeter } from './session-meter.ts';
 import type { FanOut } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
-import type { Strangers } from '../strangers.ts';
+import type { PendingLogins } from '../strangers.ts';
 import { sizeOf, usedBy } from './used.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';
@@ -85,7 +85,7 @@ export interface SessionModules {
   /** Subscriptions of all sessions. */
   readonly allowance: Allowance;
   /** The connections without a login, of all sessions. */
-  readonly strangers: Strangers;
+  readonly pendingLogins: PendingLogins;
   readonly serverVersion: string;
   /** console.writes */
   readonly consoleWrites?: boolean;
@@ -122,7 +122,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private clientName = '';
   private tellsOnTheWay = false;
   private readonly helloTimer: Timer;
-  private leaveStrangers: () => void = () => undefined;
+  private endPendingLogin: () => void = () => undefined;
   private readonly proceed = (): void => this.readOn();
 
   constructor(modules: SessionModules, connection: SessionConnection) {
@@ -170,7 +170,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       const missing = this.state === 'greeting' ? 'hello' : 'login';
       this.end(CLOSE.policy, `no ${missing} within ${limits.helloMsMax} ms`);
     });
-    if (this.login.isStranger) this.receiveStranger();
+    if (this.login.isUnauthenticated) this.receiveUnauthenticated();
     connection.handle(this);
   }
 
@@ -304,7 +304,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (kind === 'refused') {
       return this.fail(kind, correlationId, REFUSALS[envelope.why]);
     }
-    if (this.login.isStranger && !isOfLogin(kind)) return this.fail(kind, correlationId, NO_LOGIN);
+    if (this.login.isUnauthenticated && !isOfLogin(kind)) return this.fail(kind, correlationId, NO_LOGIN);
     this.begin(kind, correlationId, message);
     this.updateFlow();
   }
@@ -338,14 +338,14 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const takenMs = this.modules.clock.monotonic() - startedMs;
     answer.then(
       (chunks) => {
-        this.inFlight.carriedOut(correlationId);
+        this.inFlight.executed(correlationId);
         const used = usedBy(isScheduling ? 'produce' : countsAs, size, { chunks, takenMs });
         this.throttle.hold(this.clientName, used, () =>
           this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
         );
       },
       (error: unknown) => {
-        this.inFlight.carriedOut(correlationId);
+        this.inFlight.executed(correlationId);
         this.finish(correlationId, () => this.fail(kind, correlationId, error));
       },
     );
@@ -410,7 +410,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       remote: this.connection.remote,
     });
     await this.login.greet(frame.hello!);
-    if (!this.login.isStranger) this.helloTimer.cancel();
+    if (!this.login.isUnauthenticated) this.helloTimer.cancel();
     return encodeResponse(frame.correlationId, { hello: await this.introduce() });
   }
 
@@ -424,17 +424,17 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     return introduction({ ...this.modules, broker: this.access.broker, login: this.login });
   }
 
-  private receiveStranger(): void {
-    const { limits, strangers } = this.modules;
-    this.connection.limitFrames?.(limits.strangerBytesMax);
-    this.leaveStrangers = strangers.enter(() =>
+  private receiveUnauthenticated(): void {
+    const { limits, pendingLogins } = this.modules;
+    this.connection.limitFrames?.(limits.unauthenticatedBytesMax);
+    this.endPendingLogin = pendingLogins.enter(() =>
       this.end(CLOSE.tryAgainLater, 'too many clients have not logged in'),
     );
   }
 
   private become(principal: Principal): void {
     this.access.principal = principal;
-    this.leaveStrangers();
+    this.endPendingLogin();
     this.helloTimer.cancel();
     this.connection.limitFrames?.(Infinity);
   }
@@ -462,7 +462,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {
     this.send(answerError(correlationId, this.note(kind, cause)));
     // A stranger has one try.
-    if (this.login.isStranger && isOfLogin(kind)) this.end(CLOSE.policy, 'the login failed');
+    if (this.login.isUnauthenticated && isOfLogin(kind)) this.end(CLOSE.policy, 'the login failed');
   }
 
   private send(answer: Answer): void {
@@ -506,7 +506,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private leave(how?: ConnectionEnd): void {
     this.state = 'ended';
-    this.leaveStrangers();
+    this.endPendingLogin();
     this.gone.abort(how);
     this.helloTimer.cancel();
     this.login.stop();

@@ -220,7 +220,7 @@ export class Subscription implements FetchReceiver {
       try {
         return await this.position.fetch(this.readBytes(bytesMax));
       } catch (error) {
-        const remedy = await this.position.mend(error);
+        const remedy = await this.position.repair(error);
         if (remedy.kind === 'none') throw remedy.error;
         if (remedy.kind === 'later' || reads === START_READS_MAX) throw error;
       }
@@ -306,7 +306,7 @@ export class Subscription implements FetchReceiver {
   }
 
   private async recover(from: State, error: unknown, owedSinceMs: number): Promise<void> {
-    const remedy = await this.position.mend(error);
+    const remedy = await this.position.repair(error);
     if (this.state !== from) return;
     // Whatever was known of the end of the log may be wrong by now.
     this.logEnd = Number.MAX_SAFE_INTEGER;

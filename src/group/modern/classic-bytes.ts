@@ -5,7 +5,7 @@ import { TOPIC_NAME_LENGTH_MAX, type PartitionKey } from '../../model/topic-part
 import type { AssignedTopic } from '../requests.ts';
 import { listOf } from '../subscription.ts';
 import { byTopic, keyOf } from './partitions.ts';
-import type { ConsumerSurroundings } from './surroundings.ts';
+import type { ConsumerGroupContext } from './surroundings.ts';
 
 interface TopicPartitions {
   readonly topic: string;
@@ -78,7 +78,7 @@ export function sortedNames(names: readonly string[]): string[] {
 
 /** In the order of their names. Leaves out deleted topics. */
 export function named(
-  cluster: ConsumerSurroundings,
+  cluster: ConsumerGroupContext,
   keys: Iterable<PartitionKey>,
 ): AssignedTopic[] {
   const topics = byTopic(keys).flatMap((one) => {
@@ -90,7 +90,7 @@ export function named(
 
 /** Leaves out partitions that do not exist. */
 export function identified(
-  cluster: ConsumerSurroundings,
+  cluster: ConsumerGroupContext,
   topics: readonly TopicPartitions[],
 ): Set<PartitionKey> {
   const keys = new Set<PartitionKey>();

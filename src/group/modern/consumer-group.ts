@@ -15,7 +15,7 @@ import type { GroupState, MemberIdentity, MemberSigns } from '../requests.ts';
 import { NO_GRANTS, NO_PARTITIONS, type Partitions } from './partitions.ts';
 import type { Pattern } from './pattern.ts';
 import type { Profile, Progress, RecordValues } from './records.ts';
-import type { ConsumerSurroundings, ConsumerTimes, TopicFilter } from './surroundings.ts';
+import type { ConsumerGroupContext, ConsumerTimes, TopicFilter } from './surroundings.ts';
 
 export const JOIN_EPOCH = 0;
 /** A static member has stopped, and keeps its partitions until it returns or its session ends. */
@@ -92,7 +92,7 @@ export class ConsumerMember {
 
 export class ConsumerGroup {
   readonly id: string;
-  readonly cluster: ConsumerSurroundings;
+  readonly cluster: ConsumerGroupContext;
   epoch = 0;
   topicsHash = 0;
   assignmentEpoch = 0;
@@ -118,7 +118,7 @@ export class ConsumerGroup {
   /** Never later than the first of its deadlines, but perhaps before it. */
   wakeAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(id: string, cluster: ConsumerSurroundings) {
+  constructor(id: string, cluster: ConsumerGroupContext) {
     this.id = id;
     this.cluster = cluster;
   }

@@ -20,7 +20,7 @@ import {
 import { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import { grantedAt, NO_GRANTS } from './partitions.ts';
 import { consumerRecord, type Profile } from './records.ts';
-import type { ConsumerSurroundings } from './surroundings.ts';
+import type { ConsumerGroupContext } from './surroundings.ts';
 import { assignIfDue } from './targets.ts';
 
 /** For a member with the new protocol that joins. Throws before anything is changed. */
@@ -120,7 +120,7 @@ function convertedMembers(
   return members;
 }
 
-function readMember(home: Group, cluster: ConsumerSurroundings, member: Member) {
+function readMember(home: Group, cluster: ConsumerGroupContext, member: Member) {
   const chosen =
     member.protocols.find(({ name }) => name === home.protocolName) ?? member.protocols[0]!;
   const subscription = decodeSubscription(chosen.metadata);

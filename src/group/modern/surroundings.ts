@@ -15,7 +15,7 @@ export interface ConsumerTimes {
 export type MigrationPolicy = 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
 
 /** All answers come from this broker's metadata, which may lag behind when a coordinator takes office. */
-export interface ConsumerSurroundings {
+export interface ConsumerGroupContext {
   readonly migrationPolicy: MigrationPolicy;
   topic(name: string): KnownTopic | undefined;
   nameOf(topicId: Uuid): string | undefined;

@@ -43,7 +43,7 @@ export class ShareMembership {
 
   heartbeat(share: ShareTurn, request: HeartbeatRequest): HeartbeatResponse {
     const { memberId, memberEpoch: asked } = request;
-    const { heartbeatIntervalMs, sessionTimeoutMs } = share.surroundings.timesOf(this.id);
+    const { heartbeatIntervalMs, sessionTimeoutMs } = share.clusterContext.timesOf(this.id);
     if (asked !== 0) this.checkEpoch(share, request);
     if (asked === LEAVES) {
       this.remove(share, memberId, 'left');
@@ -62,7 +62,7 @@ export class ShareMembership {
 
   /** What is left when the turn gets long is due at once. */
   timeOut(share: ShareTurn): void {
-    const { sessionTimeoutMs } = share.surroundings.timesOf(this.id);
+    const { sessionTimeoutMs } = share.clusterContext.timesOf(this.id);
     const { turn } = share;
     this.wakeAtMs = Number.POSITIVE_INFINITY;
     for (const [memberId, { heardAtMs }] of this.present) {
@@ -180,7 +180,7 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
 /** Looks for the topics that members have subscribed to, all or `among` these, and that the group does not know yet. */
 export function findAwaitedTopics(share: ShareTurn, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {
-    const topicId = share.surroundings.topic(name)?.topicId;
+    const topicId = share.clusterContext.topic(name)?.topicId;
     return topicId !== undefined && !share.all('topic').has(topicId);
   };
   if (among?.some(isNew) === false) return;
@@ -195,7 +195,7 @@ function findTopics(
   isNewSubscription = false,
 ): void {
   for (const name of topics) {
-    const found = share.surroundings.topic(name);
+    const found = share.clusterContext.topic(name);
     if (found === undefined) continue;
     const { topicId, partitionCount } = found;
     const known = share.all('topic').get(topicId);

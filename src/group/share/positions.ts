@@ -106,7 +106,7 @@ export function setOffsets(
   requireOneBatch(share, lastAt.size, topicCount);
   const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
     const { topic, partition, offset } = wanted;
-    const { topicId, partitionCount = 0 } = share.surroundings.topic(topic) ?? {};
+    const { topicId, partitionCount = 0 } = share.clusterContext.topic(topic) ?? {};
     if (topicId === undefined || partition < 0 || partition >= partitionCount) {
       return {
         topic,
@@ -132,7 +132,7 @@ export function setOffsets(
 }
 
 function hasTopic(share: ShareTurn, name: string): boolean {
-  return share.all('topic').has(share.surroundings.topic(name)?.topicId ?? '');
+  return share.all('topic').has(share.clusterContext.topic(name)?.topicId ?? '');
 }
 
 export function deleteShareOffsets(
@@ -159,7 +159,7 @@ export function deleteShareOffsets(
 
 /** Forgets the deleted topics of this name. False: the turn is too long for the rest. */
 export function dropDeletedTopic(share: ShareTurn, name: string): boolean {
-  const present = share.surroundings.topic(name)?.topicId;
+  const present = share.clusterContext.topic(name)?.topicId;
   for (const [id, topic] of share.all('topic')) {
     if (topic.name !== name || id === present) continue;
     for (const position of positionsIn(share, new Set([id]))) {

@@ -25,18 +25,18 @@ import {
   showOffsets,
   writeStates,
 } from './positions.ts';
-import { ShareTurn, type ShareSurroundings } from './share-turn.ts';
+import { ShareTurn, type ShareGroupContext } from './share-turn.ts';
 
 const NO_BYTES = new Uint8Array();
 /** For a coordinator that gets no share groups. */
-const NOWHERE: ShareSurroundings = {
+const NOWHERE: ShareGroupContext = {
   topic: () => undefined,
   timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),
 };
 
 export class ShareGroups implements OtherGroups {
   private readonly image: ShareImage;
-  private readonly surroundings: ShareSurroundings;
+  private readonly clusterContext: ShareGroupContext;
   /** Only groups with members. */
   private readonly memberships = new Map<string, ShareMembership>();
   /** A window outlives the members of its group, so that restarting the workers does not reset their rate limit. */
@@ -45,9 +45,9 @@ export class ShareGroups implements OtherGroups {
   private readonly deletedTopics: { readonly groupId: string; readonly topic: string }[] = [];
 
   /** `image` is the one that runs ahead of the log. */
-  constructor(image: ShareImage, nowMs: number, surroundings = NOWHERE) {
+  constructor(image: ShareImage, nowMs: number, clusterContext = NOWHERE) {
     this.image = image;
-    this.surroundings = surroundings;
+    this.clusterContext = clusterContext;
     for (const groupId of image.groupIds) {
       this.keep(new ShareMembership(groupId, image.all('member', groupId).keys(), nowMs));
     }
@@ -105,7 +105,7 @@ export class ShareGroups implements OtherGroups {
   }
 
   signsOf(groupId: string): MemberSigns[] {
-    const { sessionTimeoutMs } = this.surroundings.timesOf(groupId);
+    const { sessionTimeoutMs } = this.clusterContext.timesOf(groupId);
     const members = this.image.all('member', groupId);
     return this.memberships.get(groupId)?.signs(sessionTimeoutMs, members) ?? [];
   }
@@ -186,6 +186,6 @@ export class ShareGroups implements OtherGroups {
   }
 
   private turnOf(turn: Turn, groupId: string): ShareTurn {
-    return new ShareTurn(turn, groupId, this.surroundings);
+    return new ShareTurn(turn, groupId, this.clusterContext);
   }
 }

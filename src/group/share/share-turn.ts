@@ -5,7 +5,7 @@ import type { Turn } from '../turn.ts';
 import { shareRecord, type ShareKind, type ShareValues } from './records.ts';
 
 /** What the broker knows, and the log does not. */
-export interface ShareSurroundings {
+export interface ShareGroupContext {
   topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
   timesOf(groupId: string): {
     readonly sessionTimeoutMs: number;
@@ -16,13 +16,13 @@ export interface ShareSurroundings {
 export class ShareTurn {
   readonly turn: Turn;
   readonly groupId: string;
-  readonly surroundings: ShareSurroundings;
+  readonly clusterContext: ShareGroupContext;
   private hasNewEpoch = false;
 
-  constructor(turn: Turn, groupId: string, surroundings: ShareSurroundings) {
+  constructor(turn: Turn, groupId: string, clusterContext: ShareGroupContext) {
     this.turn = turn;
     this.groupId = groupId;
-    this.surroundings = surroundings;
+    this.clusterContext = clusterContext;
   }
 
   get exists(): boolean {

@@ -33,7 +33,7 @@ export interface PassModules {
   /** How much of the time since a date does not count for an age. */
   readonly skippedSince?: (dateMs: number) => number;
   /** False when the pass is to end. */
-  readonly goesOn: () => boolean;
+  readonly shouldContinue: () => boolean;
 }
 
 /**
@@ -117,7 +117,7 @@ export class CompactionPass {
   }
 
   private get isUndisturbed(): boolean {
-    return this.replica.compaction.setbacks === this.setbacks && this.modules.goesOn();
+    return this.replica.compaction.setbacks === this.setbacks && this.modules.shouldContinue();
   }
 
   /** Returns where the map ends: behind all, or where it was full. Undefined if the pass is to end. */

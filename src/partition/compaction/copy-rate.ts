@@ -50,17 +50,17 @@ export class CopyRate {
     }
   }
 
-  /** Resolves when the work may go on, or when `goesOn` says that it is to end. */
+  /** Resolves when the work may go on, or when `shouldContinue` says that it is to end. */
   async spent(
     bytes: number,
-    goesOn: () => boolean,
+    shouldContinue: () => boolean,
     hasAppends = (): boolean => false,
   ): Promise<void> {
     const nowMs = this.count(this.isWorking);
     this.dueMs = Math.max(this.dueMs, nowMs) + (1000 * bytes) / this.bytesPerSecond;
     const forOthersMs = Math.max(this.owedRestMs, this.sliceMs < SLICE_MS ? 0 : REST_MS_MIN);
     const restMs = Math.max(forOthersMs, this.dueMs - nowMs);
-    for (let leftMs = restMs; leftMs >= REST_MS_MIN && goesOn();) {
+    for (let leftMs = restMs; leftMs >= REST_MS_MIN && shouldContinue();) {
       leftMs -= await this.rest(Math.min(leftMs, REST_MS_MAX));
     }
     while (this.yieldMs >= REST_MS_MIN && hasAppends()) {

@@ -15,7 +15,7 @@ import { BLOCKS_AT, HEADER_BYTES } from '../../storage/hard-state-file.ts';
 import { StorageRefused } from '../../storage/storage-refused.ts';
 
 /** A start writes these again if they are damaged. */
-const MADE_ANEW: ReadonlySet<string> = new Set([JOURNAL_FILES, UNCLAIMED]);
+const RECREATED: ReadonlySet<string> = new Set([JOURNAL_FILES, UNCLAIMED]);
 
 interface Hit {
   readonly path: string;
@@ -83,7 +83,7 @@ export class DamagedBroker {
     if (name.includes('/') || this.disk.fileAt(path) !== node) return false;
     const now = node.read(at, bytes.length);
     if (!bytes.every((byte, i) => byte === now[i])) return false;
-    if (MADE_ANEW.has(name)) return false;
+    if (RECREATED.has(name)) return false;
     if (name !== HARD_STATE) return true;
     return at < HEADER_BYTES || at + bytes.length > BLOCKS_AT;
   }

@@ -2,7 +2,7 @@
  * A majority of the brokers is healed, and the rest stays down or cut off: the cluster must go on all the same, within a
  * bound. Each partition with a majority of its replicas among the healed takes records, and topics can be changed.
  */
-import { mend } from './verdict.ts';
+import { clearFaults } from './verdict.ts';
 import { pause, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
@@ -22,7 +22,7 @@ export async function healMajority(world: SwarmWorld): Promise<void> {
   fleet.heal();
   for (const id of away) fleet.sendAway(id, random.chance(0.5) ? 'off' : 'cut off', AWAY_MS);
   simulation.trace(`swarm: only ${left.join(', ')} are healed`);
-  await mend(world, left);
+  await clearFaults(world, left);
   await awaitProgress(world, left);
 }
 

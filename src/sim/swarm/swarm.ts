@@ -206,7 +206,7 @@ async function begin(
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
     settingsOf: (id) => scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
-    hasDoors: plan.clients !== 'raw' || plan.scenario === 'delayed-requests',
+    hasGateways: plan.clients !== 'raw' || plan.scenario === 'delayed-requests',
     limits: limitsOf(plan),
     onLogLine: (line) => onLogLine(line),
     watcherOf: (id) => both(checks.watch.watcherOf(id), spectator?.watcherOf(id)),

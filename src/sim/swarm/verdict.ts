@@ -34,13 +34,13 @@ export async function repair(world: SwarmWorld): Promise<number> {
   const { fleet } = world;
   fleet.callBack('all');
   fleet.heal();
-  await mend(world, fleet.ids);
+  await clearFaults(world, fleet.ids);
   if (world.plan.changesMembers) await settleMembers(world);
   return awaitHealth(world);
 }
 
 /** The disks of these brokers are well, and no fault that was ordered is still on its way. */
-export async function mend(world: SwarmWorld, ids: readonly number[]): Promise<void> {
+export async function clearFaults(world: SwarmWorld, ids: readonly number[]): Promise<void> {
   const { simulation, fleet } = world;
   world.isRepairing = true;
   for (const id of ids) {

@@ -30,7 +30,7 @@ export async function dropBehindGaps(
   const cuts: Uint8Array[] = [];
   for (const part of found.parts.values()) {
     const files = part.entries.length === 0 ? undefined : await endOf(part.identity);
-    if (files !== undefined && !goesOn(part, files)) cuts.push(encodeCut(part.identity, ORIGIN));
+    if (files !== undefined && !shouldContinue(part, files)) cuts.push(encodeCut(part.identity, ORIGIN));
   }
   if (cuts.length > 0) await append(disk, found, cuts);
   const { files, nextSequence } = found;
@@ -38,7 +38,7 @@ export async function dropBehindGaps(
   await new BoundsFile(disk, data, { from, to }).set();
 }
 
-function goesOn({ entries, prevTerm }: JournaledPart, files: FilesEnd): boolean {
+function shouldContinue({ entries, prevTerm }: JournaledPart, files: FilesEnd): boolean {
   const next = entries.findIndex(({ end }) => isBefore(files.end, end));
   if (next === -1) return true;
   const term = entries[next - 1]?.term ?? prevTerm;

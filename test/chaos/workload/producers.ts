@@ -6,7 +6,7 @@ import { Kafka as KafkaJS, logLevel as kafkaLogLevel, Partitioners } from 'kafka
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';
-import { insist, showError, type Client, type Surroundings } from './client.ts';
+import { insist, showError, type Client, type ClusterContext } from './client.ts';
 import { messagesOf } from './records.ts';
 
 const RECORDS_MAX = 8;
@@ -18,12 +18,12 @@ const REFUSED: ReadonlySet<string> = new Set(['FlotillaBufferFull', 'KafkaJSNonR
 
 /** What one producer sends to one log, and what becomes of it. */
 class Lane {
-  private readonly around: Surroundings;
+  private readonly around: ClusterContext;
   private readonly process: string;
   private readonly log: string;
   private calls = 0;
 
-  constructor(around: Surroundings, process: string, log: string) {
+  constructor(around: ClusterContext, process: string, log: string) {
     this.around = around;
     this.process = process;
     this.log = log;
@@ -62,7 +62,7 @@ export class OurProducer implements Client {
   private readonly running: Promise<unknown>;
   private isStopping = false;
 
-  constructor(around: Surroundings, name: string, logs: readonly TopicPartition[]) {
+  constructor(around: ClusterContext, name: string, logs: readonly TopicPartition[]) {
     const kafka = new Kafka({
       brokers: [...around.urls],
       clientId: name,
@@ -79,7 +79,7 @@ export class OurProducer implements Client {
   }
 
   private async run(
-    around: Surroundings,
+    around: ClusterContext,
     name: string,
     logs: readonly TopicPartition[],
   ): Promise<void> {
@@ -87,17 +87,17 @@ export class OurProducer implements Client {
       () => this.isStopping,
       () => this.producer.connect(),
     );
-    const lanes = logs.map((log) =>
+    const accumulator = logs.map((log) =>
       this.keepSending(new Lane(around, name, showTopicPartition(log)), log),
     );
-    await Promise.all(lanes);
+    await Promise.all(accumulator);
   }
 
-  private async keepSending(lane: Lane, { topic, partition }: TopicPartition): Promise<void> {
+  private async keepSending(partitionQueue: Lane, { topic, partition }: TopicPartition): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
       while (inFlight.size >= IN_FLIGHT_MAX) await Promise.race(inFlight);
-      const sending = lane.send(async (first, count) => {
+      const sending = partitionQueue.send(async (first, count) => {
         const messages = messagesOf(first, count, partition);
         const [receipt] = await this.producer.send({ topic, messages });
         return receipt?.baseOffset;
@@ -118,7 +118,7 @@ export class KafkaJSProducer implements Client {
   private readonly running: Promise<void>;
   private isStopping = false;
 
-  constructor(around: Surroundings, name: string, log: TopicPartition) {
+  constructor(around: ClusterContext, name: string, log: TopicPartition) {
     const kafka = new KafkaJS({
       brokers: [...around.kafkaAddresses],
       clientId: name,
@@ -135,7 +135,7 @@ export class KafkaJSProducer implements Client {
 
   private async run(
     kafka: KafkaJS,
-    place: { around: Surroundings; name: string; log: TopicPartition },
+    place: { around: ClusterContext; name: string; log: TopicPartition },
   ): Promise<void> {
     const { around, name, log } = place;
     const { topic, partition } = log;
@@ -146,10 +146,10 @@ export class KafkaJSProducer implements Client {
         () => this.isStopping,
         () => producer.connect(),
       );
-      const lane = new Lane(around, `${name}.${life}`, showTopicPartition(log));
+      const partitionQueue = new Lane(around, `${name}.${life}`, showTopicPartition(log));
       let isFine = true;
       while (isFine && !this.isStopping) {
-        isFine = await lane.send(async (first, count) => {
+        isFine = await partitionQueue.send(async (first, count) => {
           const messages = messagesOf(first, count, partition);
           const receipts = await producer.send({ topic, messages, timeout: 5000 });
           // When a partition moves meanwhile, kafkajs can forget its batch and report success without naming it.

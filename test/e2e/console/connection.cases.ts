@@ -3,7 +3,7 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoorOptions } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGatewayOptions } from '../../../src/gateway/http/server.ts';
 import { uuid } from '../../../src/model/ids.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { createAuthentication } from '../../../src/security/authentication.ts';
@@ -34,7 +34,7 @@ export const cases: ConsoleCases = (rig) => {
 
   it('asks who is there where the listener does, and shows nothing before', async () => {
     const ada = await credentialOf('SCRAM-SHA-256', 'pencil');
-    await using door = await openDoor(rig(), {
+    await using gateway = await openGateway(rig(), {
       listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
       authentication: createAuthentication(
         { mechanisms: ['SCRAM-SHA-256'], loginMsMax: 0 },
@@ -50,7 +50,7 @@ export const cases: ConsoleCases = (rig) => {
         },
       ),
     });
-    const page = await rig().open('/', { url: door.url });
+    const page = await rig().open('/', { url: gateway.url });
     await page.getByLabel('User').fill('ada');
     await page.getByLabel('Password').fill('crayon');
     await rig().check(page);
@@ -63,8 +63,8 @@ export const cases: ConsoleCases = (rig) => {
   }, 180_000);
 
   it('works below the path of a proxy', async () => {
-    await using door = await openDoor(rig(), { pathPrefix: '/tools/flotilla' });
-    const page = await rig().open('/', { url: `${door.url}/tools/flotilla` });
+    await using gateway = await openGateway(rig(), { pathPrefix: '/tools/flotilla' });
+    const page = await rig().open('/', { url: `${gateway.url}/tools/flotilla` });
     await page.getByRole('heading', { name: 'Brokers' }).waitFor();
     expect(rig().errorsOf(page)).toEqual([]);
   }, 180_000);
@@ -73,7 +73,7 @@ export const cases: ConsoleCases = (rig) => {
     const broker = await rig().cluster.client();
     let answer!: () => void;
     const answered = new Promise<void>((resolve) => (answer = resolve));
-    await using door = await openDoor(rig(), {
+    await using gateway = await openGateway(rig(), {
       broker: withOther(broker, {
         createTopic: async () => {
           await answered;
@@ -83,7 +83,7 @@ export const cases: ConsoleCases = (rig) => {
       }),
       consoleWrites: true,
     });
-    const page = await rig().open('/topics', { url: door.url });
+    const page = await rig().open('/topics', { url: gateway.url });
     const dialog = page.getByRole('dialog');
     await page.getByRole('button', { name: 'New topic' }).click();
     await dialog.getByLabel('Name').fill('late');
@@ -101,7 +101,7 @@ export const cases: ConsoleCases = (rig) => {
   it('needs no more memory after many updates', async () => {
     let looks = 0;
     const broker = await rig().cluster.client();
-    await using door = await openDoor(rig(), {
+    await using gateway = await openGateway(rig(), {
       broker: withOther(broker, {
         clusterHealth: async () => {
           looks += 1;
@@ -116,7 +116,7 @@ export const cases: ConsoleCases = (rig) => {
       clock: hurried,
       limits: { pingMs: 1e9, helloMsMax: 1e9 },
     });
-    const page = await rig().open('/', { url: door.url });
+    const page = await rig().open('/', { url: gateway.url });
     await expect.poll(() => looks, PATIENCE).toBeGreaterThan(50);
     const before = await heapBytes(page);
     const first = looks;
@@ -127,7 +127,7 @@ export const cases: ConsoleCases = (rig) => {
   }, 600_000);
 };
 
-type Broker = HttpDoorOptions['broker'];
+type Broker = HttpGatewayOptions['broker'];
 
 /** The same broker but for some methods. */
 function withOther(broker: Broker, others: Partial<Broker>): Broker {
@@ -142,8 +142,8 @@ const hurried: Clock = {
   setTimer: (delayMs, fire) => systemClock.setTimer(delayMs / 100, fire),
 };
 
-async function openDoor(rig: ConsoleRig, options: Partial<HttpDoorOptions>) {
-  const door = await startHttpDoor({
+async function openGateway(rig: ConsoleRig, options: Partial<HttpGatewayOptions>) {
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: await rig.cluster.client(),
     readiness: () => [],
@@ -154,8 +154,8 @@ async function openDoor(rig: ConsoleRig, options: Partial<HttpDoorOptions>) {
     ...options,
   });
   return {
-    url: `ws://127.0.0.1:${door.address.port}`,
-    [Symbol.asyncDispose]: () => door.close(),
+    url: `ws://127.0.0.1:${gateway.address.port}`,
+    [Symbol.asyncDispose]: () => gateway.close(),
   };
 }
 

@@ -27,10 +27,10 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
   const producer = await cluster.client(1);
   let bytes = 0;
   const end = new AbortController();
-  const produce = async (lane: number): Promise<void> => {
+  const produce = async (partitionQueue: number): Promise<void> => {
     const where = {
       topic: 'busy',
-      partition: lane % PARTITIONS,
+      partition: partitionQueue % PARTITIONS,
       acks: -1,
       timeoutMs: 5000,
     } as const;
@@ -39,7 +39,7 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
       bytes += RECORD_BYTES;
     }
   };
-  const lanes = Array.from({ length: IN_FLIGHT }, (_, lane) => produce(lane));
+  const accumulator = Array.from({ length: IN_FLIGHT }, (_, partitionQueue) => produce(partitionQueue));
   const rateNow = async (): Promise<number> => {
     const before = bytes;
     const startedMs = performance.now();
@@ -59,7 +59,7 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
     tell(`round ${round + 1} of ${ROUNDS}: ${(sums.watched / sums.alone).toFixed(2)} so far`);
   }
   end.abort();
-  await Promise.all(lanes);
+  await Promise.all(accumulator);
   await producer.close();
   const [alone, watched] = [sums.alone / ROUNDS, sums.watched / ROUNDS];
   return `${PAGES} open pages (${changes} changes): ${showMegabytes(watched)} a second with them, ${showMegabytes(alone)} without, ratio ${(watched / alone).toFixed(2)}`;

@@ -77,7 +77,7 @@ export class SteadyProducer {
  * The same load as a lane for each partition, which sends what is due as soon as the last is acknowledged. Of a send to several
  * leaders kafkajs may forget a part; and hundreds of sends at once fail on a lock of its own.
  */
-export class LaneProducer {
+export class QueueProducer {
   readonly latenciesMs: number[] = [];
   private readonly producer: AnyProducer;
   private readonly load: Load;
@@ -92,10 +92,10 @@ export class LaneProducer {
 
   async start(): Promise<void> {
     await this.producer.connect();
-    const lanes = Array.from({ length: this.load.partitions }, (_, partition) =>
-      this.lane(partition),
+    const accumulator = Array.from({ length: this.load.partitions }, (_, partition) =>
+      this.partitionQueue(partition),
     );
-    this.running = Promise.all(lanes);
+    this.running = Promise.all(accumulator);
     this.running.catch(() => undefined);
   }
 
@@ -107,7 +107,7 @@ export class LaneProducer {
     return this.acknowledged;
   }
 
-  private async lane(partition: number): Promise<void> {
+  private async partitionQueue(partition: number): Promise<void> {
     const { topic, partitions, recordsPerSecond } = this.load;
     const startedAtMs = performance.now();
     for (let number = 0; !this.isStopping;) {

@@ -15,7 +15,7 @@ import {
   showRetries,
 } from '../../support/observed-kafkajs.ts';
 import { showCount, showTimes } from './figures.ts';
-import { CommitWatch, LaneProducer } from './group-load.ts';
+import { CommitWatch, QueueProducer } from './group-load.ts';
 
 const TOPIC = 'orders';
 const GROUP = 'shown';
@@ -38,7 +38,7 @@ export async function showKafkaGroup(tell: (line: string) => void): Promise<stri
   await using group = new KafkajsGroup(kafka);
   for (let i = 0; i < 3; i += 1) await group.addMember();
   await group.waitOwned('the first join');
-  const producer = new LaneProducer(kafka.producer(labelled('producer')), {
+  const producer = new QueueProducer(kafka.producer(labelled('producer')), {
     topic: TOPIC,
     partitions: PARTITIONS,
     recordsPerSecond: RECORDS_PER_SECOND,

@@ -6,7 +6,7 @@ import { credentialOf } from '../../../src/security/passwords.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { oneRecord } from '../one-record.ts';
 import { openSocket } from '../raw-sockets.ts';
-import { twoDoors, urlForUsers } from '../two-doors.ts';
+import { bothProtocols, urlForUsers } from '../two-doors.ts';
 import { percentile, showCount, showMegabytes, showSeconds } from './figures.ts';
 import { residentBytes } from './memory.ts';
 
@@ -19,11 +19,11 @@ const SASL = { mechanism: 'scram-sha-256', ...USER } as const;
 const VERSIONS = { protocolVersionMin: 1, protocolVersionMax: 1 };
 
 /** Ten thousand connections to one broker that never log in, while others do and work. */
-export async function showStrangers(tell: (line: string) => void): Promise<string> {
+export async function showUnauthenticated(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({
     // By default they would be closed after 5 s, before all are there.
     settings: { 'super.users': 'User:alice', 'websocket.hello.timeout.ms': 120_000 },
-    settingsOf: twoDoors,
+    settingsOf: bothProtocols,
   });
   await cluster.createTopic('probe');
   const credential = await credentialOf('SCRAM-SHA-256', USER.password);
@@ -33,17 +33,17 @@ export async function showStrangers(tell: (line: string) => void): Promise<strin
   const known = await cluster.until('the user is known', () => connect(url, { sasl: SASL }));
   const before = residentBytes(cluster.pidOf(1)!);
   const alone = await measure(known, url);
-  const strangers: WebSocket[] = [];
+  const pendingLogins: WebSocket[] = [];
   const startedAtMs = performance.now();
-  while (strangers.length < STRANGERS) {
+  while (pendingLogins.length < STRANGERS) {
     const next = Array.from({ length: AT_ONCE }, (_, at) => openStranger(url, at));
-    strangers.push(...(await Promise.all(next)));
+    pendingLogins.push(...(await Promise.all(next)));
   }
   tell(`${showCount(STRANGERS)} strangers after ${showSeconds(performance.now() - startedAtMs)}`);
   const among = await measure(known, url);
   const resident = residentBytes(cluster.pidOf(1)!) - before;
-  const left = strangers.filter(({ readyState }) => readyState === WebSocket.OPEN).length;
-  for (const socket of strangers) socket.terminate();
+  const left = pendingLogins.filter(({ readyState }) => readyState === WebSocket.OPEN).length;
+  for (const socket of pendingLogins) socket.terminate();
   await known.close();
   await cluster.waitHealthy();
   return [

@@ -43,7 +43,7 @@ function fakeReplica(name: string, passedTo = 0) {
     settings: SETTINGS as CompactionSettings | undefined,
     commitIndex: position(40, 0),
     compaction: { cleanEverywhere: { offset: 0 } } as CompactionProgress,
-    mending: { obstacle: undefined as string | undefined, found: async () => true },
+    repairs: { obstacle: undefined as string | undefined, found: async () => true },
     log: { rewriter, lastPosition: position(40, 0), isWaiting: false },
   };
 }
@@ -134,10 +134,10 @@ test('retries a damaged log soon after an immediate repair', async () => {
 
 test('leaves a damaged log alone until a later repair succeeds', async () => {
   const replica = fakeReplica('a');
-  replica.mending = { obstacle: 'no replica is reachable', found: async () => false };
+  replica.repairs = { obstacle: 'no replica is reachable', found: async () => false };
   const { run, pass } = start(replica);
   run.mockRejectedValueOnce(new LogDamage('bad block'));
   expect(await pass(5)).toEqual(['a to 40']);
-  replica.mending.obstacle = undefined;
+  replica.repairs.obstacle = undefined;
   expect(await pass(1)).toEqual(['a to 40']);
 });

@@ -27,7 +27,7 @@ it('stops when the topic is created anew', async () => {
     beforeOffset: 1,
   }));
   const request = { topic: 'orders', topicId: BEFORE, partitions };
-  const kept = await deleteRecords.carryOut(broker as AnsweringBroker, request);
+  const kept = await deleteRecords.execute(broker as AnsweringBroker, request);
   expect(emptied.length).toBeLessThan(100);
   expect(kept).toHaveLength(100 - emptied.length);
   expect(kept[0]?.reason).toBe('The topic orders was deleted, or created anew, in the meantime.');

@@ -16,7 +16,7 @@ function viewOf(groups: number): GroupLagView {
       }
     },
   };
-  const hosted = [{ officeIfAny: { assigned: () => [] }, image }];
+  const hosted = [{ activeIfAny: { assigned: () => [] }, image }];
   const logs = { get: () => groups } as unknown as LogEnds;
   const tails = { lag: (_: unknown, from: number, end: number) => end - from };
   return new GroupLagView({ hosted } as unknown as GroupRouter, logs, tails, clock);

@@ -7,7 +7,7 @@ import { newId } from '../../../src/cli/new-id.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { Link } from '../../chaos/link.ts';
-import { joinByGreeting, Proxy } from '../../chaos/network.ts';
+import { joinByHandshake, Proxy } from '../../chaos/network.ts';
 import { HOST } from '../../support/free-ports.ts';
 
 class Listener {
@@ -202,7 +202,7 @@ describe('the proxy of a broker', () => {
     const asked: number[] = [];
     const { port } = listener.server.address() as AddressInfo;
     const peers = await Proxy.start({ host: HOST, port: 0 }, { host: HOST, port }, (from, to) =>
-      joinByGreeting(from, to, (dialer) => {
+      joinByHandshake(from, to, (dialer) => {
         asked.push(dialer);
         return dialer === 1 ? link : undefined;
       }),

@@ -26,7 +26,7 @@ const SETTINGS = {
 
 function brokerOf(id: number, settings: object = {}, more: Partial<SelfDescription> = {}) {
   const all = { ...SETTINGS, 'http.port': String(8080 + id), ...settings };
-  const doors = [
+  const gateways = [
     { door: 'http', listener: 'HTTP' },
     { door: 'kafka', listener: 'PLAINTEXT' },
   ] as const;
@@ -38,7 +38,7 @@ function brokerOf(id: number, settings: object = {}, more: Partial<SelfDescripti
     notReady: [],
     settings: Object.entries(all).map(([name, value]) => ({ name, value, source: 'default' })),
     addresses: [1, 2, 3].flatMap((one) =>
-      doors.map((door, at) => ({
+      gateways.map((door, at) => ({
         ...{ ...door, nodeId: nodeId(one), host: '10.0.0.1', port: 100 * at + one },
         isEncrypted: false,
       })),

@@ -9,9 +9,9 @@ import { formatBroker } from '../../../src/cli/format-broker.ts';
 import { localConfigs } from '../../../src/cli/local-brokers/layout.ts';
 import { defaultRack, rejectStrandedBrokers } from '../../../src/cli/local-brokers/local-files.ts';
 import {
-  obstacleToAddress,
-  obstacleToBalancing,
-  obstacleToJoining,
+  addressBlocker,
+  balancingBlocker,
+  joinBlocker,
 } from '../../../src/cli/local-brokers/preconditions.ts';
 import { nextBackoffMs } from '../../../src/cli/local-brokers/supervised-broker.ts';
 import { newId } from '../../../src/cli/new-id.ts';
@@ -115,7 +115,7 @@ describe('the preconditions', () => {
   });
   const inRackA = (id: number) => entry(id, { rack: 'a' });
   const joining = (brokers: BrokerEntry[], level = METADATA_LEVEL) =>
-    obstacleToJoining({ level, brokers }, nodeId(1), {
+    joinBlocker({ level, brokers }, nodeId(1), {
       brokerRack: 'a',
       defaultReplicationFactor: 3,
     });
@@ -138,7 +138,7 @@ describe('the preconditions', () => {
   it('do not replace a lost directory until its broker is removed', () => {
     const lost = entry(4);
     const at = (owner: BrokerEntry, directoryId?: BrokerEntry['directoryId']) =>
-      obstacleToAddress(
+      addressBlocker(
         { level: METADATA_LEVEL, brokers: [owner] },
         { host: 'host-4', peerPort: 9090, dataDir: '/data/brokers/2', directoryId },
       );
@@ -150,10 +150,10 @@ describe('the preconditions', () => {
   it('balance only a cluster in which nothing else is going on', () => {
     const connected = [nodeId(1)];
     const removed = entry(2, { state: 'removed' });
-    expect(obstacleToBalancing([entry(1), removed], connected, 0)).toBeUndefined();
-    expect(obstacleToBalancing([entry(1)], connected, 1)).toMatch('still moving');
-    expect(obstacleToBalancing([entry(1), entry(2)], connected, 0)).toMatch('not connected');
-    expect(obstacleToBalancing([entry(1, { state: 'draining' })], connected, 0)).toMatch('drain');
+    expect(balancingBlocker([entry(1), removed], connected, 0)).toBeUndefined();
+    expect(balancingBlocker([entry(1)], connected, 1)).toMatch('still moving');
+    expect(balancingBlocker([entry(1), entry(2)], connected, 0)).toMatch('not connected');
+    expect(balancingBlocker([entry(1, { state: 'draining' })], connected, 0)).toMatch('drain');
   });
 });
 

@@ -7,7 +7,7 @@ import { ClusterClient } from '../../../src/cli/cluster-client.ts';
 import { Connector } from '../../../src/cli/connector.ts';
 import { loginsOf } from '../../../src/cli/login.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway } from '../../../src/gateway/http/server.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from '../gateway/broker.ts';
 
@@ -67,7 +67,7 @@ it('names a file that it cannot read', async () => {
 });
 
 it('connects, or repeats the sentence of the broker', async () => {
-  const door = await startHttpDoor({
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),
     authentication: authenticationOf({ tokens: { good: { user: 'alice' } } }, systemClock),
@@ -78,7 +78,7 @@ it('connects, or repeats the sentence of the broker', async () => {
     meter: silentMeter,
   });
   const ask = async (flags: ConstructorParameters<typeof Connector>[0]): Promise<unknown> => {
-    const urls = [`ws://127.0.0.1:${door.address.port}`];
+    const urls = [`ws://127.0.0.1:${gateway.address.port}`];
     const client = new ClusterClient(urls, new Connector(flags).connect);
     try {
       return await client.use((broker) => broker.describeTopics());
@@ -92,5 +92,5 @@ it('connects, or repeats the sentence of the broker', async () => {
   await expect(ask({ user: 'alice', passwordFile: fileWith('x') })).rejects.toThrow(
     'does not offer',
   );
-  await door.close();
+  await gateway.close();
 });

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planReplicationFactor, planToLeave } from '../../../src/cli/moves/plan.ts';
-import type { Place, Takers } from '../../../src/metadata/broker-loads.ts';
+import type { Place, EligibleBrokers } from '../../../src/metadata/broker-loads.ts';
 import {
   crowdedPlaces,
   planBalance,
@@ -13,10 +13,10 @@ import { nodeId, type NodeId } from '../../../src/model/ids.ts';
 
 const ids = (...numbers: readonly number[]): NodeId[] => numbers.map(nodeId);
 
-const takers = (...numbers: readonly number[]): Takers => inRacks({}, ...numbers);
+const eligibleBrokers = (...numbers: readonly number[]): EligibleBrokers => inRacks({}, ...numbers);
 
 /** `racks`: by node id. */
-function inRacks(racks: Readonly<Record<number, string>>, ...numbers: readonly number[]): Takers {
+function inRacks(racks: Readonly<Record<number, string>>, ...numbers: readonly number[]): EligibleBrokers {
   return { ids: ids(...numbers), rackOf: racksBy((id) => racks[id]) };
 }
 
@@ -33,7 +33,7 @@ function after(places: readonly Place[], moves: readonly PlannedMove[]): (readon
 describe('a broker that leaves', () => {
   it('gives each replica to the broker with the fewest, at the same place in the order', () => {
     const places = placesOf([1, 2], [2, 3], [1, 3]);
-    expect(after(places, planToLeave(places, nodeId(1), takers(1, 2, 3, 4)))).toEqual([
+    expect(after(places, planToLeave(places, nodeId(1), eligibleBrokers(1, 2, 3, 4)))).toEqual([
       [4, 2],
       [2, 3],
       [4, 3],
@@ -42,7 +42,7 @@ describe('a broker that leaves', () => {
 
   it('gives all to its successor, as far as that one has none yet', () => {
     const places = placesOf([1, 2], [1, 4]);
-    const moves = planToLeave(places, nodeId(1), takers(2, 3, 4), nodeId(4));
+    const moves = planToLeave(places, nodeId(1), eligibleBrokers(2, 3, 4), nodeId(4));
     expect(after(places, moves)).toEqual([
       [4, 2],
       [3, 4],
@@ -51,7 +51,7 @@ describe('a broker that leaves', () => {
 
   it('cannot leave when there is no place for some', () => {
     const places = placesOf([1, 2, 3], [1, 2]);
-    expect(() => planToLeave(places, nodeId(1), takers(1, 2, 3))).toThrow(
+    expect(() => planToLeave(places, nodeId(1), eligibleBrokers(1, 2, 3))).toThrow(
       'Broker 1 cannot leave: no other broker has room for a replica of t/0.',
     );
   });
@@ -59,7 +59,7 @@ describe('a broker that leaves', () => {
 
 it('more and fewer replicas leave the others where they are', () => {
   const places = placesOf([1, 2], [2, 3]);
-  const plan = (count: number) => planReplicationFactor(places, 't', count, takers(1, 2, 3));
+  const plan = (count: number) => planReplicationFactor(places, 't', count, eligibleBrokers(1, 2, 3));
   expect(after(places, plan(3))).toEqual([
     [1, 2, 3],
     [2, 3, 1],
@@ -75,7 +75,7 @@ it('balance evens out replicas and leaders, names no broker twice, and is done t
   fc.assert(
     fc.property(fc.array(anyPlace, { minLength: 1, maxLength: 40 }), (replicas) => {
       const places = placesOf(...replicas);
-      const balanced = after(places, planBalance(places, takers(...brokers)));
+      const balanced = after(places, planBalance(places, eligibleBrokers(...brokers)));
       const count = (lists: readonly (readonly number[])[]): number[] =>
         brokers.map((id) => lists.filter((list) => list.includes(id)).length);
       const counts = count(balanced);
@@ -84,14 +84,14 @@ it('balance evens out replicas and leaders, names no broker twice, and is done t
         expect(new Set(list).size).toBe(places[at]!.replicas.length);
       }
       const again = placesOf(...balanced);
-      expect(planBalance(again, takers(...brokers))).toEqual([]);
+      expect(planBalance(again, eligibleBrokers(...brokers))).toEqual([]);
     }),
   );
 });
 
 it('balance gives brokers that share all partitions the same number to lead', () => {
   const places = placesOf(...Array.from({ length: 9 }, () => [1, 2, 3]));
-  const balanced = after(places, planBalance(places, takers(1, 2, 3)));
+  const balanced = after(places, planBalance(places, eligibleBrokers(1, 2, 3)));
   for (const id of [1, 2, 3]) expect(balanced.filter(([first]) => first === id)).toHaveLength(3);
 });
 

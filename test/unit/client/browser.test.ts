@@ -10,7 +10,7 @@ import {
   type StandardWebSocketClass,
 } from '../../../src/client/browser-socket.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
 import {
   batchOf,
@@ -22,13 +22,13 @@ import {
   silentMeter,
 } from '../gateway/broker.ts';
 
-let door: HttpDoor;
+let gateway: HttpGateway;
 let produced: Uint8Array[];
 
 beforeEach(async () => {
   vi.stubGlobal('WebSocket', WebSocket);
   produced = [];
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith({
       produce: ({ records }) => {
@@ -47,7 +47,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   vi.unstubAllGlobals();
-  await door.close();
+  await gateway.close();
 });
 
 /** Browsers add the origin themselves. */
@@ -61,7 +61,7 @@ function socketsOfPage(origin: string): StandardWebSocketClass {
 
 describe('the client in a browser', () => {
   it('connects, produces, fetches and closes', async () => {
-    const client = await connect(`http://127.0.0.1:${door.address.port}`);
+    const client = await connect(`http://127.0.0.1:${gateway.address.port}`);
     expect(client.hello.clusterId).toBe(CLUSTER_ID);
     for (const size of [100, 50_000, 2_000_000]) {
       const records = batchOf(size, 7);
@@ -143,7 +143,7 @@ describe('the client in a browser', () => {
       errorName: 'NETWORK_EXCEPTION',
       message: expect.stringContaining(silent),
     });
-    const client = await connectAny([silent, `127.0.0.1:${door.address.port}`]);
+    const client = await connectAny([silent, `127.0.0.1:${gateway.address.port}`]);
     await client.close();
   });
 
@@ -153,7 +153,7 @@ describe('the client in a browser', () => {
   ])('%s is told of allowed.origins if a broker answers', async (_, location) => {
     vi.stubGlobal('location', location);
     vi.stubGlobal('WebSocket', socketsOfPage(location.origin));
-    await expect(connect(`ws://${HOST}:${door.address.port}`)).rejects.toThrow(
+    await expect(connect(`ws://${HOST}:${gateway.address.port}`)).rejects.toThrow(
       `allowed.origins probably lacks ${location.origin}`,
     );
     const [port] = await freePorts(1);
@@ -162,7 +162,7 @@ describe('the client in a browser', () => {
 
   it('says what is missing where there is no WebSocket, as in Node 20', async () => {
     vi.stubGlobal('WebSocket', undefined);
-    await expect(connect(`http://127.0.0.1:${door.address.port}`)).rejects.toThrow(
+    await expect(connect(`http://127.0.0.1:${gateway.address.port}`)).rejects.toThrow(
       'There is no global WebSocket (Node has one from version 22 on); pass createSocket.',
     );
   });

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import { connect, connectAny } from '../../../src/client/connection.ts';
 import type { FlotillaConnection } from '../../../src/client/open-connection.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, offset, term } from '../../../src/model/ids.ts';
 import { flotilla } from '../../../src/protocol/generated/cluster.js';
@@ -31,8 +31,8 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-async function startDoor({ broker }: { broker: BrokerApi }): Promise<HttpDoor> {
-  const door = await startHttpDoor({
+async function startGateway({ broker }: { broker: BrokerApi }): Promise<HttpGateway> {
+  const door = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker,
     readiness: () => [],
@@ -48,8 +48,8 @@ async function startDoor({ broker }: { broker: BrokerApi }): Promise<HttpDoor> {
 
 async function open(
   methods: Partial<BrokerApi>,
-): Promise<{ client: FlotillaConnection; door: HttpDoor; url: string }> {
-  const door = await startDoor({ broker: brokerWith(methods) });
+): Promise<{ client: FlotillaConnection; door: HttpGateway; url: string }> {
+  const door = await startGateway({ broker: brokerWith(methods) });
   const url = `ws://127.0.0.1:${door.address.port}`;
   const client = await connect(url);
   ends.push(() => client.close());
@@ -402,7 +402,7 @@ describe('connecting', () => {
     await expect(connect(url, { signal: AbortSignal.abort() })).rejects.toMatchObject({
       errorName: 'NETWORK_EXCEPTION',
     });
-    const mute = await startDoor({
+    const mute = await startGateway({
       broker: brokerWith({ describeCluster: () => new Promise(() => {}) }),
     });
     const controller = new AbortController();

@@ -5,7 +5,7 @@ import { connect, connectAny } from '../../../src/client/connection.ts';
 import { Kafka } from '../../../src/client/index.ts';
 import { scram } from '../../../src/client/login/scram.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoorOptions } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGatewayOptions } from '../../../src/gateway/http/server.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger, silentMeter } from '../gateway/broker.ts';
@@ -23,8 +23,8 @@ const TOKENS = {
   short: { user: 'alice', lifetimeMs: LIFETIME_MS },
 };
 
-async function start(options: Partial<HttpDoorOptions> = {}): Promise<string> {
-  const door = await startHttpDoor({
+async function start(options: Partial<HttpGatewayOptions> = {}): Promise<string> {
+  const door = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),
     authentication: authenticationOf({ tokens: TOKENS }, systemClock),

@@ -3,17 +3,17 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
 import { connect } from '../../../src/client/connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { recordingLogger, silentMeter } from '../gateway/broker.ts';
 import { DEMO, LogBroker } from '../gateway/log-broker.ts';
 
 let log: LogBroker;
-let door: HttpDoor;
+let gateway: HttpGateway;
 let subscriptions: () => number | undefined;
 
 beforeEach(async () => {
   log = new LogBroker(systemClock);
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: log.api,
     readiness: () => [],
@@ -28,7 +28,7 @@ beforeEach(async () => {
     },
   });
 });
-afterEach(() => door.close());
+afterEach(() => gateway.close());
 
 it('ends at the broker, too, when its start took longer than the client waits', async () => {
   log.append();
@@ -38,7 +38,7 @@ it('ends at the broker, too, when its start took longer than the client waits', 
     await late.promise;
     return fetch(request);
   };
-  const client = await connect(`ws://127.0.0.1:${door.address.port}`, { requestTimeoutMs: 50 });
+  const client = await connect(`ws://127.0.0.1:${gateway.address.port}`, { requestTimeoutMs: 50 });
   const subscription = client.subscribe({
     ...DEMO,
     start: 'earliest',

@@ -5,13 +5,13 @@ import { connect } from '../../../src/client/connection.ts';
 import type { FlotillaConnection } from '../../../src/client/open-connection.ts';
 import type { SubscribeOptions, Subscription } from '../../../src/client/subscription.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { recordingLogger, silentMeter, TOPIC_ID } from '../gateway/broker.ts';
 import { DEMO, LogBroker, offsetsOf } from '../gateway/log-broker.ts';
 
 let log: LogBroker;
-let door: HttpDoor;
+let gateway: HttpGateway;
 let client: FlotillaConnection;
 const offsets: number[] = [];
 const events: string[] = [];
@@ -20,7 +20,7 @@ beforeEach(async () => {
   offsets.length = 0;
   events.length = 0;
   log = new LogBroker(systemClock);
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: log.api,
     readiness: () => [],
@@ -29,12 +29,12 @@ beforeEach(async () => {
     logger: recordingLogger(),
     meter: silentMeter,
   });
-  client = await connect(`ws://127.0.0.1:${door.address.port}`);
+  client = await connect(`ws://127.0.0.1:${gateway.address.port}`);
 });
 
 afterEach(async () => {
   await client.close();
-  await door.close();
+  await gateway.close();
 });
 
 function subscribe(options: Partial<SubscribeOptions> = {}): Subscription {
@@ -148,7 +148,7 @@ describe('a subscription', () => {
     log.append(3);
     const subscription = subscribe();
     await expect.poll(() => offsets).toEqual([0, 1, 2]);
-    await door.close();
+    await gateway.close();
     await expect.poll(() => events).toEqual(['NETWORK_EXCEPTION at 3']);
     subscription.addCredit(1, 1);
     await subscription.close();

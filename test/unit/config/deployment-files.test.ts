@@ -35,8 +35,8 @@ it('the image gives way to a configuration file and to variables', () => {
   const env = { ...readImage().env, ...OPEN };
   const bound = (variables: Variables, file?: string): string[] => {
     const config = configOf({ ...env, ...variables }, file);
-    return (['http', 'kafka'] as const).flatMap((door) =>
-      listenersOf(config, door).map(({ name, host, port }) => `${name}://${host}:${port}`),
+    return (['http', 'kafka'] as const).flatMap((gateway) =>
+      listenersOf(config, gateway).map(({ name, host, port }) => `${name}://${host}:${port}`),
     );
   };
   expect(bound({})).toEqual(['HTTP://0.0.0.0:8080', 'PLAINTEXT://0.0.0.0:9092']);
@@ -77,8 +77,8 @@ it.each(Object.entries(readServices()))(
       hostname,
       expect.any(String),
     ]);
-    const outside = (['kafka', 'http'] as const).flatMap((door) =>
-      listenersOf(config, door).filter((listener) => listener.name === 'EXTERNAL'),
+    const outside = (['kafka', 'http'] as const).flatMap((gateway) =>
+      listenersOf(config, gateway).filter((listener) => listener.name === 'EXTERNAL'),
     );
     expect(outside.map(({ port, advertised }) => `127.0.0.1:${advertised!.port}:${port}`)).toEqual(
       ports,

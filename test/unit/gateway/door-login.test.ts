@@ -5,9 +5,9 @@ import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { challengesOf } from '../../../src/gateway/request-login.ts';
-import type { KafkaGuests } from '../../../src/gateway/ws/door.ts';
+import type { KafkaOverWebSocket } from '../../../src/gateway/ws/door.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Principal } from '../../../src/model/principal.ts';
 import { decodeServerFrame, encodeRequest } from '../../../src/protocol/client-frame.ts';
@@ -17,7 +17,7 @@ import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 const TOKENS = { good: { user: 'alice', lifetimeMs: 3_600_000 }, weak: { user: 'bob' } };
 const FRIEND = 'https://app.example.org';
 
-let door: HttpDoor;
+let gateway: HttpGateway;
 /** The broker does not know its users yet. */
 let isStarting: boolean;
 /** What the subprotocol `kafka` was told of its clients. */
@@ -28,7 +28,7 @@ beforeEach(async () => {
   isStarting = false;
   const known = authenticationOf({ tokens: TOKENS, passwords: { carol: 'secret' } }, systemClock);
   const answer = () => Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE'));
-  const kafka: KafkaGuests = {
+  const kafka: KafkaOverWebSocket = {
     accept: (connection, _broker, login) => {
       kafkaLogins.push(login);
       connection.handle({ frame: () => undefined, closed: () => undefined });
@@ -36,7 +36,7 @@ beforeEach(async () => {
       return { drain: () => undefined, stop: () => undefined };
     },
   };
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, name: 'WEB', protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),
     authorizer: {
@@ -58,7 +58,7 @@ beforeEach(async () => {
     allowedOrigins: [FRIEND, '*'],
   });
 });
-afterEach(() => door.close());
+afterEach(() => gateway.close());
 
 interface Answer {
   readonly status: number;
@@ -67,7 +67,7 @@ interface Answer {
 }
 
 function ask(path: string, headers: Record<string, string> = {}, method = 'GET'): Promise<Answer> {
-  const { port } = door.address;
+  const { port } = gateway.address;
   return new Promise((resolve, reject) => {
     const request = httpRequest({ host: '127.0.0.1', port, path, method, headers }, (response) => {
       let body = '';
@@ -86,7 +86,7 @@ function connect(
   protocol = 'flotilla.v1',
   token?: string,
 ): Promise<string> {
-  const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}`, protocol, { headers });
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, protocol, { headers });
   return new Promise((resolve) => {
     socket.on('unexpected-response', (_request, response) => resolve(`${response.statusCode}`));
     socket.on('error', () => undefined);
@@ -195,7 +195,7 @@ it('leaves logins of the subprotocol kafka to Kafka', async () => {
 });
 
 it('closes on a stranger that sends much', async () => {
-  const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}`, 'flotilla.v1');
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1');
   const closed = new Promise((resolve) => socket.on('close', resolve));
   socket.on('open', () => {
     // A message that never ends.
@@ -218,7 +218,7 @@ it('a refusal names the ways to log in, for requests and for WebSockets', async 
   expect(challenges(true, { 'accept-language': 'de' })).toEqual(['Bearer']);
 
   const headers = { authorization: 'Bearer bad' };
-  const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}`, 'flotilla.v1', { headers });
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1', { headers });
   socket.on('error', () => undefined);
   const [, response] = (await once(socket, 'unexpected-response')) as [unknown, IncomingMessage];
   expect(response.headers['www-authenticate']).toBe('Bearer');

@@ -7,9 +7,9 @@ import type { BrokerApi, ProduceReceipt } from '../../../src/broker/api.ts';
 import { connect } from '../../../src/client/connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import {
-  startHttpDoor,
-  type HttpDoor,
-  type HttpDoorLimits,
+  startHttpGateway,
+  type HttpGateway,
+  type HttpGatewayLimits,
 } from '../../../src/gateway/http/server.ts';
 import { splitBatches } from '../../../src/client/split-batches.ts';
 import {
@@ -36,12 +36,12 @@ afterEach(async () => {
 
 interface StartOptions {
   readonly methods?: Partial<BrokerApi>;
-  readonly limits?: Partial<HttpDoorLimits>;
+  readonly limits?: Partial<HttpGatewayLimits>;
   readonly allowedOrigins?: readonly string[];
 }
 
-async function start({ methods, limits, allowedOrigins }: StartOptions = {}): Promise<HttpDoor> {
-  const door = await startHttpDoor({
+async function start({ methods, limits, allowedOrigins }: StartOptions = {}): Promise<HttpGateway> {
+  const door = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith(methods),
     readiness: () => [],
@@ -64,7 +64,7 @@ interface Attempt {
 
 /** 'open', or the refusal as `status sentence`. */
 function attempt(
-  door: HttpDoor,
+  door: HttpGateway,
   { path = '/', protocols = ['flotilla.v1'], options }: Attempt = {},
 ): Promise<string> {
   const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}${path}`, protocols, options);
@@ -80,7 +80,7 @@ function attempt(
   });
 }
 
-async function open(door: HttpDoor, options: ClientOptions = {}): Promise<WebSocket> {
+async function open(door: HttpGateway, options: ClientOptions = {}): Promise<WebSocket> {
   const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}/`, 'flotilla.v1', options);
   ends.push(() => socket.terminate());
   socket.on('error', () => {});
@@ -94,7 +94,7 @@ function send(socket: WebSocket, correlationId: number, request: Request): void 
 
 const HELLO = { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } };
 
-async function openGreeted(door: HttpDoor): Promise<WebSocket> {
+async function openGreeted(door: HttpGateway): Promise<WebSocket> {
   const socket = await open(door);
   send(socket, 1, HELLO);
   await new Promise((resolve) => socket.once('message', resolve));
@@ -108,7 +108,7 @@ function closing(socket: WebSocket): Promise<[code: number, reason: string]> {
 }
 
 /** Nobody else is disturbed: another client is served as ever. */
-async function expectServes(door: HttpDoor): Promise<void> {
+async function expectServes(door: HttpGateway): Promise<void> {
   const client = await connect(`ws://127.0.0.1:${door.address.port}`);
   expect((await client.describeCluster()).clusterId).toBe(CLUSTER_ID);
   await client.close();
@@ -354,14 +354,14 @@ describe('closing the door', () => {
     send(socket, 2, { produce: { topic: 'demo', timeoutMs: 60_000, records } });
     await expectServes(door);
     const notice = nextFrame(socket);
-    const closingDoor = door.close();
+    const closingGateway = door.close();
     expect(await notice).toMatchObject({ draining: { withinMs: 60_000 } });
     expect(await attempt(door)).toMatch(/^error/);
     const receipt = nextFrame(socket);
     answer();
     expect(await receipt).toMatchObject({ correlationId: 2, produce: { baseOffset: 7 } });
     expect((await closed)[0]).toBe(1001);
-    await closingDoor;
+    await closingGateway;
   });
 
   it('waits for them no longer than it may', async () => {
@@ -383,7 +383,7 @@ describe('closing the door', () => {
 describe('a subscriber', () => {
   const WANTED = { topic: 'demo', earliest: {}, creditBytes: 2 ** 30, creditRecords: 2 ** 30 };
 
-  async function openSubscribed(limits: Partial<HttpDoorLimits> = {}) {
+  async function openSubscribed(limits: Partial<HttpGatewayLimits> = {}) {
     const log = new LogBroker(systemClock);
     log.appendCopies(100, 200_000);
     const door = await start({ methods: log.api, limits });
@@ -433,7 +433,7 @@ function nextFrame(socket: WebSocket): Promise<ServerFrame> {
 }
 
 /** A client that completes the handshake and then only does what the test writes. */
-async function openRaw(door: HttpDoor): Promise<Socket> {
+async function openRaw(door: HttpGateway): Promise<Socket> {
   const socket = connectTcp(door.address.port, '127.0.0.1');
   ends.push(() => socket.destroy());
   socket.on('error', () => {});

@@ -5,9 +5,9 @@ import { connect as connectTcp, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import {
-  startHttpDoor,
-  type HttpDoor,
-  type HttpDoorOptions,
+  startHttpGateway,
+  type HttpGateway,
+  type HttpGatewayOptions,
 } from '../../../src/gateway/http/server.ts';
 import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import type { BrokerApi } from '../../../src/broker/api.ts';
@@ -17,14 +17,14 @@ import { nodeId, offset, term } from '../../../src/model/ids.ts';
 import { NetworkFault } from '../../../src/platform/network.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger, silentMeter, TOPIC_ID } from './broker.ts';
 
-let door: HttpDoor | undefined;
+let gateway: HttpGateway | undefined;
 afterEach(async () => {
-  await door?.close();
-  door = undefined;
+  await gateway?.close();
+  gateway = undefined;
 });
 
-async function start(options: Partial<HttpDoorOptions> = {}): Promise<string> {
-  door = await startHttpDoor({
+async function start(options: Partial<HttpGatewayOptions> = {}): Promise<string> {
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith(),
     readiness: () => [],
@@ -34,7 +34,7 @@ async function start(options: Partial<HttpDoorOptions> = {}): Promise<string> {
     meter: silentMeter,
     ...options,
   });
-  return `http://127.0.0.1:${door.address.port}`;
+  return `http://127.0.0.1:${gateway.address.port}`;
 }
 
 const TOPIC = {
@@ -364,7 +364,7 @@ describe('everything else', () => {
       const asked = httpRequest({ port: url.port, path: '/metrics', headers }).end();
       const [response] = (await once(asked, 'response')) as [IncomingMessage];
       response.resume();
-      await door!.close();
+      await gateway!.close();
       return response.statusCode;
     };
     expect(await statusOf('evil.example:8080')).toBe(403);
@@ -424,14 +424,14 @@ describe('everything else', () => {
 describe('starting', () => {
   it('on a port that is taken is a NetworkFault in one sentence', async () => {
     const url = new URL(await start());
-    const first = door;
+    const first = gateway;
     const again = start({ listeners: [{ host: '127.0.0.1', port: Number(url.port) }] });
     await expect(again).rejects.toBeInstanceOf(NetworkFault);
     await expect(again).rejects.toMatchObject({
       kind: 'address-in-use',
       message: `Another program is already listening on 127.0.0.1:${url.port}; set another http.port.`,
     });
-    door = first;
+    gateway = first;
   });
 
   it('gives the offsets of JSON as numbers up to 2^53', async () => {

@@ -4,13 +4,13 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 
 const OFFER = 'Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAEAAEAA\r\n';
 
-let door: HttpDoor;
+let gateway: HttpGateway;
 let port = 0;
 let metrics = Promise.resolve('up 1\n');
 const authority = new TestAuthority();
@@ -18,7 +18,7 @@ const { certificate, key } = authority.issue('server');
 
 beforeEach(async () => {
   const guards = { options: { cert: certificate, key }, guard: () => {}, userOf: () => undefined };
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [
       { host: '127.0.0.1', port: 0 },
       { host: '127.0.0.1', port: 0, protocol: 'SSL', tls: guards },
@@ -31,9 +31,9 @@ beforeEach(async () => {
     meter: silentMeter,
     limits: { newConnectionsPerAddressMax: 3, connectionsPerAddressMax: 3 },
   });
-  port = door.address.port;
+  port = gateway.address.port;
 });
-afterEach(() => door.close());
+afterEach(() => gateway.close());
 
 /** Gives what comes back until it fits. */
 async function answerTo(socket: Socket, request: string, end: RegExp): Promise<string> {
@@ -51,7 +51,7 @@ describe('an offer of HTTP/2', () => {
     it(`is ignored ${isEncrypted ? 'with TLS' : 'without TLS'}, for one request after the other`, async () => {
       const socket = isEncrypted
         ? connectTls({
-            port: door.addresses[1]!.port,
+            port: gateway.addresses[1]!.port,
             host: '127.0.0.1',
             ca: authority.ca.certificate,
           })

@@ -3,13 +3,13 @@
 import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { RefusalLog } from '../../../src/gateway/refusal-log.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 import { ManualClock } from './recording-connection.ts';
 
-let door: HttpDoor | undefined;
-afterEach(() => door?.close());
+let gateway: HttpGateway | undefined;
+afterEach(() => gateway?.close());
 
 function refusal(url: string, origin: string): Promise<number | undefined> {
   const socket = new WebSocket(url, 'flotilla.v1', { origin });
@@ -25,7 +25,7 @@ function refusal(url: string, origin: string): Promise<number | undefined> {
 
 it('a page whose origin is not allowed has a line that says what to set', async () => {
   const logger = recordingLogger();
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith(),
     readiness: () => [],
@@ -34,7 +34,7 @@ it('a page whose origin is not allowed has a line that says what to set', async 
     logger,
     meter: silentMeter,
   });
-  const url = `ws://127.0.0.1:${door.address.port}`;
+  const url = `ws://127.0.0.1:${gateway.address.port}`;
   for (const origin of ['https://a.example', 'https://a.example', 'https://b.example']) {
     expect(await refusal(url, origin)).toBe(403);
   }

@@ -5,9 +5,9 @@ import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
 import {
-  DOOR_LIMITS,
-  WebSocketDoor,
-  type DoorModules,
+  GATEWAY_LIMITS,
+  WebSocketGateway,
+  type GatewayModules,
   type Entrance,
 } from '../../../src/gateway/ws/door.ts';
 import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
@@ -76,14 +76,14 @@ test('pings go out in slices', () => {
   // As in Node, a timer never fires in the turn that set it.
   clock.setTimer = (delayMs, fire) => setTimer(Math.max(delayMs, 1), fire);
   const modules = sessionModules(brokerWith({}), clock, recordingLogger(), { helloMsMax: 1e9 });
-  const door = new WebSocketDoor(modules as unknown as DoorModules, DOOR_LIMITS);
+  const gateway = new WebSocketGateway(modules as unknown as GatewayModules, GATEWAY_LIMITS);
   const streams = Array.from({ length: SLICE_PUSHES + 1 }, () => new RecordingStream());
-  for (const stream of streams) door.upgrade(REQUEST, stream, Buffer.alloc(0), {} as Entrance);
+  for (const stream of streams) gateway.upgrade(REQUEST, stream, Buffer.alloc(0), {} as Entrance);
   const pingedAfter = (ms: number): number => {
     for (const { chunks } of streams) chunks.length = 0;
     clock.pass(ms);
     return streams.filter(({ chunks }) => chunks.length > 0).length;
   };
-  const { pingMs } = DOOR_LIMITS;
+  const { pingMs } = GATEWAY_LIMITS;
   expect([pingMs, 1, 1, pingMs].map(pingedAfter)).toEqual([SLICE_PUSHES, 1, 0, SLICE_PUSHES]);
 });

@@ -5,7 +5,7 @@ import { ByteBudget } from '../../../src/gateway/byte-budget.ts';
 import type { SessionModules } from '../../../src/gateway/ws/session.ts';
 import { createSessionMeter } from '../../../src/gateway/ws/session-meter.ts';
 import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
-import { Strangers } from '../../../src/gateway/strangers.ts';
+import { PendingLogins } from '../../../src/gateway/strangers.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import { silentMeter } from './broker.ts';
@@ -26,7 +26,7 @@ export function sessionModules(
     budget: new ByteBudget(budgetBytes),
     fanOut: new FanOut(broker, clock),
     allowance: new Allowance(1_000_000),
-    strangers: new Strangers(1_000_000),
+    pendingLogins: new PendingLogins(1_000_000),
     serverVersion: '1.2.3',
   };
 }

@@ -3,7 +3,7 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { Outbox } from '../../../src/gateway/outbox.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -32,19 +32,19 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-async function openDoor(clock: Clock = systemClock): Promise<HttpDoor> {
-  const door = await startHttpDoor({
+async function openGateway(clock: Clock = systemClock): Promise<HttpGateway> {
+  const gateway = await startHttpGateway({
     ...{ listeners: [{ host: '127.0.0.1', port: 0 }], broker: brokerWith({}) },
     ...{ readiness: () => [], metricsText: () => Promise.resolve('') },
     ...{ clock, logger: recordingLogger(), meter: silentMeter },
     limits: { pingMs: PING_MS, closeMsMax: 100 },
   });
-  ends.push(() => door.close());
-  return door;
+  ends.push(() => gateway.close());
+  return gateway;
 }
 
-async function upgraded(door: HttpDoor): Promise<Socket> {
-  const socket = connect(door.address.port, '127.0.0.1');
+async function upgraded(gateway: HttpGateway): Promise<Socket> {
+  const socket = connect(gateway.address.port, '127.0.0.1');
   ends.push(() => socket.destroy());
   socket.on('error', () => {});
   socket.write(`${UPGRADE.join('\r\n')}\r\n\r\n`);
@@ -60,7 +60,7 @@ function headerOf(length: number, first = 0x82): Buffer {
 }
 
 it('a client is alive while its message comes in, though it answers no ping, and hears of that', async () => {
-  const socket = await upgraded(await openDoor());
+  const socket = await upgraded(await openGateway());
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
   socket.write(Buffer.concat([headerOf(hello.length), hello]));
   const signs: number[] = [];
@@ -89,7 +89,7 @@ it('a client is alive while its message comes in, though it answers no ping, and
 
 it('a client hears of its large message also when a small one has just come in', async () => {
   const clock = new ManualClock();
-  const socket = await upgraded(await openDoor(clock));
+  const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);
   socket.on('data', (bytes) => (received = Buffer.concat([received, bytes])));
   const next = async (sign: number[]): Promise<void> => {

@@ -4,8 +4,8 @@ import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { connect } from '../../../src/client/connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
-import { startHttpDoor, type HttpDoor } from '../../../src/gateway/http/server.ts';
-import { Strangers } from '../../../src/gateway/strangers.ts';
+import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
+import { PendingLogins } from '../../../src/gateway/strangers.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
@@ -14,23 +14,23 @@ const PLACES = 40;
 const CROWD = 300;
 const VERSIONS = { protocolVersionMin: 1, protocolVersionMax: 1 };
 
-let door: HttpDoor | undefined;
-afterEach(() => door?.close());
+let gateway: HttpGateway | undefined;
+afterEach(() => gateway?.close());
 
 it('sends the one away that has waited longest', () => {
   const gone: number[] = [];
-  const strangers = new Strangers(2);
-  const [first] = [1, 2].map((one) => strangers.enter(() => gone.push(one)));
+  const pendingLogins = new PendingLogins(2);
+  const [first] = [1, 2].map((one) => pendingLogins.enter(() => gone.push(one)));
   first!();
-  strangers.enter(() => gone.push(3));
+  pendingLogins.enter(() => gone.push(3));
   expect(gone).toEqual([]);
-  strangers.enter(() => gone.push(4));
-  strangers.enter(() => gone.push(5));
-  expect([gone, strangers.size]).toEqual([[2, 3], 2]);
+  pendingLogins.enter(() => gone.push(4));
+  pendingLogins.enter(() => gone.push(5));
+  expect([gone, pendingLogins.size]).toEqual([[2, 3], 2]);
 });
 
 it('lets clients log in and work beside a crowd that does not', async () => {
-  door = await startHttpDoor({
+  gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),
     authentication: authenticationOf({ tokens: { good: { user: 'alice' } } }, systemClock),
@@ -39,9 +39,9 @@ it('lets clients log in and work beside a crowd that does not', async () => {
     clock: systemClock,
     logger: recordingLogger(),
     meter: silentMeter,
-    limits: { strangersMax: PLACES, connectionsMax: CROWD, helloMsMax: 60_000 },
+    limits: { pendingLoginsMax: PLACES, connectionsMax: CROWD, helloMsMax: 60_000 },
   });
-  const url = `ws://127.0.0.1:${door.address.port}`;
+  const url = `ws://127.0.0.1:${gateway.address.port}`;
   const early = await connect(url, { getToken: () => 'good' });
   const codes: number[] = [];
   for (let i = 0; i < CROWD; i += 1) {

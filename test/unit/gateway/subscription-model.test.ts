@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../src/sim/simulation.ts';
-import { DOOR_PORT, openDoor, ResumingReader } from '../../support/resuming-reader.ts';
+import { GATEWAY_PORT, openGateway, ResumingReader } from '../../support/resuming-reader.ts';
 import { settle } from '../../support/settle.ts';
 import { recordingLogger } from './broker.ts';
 import { DEMO, LogBroker } from './log-broker.ts';
@@ -49,13 +49,13 @@ async function live(seed: number, steps: readonly Step[]): Promise<Outcome> {
   const clock = simulation.clock('door');
   const log = new LogBroker(clock);
   const modules = sessionModules(log.api, clock, recordingLogger(), { pushBytesMax: 2000 });
-  await openDoor(simulation.network.node('door'), modules);
+  await openGateway(simulation.network.node('door'), modules);
   const reader = new ResumingReader({
     network: simulation.network.node('reader'),
     clock: simulation.clock('reader'),
     random: simulation.random('reader'),
     tp: DEMO,
-    addressOf: () => ({ host: 'door', port: DOOR_PORT }),
+    addressOf: () => ({ host: 'door', port: GATEWAY_PORT }),
   });
   const running = reader.run();
   for (const each of steps) await take(each, simulation, log);

@@ -1,7 +1,7 @@
 import { GroupCoordinator, type CoordinatorRequest } from '../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../src/group/image.ts';
-import type { ConsumerSurroundings } from '../../../src/group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../../src/group/modern/surroundings.ts';
 import type { GroupEvent, Outcome, Reply } from '../../../src/group/outcome.ts';
 import type { GroupRecord } from '../../../src/group/records.ts';
 import type {
@@ -70,12 +70,12 @@ export class GroupRig {
   onRecord: (record: GroupRecord) => void = () => {};
   /** Whether the next coordinator begins with metadata that may be behind. */
   mayLagBehind = false;
-  private readonly consumers: ConsumerSurroundings | undefined;
+  private readonly consumers: ConsumerGroupContext | undefined;
   private readonly uncommitted: Outcome[] = [];
   private tokens = 0;
   private ids = 0;
 
-  constructor(settings: Partial<GroupSettings> = {}, consumers?: ConsumerSurroundings) {
+  constructor(settings: Partial<GroupSettings> = {}, consumers?: ConsumerGroupContext) {
     this.consumers = consumers;
     this.settings = { ...SETTINGS, ...settings };
     this.coordinator = this.newCoordinator();

@@ -2,7 +2,7 @@
 // Method: the book of guests alone, with links that only count; then the greeting of whole hosts.
 import { describe, expect, test } from 'vitest';
 import { encodeBeat } from '../../../src/host/beats-wire.ts';
-import { Guests, type Guide } from '../../../src/host/guests.ts';
+import { UnknownPeers, type Guide } from '../../../src/host/guests.ts';
 import type { PeerItem } from '../../../src/host/peer-item.ts';
 import type { PeerLink } from '../../../src/host/peer-link.ts';
 import { nodeId, term, type NodeId } from '../../../src/model/ids.ts';
@@ -15,59 +15,59 @@ const { id: GUIDE } = specOf('metadata', 0);
 const { id: OTHER } = specOf('orders', 0);
 
 function guestsOf(guide: () => Guide | undefined): {
-  readonly guests: Guests;
+  readonly unknownPeers: UnknownPeers;
   readonly clock: ReturnType<typeof simulatedWorld>['clock'];
   readonly simulation: ReturnType<typeof simulatedWorld>['simulation'];
   readonly stopped: NodeId[];
 } {
   const { simulation, clock } = simulatedWorld();
   const stopped: NodeId[] = [];
-  const makeLink = (guest: NodeId): PeerLink =>
-    ({ stop: () => stopped.push(guest) }) as unknown as PeerLink;
-  return { guests: new Guests({ clock, guide, makeLink }), clock, simulation, stopped };
+  const makeLink = (unknownPeer: NodeId): PeerLink =>
+    ({ stop: () => stopped.push(unknownPeer) }) as unknown as PeerLink;
+  return { unknownPeers: new UnknownPeers({ clock, guide, makeLink }), clock, simulation, stopped };
 }
 
 describe('a guest', () => {
   test('is let in while this broker follows nobody, and not by a broker without that partition', () => {
     let guide: Guide | undefined;
-    const { guests } = guestsOf(() => guide);
-    expect(guests.mayCome(nodeId(7))).toBe(false);
+    const { unknownPeers } = guestsOf(() => guide);
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
     guide = { id: GUIDE, leader: undefined };
-    expect(guests.mayCome(nodeId(7))).toBe(true);
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(true);
     guide = { id: GUIDE, leader: nodeId(2) };
-    expect(guests.mayCome(nodeId(7))).toBe(false);
-    expect(guests.mayCome(nodeId(2))).toBe(true);
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
+    expect(unknownPeers.mayCome(nodeId(2))).toBe(true);
   });
 
   test('finds no place beside eight others', () => {
-    const { guests, stopped } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
-    for (let id = 11; id <= 18; id += 1) guests.welcome(nodeId(id));
-    expect(guests.mayCome(nodeId(19))).toBe(false);
-    expect(guests.mayCome(nodeId(18))).toBe(true);
-    guests.end(nodeId(11));
-    expect(guests.mayCome(nodeId(19))).toBe(true);
-    guests.stop();
+    const { unknownPeers, stopped } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
+    for (let id = 11; id <= 18; id += 1) unknownPeers.welcome(nodeId(id));
+    expect(unknownPeers.mayCome(nodeId(19))).toBe(false);
+    expect(unknownPeers.mayCome(nodeId(18))).toBe(true);
+    unknownPeers.end(nodeId(11));
+    expect(unknownPeers.mayCome(nodeId(19))).toBe(true);
+    unknownPeers.stop();
     expect(stopped).toHaveLength(8);
   });
 
   test('stays for some seconds, and longer only as the leader', async () => {
-    const { guests, clock, simulation, stopped } = guestsOf(() => ({
+    const { unknownPeers, clock, simulation, stopped } = guestsOf(() => ({
       id: GUIDE,
       leader: nodeId(11),
     }));
     const work = async (): Promise<void> => {
-      for (const id of [11, 12]) guests.welcome(nodeId(id));
+      for (const id of [11, 12]) unknownPeers.welcome(nodeId(id));
       await sleep(clock, 30_000);
       expect(stopped).toEqual([12]);
-      guests.stop();
+      unknownPeers.stop();
     };
     await simulation.run(work());
   });
 
   test('brings what a leader or a candidate says in that partition, and never an answer', () => {
-    const { guests } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
+    const { unknownPeers } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
     const say = (kind: Message['kind'], id = GUIDE): boolean =>
-      guests.mayBring({ kind: 'raft', id, message: { kind } as Message });
+      unknownPeers.mayBring({ kind: 'raft', id, message: { kind } as Message });
     for (const kind of ['append-entries', 'install-snapshot', 'request-vote'] as const) {
       expect(say(kind)).toBe(true);
       expect(say(kind, OTHER)).toBe(false);
@@ -84,9 +84,9 @@ describe('a guest', () => {
       { kind: 'request', id: 1, body: new Uint8Array(), payloads: [] },
       { kind: 'beat-answer', sequence: 1, refused: [] },
     ];
-    for (const item of others) expect(guests.mayBring(item)).toBe(false);
+    for (const item of others) expect(unknownPeers.mayBring(item)).toBe(false);
     const beats = encodeBeat({ id: GUIDE, term: term(1), commitIndex: ORIGIN });
-    expect(guests.mayBring({ kind: 'beats', sequence: 1, beats })).toBe(true);
+    expect(unknownPeers.mayBring({ kind: 'beats', sequence: 1, beats })).toBe(true);
   });
 });
 

@@ -194,14 +194,14 @@ describe('the pulse of a peer', () => {
           await sleep(pair.clock, 100);
         }
       };
-      const [isAlive] = await Promise.all([pair.link.pulse.isAlive(1000), beating()]);
+      const [isAlive] = await Promise.all([pair.link.liveness.isAlive(1000), beating()]);
       expect(isAlive).toBe(true);
-      const later = pair.link.pulse.isAlive(1000);
+      const later = pair.link.liveness.isAlive(1000);
       // This was on its way before.
-      pair.link.pulse.beat();
+      pair.link.liveness.beat();
       expect(await later).toBe(false);
       expect(pair.link.isOpen).toBe(true);
-      const question = pair.link.pulse.isAlive(60_000);
+      const question = pair.link.liveness.isAlive(60_000);
       pair.link.hangUp('a test');
       expect(await question).toBe(false);
     });

@@ -10,7 +10,7 @@ import {
   replicationReason,
 } from '../../../src/metadata/move-reasons.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/level.ts';
-import { planForNewcomers, planWithout } from '../../../src/metadata/plan-automatic-moves.ts';
+import { planForNewBrokers, planWithout } from '../../../src/metadata/plan-automatic-moves.ts';
 import { nodeId, type NodeId } from '../../../src/model/ids.ts';
 import { brokerOf, idOf, Metadata } from './samples.ts';
 
@@ -79,11 +79,11 @@ describe('a target that does not answer', () => {
 
 it('brokers that joined get their share', () => {
   const metadata = placedOn(...Array.from({ length: 10 }, () => [1, 2, 3]));
-  metadata.handle(planForNewcomers(metadata.image, ids(4, 5))!);
+  metadata.handle(planForNewBrokers(metadata.image, ids(4, 5))!);
   const counts = [1, 2, 3, 4, 5].map(
     (id) =>
       [...metadata.image.allTargets()].filter((one) => one.some((r) => r.nodeId === id)).length,
   );
   expect(counts).toEqual([6, 6, 6, 6, 6]);
-  expect(planForNewcomers(metadata.image, ids(4, 5))).toBeUndefined();
+  expect(planForNewBrokers(metadata.image, ids(4, 5))).toBeUndefined();
 });

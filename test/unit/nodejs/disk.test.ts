@@ -205,9 +205,9 @@ describe('a lock between processes', () => {
 describe('a lock where only "ps" knows when a process began', () => {
   /** As on macOS: the time in the zone and the language of whoever asks. */
   const psIn =
-    (surroundings: NodeJS.ProcessEnv): RunPs =>
+    (clusterContext: NodeJS.ProcessEnv): RunPs =>
     (_, env) => {
-      const { TZ = 'Asia/Tokyo', LC_ALL = 'ja_JP' } = { ...surroundings, ...env };
+      const { TZ = 'Asia/Tokyo', LC_ALL = 'ja_JP' } = { ...clusterContext, ...env };
       const options = { dateStyle: 'full', timeStyle: 'medium', timeZone: TZ } as const;
       const language = LC_ALL === 'C' ? 'en' : LC_ALL.replace('_', '-');
       return Promise.resolve(new Date(1e12).toLocaleString(language, options));

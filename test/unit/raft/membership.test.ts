@@ -16,7 +16,7 @@ function ledBy1(members: string): RaftWorld {
 }
 
 function obstacle(world: RaftWorld, members: string): string | undefined {
-  return world.raft(1).obstacleToMembership(configurationFrom(members));
+  return world.raft(1).membershipBlocker(configurationFrom(members));
 }
 
 function change(world: RaftWorld, members: string): void {
@@ -81,7 +81,7 @@ describe('a change of the membership', () => {
 describe('a leader does not begin a change', () => {
   it('if it does not lead, or hands over', () => {
     const world = ledBy1('1,2,3');
-    expect(world.raft(2).obstacleToMembership(voters(1, 2))).toBe('not-leader');
+    expect(world.raft(2).membershipBlocker(voters(1, 2))).toBe('not-leader');
     world.step(1, { kind: 'transfer-requested', to: nodeId(2) });
     expect(obstacle(world, '1,2')).toBe('transferring');
   });
@@ -123,7 +123,7 @@ describe('a leader does not begin a change', () => {
   it('to another directory of a node that is a member', () => {
     const elsewhere = { ...replicaOf(3), directoryId: uuid('AAAAAAAAAAAAAAAAAAAzAg') };
     const membership = { voters: [replicaOf(1), replicaOf(2), elsewhere], learners: [] };
-    expect(ledBy1('1,2,3').raft(1).obstacleToMembership(membership)).toBe('repeated-node');
+    expect(ledBy1('1,2,3').raft(1).membershipBlocker(membership)).toBe('repeated-node');
   });
 
   it('if a learner that shall vote has not been heard for an election time-out', () => {
@@ -189,13 +189,13 @@ describe('while the membership changes', () => {
     const fresh = { ...replicaOf(4), directoryId: uuid('AAAAAAAAAAAAAAAAAAAzAg') };
     const { voters: now } = voters(1, 2, 3);
     const promoted = { voters: [...now, fresh], learners: [] };
-    expect(world.raft(1).obstacleToMembership(promoted)).toBe('repeated-node');
+    expect(world.raft(1).membershipBlocker(promoted)).toBe('repeated-node');
     world.changeMembership(1, { voters: now, learners: [fresh] });
     const view = world.raft(1).followers().at(-1)!;
     expect(showPosition(view.match)).toBe('(0,0)');
-    expect(world.raft(1).obstacleToMembership(promoted)).toBe('change-in-progress');
+    expect(world.raft(1).membershipBlocker(promoted)).toBe('change-in-progress');
     world.stabilize(isNot(4));
-    expect(world.raft(1).obstacleToMembership(promoted)).toBe('not-caught-up');
+    expect(world.raft(1).membershipBlocker(promoted)).toBe('not-caught-up');
   });
 
   it('a joint configuration waits for the end of a transfer, and goes on if that fails', () => {

@@ -31,12 +31,12 @@ async function readAll(log: SegmentedLog): Promise<readonly LogEntry[]> {
 }
 
 /** Returns how many parts were written again. */
-async function mendAll(log: SegmentedLog, other: SegmentedLog): Promise<number> {
+async function repairAll(log: SegmentedLog, other: SegmentedLog): Promise<number> {
   for (let count = 0; ; count += 1) {
-    const stretch = await log.mender.firstUnreadable(ORIGIN);
+    const stretch = await log.repairer.firstUnreadable(ORIGIN);
     if (stretch === undefined) return count;
     const fetch: FetchEntries = async ({ from, to }) => other.readEntries(from, to);
-    await log.mender.mend(await fetch(stretch), fetch);
+    await log.repairer.repair(await fetch(stretch), fetch);
   }
 }
 
@@ -51,7 +51,7 @@ describe('a part that cannot be read', () => {
       const log = await openLog(disk, { tailCacheBytes: 0 });
       disk.corrupt(FIRST, at, 0xff);
       await expect(readAll(log)).rejects.toThrow(LogDamage);
-      expect(await mendAll(log, other)).toBe(1);
+      expect(await repairAll(log, other)).toBe(1);
       expect(await readAll(log)).toEqual(all);
       await log.close();
     }
@@ -77,13 +77,13 @@ describe('a part that cannot be read', () => {
       const recorder = new LogRecorder(log);
       disk.corrupt(FIRST, at, 0xff);
       disk.corrupt(FIRST, (at + 500) % size, 0xff);
-      expect(await mendAll(log, other)).toBeGreaterThan(0);
+      expect(await repairAll(log, other)).toBeGreaterThan(0);
       expect(recorder.failures).toEqual([]);
-      const mended = await readAll(log);
-      expect(mended).toEqual(expect.arrayContaining(left));
-      gaps += mended.filter(({ kind }) => kind === 'gap').length;
+      const repaired = await readAll(log);
+      expect(repaired).toEqual(expect.arrayContaining(left));
+      gaps += repaired.filter(({ kind }) => kind === 'gap').length;
       const again = await openLog(disk.clone('power'), { tailCacheBytes: 0 });
-      expect(await readAll(again)).toEqual(mended);
+      expect(await readAll(again)).toEqual(repaired);
       await log.close();
     }
     expect(gaps).toBeGreaterThan(3);
@@ -96,8 +96,8 @@ describe('a part that cannot be read', () => {
     disk.failNext('read', FIRST, 'io');
     disk.failNext('read', FIRST, 'io');
     await expect(readAll(log)).rejects.toThrow(LogDamage);
-    expect(await mendAll(log, rig.log)).toBe(1);
-    expect(await log.mender.firstUnreadable(ORIGIN)).toBeUndefined();
+    expect(await repairAll(log, rig.log)).toBe(1);
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
   test('never costs what was durable when the power fails meanwhile', async () => {
@@ -120,7 +120,7 @@ describe('a part that cannot be read', () => {
         images.push(disk.clone('power', { data: 'torn', seed }));
       }
     });
-    await mendAll(log, rig.log);
+    await repairAll(log, rig.log);
     expect(images.length).toBeGreaterThan(10);
     let opened = 0;
     for (const image of images) {
@@ -131,7 +131,7 @@ describe('a part that cannot be read', () => {
       if (after === undefined) continue;
       opened += 1;
       expect(after.lastPosition).toEqual(log.lastPosition);
-      await mendAll(after, rig.log);
+      await repairAll(after, rig.log);
       expect(await readAll(after)).toEqual(all);
     }
     expect(opened).toBeGreaterThan(0);
@@ -149,10 +149,10 @@ describe('a part that cannot be read', () => {
       const log = await openLog(disk, { tailCacheBytes: 0 });
       const recorder = new LogRecorder(log);
       disk.corrupt(FIRST, 700, 0xff);
-      const { from, to } = (await log.mender.firstUnreadable(ORIGIN))!;
+      const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
       const entries = await rig.log.readEntries(from, to);
       disk.failNext(operation, DIRECTORY, 'no-space', nth);
-      await log.mender.mend(entries, noOtherPart).catch(() => undefined);
+      await log.repairer.repair(entries, noOtherPart).catch(() => undefined);
       log.append(rig.maker.batches(1));
       await recorder.synced();
       const after = await openLog(disk.clone(crash));
@@ -166,16 +166,16 @@ describe('a part that cannot be read', () => {
     const log = await openLog(disk, { tailCacheBytes: 0 });
     const recorder = new LogRecorder(log);
     disk.corrupt(FIRST, 700, 0xff);
-    const { from, to } = (await log.mender.firstUnreadable(ORIGIN))!;
+    const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
     const entries = await rig.log.readEntries(from, to);
     disk.isFull = true;
     log.append(rig.maker.batches(1));
     await turnsOfTimers(2);
-    await expect(log.mender.mend(entries, noOtherPart)).rejects.toThrow('a write waits for room');
+    await expect(log.repairer.repair(entries, noOtherPart)).rejects.toThrow('a write waits for room');
     disk.isFull = false;
     await recorder.synced();
-    await log.mender.mend(entries, noOtherPart);
-    expect(await log.mender.firstUnreadable(ORIGIN)).toBeUndefined();
+    await log.repairer.repair(entries, noOtherPart);
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
   test('gives nothing away of an earlier log, which a lost write may bring back', async () => {
@@ -194,8 +194,8 @@ describe('a part that cannot be read', () => {
     const before = await earlier.open(FIRST, 'read');
     const file = await rig.disk.open(FIRST, 'write');
     await file.write(0, [await before.read(0, await file.size())]);
-    const stretch = (await log.mender.firstUnreadable(ORIGIN))!;
-    expect(await log.mender.readableOf(stretch)).toEqual([]);
+    const stretch = (await log.repairer.firstUnreadable(ORIGIN))!;
+    expect(await log.repairer.readableOf(stretch)).toEqual([]);
   });
 
   test('is left as it is when another replica says that other entries were there', async () => {
@@ -203,13 +203,13 @@ describe('a part that cannot be read', () => {
     const disk = rig.disk.clone('process');
     const log = await openLog(disk, { tailCacheBytes: 0 });
     disk.corrupt(FIRST, 700, 0xff);
-    const { from, to } = (await log.mender.firstUnreadable(ORIGIN))!;
+    const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
     const entries = await rig.log.readEntries(from, to);
     const strange = entries.map((entry) => ({ ...entry, term: (entry.term + 1) as never }));
-    await expect(log.mender.mend(strange, noOtherPart)).rejects.toThrow('other entries');
-    await expect(log.mender.mend(entries.slice(1), noOtherPart)).resolves.toBeUndefined();
-    expect(await log.mender.firstUnreadable(ORIGIN)).toEqual({ from, to });
-    await log.mender.mend(entries, noOtherPart);
+    await expect(log.repairer.repair(strange, noOtherPart)).rejects.toThrow('other entries');
+    await expect(log.repairer.repair(entries.slice(1), noOtherPart)).resolves.toBeUndefined();
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toEqual({ from, to });
+    await log.repairer.repair(entries, noOtherPart);
     log.append(rig.maker.batches(1));
     await log.close();
     expect((await openLog(disk)).lastPosition).toEqual(rig.maker.position);

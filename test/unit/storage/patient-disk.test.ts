@@ -2,13 +2,13 @@
 // Method: a simulated disk with faults; timers fire as soon as nothing else is left to do.
 import { expect, test } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { PatientDisk } from '../../../src/storage/patient-disk.ts';
+import { DescriptorRetryDisk } from '../../../src/storage/patient-disk.ts';
 import { SILENT } from '../../support/log-entries.ts';
 import { FAKE_CLOCK, turnsOfTimers } from '../../support/log-rig.ts';
 
-function rig(): { readonly under: SimDisk; readonly disk: PatientDisk } {
+function rig(): { readonly under: SimDisk; readonly disk: DescriptorRetryDisk } {
   const under = new SimDisk();
-  return { under, disk: new PatientDisk(under, { clock: FAKE_CLOCK, logger: SILENT }) };
+  return { under, disk: new DescriptorRetryDisk(under, { clock: FAKE_CLOCK, logger: SILENT }) };
 }
 
 test('a file opens as soon as there is a descriptor for it', async () => {

@@ -105,7 +105,7 @@ describe('a rewrite', () => {
       disk.beforeRead = () => turnsOfTimers(3);
       reading = Promise.all([
         log.readEntries(ORIGIN, log.lastPosition),
-        log.mender.firstUnreadable(ORIGIN),
+        log.repairer.firstUnreadable(ORIGIN),
       ]);
     };
     await rewrite(rig, everyOther);

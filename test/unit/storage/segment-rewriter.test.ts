@@ -199,7 +199,7 @@ describe('a rewrite of closed segments', () => {
       let turns = 0;
       disk.onOperation(() => {
         turns += 1;
-        if (turns === turn) void log.mender.firstUnreadable(ORIGIN);
+        if (turns === turn) void log.repairer.firstUnreadable(ORIGIN);
       });
       expect(await log.rewriter.rewrite(stretch, nothing)).toEqual(stretch.to);
       isOver = turns < turn;

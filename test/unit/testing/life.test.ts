@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { Life } from '../../../src/testing/life.ts';
+import { Incarnation } from '../../../src/testing/life.ts';
 import { settle } from '../../support/settle.ts';
 
 /** A disk whose syncs complete when `release` is called, and which counts the files that are open. */
@@ -43,18 +43,18 @@ function slowDisk(): { disk: Disk; open: Set<DiskFile>; release: () => void } {
 }
 
 it('the clock of a life fires, until the life ends', async () => {
-  const life = new Life();
+  const incarnation = new Incarnation();
   const fired: string[] = [];
   await new Promise<void>((resolve) => {
-    life.clock.setTimer(1, () => {
+    incarnation.clock.setTimer(1, () => {
       fired.push('first');
       resolve();
     });
   });
-  life.clock.setTimer(0, () => fired.push('cancelled')).cancel();
-  life.clock.setTimer(0, () => fired.push('too late'));
-  await life.end();
-  life.clock.setTimer(0, () => fired.push('after the end')).cancel();
+  incarnation.clock.setTimer(0, () => fired.push('cancelled')).cancel();
+  incarnation.clock.setTimer(0, () => fired.push('too late'));
+  await incarnation.end();
+  incarnation.clock.setTimer(0, () => fired.push('after the end')).cancel();
   // A timer that was set later has fired when this one has.
   await new Promise<void>((resolve) => {
     new NodeClock().setTimer(1, resolve);
@@ -64,13 +64,13 @@ it('the clock of a life fires, until the life ends', async () => {
 
 it('what was under way completes unheard, and no file stays open', async () => {
   const { disk, open, release } = slowDisk();
-  const life = new Life();
-  const view = life.disk(disk);
+  const incarnation = new Incarnation();
+  const view = incarnation.disk(disk);
   const file = await view.open('/log', 'write');
   await file.write(0, [new Uint8Array([1, 2, 3])]);
   const heard: string[] = [];
   void file.sync().then(() => heard.push('synced'));
-  const ended = life.end();
+  const ended = incarnation.end();
   expect(open.size).toBe(1);
   release();
   await ended;
@@ -82,10 +82,10 @@ it('what was under way completes unheard, and no file stays open', async () => {
 
 it('nothing begins after the end', async () => {
   const disk = new SimDisk();
-  const life = new Life();
-  const view = life.disk(disk);
+  const incarnation = new Incarnation();
+  const view = incarnation.disk(disk);
   const file = await view.open('/log', 'write');
-  await life.end();
+  await incarnation.end();
   const heard: string[] = [];
   void file.write(0, [new Uint8Array(4)]).then(() => heard.push('written'));
   void view.open('/other', 'write').then(() => heard.push('opened'));
@@ -97,8 +97,8 @@ it('nothing begins after the end', async () => {
 
 it('a file that opens while its life ends is closed', async () => {
   const { disk, open } = slowDisk();
-  const life = new Life();
-  void life.disk(disk).open('/log', 'write');
-  await life.end();
+  const incarnation = new Incarnation();
+  void incarnation.disk(disk).open('/log', 'write');
+  await incarnation.end();
   expect(open.size).toBe(0);
 });

@@ -34,7 +34,7 @@ const ONE_TOPIC = { topics: { orders: 1 } } as const;
 
 describe('simulate', () => {
   it('the same seed is the same run, another seed another', async () => {
-    const life = async (seed: number): Promise<string> => {
+    const incarnation = async (seed: number): Promise<string> => {
       let trace = '';
       await simulate({ ...ONE_TOPIC, seed }, async (cluster) => {
         await send(cluster, 'a', 'b');
@@ -48,7 +48,7 @@ describe('simulate', () => {
       });
       return trace;
     };
-    const [first, again, other] = [await life(7), await life(7), await life(8)];
+    const [first, again, other] = [await incarnation(7), await incarnation(7), await incarnation(8)];
     expect(again).toBe(first);
     expect(other).not.toBe(first);
   });

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { hostOf, SimCluster } from '../../../src/sim/cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
-import { DOOR_PORT, SimulatedSlot } from '../../../src/testing/simulated-slot.ts';
+import { GATEWAY_PORT, SimulatedSlot } from '../../../src/testing/simulated-slot.ts';
 import { settle } from '../../support/settle.ts';
 
 it('a start that failed leaves the broker down, and the next one works', async () => {
@@ -12,7 +12,7 @@ it('a start that failed leaves the broker down, and the next one works', async (
     cluster: new SimCluster(simulation, { brokers: 1 }),
   });
   const host = hostOf(1);
-  await simulation.network.node(host).listen({ host, port: DOOR_PORT }, () => undefined);
+  await simulation.network.node(host).listen({ host, port: GATEWAY_PORT }, () => undefined);
   await expect(simulation.run(slot.start())).rejects.toThrow('in use');
   await expect(slot.kill()).rejects.toThrow('already down');
   await simulation.run(slot.start());

@@ -84,7 +84,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
       backOffMs: context.backOffMs,
       topics: () => host.topics.names,
     };
-    this.member = new IncrementalMember(context, membership, (effect) => this.carryOut(effect));
+    this.member = new IncrementalMember(context, membership, (effect) => this.execute(effect));
   }
 
   get consumption(): Consumption | undefined {
@@ -151,7 +151,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     return { topics: topicsOf(this.turn?.consumption.positions.uncommitted() ?? []) };
   }
 
-  private carryOut(effect: OwnerEffect): void {
+  private execute(effect: OwnerEffect): void {
     if (effect.kind === 'fail') return this.fail(effect.error);
     if (effect.kind === 'drop') return void this.drop();
     if (this.stopping) return;

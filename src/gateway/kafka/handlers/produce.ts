@@ -4,7 +4,7 @@
  * transaction; from 13 on topics have ids for names. acks=0 has no answer; when
  * something is wrong there the connection ends, so that the client looks for the leaders again.
  */
-import { withoutMuchElse } from '../../../base/without-much-else.ts';
+import { copyIfSmallView } from '../../../base/without-much-else.ts';
 import type { Acks } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transactions.ts';
@@ -106,7 +106,7 @@ async function write(
       partition,
       acks,
       timeoutMs,
-      records: withoutMuchElse(records),
+      records: copyIfSmallView(records),
       // Some clients name their id also outside a transaction, where it needs no permission.
       transaction: transaction && isInTransaction(records) ? transaction : undefined,
     };

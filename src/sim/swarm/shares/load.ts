@@ -29,9 +29,9 @@ async function workOn(
   const random = world.simulation.random(`swarm/${name}`);
   while (!isOver()) {
     const { up } = world.fleet;
-    const door = up[random.integer(0, Math.max(up.length - 1, 0))];
+    const entryBroker = up[random.integer(0, Math.max(up.length - 1, 0))];
     // A member id may come back over another connection while the old one still holds records.
-    if (door !== undefined) await new SwarmWorker({ ...shift, random, memberId: name }, door).run();
+    if (entryBroker !== undefined) await new SwarmWorker({ ...shift, random, memberId: name }, entryBroker).run();
     await pause(world, random.integer(10, 200));
   }
 }

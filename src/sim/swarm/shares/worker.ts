@@ -43,20 +43,20 @@ const POISON_EVERY = 13;
 
 export class SwarmWorker {
   private readonly shift: Shift;
-  private readonly door: number;
+  private readonly entryBroker: number;
   private readonly broker: Broker;
   private readonly connection = new AbortController();
   private readonly lockMs: number;
   /** It speaks to the leader itself, as Kafka's clients do. */
   private readonly isDirect: boolean;
 
-  constructor(shift: Shift, door: number) {
+  constructor(shift: Shift, entryBroker: number) {
     const { world, random, isKind } = shift;
     this.shift = shift;
     this.isDirect = !isKind && random.chance(0.3);
     const leader = shift.terms.leaderOf(random.integer(0, world.plan.partitions - 1));
-    this.door = this.isDirect ? (leader ?? door) : door;
-    this.broker = world.fleet.broker(this.door);
+    this.entryBroker = this.isDirect ? (leader ?? entryBroker) : entryBroker;
+    this.broker = world.fleet.broker(this.entryBroker);
     this.lockMs = isKind || random.chance(0.5) ? LONG_LOCK_MS : random.integer(100, 1000);
   }
 
@@ -69,10 +69,10 @@ export class SwarmWorker {
       memberEpoch: 0,
       topics: [TOPIC],
     });
-    let goesOn = joined !== undefined;
-    while (goesOn && !isOver()) goesOn = await this.work();
+    let shouldContinue = joined !== undefined;
+    while (shouldContinue && !isOver()) shouldContinue = await this.work();
     // A broker that was killed sees no end of a connection.
-    if (world.fleet.runs(this.door, this.broker)) this.connection.abort();
+    if (world.fleet.runs(this.entryBroker, this.broker)) this.connection.abort();
   }
 
   /** False: it may hold records that it will not acknowledge, so its connection has to end. */
@@ -168,9 +168,9 @@ export class SwarmWorker {
     request: ShareRequestOf<Kind> & { readonly kind: Kind },
   ): Promise<ShareResponseOf<Kind> | undefined> {
     const { world } = this.shift;
-    if (!world.fleet.runs(this.door, this.broker)) return undefined;
-    const door = this.isDirect && request.kind !== 'heartbeat' ? this.broker.own : this.broker;
-    const answered = door.share<Kind>(request, this.connection).catch((error: unknown) => {
+    if (!world.fleet.runs(this.entryBroker, this.broker)) return undefined;
+    const entryBroker = this.isDirect && request.kind !== 'heartbeat' ? this.broker.own : this.broker;
+    const answered = entryBroker.share<Kind>(request, this.connection).catch((error: unknown) => {
       checkRefusal(error, request.kind);
       return undefined;
     });

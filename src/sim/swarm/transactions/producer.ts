@@ -216,7 +216,7 @@ export class SwarmProducer {
       caller.sendLate(write);
       return this.end(transaction, 'abort');
     }
-    const [written, goesOn] = await Promise.all([
+    const [written, shouldContinue] = await Promise.all([
       pause(world, random.integer(0, 30)).then(() =>
         caller.ask({ ...write, mayBe: ['TRANSACTION_ABORTABLE'] }),
       ),
@@ -224,7 +224,7 @@ export class SwarmProducer {
     ]);
     // Its sequence numbers may be used or not, and only a new epoch settles that.
     if (written.answer === undefined) caller.hasStragglers = true;
-    return goesOn;
+    return shouldContinue;
   }
 
   private async end(transaction: LedgerEntry, outcome: TransactionOutcome): Promise<boolean> {

@@ -2,8 +2,8 @@
 // committed offsets, log ends and a clock that the test sets.
 import { expect, it } from 'vitest';
 import type { CoordinatorReplica } from '../../../../src/broker/coordinator/coordinator-replica.ts';
-import { LagTrails } from '../../../../src/broker/coordinator/lag-trails.ts';
-import type { GroupOffice } from '../../../../src/broker/coordinator/office.ts';
+import { LagHistory } from '../../../../src/broker/coordinator/lag-trails.ts';
+import type { ActiveGroupCoordinator } from '../../../../src/broker/coordinator/office.ts';
 import type { LogEnd } from '../../../../src/broker/replicas/log-ends.ts';
 import { GroupImage } from '../../../../src/group/image.ts';
 import { encodeOffsetKey, encodeOffsetValue } from '../../../../src/group/records.ts';
@@ -19,7 +19,7 @@ class World {
   /** Commits ask no other broker, so they may not know it. */
   isEndKnown = true;
   readonly image = new GroupImage();
-  readonly trails = new LagTrails(
+  readonly trails = new LagHistory(
     {
       get: (tp, end) => this.lookUp(tp, end),
       known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
@@ -27,7 +27,7 @@ class World {
     { lag: (_tp, from, end) => Math.max(0, end - from) },
   );
   readonly replica = { image: this.image } as CoordinatorReplica;
-  readonly office = {
+  readonly activeCoordinator = {
     nowMs: () => this.nowMs,
     assignedTo: (groupId: string) =>
       Array.from({ length: this.assigned }, (_, at) => ({
@@ -35,12 +35,12 @@ class World {
         topic: 't',
         partition: at + 1,
       })),
-  } as unknown as GroupOffice;
+  } as unknown as ActiveGroupCoordinator;
 
   commit(groupId: string, offset: number): void {
     const value = encodeOffsetValue({ offset, metadata: '', committedAtMs: this.nowMs });
     this.image.replay(encodeOffsetKey({ groupId, topic: 't', partition: 0 }), value);
-    this.trails.committed(groupId, this.replica, this.office);
+    this.trails.committed(groupId, this.replica, this.activeCoordinator);
   }
 
   private lookUp(_tp: TopicPartition, end: LogEnd): number {
@@ -57,11 +57,11 @@ it('measures a group that commits at most every 10 s, and tells its trend', () =
   expect(world.asked).toBe(asked);
   world.nowMs += STEP_MS;
   world.end = 30;
-  const lags = world.trails.list(['g', 'h'], world.replica, world.office);
+  const lags = world.trails.list(['g', 'h'], world.replica, world.activeCoordinator);
   // A partition that is assigned and has no offset counts with all of its records.
   expect(lags.get('g')).toEqual({ lag: 26 + 30, trend: 'growing' });
   expect(lags.get('h')).toEqual({ lag: 30 });
-  expect(world.trails.show('g', world.replica, world.office)).toMatchObject([
+  expect(world.trails.show('g', world.replica, world.activeCoordinator)).toMatchObject([
     { partition: 0, committedAtMs: world.nowMs - STEP_MS, samples: [{ lag: 6 }, { lag: 26 }] },
     { partition: 1, samples: [{ lag: 10 }, { lag: 30 }] },
   ]);
@@ -73,7 +73,7 @@ it('shows who looks what is there now, without a measurement more', () => {
   for (let at = 1; at <= 5; at += 1) {
     world.nowMs += 1000;
     world.end = 10 + at;
-    const [first] = world.trails.show('g', world.replica, world.office);
+    const [first] = world.trails.show('g', world.replica, world.activeCoordinator);
     expect(first!.samples).toEqual([{ atMs: world.nowMs, lag: 6 + at }]);
   }
 });
@@ -82,9 +82,9 @@ it('shows who looks what was committed just before', () => {
   const world = new World();
   world.assigned = 0;
   world.commit('g', 4);
-  expect(world.trails.list(['g'], world.replica, world.office).get('g')).toEqual({ lag: 6 });
+  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({ lag: 6 });
   world.commit('g', 10);
-  expect(world.trails.list(['g'], world.replica, world.office).get('g')).toEqual({ lag: 0 });
+  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({ lag: 0 });
 });
 
 it('tells the trend of a group that also commits while the end of a log is not known', () => {
@@ -95,7 +95,7 @@ it('tells the trend of a group that also commits while the end of a log is not k
     world.commit('g', 4);
     world.nowMs += STEP_MS;
   }
-  const [lag] = world.trails.list(['g'], world.replica, world.office).values();
+  const [lag] = world.trails.list(['g'], world.replica, world.activeCoordinator).values();
   expect(lag).toEqual({ lag: 56 + 60, trend: 'growing' });
 });
 
@@ -105,7 +105,7 @@ it('remembers the last 20 measurements', () => {
     world.commit('g', 0);
     world.nowMs += STEP_MS;
   }
-  const [first] = world.trails.show('g', world.replica, world.office);
+  const [first] = world.trails.show('g', world.replica, world.activeCoordinator);
   expect(first!.samples).toHaveLength(20);
 });
 
@@ -113,7 +113,7 @@ it('measures thousands of groups one after the other, and not in one go', () => 
   const world = new World();
   const groupIds = Array.from({ length: 8000 }, (_, at) => `g${at}`);
   const known = (): number =>
-    [...world.trails.list(groupIds, world.replica, world.office).values()].filter(
+    [...world.trails.list(groupIds, world.replica, world.activeCoordinator).values()].filter(
       ({ lag }) => lag !== undefined,
     ).length;
   expect(known()).toBe(2500);
@@ -125,13 +125,13 @@ it('keeps the sums of groups that have more partitions than it remembers', () =>
   const world = new World();
   world.assigned = 100;
   const groupIds = Array.from({ length: 600 }, (_, at) => `g${at}`);
-  let lags = world.trails.list(groupIds, world.replica, world.office);
+  let lags = world.trails.list(groupIds, world.replica, world.activeCoordinator);
   for (let at = 0; at < 15; at += 1) {
-    lags = world.trails.list(groupIds, world.replica, world.office);
+    lags = world.trails.list(groupIds, world.replica, world.activeCoordinator);
   }
   expect([...lags.values()].every(({ lag }) => lag === 1000)).toBe(true);
   world.nowMs += STEP_MS;
-  const shown = world.trails.show('g0', world.replica, world.office);
+  const shown = world.trails.show('g0', world.replica, world.activeCoordinator);
   expect(shown).toHaveLength(100);
   expect(shown[0]!.samples.at(-1)).toEqual({ atMs: world.nowMs, lag: 10 });
 });
@@ -145,7 +145,7 @@ it('lists who reads a topic, with the lag there', () => {
   world.image.replay(encodeOffsetKey({ groupId: 'h', topic: 'other', partition: 0 }), value);
   const listOn = (topic: string) =>
     Object.fromEntries(
-      world.trails.listOn(topic, ['g', 'h', 'unknown'], world.replica, world.office),
+      world.trails.listOn(topic, ['g', 'h', 'unknown'], world.replica, world.activeCoordinator),
     );
   world.nowMs += STEP_MS;
   world.end = 30;

@@ -33,7 +33,7 @@ const broker: Partial<AnsweringBroker> = {
 /** As a client does, over bytes. */
 function ask<Request, Answer>(operation: Operation<Request, Answer>, request: Request) {
   const api: Pick<BrokerApi, 'ask'> = {
-    ask: (asked, given) => asked.carryOut(broker as AnsweringBroker, given),
+    ask: (asked, given) => asked.execute(broker as AnsweringBroker, given),
   };
   return operation.askOver((bytes) => administer(api, bytes), request);
 }

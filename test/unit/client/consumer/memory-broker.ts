@@ -11,7 +11,7 @@ import type {
 import { type CoordinatorRequest, GroupCoordinator } from '../../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../../src/group/image.ts';
-import type { ConsumerSurroundings } from '../../../../src/group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../../../src/group/modern/surroundings.ts';
 import type { Outcome } from '../../../../src/group/outcome.ts';
 import type { GroupRequest, GroupResponse } from '../../../../src/group/requests.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';
@@ -39,7 +39,7 @@ export class MemoryBroker {
 
   constructor(clock: Clock) {
     this.clock = clock;
-    this.coordinator = this.takeOffice();
+    this.coordinator = this.activate();
   }
 
   readonly api: BrokerApi = brokerWith({
@@ -108,10 +108,10 @@ export class MemoryBroker {
     const waiting = [...this.waiting.values()];
     this.waiting.clear();
     for (const answer of waiting) answer.reject(new BrokerError('NOT_COORDINATOR'));
-    this.coordinator = this.takeOffice();
+    this.coordinator = this.activate();
   }
 
-  private takeOffice(): GroupCoordinator {
+  private activate(): GroupCoordinator {
     const randomId = (): string => {
       this.ids += 1;
       return `id${this.ids}`;
@@ -124,11 +124,11 @@ export class MemoryBroker {
       randomId,
       addedAtMs,
       nowMs,
-      consumers: this.surroundings(),
+      consumers: this.clusterContext(),
     });
   }
 
-  private surroundings(): ConsumerSurroundings {
+  private clusterContext(): ConsumerGroupContext {
     const names = (): string[] => [...this.topics.keys()];
     const idOf = (name: string): Uuid => uuid(`${names().indexOf(name)}A`.padStart(22, 'B'));
     return {

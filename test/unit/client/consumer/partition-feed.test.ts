@@ -61,12 +61,12 @@ class Rig {
   async attach(link = this.partition.link()): Promise<void> {
     this.link = link;
     this.feed.attach(link);
-    await this.pump();
+    await this.readInput();
   }
 
-  async pump(): Promise<void> {
+  async readInput(): Promise<void> {
     await settle();
-    this.link.pump();
+    this.link.readInput();
     await settle();
   }
 
@@ -98,7 +98,7 @@ describe('the feed of a partition', () => {
     await rig.attach();
     expect(rig.read()).toEqual([0, 1, 2]);
     rig.partition.append(2);
-    await rig.pump();
+    await rig.readInput();
     expect([rig.read(), rig.readables]).toEqual([[3, 4], 2]);
   });
 
@@ -107,7 +107,7 @@ describe('the feed of a partition', () => {
     late.partition.append(3);
     await late.attach();
     late.partition.append(1);
-    await late.pump();
+    await late.readInput();
     expect(late.read()).toEqual([3]);
     const inside = new Rig({ start: { offset: 1 } });
     inside.partition.append(3);
@@ -152,7 +152,7 @@ describe('the feed of a partition', () => {
     const offsets: number[] = [];
     for (let i = 0; i < 40 && offsets.length < 40; i += 1) {
       offsets.push(...rig.read());
-      await rig.pump();
+      await rig.readInput();
     }
     expect(offsets).toEqual(range(0, 40));
   });
@@ -205,7 +205,7 @@ describe('the feed of a partition', () => {
     rig.partition.batches.splice(0, 2, other.batches[0]!, other.batches[1]!);
     rig.partition.end = 11;
     rig.feed.putBack(taken, 1);
-    await rig.pump();
+    await rig.readInput();
     expect(rig.read()).toEqual(range(1, 11));
   });
 
@@ -229,9 +229,9 @@ describe('the feed of a partition', () => {
     rig.partition.append(3);
     rig.partition.retainFrom(5);
     await rig.attach();
-    await rig.pump();
+    await rig.readInput();
     rig.partition.append(1);
-    await rig.pump();
+    await rig.readInput();
     expect(rig.gaps).toEqual([{ kind: 'gap', from: 2, to: 5 }]);
     expect(rig.read().slice(0, first.length)).toEqual(first);
   });
@@ -242,7 +242,7 @@ describe('the feed of a partition', () => {
     await rig.attach();
     const before = rig.read();
     rig.partition.retainFrom(30);
-    await rig.pump();
+    await rig.readInput();
     const after = rig.read();
     expect(rig.gaps).toEqual([{ kind: 'gap', from: before.at(-1)! + 1, to: 30 }]);
     expect(after[0]).toBe(30);
@@ -252,7 +252,7 @@ describe('the feed of a partition', () => {
     const rig = new Rig({ start: { offset: 10, lastEpoch: term(3) } });
     rig.partition.append(2);
     await rig.attach();
-    await rig.pump();
+    await rig.readInput();
     expect(rig.gaps).toEqual([{ kind: 'out-of-range', from: 10 }]);
     expect(rig.read()).toEqual([0, 1]);
   });
@@ -284,7 +284,7 @@ describe('the feed of a partition', () => {
     const link = other.link();
     link.cutAt = 0;
     await rig.attach(link);
-    await rig.pump();
+    await rig.readInput();
     expect(rig.gaps).toEqual([{ kind: 'truncated', from: 0 }]);
     expect(rig.read()).toEqual([0, 1, 2]);
   });
@@ -307,7 +307,7 @@ describe('the feed of a partition', () => {
     expect(link.subscriptions).toHaveLength(2);
     link.refusal = undefined;
     await rig.sim.runFor(25);
-    await rig.pump();
+    await rig.readInput();
     expect(rig.refusals).toEqual(['LEADER_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE']);
     expect(rig.read()).toEqual([0]);
     link.last.end('INVALID_REQUEST');
@@ -334,13 +334,13 @@ describe('the feed of a partition', () => {
     options.onStalled!(new BrokerError('LEADER_NOT_AVAILABLE'), 2500);
     expect(rig.refusedSinceMs).toEqual([rig.clock.monotonic() - 2500]);
     rig.partition.append(1);
-    await rig.pump();
+    await rig.readInput();
     expect(rig.link.subscriptions).toHaveLength(1);
     await rig.attach();
     // Of a subscription that it has left.
     options.onStalled!(new BrokerError('LEADER_NOT_AVAILABLE'), 5000);
     rig.partition.append(1);
-    await rig.pump();
+    await rig.readInput();
     expect([rig.refusals, rig.read()]).toEqual([['LEADER_NOT_AVAILABLE'], [0, 1, 2, 3]]);
   });
 
@@ -420,7 +420,7 @@ class Story {
         rig.link.last?.end('LEADER_NOT_AVAILABLE');
         return;
       case 'pump':
-        return rig.pump();
+        return rig.readInput();
       case 'wait':
         return rig.sim.runFor(50);
       case 'retain':
@@ -445,7 +445,7 @@ class Story {
   async finish(): Promise<void> {
     await this.play({ kind: 'disconnect' });
     for (let i = 0; i < 1000 && this.position < this.rig.partition.end; i += 1) {
-      await this.rig.pump();
+      await this.rig.readInput();
       this.read(1e9, 1);
     }
   }

@@ -44,8 +44,8 @@ class Work {
     for (const [i, key] of keys.entries()) {
       const record = `${partition}/${log.end + i}`;
       // Records without a key wait for nobody.
-      const lane = key === null ? record : `${partition}/${key}`;
-      this.keys.set(lane, [...(this.keys.get(lane) ?? []), record]);
+      const partitionQueue = key === null ? record : `${partition}/${key}`;
+      this.keys.set(partitionQueue, [...(this.keys.get(partitionQueue) ?? []), record]);
     }
     world.broker.produceKeys('t', keys, partition);
   }
@@ -57,8 +57,8 @@ class Work {
       eachMessage: async ({ partition, message, attempt }) => {
         const { random } = this;
         const record = `${partition}/${message.offset}`;
-        const lane = message.key === null ? record : `${partition}/${String(message.key)}`;
-        const before = this.keys.get(lane)!.slice(0, this.keys.get(lane)!.indexOf(record));
+        const partitionQueue = message.key === null ? record : `${partition}/${String(message.key)}`;
+        const before = this.keys.get(partitionQueue)!.slice(0, this.keys.get(partitionQueue)!.indexOf(record));
         const open = before.filter((one) => !this.finished.has(one));
         // Whoever waits for a retry is overtaken.
         if (!retryLater && open.length > 0) this.faults.push(`${record} before ${open.join()}`);

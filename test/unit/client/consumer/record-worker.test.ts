@@ -56,7 +56,7 @@ it('a log that is cut takes no record along that waits for its next try', async 
   partition.appendKeys(['b', 'c']);
   const link = partition.link();
   const served = async (): Promise<void> => {
-    link.pump();
+    link.readInput();
     await sim.runFor(10);
   };
   worker.attach(link);

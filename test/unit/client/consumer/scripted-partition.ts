@@ -85,8 +85,8 @@ export class ScriptedLink implements FeedLink {
     return this.subscriptions.at(-1)!;
   }
 
-  pump(): void {
-    for (const subscription of this.subscriptions) subscription.pump();
+  readInput(): void {
+    for (const subscription of this.subscriptions) subscription.readInput();
   }
 
   die(): void {
@@ -134,7 +134,7 @@ export class ScriptedSubscription implements Subscription {
   }
 
   /** Starts if it has not, then sends as long as there is credit: all of it in one turn, as a socket may deliver it. */
-  pump(): void {
+  readInput(): void {
     if (this.isOpen && this.next === undefined) this.begin();
     while (this.isOpen && this.credit.bytes > 0 && this.credit.records > 0) {
       const gap = this.gap();

@@ -75,12 +75,12 @@ test('a batch that fills record by record begins with room for as much as the on
     queue.shift();
     return take.mock.calls.length;
   };
-  const lane = makeQueue(() => 3);
-  expect(buffersFor(lane, 100)).toBeGreaterThan(1);
-  expect(buffersFor(lane, 90)).toBe(1);
+  const partitionQueue = makeQueue(() => 3);
+  expect(buffersFor(partitionQueue, 100)).toBeGreaterThan(1);
+  expect(buffersFor(partitionQueue, 90)).toBe(1);
   // After a small batch the guess is small again.
-  buffersFor(lane, 2);
-  buffersFor(lane, 1);
+  buffersFor(partitionQueue, 2);
+  buffersFor(partitionQueue, 1);
   expect(take.mock.calls[0]![0]).toBeLessThan(4 * KIB);
 });
 

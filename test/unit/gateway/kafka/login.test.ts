@@ -122,7 +122,7 @@ describe('a stranger', () => {
   });
 
   it('may send only small frames, and few bytes', async () => {
-    const world = worldThatAsks({ limits: { strangerBytesMax: 1000 } });
+    const world = worldThatAsks({ limits: { unauthenticatedBytesMax: 1000 } });
     expect(world.connection.frameBytesMax).toBe(64 * 1024);
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     for (let round = 0; round < 100 && !world.isEnded; round += 1) {

@@ -11,7 +11,7 @@ import { ShareSessions } from '../../../../src/gateway/kafka/share-sessions.ts';
 import { ByteBudget } from '../../../../src/gateway/byte-budget.ts';
 import { RefusalLog } from '../../../../src/gateway/refusal-log.ts';
 import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
-import { Strangers } from '../../../../src/gateway/strangers.ts';
+import { PendingLogins } from '../../../../src/gateway/strangers.ts';
 import type { Authentication } from '../../../../src/model/authentication.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/frames.ts';
@@ -122,7 +122,7 @@ export class SessionWorld {
         shareSessions: new ShareSessions(KAFKA_LIMITS),
         lateRequests,
         fetches: new SharedFetches(broker, this.clock),
-        strangers: new Strangers(1_000_000),
+        pendingLogins: new PendingLogins(1_000_000),
         refusals: new RefusalLog(this),
         autoCreatesTopics: true,
         diskSpace: () => Promise.resolve({ size: 100, available: 40 }),

@@ -1,7 +1,7 @@
 import { uuidToText } from '../../../../src/base/uuid.ts';
 import type { GuardedHeartbeat } from '../../../../src/group/modern/heartbeat.ts';
 import type {
-  ConsumerSurroundings,
+  ConsumerGroupContext,
   KnownTopic,
   MigrationPolicy,
 } from '../../../../src/group/modern/surroundings.ts';
@@ -16,7 +16,7 @@ import { ByteWriter } from '../../../../src/base/byte-writer.ts';
 import type { Uuid } from '../../../../src/model/ids.ts';
 import { GroupRig, SECOND, TestMember, type Answer, type MemberOptions } from '../rig.ts';
 
-export class TestCluster implements ConsumerSurroundings {
+export class TestCluster implements ConsumerGroupContext {
   migrationPolicy: MigrationPolicy = 'bidirectional';
   times = {
     sessionTimeoutMs: 45 * SECOND,

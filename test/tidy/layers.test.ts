@@ -1,16 +1,16 @@
 // Goal: imports go down, or stay inside of their folder. Method: every relative import of every file
-// under src/ against the table in src/floors.json.
+// under src/ against the table in src/layers.json.
 import { readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ROOT, readJson, sourceFiles, topFolder, withoutComments } from './sources.ts';
 
-interface Floors {
-  readonly floors: Readonly<Record<string, number>>;
+interface Layers {
+  readonly layers: Readonly<Record<string, number>>;
   readonly side: Readonly<
     Record<string, { readonly below: number; readonly also: readonly string[] }>
   >;
-  readonly strangers: readonly (readonly [string, string])[];
+  readonly independent: readonly (readonly [string, string])[];
 }
 
 interface Import {
@@ -18,7 +18,7 @@ interface Import {
   readonly to: string;
 }
 
-const table = readJson('src/floors.json') as Floors;
+const table = readJson('src/layers.json') as Layers;
 const files = sourceFiles('src');
 const imports = files.flatMap(({ path, text }) => importsOf(path, text));
 
@@ -31,24 +31,24 @@ function importsOf(path: string, text: string): Import[] {
 }
 
 /** Undefined when the import is allowed, else why it is not. */
-function fault({ from, to }: Import, { floors, side, strangers }: Floors): string | undefined {
+function fault({ from, to }: Import, { layers, side, independent }: Layers): string | undefined {
   const [source, target] = [topFolder(from), topFolder(to)];
   if (!to.startsWith('src/')) return 'leaves src/';
   if (source === target) return undefined;
-  if (strangers.some((pair) => pair.includes(source) && pair.includes(target))) return 'strangers';
+  if (independent.some((pair) => pair.includes(source) && pair.includes(target))) return 'independent';
   const sourceSide = side[source];
-  const targetFloor = floors[target];
+  const targetLayer = layers[target];
   if (sourceSide !== undefined) {
     if (sourceSide.also.includes(target)) return undefined;
-    if (targetFloor === undefined) return 'goes to another side folder';
+    if (targetLayer === undefined) return 'goes to another side folder';
     if (target === 'nodejs') return 'takes the real world into a side folder';
-    return targetFloor <= sourceSide.below ? undefined : 'goes up';
+    return targetLayer <= sourceSide.below ? undefined : 'goes up';
   }
-  const sourceFloor = floors[source];
-  if (sourceFloor === undefined) return 'comes from a folder that is not in the table';
-  if (targetFloor !== undefined) return targetFloor < sourceFloor ? undefined : 'does not go down';
-  // Side folders are built on the floors; only the top, which composes everything, builds on them.
-  if (side[target] !== undefined && sourceFloor >= 8) return undefined;
+  const sourceLayer = layers[source];
+  if (sourceLayer === undefined) return 'comes from a folder that is not in the table';
+  if (targetLayer !== undefined) return targetLayer < sourceLayer ? undefined : 'does not go down';
+  // Side folders are built on the layers; only the top, which composes everything, builds on them.
+  if (side[target] !== undefined && sourceLayer >= 8) return undefined;
   return 'goes to a folder that it may not know';
 }
 
@@ -77,15 +77,15 @@ function circles(all: readonly Import[]): string[][] {
   return found;
 }
 
-describe('the floors', () => {
+describe('the layers', () => {
   it('were read: an empty check would prove nothing', () => {
     expect(files.length).toBeGreaterThanOrEqual(30);
     expect(imports.length).toBeGreaterThanOrEqual(60);
   });
 
   it('name every folder of src/, and every folder that they name could exist', () => {
-    const present = readdirSync(`${ROOT}src`).filter((name) => name !== 'floors.json');
-    const named = [...Object.keys(table.floors), ...Object.keys(table.side)];
+    const present = readdirSync(`${ROOT}src`).filter((name) => name !== 'layers.json');
+    const named = [...Object.keys(table.layers), ...Object.keys(table.side)];
     expect(present.filter((name) => !named.includes(name))).toEqual([]);
     expect(new Set(named).size).toBe(named.length);
   });
@@ -101,8 +101,8 @@ describe('the floors', () => {
   it.each([
     ['src/base/a.ts', 'src/model/b.ts', 'does not go down'],
     ['src/platform/a.ts', 'src/model/b.ts', 'does not go down'],
-    ['src/raft/a.ts', 'src/storage/b.ts', 'strangers'],
-    ['src/storage/a.ts', 'src/raft/b.ts', 'strangers'],
+    ['src/raft/a.ts', 'src/storage/b.ts', 'independent'],
+    ['src/storage/a.ts', 'src/raft/b.ts', 'independent'],
     ['src/sim/a.ts', 'src/nodejs/b.ts', 'takes the real world into a side folder'],
     ['src/sim/a.ts', 'src/cli/b.ts', 'goes up'],
     ['src/client/a.ts', 'src/sim/b.ts', 'goes to another side folder'],
