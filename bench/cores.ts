@@ -10,7 +10,7 @@ import { parseInteger } from '../src/cli/arguments.ts';
 import { parseAmount } from '../src/cli/bench/arguments.ts';
 import { median } from '../src/cli/bench/result-line.ts';
 import { CliError } from '../src/cli/cli-error.ts';
-import { renderError } from '../src/cli/render-error.ts';
+import { renderError } from '../src/cli/output/render-error.ts';
 import { lockHolder } from '../src/nodejs/lock-holder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePortStep } from '../test/support/free-ports.ts';

@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { median } from '../src/cli/bench/result-line.ts';
-import type { FlotillaConnection } from '../src/client/connection.ts';
+import type { FlotillaConnection } from '../src/client/connection/connection.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { percentiles, stampedBatch, TP, type Deliveries, type Order } from './fan-out/messages.ts';
 import { parseTimes } from './run/processes.ts';

@@ -7,7 +7,7 @@ import { parseAmount } from '../src/cli/bench/arguments.ts';
 import { describeMachine } from '../src/cli/bench/machine.ts';
 import { CliError } from '../src/cli/cli-error.ts';
 import { interruption } from '../src/cli/interrupt.ts';
-import { renderError } from '../src/cli/render-error.ts';
+import { renderError } from '../src/cli/output/render-error.ts';
 import { ROOT } from '../test/support/built-command.ts';
 import { installPeers, kafkaVersion, missingKafka } from './peers/install.ts';
 import { assertPublishableSetup, publish, ROUNDS_MIN } from './published/publish.ts';

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionOfGroup } from '../src/broker/coordinator/state-topic.ts';
-import type { FlotillaConnection } from '../src/client/connection.ts';
+import type { FlotillaConnection } from '../src/client/connection/connection.ts';
 import { Kafka, logLevel } from '../src/client/index.ts';
 import { nodeId } from '../src/model/ids.ts';
 import { GROUPS_TOPIC } from '../src/model/topic-partition.ts';

@@ -6,8 +6,8 @@ import { endpointOf, voterHostOf, type Endpoint } from './broker/endpoint.ts';
 import { FrameRoom } from './base/frame-room.ts';
 import { refuseCopies } from './broker/metadata/first-contacts.ts';
 import { BrokerNode, type BrokerNodeModules } from './broker/node.ts';
-import { startReadinessLog } from './broker/health/readiness-log.ts';
-import { warnOfLocalAddresses, warnOfRisks } from './broker/health/start-warnings.ts';
+import { startReadinessLog } from './broker/diagnostics/health/readiness-log.ts';
+import { warnOfLocalAddresses, warnOfRisks } from './broker/diagnostics/health/start-warnings.ts';
 import {
   type HttpGatewayOptions,
   startHttpGateway,
@@ -17,10 +17,10 @@ import {
 } from './gateway/http/server.ts';
 import type { AddressLimitsOptions } from './gateway/address-limits.ts';
 import { RefusalLog } from './gateway/refusal-log.ts';
-import { startKafkaGateway, type KafkaGateway } from './gateway/kafka/door.ts';
+import { startKafkaGateway, type KafkaGateway } from './gateway/kafka/gateway.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './gateway/kafka/limits.ts';
 import { KafkaSessions } from './gateway/kafka/sessions.ts';
-import { pendingLoginsWithin } from './gateway/strangers.ts';
+import { pendingLoginsWithin } from './gateway/pending-logins.ts';
 import { KafkaWebSocketClients } from './gateway/kafka/web-socket-clients.ts';
 import type { NodeId } from './model/ids.ts';
 import type { Authentication } from './model/authentication.ts';

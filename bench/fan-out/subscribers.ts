@@ -1,6 +1,6 @@
 /** The subscribers of the fan-out benchmark. They have their own process, so that they do not delay the producer. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
 import { fromBuild } from '../run/from-build.ts';
 import { ageMsOf, percentiles, TP, type Deliveries, type Order } from './messages.ts';
@@ -10,7 +10,7 @@ const CONNECTED_AT_ONCE = 100;
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
 const { connect } =
-  await fromBuild<typeof import('../../src/client/connection.ts')>('client/connection.js');
+  await fromBuild<typeof import('../../src/client/connection/connection.ts')>('client/connection.js');
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

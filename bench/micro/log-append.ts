@@ -13,7 +13,7 @@ import { NodeClock } from '../../src/nodejs/clock.ts';
 import { NodeDisk } from '../../src/nodejs/disk.ts';
 import { createLogger } from '../../src/nodejs/logger.ts';
 import { stampBatch } from '../../src/record/batch-header.ts';
-import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { measureAsync } from './measure.ts';
 

@@ -14,7 +14,7 @@ import { NodeDisk } from '../../src/nodejs/disk.ts';
 import { createLogger } from '../../src/nodejs/logger.ts';
 import { NodeRandom } from '../../src/nodejs/random.ts';
 import { stampBatch } from '../../src/record/batch-header.ts';
-import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 

@@ -1,6 +1,6 @@
 /**
  * What a broker can do, in terms of the model. Every door translates its wire format to and from these calls. The
- * client connection (client/connection.ts) implements the same interface over a WebSocket. Any broker accepts any call
+ * client connection (client/connection/connection.ts) implements the same interface over a WebSocket. Any broker accepts any call
  * and forwards it at most once, to the leader in charge. Failures are `BrokerError`s.
  */
 import type { NodeId, Offset, Term, Uuid } from '../model/ids.ts';

@@ -23,14 +23,14 @@ import type {
 } from '../transaction/requests.ts';
 import type { AclAuthorizer } from './guard/acl/acl-authorizer.ts';
 import type * as api from './api.ts';
-import type { BrokerHistory } from './history/broker-history.ts';
+import type { BrokerHistory } from './diagnostics/history/broker-history.ts';
 import { copyRateChange } from './moves/copy-rate.ts';
 import { deleteRecords } from './replicas/delete-records.ts';
 import { refuseWriteToOwnTopic } from './errors.ts';
 import { entriesHere } from './replicas/entries-elsewhere.ts';
 import { RemoteBroker, type ForwardedOperations } from './forwarding.ts';
-import { clockAheadMs } from './health/clock-differences.ts';
-import { clusterHealthOf, type BrokerState } from './health/health.ts';
+import { clockAheadMs } from './diagnostics/health/clock-differences.ts';
+import { clusterHealthOf, type BrokerState } from './diagnostics/health/health.ts';
 import type { GroupRouter } from './coordinator/group-router.ts';
 import type { LeaderBalance } from './moves/leader-balance.ts';
 import type { LeaderLookup } from './leaders/leader-lookup.ts';
@@ -53,7 +53,7 @@ import type {
 import type { Operation } from './operations/operation.ts';
 import { ownLoad } from './operations/list-loads.ts';
 import { untilTaken } from './operations/until-taken.ts';
-import type { RecentTraffic } from './traffic/recent-traffic.ts';
+import type { RecentTraffic } from './diagnostics/traffic/recent-traffic.ts';
 import type { ShareRouter } from './share/share-router.ts';
 import type { TopicSettings } from './metadata/topic-settings.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';

@@ -11,7 +11,7 @@ import { position } from '../model/position.ts';
 import type { PartitionId, TopicPartition } from '../model/topic-partition.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/peer.js';
-import type { Answer, Peers } from '../host/peers.ts';
+import type { Answer, Peers } from '../host/peers/peers.ts';
 import type {
   FetchRequest,
   FetchResult,
@@ -22,8 +22,8 @@ import type {
   ReplicaState,
 } from './api.ts';
 import type { Stretch } from '../storage/log.ts';
-import { entryBytes } from '../storage/run-writer.ts';
-import { decodeEntry } from '../storage/sealed-run.ts';
+import { entryBytes } from '../storage/segments/run-writer.ts';
+import { decodeEntry } from '../storage/segments/sealed-run.ts';
 import { offsetOf, positionFromWire } from './wire/fields.ts';
 import { replicaState } from './wire/replicas.ts';
 import * as requests from './wire/requests.ts';

@@ -4,11 +4,11 @@ import type { Host } from '../host/host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { partitionKey } from '../model/topic-partition.ts';
 import { compactionOf, type CompactionView } from './operations/compaction-view.ts';
-import { unhealthyPartitions } from './health/unwell-partitions.ts';
+import { unhealthyPartitions } from './diagnostics/health/unhealthy-partitions.ts';
 import { LATENCY_BUCKETS_SECONDS } from '../platform/meter.ts';
 import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import type { FetchObserver } from './replicas/partition-service.ts';
-import type { RecentTraffic } from './traffic/recent-traffic.ts';
+import type { RecentTraffic } from './diagnostics/traffic/recent-traffic.ts';
 import type { GaugeSample, Meter } from '../platform/meter.ts';
 import type { Replica } from '../partition/replica.ts';
 

@@ -5,7 +5,7 @@
 import { METADATA_TOPIC } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/values.ts';
 import { Host, type HostLimits } from '../host/host.ts';
-import { exclusion } from '../host/roll-call.ts';
+import { exclusion } from '../host/peers/identity-check.ts';
 import type { MetadataContext } from '../metadata/decision.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -29,7 +29,7 @@ import { gatherElsewhere } from './replicas/entries-elsewhere.ts';
 import type { Endpoint } from './endpoint.ts';
 import { bootstrapConfiguration, peerAddressOf, voterAddress } from './metadata/first-contacts.ts';
 import { hostGroups } from './coordinator/host-groups.ts';
-import { BrokerHistory } from './history/broker-history.ts';
+import { BrokerHistory } from './diagnostics/history/broker-history.ts';
 import { hostOptions } from './replicas/host-options.ts';
 import type { GroupRouter } from './coordinator/group-router.ts';
 import { LeaderLookup } from './leaders/leader-lookup.ts';
@@ -45,7 +45,7 @@ import {
   serviceLimitsOf,
   type FetchObserver,
 } from './replicas/partition-service.ts';
-import { readinessOf } from './health/readiness.ts';
+import { readinessOf } from './diagnostics/health/readiness.ts';
 import { SkippedTime } from './replicas/skipped-time.ts';
 import type { ProgramView } from './operations/answering-broker.ts';
 import { TopicSettings } from './metadata/topic-settings.ts';
@@ -53,7 +53,7 @@ import { MetadataUsers } from './guard/users/metadata-users.ts';
 import { Registration } from './metadata/registration.ts';
 import { WantedPartitions } from './replicas/wanted-partitions.ts';
 import { ClientQuotas } from './guard/quotas/client-quotas.ts';
-import { RecentTraffic } from './traffic/recent-traffic.ts';
+import { RecentTraffic } from './diagnostics/traffic/recent-traffic.ts';
 import { ProducerIds } from './metadata/producer-ids.ts';
 import { Schedulers } from './schedule/schedulers.ts';
 import { hostShares } from './share/host-shares.ts';

@@ -5,7 +5,7 @@ import type { GroupConfigEntry } from '../model/group-configs.ts';
 import { collectName, collectSetting } from './arguments.ts';
 import { CliError } from './cli-error.ts';
 import type { ReadingOptions } from './reading.ts';
-import type { Column } from './table.ts';
+import type { Column } from './output/table.ts';
 
 export interface ConfigOptions extends ReadingOptions {
   readonly set?: Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { tlsOptions } from './tls.ts';
+import { tlsOptions } from './connect/tls.ts';
 
 const ANSWER_MS_MAX = 500;
 const CORRELATION_ID = 0x666c6f74;

@@ -2,8 +2,8 @@
 import { endBySignal } from '../nodejs/end-by-signal.ts';
 import { Interrupted } from './interrupt.ts';
 import { buildProgram, helpCommandFor } from './program.ts';
-import { renderError } from './render-error.ts';
-import { isOutputPending, OutputClosed, tell } from './stdout.ts';
+import { renderError } from './output/render-error.ts';
+import { isOutputPending, OutputClosed, tell } from './output/stdout.ts';
 
 async function main(): Promise<number> {
   const words = process.argv.slice(2);

@@ -1,10 +1,10 @@
 /** What every reading command has in common: `--format`, a table or JSON, and patience with a cluster that is electing. */
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../broker/api.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from './broker-urls.ts';
-import { mayReadAgain, mayWriteAgain, retrying, retryingAtStart } from './cluster-client.ts';
-import { writeOutput } from './stdout.ts';
-import { renderJson, renderTable, type Column, type OutputFormat } from './table.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
+import { mayReadAgain, mayWriteAgain, retrying, retryingAtStart } from './connect/cluster-client.ts';
+import { writeOutput } from './output/stdout.ts';
+import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
 
 export interface ReadingOptions extends BrokerOption {
   readonly format: OutputFormat;

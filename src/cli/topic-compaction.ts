@@ -3,7 +3,7 @@ import type { BrokerApi, ConfigEntry, TopicDescription } from '../broker/api.ts'
 import { showWait, type CompactionView } from '../broker/operations/compaction-view.ts';
 import { partitionSizes } from '../broker/operations/log-sizes.ts';
 import { showTime } from './history/show-parts.ts';
-import type { Column } from './table.ts';
+import type { Column } from './output/table.ts';
 
 /** Only the partition is there if its leader cannot say more: it is away, or runs an older version. */
 interface CompactionRow extends Partial<CompactionView> {

@@ -4,7 +4,7 @@ import { nearestName } from '../config/nearest-name.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';
-import { isBrokerError } from './cluster-client.ts';
+import { isBrokerError } from './connect/cluster-client.ts';
 
 /** Has its own class, so that the user can be told of a topic with a similar name. */
 export class UnknownTopic extends BrokerError {

@@ -1,7 +1,7 @@
 /** What `import ... from 'flotilla'` and 'flotilla/client' give in a browser: the same as index.ts, on the WebSocket that is there. */
-import { installBrowserCodecs } from './browser-codecs.ts';
-import * as plain from './browser-connect.ts';
-import { browserPlatform } from './browser-platform.ts';
+import { installBrowserCodecs } from './browser/browser-codecs.ts';
+import * as plain from './browser/browser-connect.ts';
+import { browserPlatform } from './browser/browser-platform.ts';
 import { createAssignerProtocol } from './consumer/index.ts';
 import { Kafka as IsomorphicKafka } from './kafka.ts';
 import { createPartitioners } from './producer/partitioners.ts';
@@ -29,7 +29,7 @@ export const connect: typeof plain.connect = (url, options) =>
   plain.connect(url, { transactionCodec, askShare, ...options });
 export const connectAny: typeof plain.connectAny = (urls, options) =>
   plain.connectAny(urls, { transactionCodec, askShare, ...options });
-export type { ConnectOptions, CreateSocket, FlotillaConnection } from './open-connection.ts';
-export type { ServerHello, ServerLimits } from './hello.ts';
+export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection/open-connection.ts';
+export type { ServerHello, ServerLimits } from './connection/hello.ts';
 export type * from '../broker/api.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';

@@ -6,7 +6,7 @@ import { clientEvents, EventEmitter } from './events.ts';
 import type { LocalMembers } from './local-members.ts';
 import { createLogger } from './logger.ts';
 import { optionalNumber } from './numbers.ts';
-import { REQUEST_TIMEOUT_MS } from './open-connection.ts';
+import { REQUEST_TIMEOUT_MS } from './connection/open-connection.ts';
 import type { ClientPlatform } from './platform.ts';
 import { retryOptions } from './retry.ts';
 import type { BrokersFunction, KafkaConfig, Logger, RetryOptions } from './types/config.ts';

@@ -2,7 +2,7 @@
  * `flotilla/client/core`, for pages that count bytes: one connection, batches and their records. It repeats nothing and
  * reconnects nothing; that, and kafkajs's names, are in `flotilla/client/light` and `flotilla/client`.
  */
-import { installBrowserCodecs } from './browser-codecs.ts';
+import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import type { Bytes } from './types/bytes.ts';
 import { decompressBatch } from './codecs/batch-compression.ts';
 import { BatchBuilder } from '../record/batch-builder.ts';
@@ -44,7 +44,7 @@ function toBytes(value: Uint8Array | string | null): Uint8Array | null {
   return typeof value === 'string' ? encoder.encode(value) : value;
 }
 
-export { connect, connectAny } from './browser-connect.ts';
+export { connect, connectAny } from './browser/browser-connect.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';
-export type { ConnectOptions, CreateSocket, FlotillaConnection } from './open-connection.ts';
+export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection/open-connection.ts';
 export type { RecordHeader, RecordView } from '../record/records.ts';

@@ -9,8 +9,8 @@ export const Partitioners = createPartitioners(nodePlatform.random);
 export const AssignerProtocol = createAssignerProtocol(nodePlatform.toBytes);
 export * from './public.ts';
 
-export { connect, connectAny } from './connection.ts';
-export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection.ts';
-export type { ServerHello, ServerLimits } from './hello.ts';
+export { connect, connectAny } from './connection/connection.ts';
+export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection/connection.ts';
+export type { ServerHello, ServerLimits } from './connection/hello.ts';
 export type * from '../broker/api.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';

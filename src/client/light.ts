@@ -1,6 +1,6 @@
 /** `flotilla/client/light`: producers and consumers as kafkajs has them, without groups and without admin. */
-import { installBrowserCodecs } from './browser-codecs.ts';
-import { browserPlatform } from './browser-platform.ts';
+import { installBrowserCodecs } from './browser/browser-codecs.ts';
+import { browserPlatform } from './browser/browser-platform.ts';
 import { createGrouplessConsumer } from './consumer/groupless.ts';
 import { KafkaCore } from './kafka-core.ts';
 import { createPartitioners } from './producer/partitioners.ts';

@@ -1,7 +1,7 @@
 /** What the core of the client takes from where it runs: Node, a browser, or a simulation. */
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
-import type { CreateSocket } from './open-connection.ts';
+import type { CreateSocket } from './connection/open-connection.ts';
 import type { Bytes } from './types/bytes.ts';
 import type { logCreator } from './types/config.ts';
 

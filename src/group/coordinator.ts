@@ -34,7 +34,7 @@ import { downgradeEmpty } from './modern/convert.ts';
 import { consumerHeartbeat, type GuardedHeartbeat } from './modern/heartbeat.ts';
 import { forgetHeld } from './modern/held.ts';
 import { recallTargets } from './modern/restore.ts';
-import type { ConsumerGroupContext } from './modern/surroundings.ts';
+import type { ConsumerGroupContext } from './modern/cluster-context.ts';
 import { lookAtTopics, wakeConsumers } from './modern/time-outs.ts';
 import type { Outcome } from './outcome.ts';
 import { clientGone } from './rebalance.ts';

@@ -6,7 +6,7 @@ import { Group, type MemberTally } from './group.ts';
 import type { GroupImage } from './image.ts';
 import type { Member, WaitingRequest } from './member.ts';
 import type { ConsumerMember } from './modern/consumer-group.ts';
-import type { ConsumerGroupContext } from './modern/surroundings.ts';
+import type { ConsumerGroupContext } from './modern/cluster-context.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from './outcome.ts';
 import {
   encodeGenerationKey,

@@ -3,8 +3,8 @@
  * since. These replicas rest, and such a beat counts as accepted without being decoded.
  */
 import type { PartitionKey } from '../model/topic-partition.ts';
-import { BEAT_BYTES, decodeBeat, isEmptyBeat, isSameBeat } from './beats-wire.ts';
-import type { Beat } from './peer-item.ts';
+import { BEAT_BYTES, decodeBeat, isEmptyBeat, isSameBeat } from './wire/beats-wire.ts';
+import type { Beat } from './wire/peer-item.ts';
 
 /** What a replica makes of a beat. The key is that of a replica that rests from now on. */
 export type Heard = 'refused' | 'accepted' | { readonly resting: PartitionKey };

@@ -4,8 +4,8 @@
  */
 import type { Term } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
-import { BEAT_BYTES, encodeBeat } from './beats-wire.ts';
-import type { Beat } from './peer-item.ts';
+import { BEAT_BYTES, encodeBeat } from './wire/beats-wire.ts';
+import type { Beat } from './wire/peer-item.ts';
 
 interface Sender {
   readonly key: PartitionKey;

@@ -3,7 +3,7 @@ import type { NodeId } from '../model/ids.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import { generationOf } from '../model/replica-generation.ts';
 import type { Replica } from '../partition/replica.ts';
-import type { RaftItem } from './peer-item.ts';
+import type { RaftItem } from './wire/peer-item.ts';
 
 /**
  * The core knows its peers by their node ids. A broker can have a second replica of a partition after the first one left or

@@ -7,7 +7,7 @@
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
-import { messageBytes, type RaftItem } from './peer-item.ts';
+import { messageBytes, type RaftItem } from './wire/peer-item.ts';
 
 const GROUPS_MAX = 4096;
 const MESSAGES_PER_GROUP_MAX = 16;

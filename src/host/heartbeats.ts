@@ -12,7 +12,7 @@ import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
 import { BeatsFrom, type Heard } from './beats-from.ts';
 import { BeatsTo, type BeatList } from './beats-to.ts';
-import type { Beat, PeerItem } from './peer-item.ts';
+import type { Beat, PeerItem } from './wire/peer-item.ts';
 
 type BeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;
 

@@ -21,11 +21,11 @@ export interface HostOptions {
   readonly flushConcurrency: number;
   /** What the journal that all partitions share holds, roughly. 0: there is none. */
   readonly journalBytes: number;
-  /** The size of the file that is given up when the disk is full (storage/reserve.ts). */
+  /** The size of the file that is given up when the disk is full (storage/disk/reserve.ts). */
   readonly reserveBytes: number;
   readonly producerExpirationMs: number;
   readonly limits: HostLimits;
-  /** The partition that names the brokers of the cluster. Its leader may be unknown here (guests.ts). */
+  /** The partition that names the brokers of the cluster. Its leader may be unknown here (unknown-peers.ts). */
   readonly guide?: PartitionId;
 }
 

@@ -5,12 +5,12 @@ import type { Clock } from '../platform/clock.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Random } from '../platform/random.ts';
-import { CacheBudget } from '../storage/cache-budget.ts';
-import { FlushScheduler } from '../storage/flush-scheduler.ts';
+import { CacheBudget } from '../storage/reading/cache-budget.ts';
+import { FlushScheduler } from '../storage/disk/flush-scheduler.ts';
 import { JOURNAL, Journal } from '../storage/journal/journal.ts';
-import { ReadHandles } from '../storage/read-handles.ts';
-import type { ReservedRoom } from '../storage/room.ts';
-import { encodePartitionIdentity } from '../storage/seal.ts';
+import { ReadHandles } from '../storage/reading/read-handles.ts';
+import type { ReservedRoom } from '../storage/disk/room.ts';
+import { encodePartitionIdentity } from '../storage/segments/seal.ts';
 import { SegmentedLog } from '../storage/segmented-log.ts';
 import type { HostOptions, PartitionSpec } from './host-options.ts';
 

@@ -16,7 +16,7 @@ import type {
 import { applyEntries, type EntriesChange, type Entry } from './entries.ts';
 import { ratePart, targetsOf, withArrived, without, withTargets } from './moves.ts';
 import { replicaOfGeneration } from '../model/replica-generation.ts';
-import { CollidingNames } from './namesakes.ts';
+import { CollidingNames } from './colliding-names.ts';
 import type { PartitionReplicas } from './placement.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';

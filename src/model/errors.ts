@@ -99,7 +99,7 @@ export const ERRORS = {
   NOT_COORDINATOR: {
     code: 16,
     retriable: true,
-    // What the coordinator had decided when it lost its office may be committed (broker/coordinator/office.ts).
+    // What the coordinator had decided when it lost its office may be committed (broker/coordinator/active-group-coordinator.ts).
     written: 'maybe',
     message: 'This broker does not coordinate the group or transactional id.',
   },

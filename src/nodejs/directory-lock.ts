@@ -5,7 +5,7 @@
  * look, so at least one of them sees the other: never do both get it (but both may be refused).
  *
  * Processes of the same pid namespace are looked up by pid. Those of another container or machine are watched for some
- * seconds (sign-of-life.ts). One that was stopped for longer, as by `docker pause`, loses its lock, and is told so when
+ * seconds (lock-heartbeat.ts). One that was stopped for longer, as by `docker pause`, loses its lock, and is told so when
  * it goes on.
  *
  * On Windows pids are soon used again, but a file can be opened so that nobody else can open it.
@@ -17,7 +17,7 @@ import { asDiskFault } from './disk-fault.ts';
 import { announcementOf, isOfSameBoot, nextName, seeEachOther } from './lock-announcement.ts';
 import { holderHere, processesOf, type Holder } from './lock-holder.ts';
 import { UNKNOWN, type Processes } from './process-start.ts';
-import { LockHeartbeat, type SignTimes, type Watched } from './sign-of-life.ts';
+import { LockHeartbeat, type SignTimes, type Watched } from './lock-heartbeat.ts';
 
 /** libuv's UV_FS_O_EXLOCK on Windows, a share mode of 0. Node passes the number on and has no name for it. */
 const OPEN_FOR_NOBODY_ELSE = 0x1000_0000;

@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { asDiskFault } from './disk-fault.ts';
 import { isGone } from './last-touch.ts';
 import { announcementOf, nextName, seeEachOther, type Announcement } from './lock-announcement.ts';
-import { SILENT_MS } from './sign-of-life.ts';
+import { SILENT_MS } from './lock-heartbeat.ts';
 import { linuxProcesses, UNKNOWN, unixProcesses, type Processes } from './process-start.ts';
 
 export interface Holder {

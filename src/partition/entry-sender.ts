@@ -82,7 +82,7 @@ export class EntrySender {
     this.pass(to, withEntries(request, entries));
   }
 
-  /** A copy that is made anew has to hear what was deleted within its first segment (told-deletion.ts). */
+  /** A copy that is made anew has to hear what was deleted within its first segment (replicated-deletion.ts). */
   private pass(to: NodeId, message: Message): void {
     if (message.kind !== 'append-entries') return this.modules.send(to, message);
     const deletedBefore = this.modules.deletedBefore();

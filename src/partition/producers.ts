@@ -15,7 +15,7 @@ import { baseOffsetAt, producerIdAt } from '../record/batch-header.ts';
 import { isInTransaction, isTransactionMarker } from '../record/transaction-marker.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 import type { Append } from './append.ts';
-import { UnknownProducers } from './newcomers.ts';
+import { UnknownProducers } from './unknown-producers.ts';
 import {
   ProducerTable,
   type KnownProducer,
@@ -23,7 +23,7 @@ import {
   type Sequence,
 } from './producer-table.ts';
 import { steadyDates } from './steady-dates.ts';
-import { ReplicatedDeletion } from './told-deletion.ts';
+import { ReplicatedDeletion } from './replicated-deletion.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/admissions.ts';
 import {

@@ -12,7 +12,7 @@ import { leaderEpochAt } from '../record/batch-header.ts';
 import { emptyBatchBefore, hasRecordsFrom } from '../record/reader-batches.ts';
 import { isTransactionMarker } from '../record/transaction-marker.ts';
 import { DiskFault } from '../platform/disk.ts';
-import { endOffsetOf } from '../storage/find-timestamp.ts';
+import { endOffsetOf } from '../storage/reading/find-timestamp.ts';
 import { LogDamage } from '../storage/log.ts';
 import type { Replica } from './replica.ts';
 import { abortedAmong } from './transactions/outcomes.ts';

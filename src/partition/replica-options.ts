@@ -13,7 +13,7 @@ import type { RaftOptions } from '../raft/options.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import type { Log } from '../storage/log.ts';
 import type { Backlog } from './backlog.ts';
-import type { GatherElsewhere } from './mending.ts';
+import type { GatherElsewhere } from './replica-repair.ts';
 import type { Producers } from './producers.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { Turn } from './turn.ts';

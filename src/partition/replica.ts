@@ -22,7 +22,7 @@ import { BatchTraces } from './batch-trace.ts';
 import { CompactionProgress } from './compaction-progress.ts';
 import { EntrySender } from './entry-sender.ts';
 import { countInSync, inSyncReplicas } from './in-sync.ts';
-import { ReplicaRepair } from './mending.ts';
+import { ReplicaRepair } from './replica-repair.ts';
 import { PendingAcks } from './pending-acks.ts';
 import { PendingTransfers } from './pending-transfers.ts';
 import { endOffsetOf, type ProducedBatch } from './producer-table.ts';

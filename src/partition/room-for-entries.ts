@@ -6,7 +6,7 @@ import type { Uncommitted } from './uncommitted.ts';
 /**
  * Whether a replica takes entries from its leader: its disk is neither too slow nor full. After a start it does not know what is
  * committed, and without that nothing can be deleted. So until then it takes entries on a full disk too, as far as the log
- * finds room (storage/reserve.ts).
+ * finds room (storage/disk/reserve.ts).
  */
 export function hasRoomForEntries(log: Log, raft: Raft, uncommitted: Uncommitted): boolean {
   if (uncommitted.isDiskBehind(raft.role === 'leader')) return false;

@@ -24,7 +24,7 @@ import {
   type MetaProperties,
 } from '../storage/meta-properties.ts';
 import { writeAddresses } from '../storage/new-addresses.ts';
-import { KAFKA_PORT, openGateways, WEB_SOCKET_PORT, type Gateways } from './doors.ts';
+import { KAFKA_PORT, openGateways, WEB_SOCKET_PORT, type Gateways } from './gateways.ts';
 import type { PowerCut } from './disk-tree.ts';
 import { noMeter, traceLogger } from './observers.ts';
 import type { Simulation } from './simulation.ts';
@@ -45,7 +45,7 @@ export interface SimClusterOptions {
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
   /** Replaces a broker's disk after it is formatted, for example with one that has other latencies. */
   readonly diskOf?: (id: number) => Disk;
-  /** For clients that come over the network (doors.ts); the others call `broker(id)`. */
+  /** For clients that come over the network (gateways.ts); the others call `broker(id)`. */
   readonly hasGateways?: boolean;
   /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
   readonly metadataLevel?: number;

@@ -10,7 +10,7 @@
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import { replaceFile } from './framed-file.ts';
+import { replaceFile } from './disk/framed-file.ts';
 import {
   encodeMeta,
   META_PROPERTIES,

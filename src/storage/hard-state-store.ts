@@ -10,7 +10,7 @@ import type { PartitionKey } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Disk, DiskFile } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import { readWholeFile, replaceFile } from './framed-file.ts';
+import { readWholeFile, replaceFile } from './disk/framed-file.ts';
 import {
   decodeHardStateFile,
   encodeHardStateBlock,
@@ -20,7 +20,7 @@ import {
   type HardStateRow,
 } from './hard-state-file.ts';
 import type { HardStateStore } from './hard-state.ts';
-import { Room } from './room.ts';
+import { Room } from './disk/room.ts';
 import { StorageRefused } from './storage-refused.ts';
 
 export interface HardStateOptions {

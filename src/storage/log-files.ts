@@ -24,7 +24,7 @@ import {
   readTerm,
   writePosition,
   type FrameKind,
-} from './framed-file.ts';
+} from './disk/framed-file.ts';
 
 export const LOG_START = 'log-start';
 export const RESET = 'reset';

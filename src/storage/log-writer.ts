@@ -8,12 +8,12 @@ import { isMarker } from '../model/gap.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/position.ts';
 import { entryBytesOf, type ChangeQueue, type DirectoryWork } from './change-queue.ts';
-import type { FlushScheduler } from './flush-scheduler.ts';
+import type { FlushScheduler } from './disk/flush-scheduler.ts';
 import type { EntrySource, JournalMember } from './journal/journal-member.ts';
 import type { LogStart } from './log-files.ts';
 import type { LogSettings } from './log.ts';
-import type { Room } from './room.ts';
-import type { SegmentFiles } from './segment-files.ts';
+import type { Room } from './disk/room.ts';
+import type { SegmentFiles } from './segments/segment-files.ts';
 
 /** The most that one write and its sync may contain. The rest of the queue waits for the next write. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;

@@ -6,8 +6,8 @@
 import { isUuidText } from '../base/uuid.ts';
 import { NODE_ID_MAX, nodeId, uuid, type NodeId, type Uuid } from '../model/ids.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
-import { decodeCheckedText, encodeCheckedText } from './checked-text.ts';
-import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from './framed-file.ts';
+import { decodeCheckedText, encodeCheckedText } from './disk/checked-text.ts';
+import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from './disk/framed-file.ts';
 import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file.ts';
 import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/journal-bounds.ts';
 import { StorageRefused } from './storage-refused.ts';
@@ -25,7 +25,7 @@ export interface MetaProperties {
   readonly clusterId: Uuid;
   readonly nodeId: NodeId;
   readonly directoryId: Uuid;
-  /** Each format chooses a new one, so a wiped directory is not taken for the old one (host/peer-identity.ts). */
+  /** Each format chooses a new one, so a wiped directory is not taken for the old one (host/peers/peer-identity.ts). */
   readonly formatId: Uuid;
   /** The first voters of the metadata partition; for a broker that joined later, the brokers that it asks first. */
   readonly voters: readonly MetaVoter[];
@@ -33,7 +33,7 @@ export interface MetaProperties {
   readonly others?: readonly MetaContact[];
   /** What the brokers of this cluster understood when it was made (metadata/level.ts). Absent: 0. */
   readonly metadataLevel?: number;
-  /** Thread journals of an earlier version, which may hold acknowledged records (host/thread-journals.ts). */
+  /** Thread journals of an earlier version, which may hold acknowledged records (host/files/thread-journals.ts). */
   readonly journals?: readonly string[];
 }
 

@@ -2,7 +2,7 @@
 import type { Offset } from '../model/ids.ts';
 import { isBefore, type Position } from '../model/position.ts';
 import type { LogSettings } from './log.ts';
-import type { Segment } from './segment.ts';
+import type { Segment } from './segments/segment.ts';
 
 export interface RetentionQuestion {
   readonly nowMs: number;

@@ -4,12 +4,12 @@ import type { PartitionId } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import type { CacheBudget } from './cache-budget.ts';
-import type { FlushScheduler } from './flush-scheduler.ts';
+import type { CacheBudget } from './reading/cache-budget.ts';
+import type { FlushScheduler } from './disk/flush-scheduler.ts';
 import type { Journal } from './journal/journal.ts';
 import type { LogSettings } from './log.ts';
-import type { ReadHandles } from './read-handles.ts';
-import type { ReservedRoom } from './room.ts';
+import type { ReadHandles } from './reading/read-handles.ts';
+import type { ReservedRoom } from './disk/room.ts';
 
 export interface SegmentedLogOptions {
   readonly disk: Disk;

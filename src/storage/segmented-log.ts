@@ -19,27 +19,27 @@ import {
   showPosition,
   type Position,
 } from '../model/position.ts';
-import type { CacheMember } from './cache-budget.ts';
+import type { CacheMember } from './reading/cache-budget.ts';
 import { ChangeQueue, entryBytesOf, type DirectoryWork, type LogChange } from './change-queue.ts';
-import { replaceFile } from './framed-file.ts';
+import { replaceFile } from './disk/framed-file.ts';
 import type { JournalMember } from './journal/journal-member.ts';
-import { findTimestampIn, type FoundTimestamp } from './find-timestamp.ts';
+import { findTimestampIn, type FoundTimestamp } from './reading/find-timestamp.ts';
 import { encodeLogStart, RESET, type LogStart } from './log-files.ts';
-import { LogReader } from './log-reader.ts';
-import { LogView } from './log-view.ts';
+import { LogReader } from './reading/log-reader.ts';
+import { LogView } from './reading/log-view.ts';
 import { LogWriter } from './log-writer.ts';
 import { LogDamage, type Log, type LogListener, type LogSettings } from './log.ts';
-import { LogRepairer } from './mend.ts';
-import { listOrMakeDirectory } from './directory-repair.ts';
-import { ReadHandles } from './read-handles.ts';
-import { RecentEntries } from './recent-entries.ts';
-import { recoverDirectory, type RecoveredDirectory } from './recovery.ts';
+import { LogRepairer } from './recovery/log-repair.ts';
+import { listOrMakeDirectory } from './recovery/directory-repair.ts';
+import { ReadHandles } from './reading/read-handles.ts';
+import { RecentEntries } from './reading/recent-entries.ts';
+import { recoverDirectory, type RecoveredDirectory } from './recovery/recovery.ts';
 import { segmentsBelow, segmentsToDrop } from './retention.ts';
-import { encodePartitionIdentity } from './seal.ts';
-import { isDiskFault, lacksRoom, Room } from './room.ts';
-import { SegmentFiles } from './segment-files.ts';
-import { SegmentRewriter } from './segment-rewriter.ts';
-import { unless } from './unneeded-step.ts';
+import { encodePartitionIdentity } from './segments/seal.ts';
+import { isDiskFault, lacksRoom, Room } from './disk/room.ts';
+import { SegmentFiles } from './segments/segment-files.ts';
+import { SegmentRewriter } from './segments/segment-rewriter.ts';
+import { unless } from './disk/optional-step.ts';
 import { remediesOf, type SegmentedLogOptions } from './segmented-log-options.ts';
 import { LogOutline } from './log-outline.ts';
 

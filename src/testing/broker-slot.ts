@@ -18,7 +18,7 @@ import { TcpNetwork } from '../transport/tcp-network.ts';
 import type { Slot } from './slot.ts';
 import type { DrivenClock } from './driven-clock.ts';
 import type { HeldPort } from './held-port.ts';
-import { Incarnation } from './life.ts';
+import { Incarnation } from './incarnation.ts';
 import type { LocalNetwork } from './local-network.ts';
 import { TestingError } from './testing-error.ts';
 

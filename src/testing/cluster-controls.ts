@@ -2,7 +2,7 @@
  * What a test can do with a cluster: cause faults, wait for leaders, let time pass. It works for brokers on the real
  * clock (cluster.ts) and on a virtual one (simulated-cluster.ts).
  */
-import { connect, connectAny, type FlotillaConnection } from '../client/connection.ts';
+import { connect, connectAny, type FlotillaConnection } from '../client/connection/connection.ts';
 import { Kafka } from '../client/node/kafka.ts';
 import type { KafkaConfig } from '../client/types/config.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -2,7 +2,7 @@ import type { BrokerNode } from '../broker/node.ts';
 import { hostOf, type SimCluster } from '../sim/cluster.ts';
 import type { PowerCut } from '../sim/disk-tree.ts';
 import { traceLogger } from '../sim/observers.ts';
-import { openSessionGateway, type SessionGateway } from '../sim/session-door.ts';
+import { openSessionGateway, type SessionGateway } from '../sim/session-gateway.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { Slot } from './slot.ts';
 import { TestingError } from './testing-error.ts';

@@ -4,7 +4,7 @@
  * them dials; who it is stands in the first frame of a connection.
  */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { decodeHello } from '../../src/host/peer-hello.ts';
+import { decodeHello } from '../../src/host/peers/peer-hello.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { FRAME_HEADER_BYTES } from '../../src/base/frame-assembler.ts';
 import type { BrokerPlace } from '../support/cluster-processes.ts';

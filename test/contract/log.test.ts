@@ -7,7 +7,7 @@ import { NodeClock } from '../../src/nodejs/clock.ts';
 import { NodeDisk } from '../../src/nodejs/disk.ts';
 import type { Disk } from '../../src/platform/disk.ts';
 import { SimDisk } from '../../src/sim/disk.ts';
-import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { MemoryLog } from '../support/memory-log.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { configurationOf, GROUP, SETTINGS, SILENT } from '../support/log-entries.ts';

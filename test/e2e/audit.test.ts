@@ -10,7 +10,7 @@ import {
   movePartitions,
   setBrokerState,
 } from '../../src/broker/operations.ts';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';

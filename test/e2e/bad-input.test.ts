@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { errorResponse } from '../../src/broker/wire/responses.ts';
 import {

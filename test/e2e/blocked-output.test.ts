@@ -6,7 +6,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync, writeSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { formatBroker } from '../../src/cli/format-broker.ts';
+import { formatBroker } from '../../src/cli/broker/format-broker.ts';
 import { newId } from '../../src/cli/new-id.ts';
 import { parseVoters } from '../../src/cli/arguments.ts';
 import { builtCommand } from '../support/built-command.ts';

@@ -1,5 +1,5 @@
 /** What producers were told and readers saw, held against what the log holds in the end. */
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/records.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

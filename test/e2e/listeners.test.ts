@@ -3,7 +3,7 @@
 // with the port mapping of Docker. Whoever is told an inner address outside would come in past the proxy.
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connect } from '../../src/client/connection.ts';
+import { connect } from '../../src/client/connection/connection.ts';
 import { Kafka as FlotillaKafka } from '../../src/client/node/kafka.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { CuttingProxy } from '../support/cutting-proxy.ts';

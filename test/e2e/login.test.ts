@@ -9,7 +9,7 @@ import { connect, Kafka } from '../../src/client/index.ts';
 import { socketFactory } from '../../src/client/kafkajs/index.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla } from '../support/run-command.ts';
-import { bothProtocols, urlForUsers } from './two-doors.ts';
+import { bothProtocols, urlForUsers } from './both-protocols.ts';
 
 const PASSWORD = 'correct horse';
 const SASL = { mechanism: 'scram-sha-256', username: 'alice', password: PASSWORD } as const;

@@ -34,7 +34,7 @@ import { brokersAtWork } from '../../src/broker/operations/list-loads.ts';
 import { partitionSizes } from '../../src/broker/operations/log-sizes.ts';
 import { describeSelf } from '../../src/broker/operations/describe-self.ts';
 import { raftGroup } from '../../src/broker/operations/raft-group.ts';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import type { GroupRequestKind } from '../../src/group/requests.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { BrokerError } from '../../src/model/errors.ts';

@@ -5,8 +5,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceReceipt } from '../../src/broker/api.ts';
-import { fateOf } from '../../src/cli/cluster-client.ts';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import { fateOf } from '../../src/cli/connect/cluster-client.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

@@ -1,7 +1,7 @@
 // Goal: quotas that are set with Kafka's request hold behind both doors. Method: programs that use far more than theirs; Kafka
 // clients are told how long they wait, the others only notice it.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connect, type FlotillaConnection } from '../../src/client/connection.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { oneRecord } from './one-record.ts';

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect, Kafka } from '../../src/client/index.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla } from '../support/run-command.ts';
-import { bothProtocols, urlForUsers } from './two-doors.ts';
+import { bothProtocols, urlForUsers } from './both-protocols.ts';
 
 const ISSUER = 'https://login.example.org';
 const AUDIENCE = 'flotilla';

@@ -4,7 +4,7 @@
  * is held against the log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/records.ts';

@@ -43,7 +43,7 @@ import { describeRaftGroup, raftGroup } from '../../src/broker/operations/raft-g
 import { describeSelf } from '../../src/broker/operations/describe-self.ts';
 import * as operations from '../../src/broker/operations.ts';
 import type { Operation } from '../../src/broker/operations/operation.ts';
-import type { Peers } from '../../src/host/peers.ts';
+import type { Peers } from '../../src/host/peers/peers.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { nodeId, uuid } from '../../src/model/ids.ts';
 import { flotilla } from '../../src/protocol/generated/cluster.js';

@@ -211,19 +211,19 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['slow-peer'],
     edits: [
       {
-        file: 'host/peer-link.ts',
+        file: 'host/peers/peer-link.ts',
         search: 'this.outboxBytes += bytes;',
         replace: 'this.outboxBytes = 0;',
       },
     ],
-    finders: [tests('unit/host/peer-link.test.ts')],
+    finders: [tests('unit/host/peers/peer-link.test.ts')],
   },
   'votes-fail-in-silence': {
     what: 'a broker that can store no votes any more calls itself ready',
     faults: ['failed-sync'],
     edits: [
       {
-        file: 'broker/health/readiness.ts',
+        file: 'broker/diagnostics/health/readiness.ts',
         search: 'if (votesFault !== undefined)',
         replace: 'if (votesFault === "")',
       },
@@ -259,7 +259,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['slow-peer'],
     edits: [
       {
-        file: 'host/peer-link.ts',
+        file: 'host/peers/peer-link.ts',
         search: "return kind === 'response' || kind === 'leadership';",
         replace: "return kind === 'response';",
       },
@@ -271,7 +271,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['slow-peer'],
     edits: [
       {
-        file: 'host/peer-link.ts',
+        file: 'host/peers/peer-link.ts',
         search: "return kind === 'response' || kind === 'leadership';",
         replace: "return kind === 'leadership';",
       },
@@ -283,13 +283,13 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['slow-peer'],
     edits: [
       {
-        file: 'host/peer-link.ts',
+        file: 'host/peers/peer-link.ts',
         search:
           "if (connection !== undefined && isSaidOnce(item)) this.hangUp('the peer reads nothing');",
         replace: '',
       },
     ],
-    finders: [tests('unit/host/peer-link.test.ts')],
+    finders: [tests('unit/host/peers/peer-link.test.ts')],
   },
   'search-meets-deletion': {
     what: 'a search by time beside a deletion ends in an error that nobody expects',
@@ -425,7 +425,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['cut-off'],
     edits: [
       {
-        file: 'host/address-book.ts',
+        file: 'host/peers/address-book.ts',
         search: '[address, ...others].slice(0, ADDRESSES_MAX)',
         replace: '[address, ...others].slice(0, 1)',
       },
@@ -440,7 +440,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['lost-file'],
     edits: [
       {
-        file: 'host/replica-files.ts',
+        file: 'host/files/replica-files.ts',
         search: 'const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;',
         replace: 'const mayLackMark = marks.has(key) && hardState.read(key) === undefined;',
       },

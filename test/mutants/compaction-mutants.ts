@@ -43,7 +43,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/from-backup.ts',
+        file: 'host/files/from-backup.ts',
         search: 'await forgetCompaction(disk, directory);',
         replace: '',
       },

@@ -143,7 +143,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     faults: ['two-owners'],
     edits: [
       {
-        file: 'broker/coordinator/office.ts',
+        file: 'broker/coordinator/active-group-coordinator.ts',
         search: "return reply.response.kind === 'heartbeat';",
         replace: "return reply.response.kind.endsWith('heartbeat');",
       },

@@ -9,7 +9,7 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['lost-commit'],
     edits: [
       {
-        file: 'broker/coordinator/office.ts',
+        file: 'broker/coordinator/active-group-coordinator.ts',
         search: 'if (last === undefined) return this.tell({ replies, events });',
         replace:
           'if (last === undefined || replies.length > 0) return this.tell({ replies, events });',
@@ -22,13 +22,13 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['lost-commit'],
     edits: [
       {
-        file: 'broker/coordinator/office.ts',
+        file: 'broker/coordinator/active-group-coordinator.ts',
         search:
           'if (baseOffsetAt(batch) !== next.baseOffset || leaderEpochAt(batch) !== this.term) {',
         replace: 'if (leaderEpochAt(batch) < 0) {',
       },
       {
-        file: 'broker/coordinator/incumbency.ts',
+        file: 'broker/coordinator/coordinator-leadership.ts',
         search: 'if (this.own !== undefined && this.own.term !== term) this.leave();',
         replace: '',
       },
@@ -40,12 +40,12 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['unloaded-coordinator'],
     edits: [
       {
-        file: 'broker/coordinator/incumbency.ts',
+        file: 'broker/coordinator/coordinator-leadership.ts',
         search: 'await replica.appliedUpTo(replica.raft.lastPosition);',
         replace: 'await Promise.resolve();',
       },
       {
-        file: 'broker/coordinator/incumbency.ts',
+        file: 'broker/coordinator/coordinator-leadership.ts',
         search: 'return replica?.isServing === true ? replica : undefined;',
         replace: 'return replica?.isLeader === true ? replica : undefined;',
       },
@@ -81,7 +81,7 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['full-disk'],
     edits: [
       {
-        file: 'broker/coordinator/office.ts',
+        file: 'broker/coordinator/active-group-coordinator.ts',
         search:
           'return refusalOfAppend(this.replica, Math.min(batchBytesMax, uncommittedBytesMax / 2));',
         replace:

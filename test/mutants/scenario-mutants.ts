@@ -46,7 +46,7 @@ export const SCENARIO_MUTANTS: Mutants = {
     faults: ['bad-sector'],
     edits: [
       {
-        file: 'storage/mend.ts',
+        file: 'storage/recovery/log-repair.ts',
         search: 'return this.readOrFetch({ from, to }, fetch);',
         replace: 'return this.modules.reader.entries(from, to);',
       },

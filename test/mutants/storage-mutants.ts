@@ -7,7 +7,7 @@ const swarm: Finder = { kind: 'swarm', seedsMax: 40 };
 const swarmFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 20 });
 
 const NO_LOG_SYNC: Edit = {
-  file: 'storage/segment-files.ts',
+  file: 'storage/segments/segment-files.ts',
   search: "disk.open(this.pathOf(segment), 'write-through')",
   replace: "disk.open(this.pathOf(segment), 'write')",
 };
@@ -49,7 +49,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['page-cache-trusted'],
     edits: [
       {
-        file: 'storage/segment-chain.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isLast && !isSettled) await',
         replace: 'if (isLast && !isSettled && scan.fault !== undefined) await',
       },
@@ -61,7 +61,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['failed-sync'],
     edits: [
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search: 'await file.write(segment.bytes, encoded.chunks);',
         replace: 'await file.write(segment.bytes, encoded.chunks).catch(() => file.sync());',
       },
@@ -73,7 +73,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['failed-sync'],
     edits: [
       {
-        file: 'storage/segment-chain.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (tail.length > 0) {',
         replace: 'if (tail.length > 0 && scan.fault !== undefined) {',
       },
@@ -85,7 +85,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['damage-cut-off'],
     edits: [
       {
-        file: 'storage/segment-chain.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isAtOrBefore(mark, soundEnd) || isJournaled) return;',
         replace: 'return;',
       },
@@ -97,7 +97,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['torn-write'],
     edits: [
       {
-        file: 'storage/segment-chain.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isAtOrBefore(mark, soundEnd) || isJournaled) return;',
         replace: 'if (isJournaled) return;',
       },
@@ -109,7 +109,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['lost-file'],
     edits: [
       {
-        file: 'storage/recovery.ts',
+        file: 'storage/recovery/recovery.ts',
         search: 'if (newest !== undefined && !segmentNames.includes(newest)) {',
         replace: 'if (newest === undefined && names.includes(REWRITE)) {',
       },
@@ -121,7 +121,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['page-cache-trusted'],
     edits: [
       {
-        file: 'storage/scan-segment.ts',
+        file: 'storage/recovery/scan-segment.ts',
         search: 'if (seal.isMarkOfJournal !== true) this.fileMark',
         replace: 'this.fileMark',
       },
@@ -133,7 +133,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/log-reader.ts',
+        file: 'storage/reading/log-reader.ts',
         search: 'if (last !== undefined && this.files.termAt(last.end) !== last.term) {',
         replace: 'if (last !== undefined && this.files.termAt(last.end) === undefined) {',
       },
@@ -145,7 +145,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/seal.ts',
+        file: 'storage/segments/seal.ts',
         search: 'return false;\n  return true;',
         replace: 'return true;\n  return true;',
       },
@@ -157,7 +157,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/sealed-run.ts',
+        file: 'storage/segments/sealed-run.ts',
         search: "return entry.kind !== 'batch' || crcIsTrue(entry.bytes);",
         replace: 'return true;',
       },
@@ -169,7 +169,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['unsynced-name'],
     edits: [
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search:
           'await this.modules.disk.syncDirectory(this.options.directory);\n    this.isNameNew = false;',
         replace: 'this.isNameNew = false;',
@@ -182,7 +182,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['unsynced-name'],
     edits: [
       {
-        file: 'storage/framed-file.ts',
+        file: 'storage/disk/framed-file.ts',
         search:
           'await disk.rename(temporary, `${directory}/${name}`);\n  await disk.syncDirectory(directory);',
         replace: 'await disk.rename(temporary, `${directory}/${name}`);',
@@ -195,7 +195,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['unsynced-name'],
     edits: [
       {
-        file: 'storage/framed-file.ts',
+        file: 'storage/disk/framed-file.ts',
         search: 'await file.write(0, [bytes]);\n    await file.sync();',
         replace: 'await file.write(0, [bytes]);',
       },
@@ -213,7 +213,7 @@ export const STORAGE_MUTANTS: Mutants = {
           'await this.files.removeFirst(start.base.position);\n    await this.files.storeBase(start);\n    // A reset',
       },
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search: '  /** Deletes whole segments at or below the base, oldest first.',
         replace:
           '  async removeFirst(below: Position): Promise<void> {\n    const first = this.segments[0];\n    if (first === undefined || isBefore(below, first.end)) return;\n    this.segments.shift();\n    await this.removeSegment(first);\n  }\n\n  /** Deletes whole segments at or below the base, oldest first.',
@@ -226,7 +226,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['full-disk'],
     edits: [
       {
-        file: 'storage/reserve.ts',
+        file: 'storage/disk/reserve.ts',
         search: 'return this.empty();\n    });',
         replace: 'return Promise.resolve();\n    });',
       },
@@ -252,7 +252,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['failed-truncation'],
     edits: [
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search:
           'await file.truncate(filePosition);\n      await file.sync();\n      this.file = file;',
         replace:
@@ -281,13 +281,13 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search:
           'await room.find(() => replaceFile(disk, directory, REWRITE, intent), { isRemedy: true });',
         replace: '',
       },
       {
-        file: 'storage/directory-repair.ts',
+        file: 'storage/recovery/directory-repair.ts',
         search: 'await disk.remove(`${directory}/${REWRITE}`);',
         replace: 'await removeIfThere(disk, `${directory}/${REWRITE}`);',
       },
@@ -299,7 +299,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/recovery.ts',
+        file: 'storage/recovery/recovery.ts',
         search: 'if (names.includes(SWAP)) {',
         replace:
           'if (names.includes(SWAP)) {\n    for (const name of names) {\n      if (name.endsWith(TEMPORARY_SUFFIX)) await disk.remove(`${directory}/${name}`);\n    }',
@@ -312,13 +312,13 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/segment-swap.ts',
+        file: 'storage/segments/segment-swap.ts',
         search: 'if (path !== undefined && (await isWhole(disk, path, swap))) {',
         replace: 'if (path === logPath(directory, name) || (await isWhole(disk, path!, swap))) {',
       },
     ],
     finders: [
-      { kind: 'tests', file: 'unit/storage/segment-rewriter.test.ts', title: 'leaves everything' },
+      { kind: 'tests', file: 'unit/storage/segments/segment-rewriter.test.ts', title: 'leaves everything' },
     ],
   },
   'whole-gap-cut': {
@@ -399,7 +399,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'storage/log-reader.ts',
+        file: 'storage/reading/log-reader.ts',
         search: 'segment.start.nextOffset <= offset);',
         replace: 'segment.start.nextOffset < offset);',
       },
@@ -411,12 +411,12 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['damage-cut-off'],
     edits: [
       {
-        file: 'storage/segment-files.ts',
+        file: 'storage/segments/segment-files.ts',
         search: 'await this.stopCleanly();\n        fault =',
         replace: 'fault =',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/storage/mend.test.ts' }],
+    finders: [{ kind: 'tests', file: 'unit/storage/recovery/log-repair.test.ts' }],
   },
   'old-damage-stays': {
     what: 'an old place that cannot be read is not written again',
@@ -435,7 +435,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['no-descriptor'],
     edits: [
       {
-        file: 'storage/patient-disk.ts',
+        file: 'storage/disk/descriptor-retry-disk.ts',
         search: 'if (!isPassing || this.isGivenUp) throw error;',
         replace: 'if (isPassing || this.isGivenUp) throw error;',
       },

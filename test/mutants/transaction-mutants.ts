@@ -243,7 +243,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['endless-id'],
     edits: [
       {
-        file: 'broker/transactions/transaction-office.ts',
+        file: 'broker/transactions/active-transaction-coordinator.ts',
         search: 'this.refuseWithoutRoom(before, step.state);',
         replace:
           'if (before === undefined) this.states.set(transactionalId, step.state);\n    this.refuseWithoutRoom(before, step.state);',
@@ -256,7 +256,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'broker/transactions/transaction-office.ts',
+        file: 'broker/transactions/active-transaction-coordinator.ts',
         search: 'this.keep(transactionalId, state);\n      this.committed(transactionalId, state);',
         replace: 'this.keep(transactionalId, state);',
       },

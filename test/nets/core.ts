@@ -39,7 +39,7 @@ export const LONG: readonly string[] = [
 export const FIRST_PROCESSES: readonly string[] = [
   'test/e2e/bad-input.test.ts',
   'test/e2e/kafka-answers.test.ts',
-  'test/e2e/kafka-door.test.ts',
+  'test/e2e/kafka-listener.test.ts',
   'test/e2e/kafka-versions.test.ts',
   'test/e2e/kill-all.test.ts',
   'test/e2e/listeners.test.ts',

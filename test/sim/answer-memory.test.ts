@@ -1,7 +1,7 @@
 // Goal: consumers that share too little memory get every record, however they ask, and give all of it back. Method: the Kafka door
 // of a broker in virtual time; its clients end their connections at random, also in the middle of a Fetch.
 import { expect, test } from 'vitest';
-import { startKafkaGateway } from '../../src/gateway/kafka/door.ts';
+import { startKafkaGateway } from '../../src/gateway/kafka/gateway.ts';
 import { KafkaSessions } from '../../src/gateway/kafka/sessions.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';

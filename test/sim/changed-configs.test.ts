@@ -1,7 +1,7 @@
 // Goal: a change that starts from the present configs of a topic starts from the newest ones, also at a broker that has not heard
 // of them yet. Method: three simulated brokers; two Kafka clients change the same topic, one right after the other.
 import { expect, test } from 'vitest';
-import { KAFKA_PORT } from '../../src/sim/doors.ts';
+import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

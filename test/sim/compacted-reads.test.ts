@@ -5,7 +5,7 @@ import type { ListOffsetsRequest } from '../../src/broker/api.ts';
 import { PartitionReader } from '../../src/cli/consume/partition-reader.ts';
 import { compileFormat } from '../../src/cli/consume/record-format.ts';
 import { RecordOutput } from '../../src/cli/consume/record-output.ts';
-import { BrokerClient } from '../../src/client/broker-client.ts';
+import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import { Kafka } from '../../src/client/kafka.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
@@ -21,7 +21,7 @@ import {
 import { keepRecords } from '../../src/record/keep-records.ts';
 import { iterateRecords } from '../../src/record/records.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
-import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/doors.ts';
+import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { KeptOf } from '../../src/storage/log.ts';
 import { compactWith } from '../support/compaction.ts';

@@ -7,7 +7,7 @@ import { ORIGIN } from '../../src/model/position.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
-import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { KeptOf } from '../../src/storage/log.ts';
 import { compactWith } from '../support/compaction.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { ProfiledClient, type ProfileName } from '../support/kafka-client-profiles.ts';
-import { nameOf } from '../support/kafka-door-world.ts';
+import { nameOf } from '../support/kafka-gateway-world.ts';
 import { batchOf, pause, inWorld, type World } from '../support/sim-broker.ts';
 import { A, GROUP, onStage, STATES } from '../support/transaction-stage.ts';
 

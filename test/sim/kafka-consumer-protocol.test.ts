@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/operations.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-gateway-world.ts';
 import { pause } from '../support/sim-broker.ts';
 
 const NEW_KEYS = [68, 69, 76, 77, 78, 79, 90, 91, 92];

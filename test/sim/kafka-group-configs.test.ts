@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { changeOfGroupConfigs, groupConfigOf } from '../../src/metadata/group-configs.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atGateway, JOBS, nameOf } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf } from '../support/kafka-gateway-world.ts';
 
 const GROUP = { resourceType: 32, resourceName: 'mails' };
 const LIMIT = 'share.delivery.count.limit';

@@ -1,6 +1,6 @@
 // Goal: descriptions of repeated and unknown groups are those of Kafka. Method: one simulated broker, and single requests.
 import { expect, test } from 'vitest';
-import { atGateway, JOBS } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS } from '../support/kafka-gateway-world.ts';
 
 test('a group that is named many times is described once', () =>
   atGateway(async ({ client }) => {

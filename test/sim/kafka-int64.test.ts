@@ -2,10 +2,10 @@
 // brokers. A placeholder in the encoded request is replaced with values that a JavaScript number cannot hold.
 import { expect, test } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
-import { KAFKA_PORT } from '../../src/sim/doors.ts';
+import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import { nameOf } from '../support/kafka-door-world.ts';
+import { nameOf } from '../support/kafka-gateway-world.ts';
 import { A, B, GROUP, onStage, type Stage } from '../support/transaction-stage.ts';
 
 const N = 0x12_3456_789a_bcde;

@@ -1,7 +1,7 @@
 // Goal: a new librdkafka hears of a dead broker for as long as it would from Kafka, and no other client does. Method: three
 // simulated brokers, of which one is killed twice.
 import { expect, test } from 'vitest';
-import { KAFKA_PORT } from '../../src/sim/doors.ts';
+import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
-import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-door-world.ts';
+import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-gateway-world.ts';
 import { batchOf, pause } from '../support/sim-broker.ts';
 
 const [ACCEPT, RELEASE, RENEW] = [1, 2, 4];

@@ -3,12 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
 import type { BrokerApi } from '../../src/broker/api.ts';
-import { explanationOf } from '../../src/broker/groups/explanation.ts';
-import { viewGroup } from '../../src/broker/groups/group-view.ts';
+import { explanationOf } from '../../src/broker/diagnostics/groups/explanation.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { accessOf, type Authorizer } from '../../src/broker/guard/access.ts';
 import { guardedApi } from '../../src/broker/guard/authorize.ts';
-import { viewTransactions } from '../../src/broker/health/transaction-view.ts';
-import { wordsFor } from '../../src/broker/health/transaction-words.ts';
+import { viewTransactions } from '../../src/broker/diagnostics/health/transaction-view.ts';
+import { wordsFor } from '../../src/broker/diagnostics/health/transaction-words.ts';
 import { groupChecks, groupsOf } from '../../src/cli/doctor/group-checks.ts';
 import { transactionChecks, transactionsOf } from '../../src/cli/doctor/transaction-checks.ts';
 import { BrokerError } from '../../src/model/errors.ts';

@@ -1,7 +1,7 @@
 // Goal: who looks at a group sees that it commits, also when it commits the same again and nothing is written. Method: one
 // simulated broker, and a client that commits two partitions as Java's consumers do.
 import { expect, test } from 'vitest';
-import { viewGroup } from '../../src/broker/groups/group-view.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { commitOf } from '../support/group-member.ts';
 import { GROUP, TOPIC, withCoordinator } from '../support/group-world.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';

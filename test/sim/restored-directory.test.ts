@@ -1,7 +1,7 @@
 // Goal: an old copy of a broker's directory never erases what was acknowledged since; a whole backup can be restored.
 // Method: whole simulated brokers; their directories are copied and put back as an operator does it.
 import { describe, expect, test } from 'vitest';
-import { acceptBackup } from '../../src/host/from-backup.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import { StorageRefused } from '../../src/storage/storage-refused.ts';
 import { copyDirectory, removeDirectory, type Place } from '../support/directory-copy.ts';

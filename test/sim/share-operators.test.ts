@@ -1,9 +1,9 @@
 // Goal: operators see a share group as it is: its lag, and what is stuck. Method: simulated brokers, and members that the test
 // moves step by step into each state.
 import { expect, it } from 'vitest';
-import { explanationOf } from '../../src/broker/groups/explanation.ts';
-import type { Finding } from '../../src/broker/groups/finding.ts';
-import { viewGroup } from '../../src/broker/groups/group-view.ts';
+import { explanationOf } from '../../src/broker/diagnostics/groups/explanation.ts';
+import type { Finding } from '../../src/broker/diagnostics/groups/finding.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { PromMeter } from '../../src/nodejs/meter.ts';
 import { groupsOf, stuckGroupChecks } from '../../src/cli/doctor/group-checks.ts';
 import { LETTERS, numbered, onShareStage, QUEUE } from '../support/share-stage.ts';

@@ -1,7 +1,7 @@
 // Goal: readers that are pushed to see the whole log once and in order, through whichever broker, while leaders die, are cut off
 // and come back, and are told what retention took. Method: whole simulated brokers, real sessions and clients over the network.
 import { describe, expect, test } from 'vitest';
-import { BrokerClient } from '../../src/client/broker-client.ts';
+import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { iterateRecords } from '../../src/record/records.ts';
 import { hostOf } from '../../src/sim/cluster.ts';

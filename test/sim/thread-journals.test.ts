@@ -4,11 +4,11 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { acceptBackup } from '../../src/host/from-backup.ts';
-import { namesIn, removeTree } from '../../src/host/partition-directory.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
+import { namesIn, removeTree } from '../../src/host/files/partition-directory.ts';
 import { SimCluster } from '../../src/sim/cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
-import { replaceFile } from '../../src/storage/framed-file.ts';
+import { replaceFile } from '../../src/storage/disk/framed-file.ts';
 import { batchOf, pause, readAll, type World } from '../support/sim-broker.ts';
 import { settle } from '../support/settle.ts';
 

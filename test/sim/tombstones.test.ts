@@ -2,7 +2,7 @@
 // Method: whole simulated brokers. Each test lets one replica keep or get the old value, and the others compact their logs.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
-import { acceptBackup } from '../../src/host/from-backup.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';

@@ -1,7 +1,7 @@
 // Goal: any broker says how much there is in each topic, whoever leads its partitions, and who could not be asked. Method:
 // three simulated brokers with a topic that two of them lead.
 import { expect, test } from 'vitest';
-import { showTopic, showTopicSummaries } from '../../src/broker/topic-views.ts';
+import { showTopic, showTopicSummaries } from '../../src/broker/diagnostics/topic-views.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 async function withTopic(script: (world: World) => Promise<void>): Promise<void> {

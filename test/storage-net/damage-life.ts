@@ -12,11 +12,11 @@ import { isAtOrBefore, isSamePosition, later, type Position } from '../../src/mo
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
-import { openRun, walkRuns } from '../../src/storage/sealed-run.ts';
+import { openRun, walkRuns } from '../../src/storage/segments/sealed-run.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import { formatDirectory, readMetaProperties } from '../../src/storage/meta-properties.ts';
-import { encodePartitionIdentity, SEAL_BYTES } from '../../src/storage/seal.ts';
+import { encodePartitionIdentity, SEAL_BYTES } from '../../src/storage/segments/seal.ts';
 import { StorageRefused } from '../../src/storage/storage-refused.ts';
 import { GROUP, OTHER_GROUP, SILENT } from '../support/log-entries.ts';
 import { checkRecovered, DIRECTORY, LogRig, openLog, type LogContent } from '../support/log-rig.ts';

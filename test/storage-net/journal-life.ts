@@ -10,7 +10,7 @@ import { isAtOrBefore, isBefore, ORIGIN, showPosition } from '../../src/model/po
 import type { DiskOperation } from '../../src/sim/disk-faults.ts';
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
-import { replaceFile } from '../../src/storage/framed-file.ts';
+import { replaceFile } from '../../src/storage/disk/framed-file.ts';
 import {
   encodeBounds,
   JOURNAL_FILES,

@@ -3,7 +3,7 @@
  * either. A directory must know whatever was told of it, and the other broker what it has stored last, or something newer.
  */
 import assert from 'node:assert/strict';
-import { StartHistory, type SeenStart } from '../../src/host/start-history.ts';
+import { StartHistory, type SeenStart } from '../../src/host/files/start-history.ts';
 import { nodeId, uuid } from '../../src/model/ids.ts';
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';

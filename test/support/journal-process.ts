@@ -2,9 +2,9 @@
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import type { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
-import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
-import type { ReservedRoom } from '../../src/storage/room.ts';
+import type { ReservedRoom } from '../../src/storage/disk/room.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SETTINGS, SILENT, type EntryMaker } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';

@@ -3,10 +3,10 @@ import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
-import { KAFKA_PORT } from '../../src/sim/doors.ts';
+import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { TransactionalProducer } from '../../src/transaction/requests.ts';
-import { nameOf } from './kafka-door-world.ts';
+import { nameOf } from './kafka-gateway-world.ts';
 import type { World } from './sim-broker.ts';
 
 type Api = 'Metadata' | 'Produce' | 'Fetch' | 'InitProducerId' | 'AddPartitionsToTxn' | 'EndTxn';

@@ -23,7 +23,7 @@ import type { Disk } from '../../src/platform/disk.ts';
 import type { Logger } from '../../src/platform/logger.ts';
 import type { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
-import { FlushScheduler } from '../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
 import type { LogSettings, Stretch } from '../../src/storage/log.ts';
 import { newLogStart } from '../../src/storage/log-files.ts';

@@ -13,7 +13,7 @@ import {
   isSamePosition,
   type Position,
 } from '../../src/model/position.ts';
-import { findTimestampIn, type FoundTimestamp } from '../../src/storage/find-timestamp.ts';
+import { findTimestampIn, type FoundTimestamp } from '../../src/storage/reading/find-timestamp.ts';
 import { newLogStart, type LogStart } from '../../src/storage/log-files.ts';
 import {
   LogDamage,
@@ -22,7 +22,7 @@ import {
   type LogListener,
   type LogSettings,
 } from '../../src/storage/log.ts';
-import { RecentEntries } from '../../src/storage/recent-entries.ts';
+import { RecentEntries } from '../../src/storage/reading/recent-entries.ts';
 import { LogOutline } from '../../src/storage/log-outline.ts';
 
 export interface MemoryLogOptions {

@@ -2,8 +2,8 @@
  * A reader in a simulated world: it subscribes, gives credit back as it pleases, and after every end of its connection goes
  * on where it was. It writes down whatever breaks the promise that it sees every record once, in order, or is told.
  */
-import { BrokerClient } from '../../src/client/broker-client.ts';
-import type { RecordsInfo, SubscriptionStart } from '../../src/client/subscription.ts';
+import { BrokerClient } from '../../src/client/connection/broker-client.ts';
+import type { RecordsInfo, SubscriptionStart } from '../../src/client/connection/subscription.ts';
 import { Session, type SessionModules } from '../../src/gateway/ws/session.ts';
 import type { Continuity } from '../../src/model/continuity.ts';
 import { BrokerError } from '../../src/model/errors.ts';

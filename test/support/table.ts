@@ -10,7 +10,7 @@ import type { Replica } from '../../src/partition/replica.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/records.ts';
-import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import { pause, type World } from './sim-broker.ts';
 

@@ -6,7 +6,7 @@ import { endFor, type Isolation } from '../../src/partition/reader.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/records.ts';
-import { endOffsetOf } from '../../src/storage/find-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { EndRequest, TransactionalProducer } from '../../src/transaction/requests.ts';
 
 export interface ProducerOptions {

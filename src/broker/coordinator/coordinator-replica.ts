@@ -12,8 +12,8 @@ import type { StateMachine } from '../../partition/state-machine.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
-import { CoordinatorLeadership } from './incumbency.ts';
-import { ActiveGroupCoordinator, type GroupObserver, type ActiveGroupCoordinatorOptions } from './office.ts';
+import { CoordinatorLeadership } from './coordinator-leadership.ts';
+import { ActiveGroupCoordinator, type GroupObserver, type ActiveGroupCoordinatorOptions } from './active-group-coordinator.ts';
 
 export interface CoordinatorReplicaModules {
   readonly clock: Clock;

@@ -5,7 +5,7 @@ import type { LogEnds } from '../replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import { EndTimes } from './end-times.ts';
 import type { GroupRouter } from './group-router.ts';
-import { lagAt, sharePlacesOf, type Delivered } from './share-places.ts';
+import { lagAt, sharePlacesOf, type Delivered } from './share-progress.ts';
 
 export interface GroupLag extends TopicPartition {
   readonly groupId: string;

@@ -40,7 +40,7 @@ import { ForwardedCalls } from './forwarded-calls.ts';
 import { handleRequest, type HandlerModules } from './handle-request.ts';
 import { askSeveral, isOfSeveral, type Coordinators } from './several-coordinators.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
-import { asCoordinatorError } from './incumbency.ts';
+import { asCoordinatorError } from './coordinator-leadership.ts';
 import { partitionOfGroup, type StateTopic } from './state-topic.ts';
 import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';

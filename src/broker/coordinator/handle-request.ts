@@ -17,11 +17,11 @@ import { decodeCall, onlyReads } from '../../share/coordinator-calls.ts';
 import type { GroupCallOptions } from '../api.ts';
 import type { Admit } from '../transactions/transaction-gate.ts';
 import { deadGroup } from './several-coordinators.ts';
-import type { LagHistory } from './lag-trails.ts';
+import type { LagHistory } from './lag-history.ts';
 import type { LogStarts } from './log-starts.ts';
-import type { ActiveGroupCoordinator } from './office.ts';
+import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import type { CoordinatorReplica } from './coordinator-replica.ts';
-import { asCoordinatorError } from './incumbency.ts';
+import { asCoordinatorError } from './coordinator-leadership.ts';
 
 export interface HandlerModules {
   readonly metadata: { readonly image: MetadataImage };

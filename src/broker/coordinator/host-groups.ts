@@ -1,6 +1,6 @@
 /** Assembles the parts of consumer groups with the settings of this broker. */
 import type { BrokerConfig } from '../../config/values.ts';
-import type { ConsumerGroupContext } from '../../group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../group/modern/cluster-context.ts';
 import type { GroupEvent } from '../../group/outcome.ts';
 import type { GroupSettings } from '../../group/settings.ts';
 import type { ShareGroupContext } from '../../group/share/share-turn.ts';
@@ -18,7 +18,7 @@ import { LogStarts } from './log-starts.ts';
 import { observeGroups, showGroups } from './metrics.ts';
 import { CoordinatorReplica } from './coordinator-replica.ts';
 import { GroupRouter } from './group-router.ts';
-import { LagHistory } from './lag-trails.ts';
+import { LagHistory } from './lag-history.ts';
 import { StateTopic } from './state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { LogEnds, type LogEndsModules } from '../replicas/log-ends.ts';

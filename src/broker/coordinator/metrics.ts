@@ -2,7 +2,7 @@
 import type { GroupEvent } from '../../group/outcome.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { GaugeSample, Meter } from '../../platform/meter.ts';
-import type { GroupObserver } from './office.ts';
+import type { GroupObserver } from './active-group-coordinator.ts';
 import type { GroupLag, GroupLagView } from './group-lags.ts';
 import type { GroupRouter } from './group-router.ts';
 

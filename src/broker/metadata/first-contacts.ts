@@ -1,6 +1,6 @@
 /** The brokers that a broker knows at its start, from the file `meta.properties` in its data directory. */
-import type { PeerAddress } from '../../host/peers.ts';
-import { checkIdentity, type IdentityCheckModules } from '../../host/roll-call.ts';
+import type { PeerAddress } from '../../host/peers/peers.ts';
+import { checkIdentity, type IdentityCheckModules } from '../../host/peers/identity-check.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';

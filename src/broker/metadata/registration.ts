@@ -3,7 +3,7 @@
  * everything that was committed before its start.
  */
 import type { BrokerConfig } from '../../config/values.ts';
-import type { Peers } from '../../host/peers.ts';
+import type { Peers } from '../../host/peers/peers.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { formatOfLevel, GROUPS_LEVEL, METADATA_LEVEL } from '../../metadata/level.ts';
 import { isSameRegistration } from '../../metadata/register-broker.ts';

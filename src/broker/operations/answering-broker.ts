@@ -13,10 +13,10 @@ import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { TransactionRequestOf, TransactionResponseOf } from '../../transaction/requests.ts';
 import type { AclAuthorizer } from '../guard/acl/acl-authorizer.ts';
-import type { HistoryReader } from '../history/history-reader.ts';
-import type { LeaderTerms } from '../history/offices.ts';
+import type { HistoryReader } from '../diagnostics/history/history-reader.ts';
+import type { LeaderTerms } from '../diagnostics/history/leader-terms.ts';
 import type { SchedulerHost } from '../schedule/requests.ts';
-import type { RecentTraffic } from '../traffic/recent-traffic.ts';
+import type { RecentTraffic } from '../diagnostics/traffic/recent-traffic.ts';
 import type { BrokerAnswer } from './broker-answer.ts';
 import type { PartialForm, PeerAnswer, PeerRequest } from './wire-form.ts';
 

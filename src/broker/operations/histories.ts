@@ -1,6 +1,6 @@
 /** What all brokers remember of a partition or a group. */
-import { decodeEvent, type BrokerEvent } from '../history/event.ts';
-import type { HistoryQuestion } from '../history/history-reader.ts';
+import { decodeEvent, type BrokerEvent } from '../diagnostics/history/event.ts';
+import type { HistoryQuestion } from '../diagnostics/history/history-reader.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import {
   answersFromWire,
@@ -19,7 +19,7 @@ export interface JoinedHistory {
   readonly notAsked: readonly SilentBroker[];
 }
 
-/** Events in the text form of history/event.ts. */
+/** Events in the text form of diagnostics/history/event.ts. */
 type Events = readonly string[];
 
 export const ownEvents: BrokerQuestion<HistoryQuestion, Events> = {

@@ -1,7 +1,7 @@
 /** What goes through each broker at this moment. */
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi, BrokerDescription } from '../api.ts';
-import type { RecentTraffic, TrafficBySecond } from '../traffic/recent-traffic.ts';
+import type { RecentTraffic, TrafficBySecond } from '../diagnostics/traffic/recent-traffic.ts';
 import type { BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';
 import { listBrokers, type BrokerEntry } from './list-brokers.ts';

@@ -6,7 +6,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { topicOf } from '../guard/access.ts';
 import type { BrokerApi } from '../api.ts';
-import type { LeaderTerm } from '../history/offices.ts';
+import type { LeaderTerm } from '../diagnostics/history/leader-terms.ts';
 import { partitionFromWire, partitionRequest } from '../wire/requests.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';

@@ -8,7 +8,7 @@ import type { ReplicaId } from '../../model/log-entry.ts';
 import type { PartitionSpec, Host } from '../../host/host.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import { lacksRoom } from '../../storage/room.ts';
+import { lacksRoom } from '../../storage/disk/room.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
 /** Each opens files; a broker with thousands of partitions must not run out of them at start. */
@@ -209,7 +209,7 @@ export class Assignment {
   }
 }
 
-/** The usual name; see host/partition-directory.ts. */
+/** The usual name; see host/files/partition-directory.ts. */
 function directoryOf({ topic, id }: Pick<Opened, 'topic' | 'id'>): string {
   return `${topic}-${id.partition}`;
 }

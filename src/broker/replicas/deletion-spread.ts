@@ -1,6 +1,6 @@
 /**
  * Deletes records on replicas that were away when the records were deleted. A leader says it with each AppendEntries
- * (partition/told-deletion.ts). But a leader may have been away itself, and older versions do not listen to that. So every
+ * (partition/replicated-deletion.ts). But a leader may have been away itself, and older versions do not listen to that. So every
  * broker that knows of a deletion, leader or not, tells each replica, until the log there starts as late. The later
  * start of two replicas is right. Retention is not announced, because each replica does it by its own clock.
  */

@@ -23,7 +23,7 @@ import {
 import { ReadAllowance } from '../../record/read-allowance.ts';
 import { isInTransaction } from '../../record/transaction-marker.ts';
 import { validateIncomingBatch } from '../../record/validate.ts';
-import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type {
   FetchRequest,
   FetchResult,

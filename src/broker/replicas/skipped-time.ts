@@ -11,8 +11,8 @@
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
-import { decodeCheckedText, encodeCheckedText } from '../../storage/checked-text.ts';
-import { readWholeFile, replaceFile } from '../../storage/framed-file.ts';
+import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checked-text.ts';
+import { readWholeFile, replaceFile } from '../../storage/disk/framed-file.ts';
 import { LatestState } from '../../storage/latest-state.ts';
 
 export const CLOCK_FILE = 'clock';

@@ -16,7 +16,7 @@ import {
   recordsCountAt,
   stampLogAppendTime,
 } from '../../record/batch-header.ts';
-import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { AnsweringBroker, BrokerQuestion } from '../operations/answering-broker.ts';
 import { refuseWhenTooFewInSync } from '../replicas/partition-service.ts';
 

@@ -9,7 +9,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { iterateRecords, type RecordView } from '../../record/records.ts';
-import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 
 export interface Change {
   readonly key: Uint8Array;

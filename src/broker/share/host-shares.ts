@@ -19,7 +19,7 @@ import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { FetchObserver } from '../replicas/partition-service.ts';
 import { coordinatorAccess } from './ask-coordinator.ts';
 import { LedShares, type LedSharesModules } from './led-shares.ts';
-import { sendDeadLetters, type DeadLetterSenderModules } from './letter-post.ts';
+import { sendDeadLetters, type DeadLetterSenderModules } from './dead-letter-sender.ts';
 import { RecentBatches } from './recent-batches.ts';
 import { remoteLeader } from './remote-leader.ts';
 import { ShareRouter, type ShareRouterModules } from './share-router.ts';

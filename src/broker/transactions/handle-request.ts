@@ -21,8 +21,8 @@ import type {
   TransactionResponse,
 } from '../../transaction/requests.ts';
 import { checkTimeout } from '../../transaction/validate.ts';
-import { asCoordinatorError, type CoordinatorLeadership } from '../coordinator/incumbency.ts';
-import type { ActiveTransactionCoordinator } from './transaction-office.ts';
+import { asCoordinatorError, type CoordinatorLeadership } from '../coordinator/coordinator-leadership.ts';
+import type { ActiveTransactionCoordinator } from './active-transaction-coordinator.ts';
 
 export type CoordinatorRequest = Exclude<TransactionRequest, { kind: 'mark' | 'abort-hanging' }>;
 

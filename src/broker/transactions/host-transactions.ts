@@ -11,8 +11,8 @@ import { StateTopic } from '../coordinator/state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { MetadataAdmin } from '../metadata/metadata-admin.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
-import { MarkerSender } from './marker-posts.ts';
-import type { ActiveTransactionCoordinatorModules } from './transaction-office.ts';
+import { MarkerSender } from './marker-sender.ts';
+import type { ActiveTransactionCoordinatorModules } from './active-transaction-coordinator.ts';
 import { TransactionReplica } from './transaction-replica.ts';
 import { TransactionRouter } from './transaction-router.ts';
 

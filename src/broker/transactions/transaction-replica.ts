@@ -4,12 +4,12 @@ import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { StateMachine } from '../../partition/state-machine.ts';
 import { iterateRecords } from '../../record/records.ts';
 import { TransactionImage } from '../../transaction/image.ts';
-import { CoordinatorLeadership } from '../coordinator/incumbency.ts';
+import { CoordinatorLeadership } from '../coordinator/coordinator-leadership.ts';
 import {
   ActiveTransactionCoordinator,
   type ActiveTransactionCoordinatorModules,
   type ActiveTransactionCoordinatorOptions,
-} from './transaction-office.ts';
+} from './active-transaction-coordinator.ts';
 
 const NO_BYTES = new Uint8Array();
 

@@ -35,12 +35,12 @@ import type {
   TransactionResponseOf,
 } from '../../transaction/requests.ts';
 import { checkTransactionalId } from '../../transaction/validate.ts';
-import { asCoordinatorError } from '../coordinator/incumbency.ts';
+import { asCoordinatorError } from '../coordinator/coordinator-leadership.ts';
 import { partitionOfGroup, type StateTopic } from '../coordinator/state-topic.ts';
 import { RemoteBroker } from '../forwarding.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { handleRequest, type CoordinatorRequest, type HandlerModules } from './handle-request.ts';
-import type { MarkerSender } from './marker-posts.ts';
+import type { MarkerSender } from './marker-sender.ts';
 import type { TransactionReplica } from './transaction-replica.ts';
 
 export interface TransactionRouterOptions {

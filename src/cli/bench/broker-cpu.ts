@@ -1,7 +1,7 @@
 import { get as getPlain } from 'node:http';
 import { get as getOverTls, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { tlsOptions } from '../tls.ts';
+import { tlsOptions } from '../connect/tls.ts';
 
 const TIMEOUT_MS = 2000;
 

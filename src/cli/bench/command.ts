@@ -1,7 +1,7 @@
 /** The options of `flotilla bench`; what they do is loaded only when it runs (actions.ts). */
 import { Command, Option } from 'commander';
 import { parseCount, parseInteger, parsePartition } from '../arguments.ts';
-import { addBrokerOption } from '../broker-urls.ts';
+import { addBrokerOption } from '../connect/broker-urls.ts';
 import { E2E_RECORD_BYTES_MIN, parseAmount, parseBytes } from './arguments.ts';
 import type { BenchFlags } from './flags.ts';
 import type { CeilFlags, ConsumeFlags } from './flags.ts';

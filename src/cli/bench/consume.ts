@@ -3,8 +3,8 @@
  * to what was its end at the start, again and again until the time is over. Batches are counted by their headers: what an
  * application makes of its records is its own cost.
  */
-import type { FlotillaConnection } from '../../client/open-connection.ts';
-import type { Subscription } from '../../client/subscription.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
+import type { Subscription } from '../../client/connection/subscription.ts';
 import {
   baseOffsetAt,
   BATCH_HEADER_BYTES,
@@ -12,7 +12,7 @@ import {
   recordsCountAt,
 } from '../../record/batch-header.ts';
 import { CliError } from '../cli-error.ts';
-import { countOf, showCount } from '../show.ts';
+import { countOf, showCount } from '../output/show.ts';
 import { runLoad } from './load.ts';
 import type { MachineReport } from './machine.ts';
 import { openProduceSender } from './produce.ts';

@@ -1,5 +1,5 @@
 /** What the commands of `flotilla bench` were given. */
-import type { BrokerOption } from '../broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import type { Durability } from './ceil/append-file.ts';
 import type { ClientLeg } from './ceil/replica.ts';
 

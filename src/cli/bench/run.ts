@@ -2,7 +2,7 @@
 import type { Acks, ProduceReceipt } from '../../broker/api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError, type Connect } from '../cluster-client.ts';
+import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
 import type { Durability } from './ceil/append-file.ts';
 import { measureCeil, type CeilReport } from './ceil/measure.ts';
 import { runLoad, type LoadOptions, type LoadResult, type Send } from './load.ts';

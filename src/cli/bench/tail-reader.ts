@@ -3,7 +3,7 @@ import type { BrokerApi } from '../../broker/api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/records.ts';
-import { mayReadAgain } from '../cluster-client.ts';
+import { mayReadAgain } from '../connect/cluster-client.ts';
 
 export interface TailHandlers {
   arrived(value: Uint8Array): void;

@@ -1,9 +1,9 @@
 /** What a benchmark sends to: partitions, each over connections to the broker that leads it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, TopicDescription } from '../../broker/api.ts';
-import { brokerUrl, schemeOf } from '../../client/broker-url.ts';
+import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { CliError } from '../cli-error.ts';
-import type { Connection } from '../cluster-client.ts';
+import type { Connection } from '../connect/cluster-client.ts';
 import { findTopic, meantTopic, UnknownTopic } from '../topics.ts';
 import { brokerCpuMicros } from './broker-cpu.ts';
 

@@ -13,8 +13,8 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderJson, renderTable, type Column } from '../table.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderJson, renderTable, type Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<Acl>[] = [
   { head: 'PRINCIPAL', cell: (acl) => acl.principal },

@@ -5,13 +5,13 @@ import type { BrokerState } from '../../metadata/entities.ts';
 import { leaveReason } from '../../metadata/move-reasons.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { parseInteger } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addMoveOptions, startMoves, readPlaces, type MoveOptions } from '../moves/start-moves.ts';
 import { planToLeave } from '../moves/plan.ts';
 import { handedOver } from '../moves/handed-over.ts';
 import { changeCluster } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 
 const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
 

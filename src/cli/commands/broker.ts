@@ -10,18 +10,18 @@ import {
   parseVoters,
   type VoterArgument,
 } from '../arguments.ts';
-import { EXCLUDED, READY, sendToParent } from '../broker-messages.ts';
-import { parseUrls } from '../broker-urls.ts';
+import { EXCLUDED, READY, sendToParent } from '../broker/broker-messages.ts';
+import { parseUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { formatBroker } from '../format-broker.ts';
-import { formatOnce, type FormatOnceOptions, withEnvironment } from '../format-once.ts';
-import { fromBackup } from '../from-backup.ts';
+import { formatBroker } from '../broker/format-broker.ts';
+import { formatOnce, type FormatOnceOptions, withEnvironment } from '../broker/format-once.ts';
+import { fromBackup } from '../broker/from-backup.ts';
 import { interruption } from '../interrupt.ts';
 import { addLocalOptions, localDirectory, type LocalOptions } from '../local-brokers/options.ts';
 import { newId } from '../new-id.ts';
-import { relocate } from '../relocate.ts';
-import { readBrokerConfig } from '../read-broker-config.ts';
-import { tell, writeOutput } from '../stdout.ts';
+import { relocate } from '../broker/relocate.ts';
+import { readBrokerConfig } from '../broker/read-broker-config.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
 import { registerMembers } from './broker-members.ts';
 
 export function registerBroker(program: Command): void {
@@ -158,7 +158,7 @@ function registerStop(broker: Command): void {
     .action(async (options: Pick<StartOptions, 'config' | 'data'>) => {
       const { dataDir } = await readBrokerConfig(options);
       const [{ stopBroker }, { readMetaProperties }, { NodeDisk }] = await Promise.all([
-        import('../stop-broker.ts'),
+        import('../broker/stop-broker.ts'),
         import('../../storage/meta-properties.ts'),
         import('../../nodejs/disk.ts'),
       ]);
@@ -193,7 +193,7 @@ function registerJoin(broker: Command): void {
   addLocalOptions(join).action(async (options: Options) => {
     const stop = stopOf(options);
     const config = await readBrokerConfig(options);
-    const { joinCluster } = await import('../join-cluster.ts');
+    const { joinCluster } = await import('../broker/join-cluster.ts');
     await joinCluster(config, { urls: options.join, nodeId: options.nodeId });
     await run(config, options, stop);
   });

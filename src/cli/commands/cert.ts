@@ -8,7 +8,7 @@ import {
   makeDevCertificates,
   type DevCertificatesOptions,
 } from '../cert/dev-certificates.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 
 export function registerCert(program: Command): void {
   const cert = program.command('cert').description('create certificates to try TLS');

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { finalizeUpgrade } from '../../broker/operations.ts';
 import { BALANCE_REASON } from '../../metadata/move-reasons.ts';
 import { planBalance } from '../../metadata/plan-balance.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError, retrying } from '../cluster-client.ts';
+import { isBrokerError, retrying } from '../connect/cluster-client.ts';
 import {
   addMoveOptions,
   addWatchOptions,
@@ -16,7 +16,7 @@ import {
 import { showRacks } from '../moves/racks.ts';
 import { MOVING_EXIT_CODE, showMoves, watchMoves, type WatchOptions } from '../moves/watch.ts';
 import { changeCluster, readFromCluster } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { readUpgradeState } from '../upgrade-state.ts';
 
 export function registerClusterMoves(cluster: Command): void {

@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import type { BrokerDescription, ClusterHealth } from '../../broker/api.ts';
-import { brokerUrl, schemeOf } from '../../client/broker-url.ts';
-import { resolveBrokerUrls, type BrokerOption } from '../broker-urls.ts';
+import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
+import { resolveBrokerUrls, type BrokerOption } from '../connect/broker-urls.ts';
 import { withNext, type Check } from '../doctor/check.ts';
 import { groupChecks, groupsOf } from '../doctor/group-checks.ts';
 import { withBroker } from '../../model/advised-command.ts';
 import { interruption } from '../interrupt.ts';
 import { addReadingOptions, printRows, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import { renderJson, renderTable, type Column } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerClusterMoves } from './cluster-moves.ts';
 
 export const UNHEALTHY_EXIT_CODE = 10;

@@ -1,9 +1,9 @@
 import { Option, type Command } from 'commander';
 import { shellWord } from '../../base/shell-word.ts';
 import { parseCount, parsePartition } from '../arguments.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { isTerminal } from '../stdout.ts';
+import { isTerminal } from '../output/stdout.ts';
 import { forTerminal } from '../consume/for-terminal.ts';
 import {
   compileFormat,

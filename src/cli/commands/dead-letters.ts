@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { shellOperand } from '../../base/shell-word.ts';
-import { showPartitions } from '../../broker/groups/finding.ts';
+import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
 import { LetterRecords } from '../../client/dead-letters/letter-records.ts';
 import { headersOfRecord, type DeadLetter } from '../../client/dead-letters/letters.ts';
 import { discard, putBack, type Step } from '../../client/dead-letters/settle.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/records.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { base64Of } from '../consume/record-format.ts';
@@ -20,9 +20,9 @@ import {
 } from '../group/find-letters.ts';
 import { interruption } from '../interrupt.ts';
 import { addReadingOptions, printRows, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { oneLine, renderJson, renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { oneLine, renderJson, renderTable, type Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<DeadLetter>[] = [
   { head: 'RECORD', cell: (letter) => letter.id },

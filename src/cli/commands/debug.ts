@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
-import { showBytes } from '../show.ts';
-import { writeOutput } from '../stdout.ts';
-import { renderTable } from '../table.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
+import { showBytes } from '../output/show.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderTable } from '../output/table.ts';
 
 interface BundleOptions extends BrokerOption {
   readonly output?: string;

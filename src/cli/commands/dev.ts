@@ -8,7 +8,7 @@ import {
 } from '../dev/cluster-file.ts';
 import type { DevOptions } from '../dev/run.ts';
 import { interruption } from '../interrupt.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 
 const HTTP_PORT_DEFAULT = 8081;
 

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { resolve } from 'node:path';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { writeOutput } from '../stdout.ts';
-import { renderJson } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderJson } from '../output/table.ts';
 
 const PROBLEMS_EXIT_CODE = 10;
 
@@ -45,7 +45,7 @@ async function examine({ config, data, ...cluster }: DoctorOptions) {
     );
   }
   const { examineHost } = await import('../doctor/host-doctor.ts');
-  const { readBrokerConfig } = await import('../read-broker-config.ts');
+  const { readBrokerConfig } = await import('../broker/read-broker-config.ts');
   return examineHost(() =>
     readBrokerConfig({
       ...(config === undefined ? {} : { config }),

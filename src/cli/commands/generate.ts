@@ -1,6 +1,6 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { writeOutput } from '../stdout.ts';
-import { renderJson } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderJson } from '../output/table.ts';
 
 export function registerGenerate(program: Command): void {
   const generate = program

@@ -3,8 +3,8 @@ import { changeGroupConfigs, groupConfigs } from '../../broker/operations/group-
 import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { describeGroup } from '../group/group-offsets.ts';
 import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../reading.ts';
-import { tell } from '../stdout.ts';
-import { oneLine } from '../table.ts';
+import { tell } from '../output/stdout.ts';
+import { oneLine } from '../output/table.ts';
 
 export function registerGroupConfig(group: Command): void {
   const command = group

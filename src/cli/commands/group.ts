@@ -1,10 +1,10 @@
 import { shellOperand } from '../../base/shell-word.ts';
 import { Option, type Command } from 'commander';
 import type { BrokerDescription } from '../../broker/api.ts';
-import { explanationOf } from '../../broker/groups/explanation.ts';
-import { showDuration } from '../../broker/groups/finding.ts';
-import { viewGroup } from '../../broker/groups/group-view.ts';
-import { progressOf, showAssignment } from '../../broker/groups/reconciling.ts';
+import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
+import { showDuration } from '../../broker/diagnostics/groups/finding.ts';
+import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
+import { progressOf, showAssignment } from '../../broker/diagnostics/groups/reconciling.ts';
 import { groupHistory } from '../../broker/operations/group-history.ts';
 import type {
   GroupDescription,
@@ -13,7 +13,7 @@ import type {
 } from '../../group/requests.ts';
 import type { ErrorName } from '../../model/errors.ts';
 import { collectName, parsePartition } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { parseStartAt, type StartAt } from '../consume/start-argument.ts';
@@ -36,9 +36,9 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderJson, renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerDeadLetters } from './dead-letters.ts';
 import { registerGroupConfig } from './group-config.ts';
 

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PartitionLeadership, TopicDescription } from '../../broker/api.ts';
-import { withCluster } from '../broker-urls.ts';
-import { mayReadAgain, retrying, type ClusterClient } from '../cluster-client.ts';
+import { withCluster } from '../connect/broker-urls.ts';
+import { mayReadAgain, retrying, type ClusterClient } from '../connect/cluster-client.ts';
 import { interruption } from '../interrupt.ts';
 import { addReadingOptions, printRows, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import { renderTable, type Column } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderTable, type Column } from '../output/table.ts';
 
 export interface LeaderRow extends PartitionLeadership {
   readonly topic: string;

@@ -2,9 +2,9 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { parseInteger } from '../arguments.ts';
 import { addFormatOption } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import type { OutputFormat } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import type { OutputFormat } from '../output/table.ts';
 
 interface DumpOptions {
   readonly offset?: number;
@@ -37,7 +37,7 @@ export function registerLog(program: Command): void {
 }
 
 async function dump(path: string, options: DumpOptions): Promise<number> {
-  const { dumpLog } = await import('../../storage/dump.ts');
+  const { dumpLog } = await import('../../storage/dump/dump.ts');
   const { NodeDisk } = await import('../../nodejs/disk.ts');
   const { installNatives } = await import('../natives.ts');
   await installNatives();

@@ -11,7 +11,7 @@ import {
   retryParked,
 } from '../../client/parked/parked-records.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { decompressed } from '../compression.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
@@ -22,9 +22,9 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { writeOutput } from '../stdout.ts';
-import { oneLine, renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { oneLine, renderTable, type Column } from '../output/table.ts';
 
 /** What of a parked record fits into a line. */
 interface Row {

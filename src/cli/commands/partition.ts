@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { nodeId } from '../../model/ids.ts';
 import { collectTransfer, type Transfer } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { changeCluster } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { askPartition } from '../topics.ts';
 
 export function registerPartition(program: Command): void {

@@ -3,10 +3,10 @@ import { createReadStream, fstatSync, type Stats } from 'node:fs';
 import type { Acks } from '../../broker/api.ts';
 import { COMPRESSION_NAMES } from '../../record/compression.ts';
 import { parseInteger, parsePartition } from '../arguments.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { interruption } from '../interrupt.ts';
-import { kafkaConfig } from '../kafka-config.ts';
+import { kafkaConfig } from '../connect/kafka-config.ts';
 import { parseEncoding } from '../produce/input-text.ts';
 import { runProduce, type ProduceOptions } from '../produce/run.ts';
 

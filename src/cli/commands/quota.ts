@@ -9,7 +9,7 @@ import {
   type QuotaChange,
   type QuotaEntity,
 } from '../../model/quotas.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import {
   addReadingOptions,
@@ -18,8 +18,8 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import type { Column } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import type { Column } from '../output/table.ts';
 
 type Limits = QuotaChange['limits'];
 

@@ -10,8 +10,8 @@ import { parseTopicPartition } from '../arguments.ts';
 import { renderHistory } from '../history/show-partition.ts';
 import { momentOption } from '../history/moment.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import { renderJson, renderTable, type Column } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { askPartition } from '../topics.ts';
 
 export interface RaftRow {

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { cancelScheduled, listScheduled } from '../../broker/operations/scheduled-records.ts';
 import { COUNT_MAX } from '../../broker/schedule/validate.ts';
 import { parseInteger } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../new-id.ts';
 import {
@@ -13,8 +13,8 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { tell } from '../stdout.ts';
-import { oneLine, type Column } from '../table.ts';
+import { tell } from '../output/stdout.ts';
+import { oneLine, type Column } from '../output/table.ts';
 
 interface Row {
   readonly id: string;

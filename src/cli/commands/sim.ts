@@ -2,7 +2,7 @@ import { Argument, Option, type Command } from 'commander';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parsePort, parseTopicPartition } from '../arguments.ts';
 import { interruption, Interrupted, orAborted } from '../interrupt.ts';
-import { tell, writeOutput } from '../stdout.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
 
 interface OpenOptions {
   readonly partition?: TopicPartition;

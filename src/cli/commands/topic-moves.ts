@@ -11,8 +11,8 @@ import { CliError } from '../cli-error.ts';
 import { addMoveOptions, startMoves, readPlaces, type MoveOptions } from '../moves/start-moves.ts';
 import { planReplicationFactor } from '../moves/plan.ts';
 import { changeCluster, readFromCluster } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { writeOutput } from '../stdout.ts';
+import { countOf } from '../output/show.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { findTopic } from '../topics.ts';
 
 interface Wanted {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { TopicDescription } from '../../broker/api.ts';
 import { collectSetting, parseCount } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import {
@@ -11,9 +11,9 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderJson, renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../topics.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../topic-compaction.ts';
 import { LEADER_COLUMNS, leaderRows } from './leaders.ts';

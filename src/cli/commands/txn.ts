@@ -1,13 +1,13 @@
 /** `txn list`, `describe` and `abort`: the transactions that readers wait for. */
 import type { Command } from 'commander';
-import { viewTransactions } from '../../broker/health/transaction-view.ts';
+import { viewTransactions } from '../../broker/diagnostics/health/transaction-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parseTopicPartition } from '../arguments.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderJson } from '../table.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';
 import { askAboutTransactions, findTransaction, idleIds } from '../txn/find.ts';
 import { noticesOf, renderList, renderTransaction } from '../txn/show.ts';

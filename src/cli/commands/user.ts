@@ -4,7 +4,7 @@ import { showAcl } from '../../broker/guard/acl/show-acl.ts';
 import { showUser, type Acl } from '../../model/acl.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../model/users.ts';
 import { credentialOf } from '../../security/passwords.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { newPassword } from '../new-password.ts';
@@ -15,8 +15,8 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../reading.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import type { Column } from '../table.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import type { Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<UserEntry>[] = [
   { head: 'USER', cell: ({ user }) => user },

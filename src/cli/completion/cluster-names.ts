@@ -1,6 +1,6 @@
 /** Names from a cluster, for whoever has pressed a key and waits. */
 import type { BrokerApi } from '../../broker/api.ts';
-import { withCluster, type BrokerOption } from '../broker-urls.ts';
+import { withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 
 export type NameKind = 'topics' | 'partitions' | 'groups' | 'brokers' | 'transactional-ids';
 

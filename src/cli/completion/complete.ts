@@ -3,7 +3,7 @@
  * all their options. Names of topics, groups and brokers come from the cluster, if that answers at once.
  */
 import type { Argument, Command, Option } from 'commander';
-import type { BrokerOption } from '../broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import type { NameKind } from './cluster-names.ts';
 
 export interface Candidate {

@@ -1,11 +1,11 @@
 /** Adds the decoded key and value to a record, and says on stderr why one cannot be decoded. */
-import type { FlotillaConnection } from '../../client/open-connection.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { RecordView } from '../../record/records.ts';
 import { decodeNotice } from '../../schema/decode-notice.ts';
 import { type DecodedRecord, RecordDecoder } from '../../schema/record-decoder.ts';
 import { fetchSchema } from '../../schema/schema-view.ts';
-import type { UseBroker } from '../cluster-client.ts';
-import { tell } from '../stdout.ts';
+import type { UseBroker } from '../connect/cluster-client.ts';
+import { tell } from '../output/stdout.ts';
 import type { ConsumedRecord } from './record-format.ts';
 
 /** Returns a promise only while a schema is being fetched. */

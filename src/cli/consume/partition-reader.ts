@@ -3,7 +3,7 @@
  * connections. The next fetch is under way while the records of the last one are written.
  */
 import type { FetchResult } from '../../broker/api.ts';
-import { OVERDUE_MS } from '../../broker/health/transaction-view.ts';
+import { OVERDUE_MS } from '../../broker/diagnostics/health/transaction-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Isolation } from '../../partition/reader.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
@@ -14,7 +14,7 @@ import {
   retrying,
   unlessUnknownFor,
   type UseBroker,
-} from '../cluster-client.ts';
+} from '../connect/cluster-client.ts';
 import { decompressed } from '../compression.ts';
 import type { DecodeRecord } from './decode-record.ts';
 import type { RecordOutput } from './record-output.ts';

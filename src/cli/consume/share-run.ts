@@ -4,12 +4,12 @@
  */
 import type { SharedMessage } from '../../client/types/share.ts';
 import type { RecordView } from '../../record/records.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../cluster-client.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../interrupt.ts';
-import { kafkaConfig } from '../kafka-config.ts';
-import { LAST_WRITE_MS } from '../patience.ts';
-import { countOf, showBytes } from '../show.ts';
-import { OutputClosed, tell, writeOutput } from '../stdout.ts';
+import { kafkaConfig } from '../connect/kafka-config.ts';
+import { LAST_WRITE_MS } from '../wait-times.ts';
+import { countOf, showBytes } from '../output/show.ts';
+import { OutputClosed, tell, writeOutput } from '../output/stdout.ts';
 import { findTopic } from '../topics.ts';
 import { decodesRecords } from './decode-record.ts';
 import { isFlushed, type GroupConsumeRun } from './group-run.ts';

@@ -3,7 +3,7 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { systemSentence } from '../render-error.ts';
+import { systemSentence } from '../output/render-error.ts';
 import type { BundledFile } from './contents.ts';
 import type { Redactor } from './redact.ts';
 import { TAR_END, tarEntry } from './tar.ts';

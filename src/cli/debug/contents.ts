@@ -5,12 +5,12 @@ import type { BrokerApi, ClusterDescription } from '../../broker/api.ts';
 import { listBrokers, listMoves } from '../../broker/operations.ts';
 import { partitionHistory } from '../../broker/operations/partition-history.ts';
 import { describeSelf } from '../../broker/operations/describe-self.ts';
-import { brokerUrl } from '../../client/broker-url.ts';
+import { brokerUrl } from '../../client/connection/broker-url.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { packageVersion } from '../../nodejs/version.ts';
-import type { ClusterClient } from '../cluster-client.ts';
-import type { Connector } from '../connector.ts';
-import { renderJson } from '../table.ts';
+import type { ClusterClient } from '../connect/cluster-client.ts';
+import type { Connector } from '../connect/connector.ts';
+import { renderJson } from '../output/table.ts';
 import { isSecretName } from './redact.ts';
 
 export interface BundledFile {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { schemeOf } from '../../client/broker-url.ts';
-import { resolveBrokerUrls, withCluster, type BrokerOption } from '../broker-urls.ts';
+import { schemeOf } from '../../client/connection/broker-url.ts';
+import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { writeBundle, type WrittenFile } from './bundle.ts';
 import { contentsOf } from './contents.ts';

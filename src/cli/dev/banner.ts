@@ -2,7 +2,7 @@
 import { shellWord } from '../../base/shell-word.ts';
 import type { TopicDescription } from '../../broker/api.ts';
 import { leaderRows, LEADER_COLUMNS } from '../commands/leaders.ts';
-import { renderTable, type Column } from '../table.ts';
+import { renderTable, type Column } from '../output/table.ts';
 
 export interface BannerBroker {
   readonly nodeId: number;

@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, TopicDescription } from '../../broker/api.ts';
-import { BrokerProcess, type Death } from '../broker-process.ts';
+import { BrokerProcess, type Death } from '../broker/broker-process.ts';
 import { CliError } from '../cli-error.ts';
-import { ClusterClient, isBrokerError, NoBrokerAnswers } from '../cluster-client.ts';
-import { formatBroker } from '../format-broker.ts';
+import { ClusterClient, isBrokerError, NoBrokerAnswers } from '../connect/cluster-client.ts';
+import { formatBroker } from '../broker/format-broker.ts';
 import { Patience } from './patience.ts';
 import { writeCluster, type DevCluster } from './cluster-file.ts';
 import {
@@ -78,7 +78,7 @@ export class DevBrokers {
       return Promise.resolve(false);
     });
     // Loaded while the brokers start.
-    await import('../../client/connection.ts');
+    await import('../../client/connection/connection.ts');
   }
 
   /** Until the topic `demo` is there and every partition is led. */

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import { CliError } from '../cli-error.ts';
-import { writeOutput } from '../stdout.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderBanner } from './banner.ts';
 import {
   DATA_DIRECTORY_DEFAULT,

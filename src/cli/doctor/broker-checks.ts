@@ -1,8 +1,8 @@
 /** What a broker says of itself, judged: its clock, disk and limits. */
-import { clockAheadMs } from '../../broker/health/clock-differences.ts';
+import { clockAheadMs } from '../../broker/diagnostics/health/clock-differences.ts';
 import type { SelfDescription } from '../../broker/operations/describe-self.ts';
 import { ignoredThreads } from '../../config/ignored-threads.ts';
-import { showBytes, showCount } from '../show.ts';
+import { showBytes, showCount } from '../output/show.ts';
 import { ok, problem, type Check } from './check.ts';
 import { MetricsText } from './metrics-text.ts';
 

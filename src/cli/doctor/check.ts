@@ -1,6 +1,6 @@
 /** What `flotilla doctor` found, one by one. */
-import { countOf } from '../show.ts';
-import { oneLine, renderTable } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { oneLine, renderTable } from '../output/table.ts';
 
 export interface Check {
   /** Stable, so that scripts can look for it. */

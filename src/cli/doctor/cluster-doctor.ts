@@ -4,12 +4,12 @@
  */
 import type { BrokerDescription, ClusterDescription, ClusterHealth } from '../../broker/api.ts';
 import { describeSelf, type AdvertisedAddress } from '../../broker/operations/describe-self.ts';
-import { brokerUrl, schemeOf } from '../../client/broker-url.ts';
+import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { within } from '../../client/retry.ts';
 import { systemClock } from '../../client/system-clock.ts';
-import { resolveBrokerUrls, withCluster, type BrokerOption } from '../broker-urls.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../cluster-client.ts';
-import type { Connector } from '../connector.ts';
+import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import type { Connector } from '../connect/connector.ts';
 import { findKafkaPort } from '../kafka-port.ts';
 import { readUpgradeState } from '../upgrade-state.ts';
 import { brokerChecks, NEEDED_METRICS, type AskedBroker } from './broker-checks.ts';

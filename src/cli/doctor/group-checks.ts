@@ -1,10 +1,10 @@
 /** Whether consumer groups keep up. One that does not is no fault of the cluster, but operators want to know. */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { explanationOf } from '../../broker/groups/explanation.ts';
-import { viewGroup, type Asking } from '../../broker/groups/group-view.ts';
+import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
+import { viewGroup, type Asking } from '../../broker/diagnostics/groups/group-view.ts';
 import type { GroupListing } from '../../group/requests.ts';
-import { showCount } from '../show.ts';
+import { showCount } from '../output/show.ts';
 import { ok, problem, type Check } from './check.ts';
 
 /** Further ones are seen with `group list`. */

@@ -1,8 +1,8 @@
 /** Which dead letters a command is about, and what putting them back would do. */
 import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { showPartitions } from '../../broker/groups/finding.ts';
-import { rulesIn, sharesOf } from '../../broker/groups/queue-view.ts';
+import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
+import { rulesIn, sharesOf } from '../../broker/diagnostics/groups/queue-view.ts';
 import { groupConfigs } from '../../broker/operations/group-configs.ts';
 import {
   openLetters,
@@ -12,7 +12,7 @@ import {
 } from '../../client/dead-letters/letters.ts';
 import { CliError } from '../cli-error.ts';
 import { decompressed } from '../compression.ts';
-import { oneLine } from '../table.ts';
+import { oneLine } from '../output/table.ts';
 import { findTopic } from '../topics.ts';
 import { describeGroup, eachOf } from './group-offsets.ts';
 import { noSuchGroup } from './seek.ts';

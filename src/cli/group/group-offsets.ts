@@ -1,6 +1,6 @@
 /** Where a group stands: what it has committed, how far the partitions go, and who reads them. */
 import type { BrokerApi } from '../../broker/api.ts';
-import { viewGroup } from '../../broker/groups/group-view.ts';
+import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
 import type { LagTrend } from '../../group/lag-trend.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../group/requests.ts';
 import { assignedPartitions } from '../../group/subscription.ts';

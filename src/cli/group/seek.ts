@@ -1,12 +1,12 @@
 /** `group seek`: moves what a group has committed. First the plan, which changes nothing; then, if asked, the commit. */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { sharesOf } from '../../broker/groups/queue-view.ts';
+import { sharesOf } from '../../broker/diagnostics/groups/queue-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import type { StartAt } from '../consume/start-argument.ts';
 import { resolveRange } from '../consume/start-offset.ts';
-import { countOf } from '../show.ts';
+import { countOf } from '../output/show.ts';
 import { findTopic } from '../topics.ts';
 import { byTopicAndPartition, describeGroup, eachOf, errorOf } from './group-offsets.ts';
 

@@ -1,8 +1,8 @@
 /** Why a group does not read, as people read it on a terminal. */
-import type { GroupExplanation } from '../../broker/groups/explanation.ts';
-import type { Finding } from '../../broker/groups/finding.ts';
+import type { GroupExplanation } from '../../broker/diagnostics/groups/explanation.ts';
+import type { Finding } from '../../broker/diagnostics/groups/finding.ts';
 import { showSilent } from '../history/show-parts.ts';
-import { oneLine } from '../table.ts';
+import { oneLine } from '../output/table.ts';
 
 const MARKS: Readonly<Record<Finding['level'], string>> = {
   problem: 'PROBLEM',

@@ -1,13 +1,13 @@
 /** `group describe` for a share group: its members, how far each partition has come, and who holds what. */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerDescription } from '../../broker/api.ts';
-import { showDuration } from '../../broker/groups/finding.ts';
-import type { GroupView, PartitionView } from '../../broker/groups/group-view.ts';
-import { recordsIn, showRange } from '../../broker/groups/queue-view.ts';
+import { showDuration } from '../../broker/diagnostics/groups/finding.ts';
+import type { GroupView, PartitionView } from '../../broker/diagnostics/groups/group-view.ts';
+import { recordsIn, showRange } from '../../broker/diagnostics/groups/queue-view.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { UnfinishedRecords } from '../../share/requests.ts';
-import { countOf } from '../show.ts';
-import { oneLine, renderJson, renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { oneLine, renderJson, renderTable, type Column } from '../output/table.ts';
 import { byTopicAndPartition } from './group-offsets.ts';
 
 export interface FoundQueue {

@@ -4,14 +4,14 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, ClusterHealth } from '../../broker/api.ts';
-import { brokerUrl, schemeOf } from '../../client/broker-url.ts';
-import { withCluster } from '../broker-urls.ts';
-import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../cluster-client.ts';
-import type { Connector } from '../connector.ts';
+import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
+import { withCluster } from '../connect/broker-urls.ts';
+import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import type { Connector } from '../connect/connector.ts';
 import { orAborted, unlessInterrupted } from '../interrupt.ts';
 import type { ReadingOptions } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import { oneLine } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { oneLine } from '../output/table.ts';
 
 const LOOK_MS = 1000;
 /** A broker that says nothing for so long is left for another one. */

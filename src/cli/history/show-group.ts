@@ -1,8 +1,8 @@
 /** The history of a consumer group as people read it. */
-import type { BrokerEvent } from '../../broker/history/event.ts';
-import { groupEventWords } from '../../broker/groups/event-words.ts';
+import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
+import { groupEventWords } from '../../broker/diagnostics/groups/event-words.ts';
 import type { GroupHistory } from '../../broker/operations/group-history.ts';
-import { renderTable, type Column } from '../table.ts';
+import { renderTable, type Column } from '../output/table.ts';
 import { showSilent, showTime } from './show-parts.ts';
 
 const COLUMNS: readonly Column<BrokerEvent>[] = [

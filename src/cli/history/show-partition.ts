@@ -1,10 +1,10 @@
 /** The history of a partition as people read it. */
-import type { BrokerEvent } from '../../broker/history/event.ts';
-import { wordsOfEvent } from '../../broker/history/event-words.ts';
-import type { Leadership } from '../../broker/history/leaderships.ts';
+import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
+import { wordsOfEvent } from '../../broker/diagnostics/history/event-words.ts';
+import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
 import type { PartitionHistory } from '../../broker/operations/partition-history.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { oneLine, renderTable, type Column } from '../table.ts';
+import { oneLine, renderTable, type Column } from '../output/table.ts';
 import { showSilent, showTime } from './show-parts.ts';
 
 const LEADERSHIP_COLUMNS: readonly Column<Leadership>[] = [

@@ -1,6 +1,6 @@
 /** What the histories of partitions and groups have in common when people read them. */
 import type { JoinedHistory } from '../../broker/operations/histories.ts';
-import { oneLine } from '../table.ts';
+import { oneLine } from '../output/table.ts';
 
 /** Says whose memory is missing. */
 export function showSilent({ notAsked }: Pick<JoinedHistory, 'notAsked'>): string {

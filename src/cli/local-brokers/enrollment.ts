@@ -15,7 +15,7 @@ import { planBalance, wantedOf } from '../../metadata/plan-balance.ts';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
-import { addressesOf, formatAndRegister, readCluster } from '../join-cluster.ts';
+import { addressesOf, formatAndRegister, readCluster } from '../broker/join-cluster.ts';
 import { placesIn } from '../moves/start-moves.ts';
 import {
   clearBalancePending,

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { NodeDisk } from '../../nodejs/disk.ts';
-import { readWholeFile, replaceFile } from '../../storage/framed-file.ts';
+import { readWholeFile, replaceFile } from '../../storage/disk/framed-file.ts';
 import { isUnused, META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { localDirectory } from './options.ts';

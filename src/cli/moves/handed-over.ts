@@ -4,10 +4,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../broker/api.ts';
-import { showPartitions } from '../../broker/groups/finding.ts';
+import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerOption } from '../broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { readFromCluster } from '../reading.ts';
 

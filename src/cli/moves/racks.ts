@@ -1,8 +1,8 @@
 /** Names the brokers without a rack, and the partitions whose replicas share a rack needlessly. */
 import { crowdedPlaces } from '../../metadata/plan-balance.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { countOf } from '../show.ts';
-import { tell } from '../stdout.ts';
+import { countOf } from '../output/show.ts';
+import { tell } from '../output/stdout.ts';
 import type { ClusterPlaces } from './start-moves.ts';
 
 const SHOWN_MAX = 5;

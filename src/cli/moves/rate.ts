@@ -6,11 +6,11 @@ import type { MoveOptions as Settings } from '../../broker/operations/move-parti
 import type { MoveProgress } from '../../broker/moves/move-progress.ts';
 import type { CopyRate } from '../../metadata/entities.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerOption } from '../broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import { changeCluster } from '../reading.ts';
-import { countOf, showBytes } from '../show.ts';
-import { writeOutput } from '../stdout.ts';
-import type { Column } from '../table.ts';
+import { countOf, showBytes } from '../output/show.ts';
+import { writeOutput } from '../output/stdout.ts';
+import type { Column } from '../output/table.ts';
 
 export const RATE_HELP =
   'how much each broker copies in a second, such as 50MB, or none for no limit; repeat the command to change it';

@@ -10,10 +10,10 @@ import { wantedOf, type PlannedMove } from '../../metadata/plan-balance.ts';
 import { racksBy } from '../../metadata/racks.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger } from '../arguments.ts';
-import { addBrokerOption, type BrokerOption } from '../broker-urls.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { changeCluster, readFromCluster } from '../reading.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderTable, type Column } from '../table.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderTable, type Column } from '../output/table.ts';
 import { changeRates, parseRate, RATE_HELP } from './rate.ts';
 import { MOVING_EXIT_CODE, PATIENCE_S, watchMoves, type WatchOptions } from './watch.ts';
 

@@ -8,13 +8,13 @@ import { listMoves } from '../../broker/operations.ts';
 import type { MovingPartition } from '../../broker/operations/list-moves.ts';
 import { progressOfMove, type MoveProgress } from '../../broker/moves/move-progress.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerOption } from '../broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { mayReadAgain } from '../cluster-client.ts';
+import { mayReadAgain } from '../connect/cluster-client.ts';
 import { readFromCluster } from '../reading.ts';
-import { countOf } from '../show.ts';
-import { tell, writeOutput } from '../stdout.ts';
-import { renderTable, type Column } from '../table.ts';
+import { countOf } from '../output/show.ts';
+import { tell, writeOutput } from '../output/stdout.ts';
+import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './rate.ts';
 
 /** Partitions still move, or cannot, when a command ends. */

@@ -11,16 +11,16 @@ import {
   KafkaJSProtocolError,
 } from '../../client/errors.ts';
 import type { OutboxBatch, SendOptions } from '../../client/producer/outbox-batch.ts';
-import type { PartitionQueueObserver, SettledBatch } from '../../client/producer/partition-lane.ts';
+import type { PartitionQueueObserver, SettledBatch } from '../../client/producer/partition-queue.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { COMPRESSION_NAMES, type CompressionName } from '../../record/compression.ts';
 import { CliError } from '../cli-error.ts';
 import { type Compress, decompressed } from '../compression.ts';
-import { countOf } from '../show.ts';
+import { countOf } from '../output/show.ts';
 import { splitStep } from '../split-step.ts';
 import { LineGroup } from './line-group.ts';
-import { openAccumulator, type OpenAccumulator } from './open-lanes.ts';
+import { openAccumulator, type OpenAccumulator } from './open-accumulator.ts';
 import { PartitionChooser } from './partition-chooser.ts';
 import type { ProduceReport } from './produce-report.ts';
 import type { TraceReport } from './trace-report.ts';

@@ -1,6 +1,6 @@
 /** Counts what became of the records, and prints the last line. */
 import type { Acks } from '../../broker/api.ts';
-import { countOf, showBytes, showCount } from '../show.ts';
+import { countOf, showBytes, showCount } from '../output/show.ts';
 
 export interface RefusedBatch {
   readonly firstLine: number;

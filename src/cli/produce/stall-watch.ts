@@ -3,8 +3,8 @@
  * acknowledges. Without it a command would be silent until the delivery of a batch runs out of time.
  */
 import { CliError } from '../cli-error.ts';
-import { NOTICE_AGAIN_MS, NOTICE_MS } from '../patience.ts';
-import { countOf } from '../show.ts';
+import { NOTICE_AGAIN_MS, NOTICE_MS } from '../wait-times.ts';
+import { countOf } from '../output/show.ts';
 import { splitStep } from '../split-step.ts';
 import type { ProduceReport } from './produce-report.ts';
 

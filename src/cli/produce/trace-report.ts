@@ -1,6 +1,6 @@
 /** Prints what the traces of `produce --trace` say: the first ones in full, and at the end the slowest of the others. */
 import type { ProduceTrace } from '../../model/produce-trace.ts';
-import { showCount } from '../show.ts';
+import { showCount } from '../output/show.ts';
 
 interface TracedBatch {
   readonly name: string;

@@ -1,14 +1,14 @@
 /** `txn abort`: looks at the transaction, asks, and then ends it. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { viewTransactions, type TransactionView } from '../../broker/health/transaction-view.ts';
-import { commandOn, wordsFor } from '../../broker/health/transaction-words.ts';
+import { viewTransactions, type TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import { commandOn, wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
 import { changeCluster, readFromCluster, type ReadingOptions } from '../reading.ts';
-import { writeOutput } from '../stdout.ts';
-import { oneLine, renderJson } from '../table.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../topics.ts';
 import { askAboutTransactions, findTransaction } from './find.ts';
 

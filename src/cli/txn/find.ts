@@ -5,9 +5,9 @@ import {
   viewOf,
   viewTransaction,
   type TransactionView,
-} from '../../broker/health/transaction-view.ts';
+} from '../../broker/diagnostics/health/transaction-view.ts';
 import { CliError } from '../cli-error.ts';
-import { isBrokerError } from '../cluster-client.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
 
 /** An older broker only says that it does not know the request. */
 export async function askAboutTransactions<T>(asked: Promise<T>): Promise<T> {

@@ -1,10 +1,10 @@
 /** Transactions as people read them on a terminal. */
-import { showDuration, showPartitions } from '../../broker/groups/finding.ts';
-import type { TransactionsView, TransactionView } from '../../broker/health/transaction-view.ts';
-import { isEnding, wordsFor } from '../../broker/health/transaction-words.ts';
+import { showDuration, showPartitions } from '../../broker/diagnostics/groups/finding.ts';
+import type { TransactionsView, TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import { isEnding, wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { showCount } from '../show.ts';
-import { oneLine, renderTable, type Column } from '../table.ts';
+import { showCount } from '../output/show.ts';
+import { oneLine, renderTable, type Column } from '../output/table.ts';
 
 /** Further ones are in the table. */
 const EXPLAINED_MAX = 5;

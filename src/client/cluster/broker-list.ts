@@ -1,8 +1,8 @@
 /** Where the brokers are: the configured ones first, then those that a broker told of. */
 import type { ClusterDescription } from '../../broker/api.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
-import { brokerUrl, schemeOf } from '../broker-url.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
 import type { BrokersFunction } from '../types/config.ts';
 

@@ -19,7 +19,7 @@ import {
   NEXT_BROKER_MS,
   openAnyConnection,
   prepareLogin,
-} from '../open-connection.ts';
+} from '../connection/open-connection.ts';
 import { onAbort } from '../on-abort.ts';
 import {
   INITIAL_RETRY_MS,
@@ -41,7 +41,7 @@ import { InFlight } from './in-flight.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
 import { StatusFeed } from './status-feed.ts';
 import { TopicCache } from './topic-cache.ts';
-import { BrokerHealth } from './touch.ts';
+import { BrokerHealth } from './broker-health.ts';
 
 export interface ClusterOptions {
   readonly platform: ClientPlatform;

@@ -1,5 +1,5 @@
 /** The requests that wait for an answer, by connection: so that one that is left ends when it is of no use any more. */
-import type { FlotillaConnection } from '../open-connection.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ApiName } from './request-observer.ts';
 
 interface Waiting {

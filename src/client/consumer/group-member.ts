@@ -1,7 +1,7 @@
 /** Carries out what membership.ts decides: its requests to the coordinator, its timer, its one task at a time. */
 import type { SyncGroupRequest, JoinedMember } from '../../group/requests.ts';
 import type { Timer } from '../../platform/clock.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import {
   KafkaJSError,
   KafkaJSNonRetriableError,

@@ -23,7 +23,7 @@ import type {
   SubscribeOptions,
   Subscription,
   SubscriptionStart,
-} from '../subscription.ts';
+} from '../connection/subscription.ts';
 
 export type FeedStart =
   { readonly offset: number; readonly lastEpoch?: Term } | 'earliest' | 'latest';

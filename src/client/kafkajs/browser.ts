@@ -1,7 +1,7 @@
 /** `flotilla/kafkajs` in browsers: their own WebSocket, unless another is given. kafkajs needs a global Buffer there, and so does this. */
 import type { Socket } from 'node:net';
 import { KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket.ts';
-import type { StandardWebSocketClass } from '../browser-socket.ts';
+import type { StandardWebSocketClass } from '../browser/browser-socket.ts';
 import { createSocketFactory, type SocketRequest } from './socket-factory.ts';
 
 export interface SocketFactoryOptions {

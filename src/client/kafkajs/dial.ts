@@ -1,5 +1,5 @@
 /** Opens the first WebSocket of several URLs that answers: one after the other, without waiting long for one that is silent. */
-import type { StandardWebSocket } from '../browser-socket.ts';
+import type { StandardWebSocket } from '../browser/browser-socket.ts';
 
 /** A connection that is being made; its subprotocol is chosen. */
 export type OpenSocket = (url: string) => StandardWebSocket;

@@ -7,7 +7,7 @@
  * `end`: the broker has closed, in order. `error`: it cannot be reached, it refuses, or the connection is lost. Then `close`.
  */
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket.ts';
-import type { StandardWebSocket } from '../browser-socket.ts';
+import type { StandardWebSocket } from '../browser/browser-socket.ts';
 import { dial, type Dialed, type OpenSocket } from './dial.ts';
 
 /** `write` says stop from here on ... */

@@ -3,7 +3,7 @@
  * Brokers have names there instead of addresses, and the name of the broker goes into the URL.
  */
 import { BROKER_PARAMETER, brokerOfName } from '../../protocol/kafka/web-socket.ts';
-import type { StandardWebSocket } from '../browser-socket.ts';
+import type { StandardWebSocket } from '../browser/browser-socket.ts';
 import { KafkaSocket, type KafkaSocketOptions } from './kafka-socket.ts';
 
 /** kafkajs's ISocketFactoryArgs, as far as they mean anything here. */

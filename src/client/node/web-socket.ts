@@ -6,7 +6,7 @@ import { WsConnection } from '../../gateway/ws/ws-connection.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Connection } from '../../platform/network.ts';
 import { announcedBytes, SUBPROTOCOL } from '../../protocol/client-frame.ts';
-import type { CreateSocket } from '../open-connection.ts';
+import type { CreateSocket } from '../connection/open-connection.ts';
 import type { TLSOptions } from '../types/tls.ts';
 import { describeFailure } from './connect-failure.ts';
 import { MessageReader } from './message-reader.ts';

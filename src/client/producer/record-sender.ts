@@ -13,7 +13,7 @@ import type { Message, PartitionMetadata, RecordMetadata } from '../types/produc
 import { bytesMaxOf } from './batch-queue.ts';
 import { Delivery } from './delivery.ts';
 import { encodeMessage } from './encode-message.ts';
-import { RecordAccumulator, type RecordAccumulatorOptions } from './lanes.ts';
+import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
 import type { SendOptions } from './outbox-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';

@@ -1,7 +1,7 @@
 /** The fetches of a worker over one connection, one at a time. */
 import type { FetchResponse } from '../../share/requests.ts';
 import { typeOf } from '../consumer/error-type.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { askShare } from './ask.ts';
 import { lockMsOf, type MemberContext } from './context.ts';
 

@@ -2,7 +2,7 @@
 import type { Timer } from '../../platform/clock.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSError } from '../errors.ts';
-import type { FlotillaConnection } from '../open-connection.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './ask.ts';
 import { type MemberContext, pauseMs } from './context.ts';
@@ -10,11 +10,11 @@ import { Deadlines } from './deadlines.ts';
 import { type Delivery, UNSTARTED } from './delivery.ts';
 import { Fetcher } from './fetcher.ts';
 import { setUpGroup } from './group-setup.ts';
-import { type Fetched, AcquiredRecords } from './holdings.ts';
+import { type Fetched, AcquiredRecords } from './acquired-records.ts';
 import { ShareMembership } from './membership.ts';
 import { RateLimiter } from './rate-limiter.ts';
-import { PrefetchBuffer } from './stock.ts';
-import type { Receiver } from './takers.ts';
+import { PrefetchBuffer } from './prefetch-buffer.ts';
+import type { Receiver } from './receivers.ts';
 
 /** A crash repeats finished records whose acknowledgements are not stored yet. So many, for each place at work, may wait. */
 const UNCONFIRMED_A_PLACE = 8;

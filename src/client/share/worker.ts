@@ -8,7 +8,7 @@ import { onAbort } from '../on-abort.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
 import type { ShareContext } from './context.ts';
 import { ShareRun } from './run.ts';
-import { DONE, handlerReceiver, LoopReceiver, type Receiver } from './takers.ts';
+import { DONE, handlerReceiver, LoopReceiver, type Receiver } from './receivers.ts';
 
 interface Running {
   readonly run: ShareRun;

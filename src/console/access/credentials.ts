@@ -7,7 +7,7 @@ import {
   type UserId,
 } from '../../model/users.ts';
 import { scramKeysOf } from '../../protocol/scram-keys.ts';
-import type { BlockedReason } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/blocked-reasons.ts';
 
 const SALT_BYTES = 24;
 const SUGGESTED_BYTES = 18;

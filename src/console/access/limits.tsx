@@ -6,7 +6,7 @@ import { QUOTA_LIMITS, type Quota, type QuotaEntity, type QuotaLimit } from '../
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import type { BlockedReason } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/blocked-reasons.ts';
 import { administer } from '../live/administer.ts';
 import { bytesPerSecond } from '../text.ts';
 import { entityKey, limitFields, limitsFrom, refuseKnown, showEntityName } from './limit-fields.ts';

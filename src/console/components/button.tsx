@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import type { BlockedReason } from '../live/obstacles.ts';
+import type { BlockedReason } from '../live/blocked-reasons.ts';
 import { Command } from './command.tsx';
 import { Dialog } from './dialog.tsx';
 

@@ -14,7 +14,7 @@ import { Failure, Loading } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';
 import { connection } from '../live/link.ts';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import type { ViewError } from '../live/use-view.ts';
 import { write } from '../live/write.ts';
 import { href } from '../router.ts';

@@ -1,5 +1,5 @@
 /** Why a group does not read, in the broker's words. */
-import type { Finding } from '../../broker/groups/finding.ts';
+import type { Finding } from '../../broker/diagnostics/groups/finding.ts';
 import { Command } from '../components/command.tsx';
 import { now } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';

@@ -7,7 +7,7 @@ import { Button } from '../components/button.tsx';
 import { Command } from '../components/command.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { connection } from '../live/link.ts';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { canWrite, write } from '../live/write.ts';
 import { count, counted } from '../text.ts';
 import {

@@ -1,7 +1,7 @@
 /** What `/v1/groups/ID` and the views below it hold. */
-import type { GroupExplanation } from '../../broker/groups/explanation.ts';
-import type { QueueRules } from '../../broker/groups/queue-view.ts';
-import type { MemberProgress } from '../../broker/groups/reconciling.ts';
+import type { GroupExplanation } from '../../broker/diagnostics/groups/explanation.ts';
+import type { QueueRules } from '../../broker/diagnostics/groups/queue-view.ts';
+import type { MemberProgress } from '../../broker/diagnostics/groups/reconciling.ts';
 import type { GroupHistory } from '../../broker/operations/group-history.ts';
 import type { LagTrend } from '../../group/lag-trend.ts';
 import type { ConsumerDetails, GroupType } from '../../group/requests.ts';

@@ -1,5 +1,5 @@
 /** What has happened to a group, the latest first. */
-import { groupEventWords } from '../../broker/groups/event-words.ts';
+import { groupEventWords } from '../../broker/diagnostics/groups/event-words.ts';
 import { Button } from '../components/button.tsx';
 import { Show } from '../components/states.tsx';
 import { Time } from '../components/time.tsx';

@@ -5,10 +5,10 @@
  *   connecting --the listener wants a login--> login --logIn()--> connecting
  */
 import { computed, signal } from '@preact/signals';
-import { connect } from '../../client/browser-connect.ts';
+import { connect } from '../../client/browser/browser-connect.ts';
 import { installGroupCodec } from '../../client/group-codec.ts';
 import { transactionCodec } from '../../client/transaction-codec.ts';
-import type { FlotillaConnection } from '../../client/open-connection.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { LoginOptions } from '../../client/types/login.ts';
 import { BrokerError } from '../../model/errors.ts';
 

@@ -1,11 +1,11 @@
 /**
  * How pages change something. `canWrite` says whether the broker lets its console do that (`console.writes`), and
- * obstacles.ts whether this user may.
+ * blocked-reasons.ts whether this user may.
  *
  *     await write((broker) => broker.deleteTopic(name))
  */
 import { computed } from '@preact/signals';
-import type { FlotillaConnection } from '../../client/open-connection.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { connection } from './link.ts';
 

@@ -13,7 +13,7 @@ import type { ParkedRecord } from '../../client/parked/parked-records.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { write } from '../live/write.ts';
 import { counted } from '../text.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';

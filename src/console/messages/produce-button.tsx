@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { ProduceDialog, type ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/read-record.ts';
 

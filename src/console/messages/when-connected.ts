@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals';
-import type { FlotillaConnection } from '../../client/open-connection.ts';
+import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import { connection } from '../live/link.ts';
 
 /** The page's connection, as soon as there is one. */

@@ -1,5 +1,5 @@
 /** What goes through the cluster: the traffic of its brokers, second by second. */
-import type { Traffic, TrafficBySecond } from '../../broker/traffic/recent-traffic.ts';
+import type { Traffic, TrafficBySecond } from '../../broker/diagnostics/traffic/recent-traffic.ts';
 
 export interface Throughput {
   /** Bytes in each second, the oldest first. */

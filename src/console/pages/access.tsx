@@ -12,7 +12,7 @@ import { Button } from '../components/button.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Tabs } from '../components/tabs.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { useRights } from '../live/rights.ts';
 import { href } from '../router.ts';
 

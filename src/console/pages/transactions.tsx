@@ -1,7 +1,7 @@
 /** `#/transactions`: the open transactions, and which of them hold readers back. */
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { showPartitions } from '../../broker/groups/finding.ts';
+import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';

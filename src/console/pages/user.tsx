@@ -13,7 +13,7 @@ import { Button } from '../components/button.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { blockedReason, type BlockedReason } from '../live/obstacles.ts';
+import { blockedReason, type BlockedReason } from '../live/blocked-reasons.ts';
 import { useRights } from '../live/rights.ts';
 import { WILDCARD } from '../../model/acl.ts';
 

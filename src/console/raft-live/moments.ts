@@ -1,6 +1,6 @@
 /** The history of a partition as moments, each with what its servers were like after it. */
-import type { BrokerEvent } from '../../broker/history/event.ts';
-import { wordsOfEvent } from '../../broker/history/event-words.ts';
+import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
+import { wordsOfEvent } from '../../broker/diagnostics/history/event-words.ts';
 import type { PictureRole, ServerPicture } from '../raft-picture/picture.ts';
 
 export interface Moment {

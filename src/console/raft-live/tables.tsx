@@ -1,6 +1,6 @@
 /** The replicas of a partition, their latest messages and their past as text. */
 import { useSignal } from '@preact/signals';
-import type { Leadership } from '../../broker/history/leaderships.ts';
+import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
 import type { RaftGroup, RaftServer } from '../../broker/operations/raft-group.ts';
 import type { SeenMessage } from '../../host/message-tap.ts';
 import { Badge } from '../components/badge.tsx';

@@ -1,5 +1,5 @@
 /** Moves through the past of a partition, from one moment to the next; at its end, the page is live. */
-import type { Leadership } from '../../broker/history/leaderships.ts';
+import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
 import { Button } from '../components/button.tsx';
 import { clockText } from './clock-text.ts';
 import type { Moment } from './moments.ts';

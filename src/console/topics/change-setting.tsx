@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { Dialog } from '../components/dialog.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { write } from '../live/write.ts';
 import { settingText } from './setting-text.ts';
 

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { useRights } from '../live/rights.ts';
 import { write } from '../live/write.ts';
 import { href } from '../router.ts';

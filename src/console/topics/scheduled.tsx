@@ -8,7 +8,7 @@ import { Table, type Column } from '../components/table.tsx';
 import { Time } from '../components/time.tsx';
 import { UserText } from '../components/user-text.tsx';
 import { administer } from '../live/administer.ts';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { useView } from '../live/use-view.ts';
 import { bytes, count } from '../text.ts';
 import type { TopicView } from './shapes.ts';

@@ -1,7 +1,7 @@
-/** The views of topics, as src/broker/topic-views.ts makes them. */
+/** The views of topics, as src/broker/diagnostics/topic-views.ts makes them. */
 import type { ConfigEntry, PartitionLeadership } from '../../broker/api.ts';
 import type { CompactionView } from '../../broker/operations/compaction-view.ts';
-import type { TopicSummary } from '../../broker/topic-views.ts';
+import type { TopicSummary } from '../../broker/diagnostics/topic-views.ts';
 import type { Shown } from '../shapes.ts';
 
 /** `/v1/topics?summary` */

@@ -1,7 +1,7 @@
 /** What can be done with a whole topic. */
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
-import { blockedReason, type BlockedReason } from '../live/obstacles.ts';
+import { blockedReason, type BlockedReason } from '../live/blocked-reasons.ts';
 import { AddPartitions } from './add-partitions.tsx';
 import { contentsOf } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';

@@ -3,7 +3,7 @@ import { shellWord } from '../../base/shell-word.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/user-text.tsx';
-import { blockedReason } from '../live/obstacles.ts';
+import { blockedReason } from '../live/blocked-reasons.ts';
 import { write } from '../live/write.ts';
 import type { TransactionRow } from './shapes.ts';
 

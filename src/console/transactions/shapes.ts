@@ -1,6 +1,6 @@
 /** What `/v1/transactions` holds. */
-import type { TransactionView } from '../../broker/health/transaction-view.ts';
-import type { TransactionWords } from '../../broker/health/transaction-words.ts';
+import type { TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import type { TransactionWords } from '../../broker/diagnostics/health/transaction-words.ts';
 import type { SilentBroker } from '../../broker/operations/broker-answer.ts';
 
 export interface TransactionRow

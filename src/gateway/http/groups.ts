@@ -4,9 +4,9 @@
  * In a share group, `offset` is that of the first record that is not finished.
  */
 import type { BrokerApi } from '../../broker/api.ts';
-import { explanationOf } from '../../broker/groups/explanation.ts';
-import { viewGroup, type GroupView, type PartitionView } from '../../broker/groups/group-view.ts';
-import { progressOf } from '../../broker/groups/reconciling.ts';
+import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
+import { viewGroup, type GroupView, type PartitionView } from '../../broker/diagnostics/groups/group-view.ts';
+import { progressOf } from '../../broker/diagnostics/groups/reconciling.ts';
 import { BrokerError } from '../../model/errors.ts';
 
 export async function showGroup(broker: BrokerApi, groupId: string): Promise<object> {

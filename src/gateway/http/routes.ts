@@ -13,7 +13,7 @@ import { brokerThrough, clusterThrough } from '../addresses.ts';
 import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './administration.ts';
 import { json, type HttpAnswer } from './answers.ts';
 import { consoleFile, frontPage } from './front-page.ts';
-import { showTopic, showTopicSummaries } from '../../broker/topic-views.ts';
+import { showTopic, showTopicSummaries } from '../../broker/diagnostics/topic-views.ts';
 import { explain, showGroup } from './groups.ts';
 import type { NamedRoute, Route, RouteModules } from './route.ts';
 import { SCHEDULED_ROUTE } from './scheduled.ts';

@@ -23,7 +23,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/meter.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
 import type { Schema, SchemaQuery } from '../../schema/schema.ts';
-import { REJECT_ALL_LOGINS } from '../knows-nobody.ts';
+import { REJECT_ALL_LOGINS } from '../reject-all-logins.ts';
 import { mayAsk } from '../origin.ts';
 import { RefusalLog } from '../refusal-log.ts';
 import {
@@ -33,7 +33,7 @@ import {
   type GatewayLimits,
   type Entrance,
   type KafkaOverWebSocket,
-} from '../ws/door.ts';
+} from '../ws/gateway.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
 import { ByteBudget } from '../byte-budget.ts';
 import { createSessionMeter } from '../ws/session-meter.ts';

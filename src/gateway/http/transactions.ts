@@ -1,7 +1,7 @@
 /** The open transactions as /v1/transactions shows them, each with what to do about it and whether this client may. */
 import { transactionalIdOf, type Access } from '../../broker/guard/access.ts';
-import { viewTransactions, type TransactionView } from '../../broker/health/transaction-view.ts';
-import { wordsFor } from '../../broker/health/transaction-words.ts';
+import { viewTransactions, type TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import { wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import type { RouteModules } from './route.ts';
 
 export async function showTransactions(

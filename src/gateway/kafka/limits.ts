@@ -1,7 +1,7 @@
 /** What one client of the Kafka door may cost. */
 import { SETTINGS } from '../../config/settings.ts';
 import type { AddressLimitsOptions } from '../address-limits.ts';
-import { pendingLoginsWithin } from '../strangers.ts';
+import { pendingLoginsWithin } from '../pending-logins.ts';
 import type { FetchSessionLimits } from './fetch-sessions.ts';
 import type { ShareSessionLimits } from './share-sessions.ts';
 

@@ -3,7 +3,7 @@
  * one side does not read, only the other side waits, and not for ever.
  */
 import type { Clock } from '../../platform/clock.ts';
-import type { Tunnel } from '../../host/tunnel.ts';
+import type { Tunnel } from '../../host/peers/tunnel.ts';
 import { CLOSE } from '../close-codes.ts';
 import type { SessionConnection } from '../session-connection.ts';
 import { SlowReaderWatch } from '../slow-reader-watch.ts';

@@ -38,7 +38,7 @@ import type { RefusalLog } from '../refusal-log.ts';
 import { connectionEndOf, type ConnectionEnd } from '../connection-end.ts';
 import type { SessionConnection } from '../session-connection.ts';
 import type { SharedFetches } from '../shared-fetches.ts';
-import type { PendingLogins } from '../strangers.ts';
+import type { PendingLogins } from '../pending-logins.ts';
 import { SessionAccess } from '../session-access.ts';
 import { Throttle } from '../throttle.ts';
 import { ConnectionAnswers, type AnswerMemory, type FetchRoom } from './answer-memory.ts';

@@ -7,7 +7,7 @@ import type { BrokerApi, FetchRequest, FetchResult } from '../../broker/api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { fetchInTime, fetchKey } from '../shared-fetches.ts';
 import { PushFrames } from './push-frames.ts';
-import { sizeOf } from './used.ts';
+import { sizeOf } from './quota-usage.ts';
 
 /** Gets exactly one call for each fetch, and must not throw. */
 export interface FetchReceiver {

@@ -1,5 +1,5 @@
 /** The broker's end of a WebSocket. A server does not mask its frames, so many clients can be sent the same bytes. */
-import { sizeOf } from './used.ts';
+import { sizeOf } from './quota-usage.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
 /** RFC 6455, section 5.2. */

@@ -41,7 +41,7 @@ import {
   type ClientMessage,
 } from '../../protocol/client-message.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import { checkVersion, introduction } from './greet.ts';
+import { checkVersion, introduction } from './hello-response.ts';
 import { decodeRequest } from './decode-request.ts';
 import { InFlight } from './in-flight.ts';
 import { type Allowance, type SessionLimits } from './limits.ts';
@@ -59,8 +59,8 @@ import { Throttle } from '../throttle.ts';
 import type { SessionMeter } from './session-meter.ts';
 import type { FanOut } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
-import type { PendingLogins } from '../strangers.ts';
-import { sizeOf, usedBy } from './used.ts';
+import type { PendingLogins } from '../pending-logins.ts';
+import { sizeOf, usedBy } from './quota-usage.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';
 import { connectionEndOf, type ConnectionEnd } from '../connection-end.ts';

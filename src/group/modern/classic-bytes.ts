@@ -5,7 +5,7 @@ import { TOPIC_NAME_LENGTH_MAX, type PartitionKey } from '../../model/topic-part
 import type { AssignedTopic } from '../requests.ts';
 import { listOf } from '../subscription.ts';
 import { byTopic, keyOf } from './partitions.ts';
-import type { ConsumerGroupContext } from './surroundings.ts';
+import type { ConsumerGroupContext } from './cluster-context.ts';
 
 interface TopicPartitions {
   readonly topic: string;

@@ -15,7 +15,7 @@ import type { GroupState, MemberIdentity, MemberSigns } from '../requests.ts';
 import { NO_GRANTS, NO_PARTITIONS, type Partitions } from './partitions.ts';
 import type { Pattern } from './pattern.ts';
 import type { Profile, Progress, RecordValues } from './records.ts';
-import type { ConsumerGroupContext, ConsumerTimes, TopicFilter } from './surroundings.ts';
+import type { ConsumerGroupContext, ConsumerTimes, TopicFilter } from './cluster-context.ts';
 
 export const JOIN_EPOCH = 0;
 /** A static member has stopped, and keeps its partitions until it returns or its session ends. */

@@ -20,7 +20,7 @@ import {
 import { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import { grantedAt, NO_GRANTS } from './partitions.ts';
 import { consumerRecord, type Profile } from './records.ts';
-import type { ConsumerGroupContext } from './surroundings.ts';
+import type { ConsumerGroupContext } from './cluster-context.ts';
 import { assignIfDue } from './targets.ts';
 
 /** For a member with the new protocol that joins. Throws before anything is changed. */

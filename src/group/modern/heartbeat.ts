@@ -20,7 +20,7 @@ import { compilePattern } from './pattern.ts';
 import { isDeleted, reconcile } from './reconcile.ts';
 import type { Profile } from './records.ts';
 import { hideForbidden, resolveSome } from './regex.ts';
-import type { TopicFilter } from './surroundings.ts';
+import type { TopicFilter } from './cluster-context.ts';
 import { assignIfDue } from './targets.ts';
 import { checkHeartbeat, isFull } from './validate.ts';
 

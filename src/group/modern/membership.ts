@@ -8,7 +8,7 @@ import { refuseHeld } from './held.ts';
 import { grantedAt, topicIdIn } from './partitions.ts';
 import type { Profile } from './records.ts';
 import { hideForbidden, regexUsersChanged } from './regex.ts';
-import type { TopicFilter } from './surroundings.ts';
+import type { TopicFilter } from './cluster-context.ts';
 
 export interface Arrival {
   readonly memberId: string;

@@ -7,7 +7,7 @@ import { isStateFull, partBytesMax } from './bounds.ts';
 import { raiseEpoch, setResolved } from './changes.ts';
 import type { ConsumerGroup, ConsumerMember, Resolution } from './consumer-group.ts';
 import { compilePattern } from './pattern.ts';
-import type { TopicFilter } from './surroundings.ts';
+import type { TopicFilter } from './cluster-context.ts';
 
 /** Topics that come in quick succession cost one search. */
 const PAUSE_MS = 10_000;

@@ -3,7 +3,7 @@ import { enter } from './changes.ts';
 import { ConsumerGroup, ConsumerMember, NO_PROGRESS } from './consumer-group.ts';
 import type { ConsumerImage } from './image.ts';
 import { NO_PARTITIONS } from './partitions.ts';
-import type { ConsumerGroupContext } from './surroundings.ts';
+import type { ConsumerGroupContext } from './cluster-context.ts';
 import { partitionCountsInUse, targetsAsAssignments } from './targets.ts';
 
 /** For a new coordinator. Members keep their epochs and partitions, and their time-outs begin anew. */

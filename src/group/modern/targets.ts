@@ -8,7 +8,7 @@ import { raiseEpoch, setAssigned, setEpoch, setTarget } from './changes.ts';
 import { encodeAssignment, named } from './classic-bytes.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import { areSamePartitions, numberIn, topicIdIn } from './partitions.ts';
-import type { KnownTopic } from './surroundings.ts';
+import type { KnownTopic } from './cluster-context.ts';
 
 /** A new partition waits this long for its first leader. A client that gets it earlier may not look for it again. */
 const YOUNG_MS = 10_000;

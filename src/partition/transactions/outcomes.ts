@@ -6,7 +6,7 @@ import {
   isInTransaction,
   isTransactionMarker,
 } from '../../record/transaction-marker.ts';
-import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { LogDamage } from '../../storage/log.ts';
 import type { Replica } from '../replica.ts';
 

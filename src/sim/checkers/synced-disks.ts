@@ -1,5 +1,5 @@
 /** The synced logs of all partitions on all disks of a run; what is parsed on the way also serves Log Matching. */
-import { partitionDirectory } from '../../host/partition-directory.ts';
+import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { JOURNAL } from '../../storage/journal/journal.ts';
 import type { SimDisk } from '../disk.ts';

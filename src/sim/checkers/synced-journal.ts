@@ -11,7 +11,7 @@ import {
   type JournalFileName,
 } from '../../storage/journal/journal-reader.ts';
 import type { JournalItem } from '../../storage/journal/journal-format.ts';
-import { decodePartitionIdentity } from '../../storage/seal.ts';
+import { decodePartitionIdentity } from '../../storage/segments/seal.ts';
 import type { FileNode } from '../disk-tree.ts';
 import type { SimDisk } from '../disk.ts';
 import { cutSynced, nameOf, type SyncedEntry } from './synced-entry.ts';

@@ -6,8 +6,8 @@
  */
 import { comparePositions, isBefore, isSamePosition, type Position } from '../../model/position.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
-import { LOG_SUFFIX } from '../../storage/directory-repair.ts';
-import { entryIsIntact, openRun } from '../../storage/sealed-run.ts';
+import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
+import { entryIsIntact, openRun } from '../../storage/segments/sealed-run.ts';
 import {
   decodeLogStart,
   decodeTailRewrite,
@@ -18,9 +18,9 @@ import {
 } from '../../storage/log-files.ts';
 import type { SyncedJournal } from './synced-journal.ts';
 import { LogDamage } from '../../storage/log.ts';
-import { TEMPORARY_SUFFIX } from '../../storage/framed-file.ts';
-import { decodeSwap } from '../../storage/segment-swap.ts';
-import { decodeSeal, encodePartitionIdentity, SEAL_BYTES } from '../../storage/seal.ts';
+import { TEMPORARY_SUFFIX } from '../../storage/disk/framed-file.ts';
+import { decodeSwap } from '../../storage/segments/segment-swap.ts';
+import { decodeSeal, encodePartitionIdentity, SEAL_BYTES } from '../../storage/segments/seal.ts';
 import type { FileNode } from '../disk-tree.ts';
 import type { SimDisk } from '../disk.ts';
 import { nameOf, type SyncedEntry } from './synced-entry.ts';

@@ -5,14 +5,14 @@
  * - of the votes all but the last block that is durable, unless it is the first, which was there before the file had its name.
  * Both are read off the synced bytes, since a power cut may follow.
  */
-import { partitionDirectory } from '../../host/partition-directory.ts';
+import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../../model/position.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
-import { LOG_SUFFIX } from '../../storage/directory-repair.ts';
+import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
 import { blockPlaces } from '../../storage/hard-state-file.ts';
 import { LogDamage } from '../../storage/log.ts';
 import { HARD_STATE } from '../../storage/meta-properties.ts';
-import { decodeSeal, encodePartitionIdentity, SEAL_BYTES, type Seal } from '../../storage/seal.ts';
+import { decodeSeal, encodePartitionIdentity, SEAL_BYTES, type Seal } from '../../storage/segments/seal.ts';
 import { DATA_DIRECTORY } from '../cluster.ts';
 import type { FileNode } from '../disk-tree.ts';
 import type { SimDisk } from '../disk.ts';

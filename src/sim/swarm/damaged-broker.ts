@@ -2,13 +2,13 @@
  * The one broker of a run whose disk damages its data. It is a minority of every partition, so the others must go on and
  * no acknowledged record may be lost. The damage is remembered, for checks that look at the disks.
  */
-import { partitionDirectory } from '../../host/partition-directory.ts';
+import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { DiskFault } from '../../platform/disk.ts';
 import type { DamageIsTold } from '../checkers/damage-is-told.ts';
 import { DATA_DIRECTORY } from '../cluster.ts';
 import type { FileNode } from '../disk-tree.ts';
 import type { SimDisk } from '../disk.ts';
-import { UNCLAIMED } from '../../host/leftovers.ts';
+import { UNCLAIMED } from '../../host/files/leftovers.ts';
 import { JOURNAL_FILES } from '../../storage/journal/journal-bounds.ts';
 import { HARD_STATE } from '../../storage/meta-properties.ts';
 import { BLOCKS_AT, HEADER_BYTES } from '../../storage/hard-state-file.ts';

@@ -1,9 +1,9 @@
 /** Clients of the Kafka door: what they ask is encoded by Kafka's schemas and answered by the sessions that ship. */
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
-import { splitBatches } from '../../client/split-batches.ts';
+import { splitBatches } from '../../client/connection/split-batches.ts';
 import { BrokenPromise } from '../checkers/checker.ts';
 import { hostOf } from '../cluster.ts';
-import { KAFKA_PORT } from '../doors.ts';
+import { KAFKA_PORT } from '../gateways.ts';
 import { RawKafkaClient } from '../raw-kafka-client.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { recordsOf } from './history.ts';

@@ -5,7 +5,7 @@
 import type { BrokerApi } from '../../broker/api.ts';
 import { listBrokers, listMoves, movePartitions, setBrokerState } from '../../broker/operations.ts';
 import type { BrokerEntry } from '../../broker/operations/list-brokers.ts';
-import { partitionDirectory } from '../../host/partition-directory.ts';
+import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { nodeId } from '../../model/ids.ts';
 import { METADATA_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';

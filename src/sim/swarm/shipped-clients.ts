@@ -9,7 +9,7 @@ import type { RecordMetadata } from '../../client/types/producer.ts';
 import type { Connection } from '../../platform/network.ts';
 import { BrokenPromise } from '../checkers/checker.ts';
 import { hostOf } from '../cluster.ts';
-import { WEB_SOCKET_PORT } from '../doors.ts';
+import { WEB_SOCKET_PORT } from '../gateways.ts';
 import { producerValue } from './values.ts';
 import { noteBroken, pause, within, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';

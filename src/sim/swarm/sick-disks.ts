@@ -2,9 +2,9 @@
  * Disks that take away no promise: old places that cannot be read any more, on several brokers, and moments without a free
  * file descriptor. Each record stays readable on all brokers but one, so nothing may fail, and nothing may be lost.
  */
-import { partitionDirectory } from '../../host/partition-directory.ts';
-import { LOG_SUFFIX } from '../../storage/directory-repair.ts';
-import { encodePartitionIdentity } from '../../storage/seal.ts';
+import { partitionDirectory } from '../../host/files/partition-directory.ts';
+import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
+import { encodePartitionIdentity } from '../../storage/segments/seal.ts';
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import { sealsOf } from './damage-targets.ts';
 import type { FaultContext } from './fault-context.ts';

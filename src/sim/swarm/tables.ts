@@ -9,7 +9,7 @@ import type { Replica } from '../../partition/replica.ts';
 import { DiskFault } from '../../platform/disk.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { keepRecords } from '../../record/keep-records.ts';
-import { endOffsetOf } from '../../storage/find-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { LogDamage, type KeptOf, type Log } from '../../storage/log.ts';
 import { keyedRecordsOf, type KeyedRecord } from '../checkers/last-values.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';

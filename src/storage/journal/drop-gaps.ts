@@ -5,7 +5,7 @@
 import type { Term } from '../../model/ids.ts';
 import { isBefore, isSamePosition, ORIGIN, type Position } from '../../model/position.ts';
 import type { Disk } from '../../platform/disk.ts';
-import { listOrMakeDirectory } from '../directory-repair.ts';
+import { listOrMakeDirectory } from '../recovery/directory-repair.ts';
 import { BoundsFile } from './journal-bounds.ts';
 import { crcOfItems, encodeCut, encodeFrameHeader } from './journal-format.ts';
 import { readJournal, type FoundJournal, type JournaledPart } from './journal-reader.ts';

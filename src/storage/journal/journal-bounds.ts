@@ -6,8 +6,8 @@
  * reported yet, and what is removed is given up before.
  */
 import type { Disk } from '../../platform/disk.ts';
-import { decodeCheckedText, encodeCheckedText } from '../checked-text.ts';
-import { readWholeFile, replaceFile } from '../framed-file.ts';
+import { decodeCheckedText, encodeCheckedText } from '../disk/checked-text.ts';
+import { readWholeFile, replaceFile } from '../disk/framed-file.ts';
 import { LatestState } from '../latest-state.ts';
 
 export const JOURNAL_FILES = 'journal-files';

@@ -5,9 +5,9 @@
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { FlushScheduler } from '../flush-scheduler.ts';
-import { removeIfThere } from '../framed-file.ts';
-import { lacksRoom } from '../room.ts';
+import type { FlushScheduler } from '../disk/flush-scheduler.ts';
+import { removeIfThere } from '../disk/framed-file.ts';
+import { lacksRoom } from '../disk/room.ts';
 import type { FrameBuilder } from './frame-builder.ts';
 import { FRAME_HEADER_BYTES, type JournalSalt } from './journal-format.ts';
 import { BoundsFile } from './journal-bounds.ts';

@@ -8,9 +8,9 @@ import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { position, type Position } from '../../model/position.ts';
 import { LogDamage } from '../log.ts';
-import { entryIsIntact, openRun } from '../sealed-run.ts';
+import { entryIsIntact, openRun } from '../segments/sealed-run.ts';
 import { StorageRefused } from '../storage-refused.ts';
-import { decodeSeal, PARTITION_IDENTITY_BYTES, SEAL_BYTES, SEAL_MAGIC } from '../seal.ts';
+import { decodeSeal, PARTITION_IDENTITY_BYTES, SEAL_BYTES, SEAL_MAGIC } from '../segments/seal.ts';
 
 export const FRAME_HEADER_BYTES = 32;
 /** "FLJF" */

@@ -13,8 +13,8 @@ import {
 } from '../../model/position.ts';
 import { entryBytesOf } from '../change-queue.ts';
 import { LogDamage } from '../log.ts';
-import { lacksRoom } from '../room.ts';
-import { encodeRuns } from '../run-writer.ts';
+import { lacksRoom } from '../disk/room.ts';
+import { encodeRuns } from '../segments/run-writer.ts';
 import type { FrameBuilder } from './frame-builder.ts';
 import { encodeCut } from './journal-format.ts';
 import type { WriteObserver } from './journal-files.ts';

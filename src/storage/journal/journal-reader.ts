@@ -8,7 +8,7 @@ import { cutEntries } from '../../model/gap.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isSamePosition, type Position } from '../../model/position.ts';
 import type { Disk } from '../../platform/disk.ts';
-import { readWholeFile } from '../framed-file.ts';
+import { readWholeFile } from '../disk/framed-file.ts';
 import { LogDamage } from '../log.ts';
 import { StorageRefused } from '../storage-refused.ts';
 import { NO_WRITES, type JournalBounds } from './journal-bounds.ts';

@@ -1,7 +1,7 @@
 /** Members of consumer groups over both doors, and somebody who asks all the time what a group has committed. */
 import { Kafka as KafkaJS, logLevel as kafkaLogLevel } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectAny } from '../../../src/client/connection.ts';
+import { connectAny } from '../../../src/client/connection/connection.ts';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';

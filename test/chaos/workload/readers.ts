@@ -1,6 +1,6 @@
 /** Readers without a group: one that follows everything through a subscription, one that looks back at any broker. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect, type FlotillaConnection } from '../../../src/client/connection.ts';
+import { connect, type FlotillaConnection } from '../../../src/client/connection/connection.ts';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';

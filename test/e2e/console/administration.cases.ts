@@ -3,7 +3,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changeUsers, createAcls, listAcls, listUsers } from '../../../src/broker/operations.ts';
-import type { FlotillaConnection } from '../../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../../src/client/connection/connection.ts';
 import { toBatch } from '../../../src/client/core.ts';
 import { iterateRecords } from '../../../src/record/records.ts';
 import { credentialOf } from '../../../src/security/passwords.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect, type FlotillaConnection } from '../../../src/client/connection.ts';
+import { connect, type FlotillaConnection } from '../../../src/client/connection/connection.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { oneRecord } from '../one-record.ts';
 import { showMegabytes } from './figures.ts';

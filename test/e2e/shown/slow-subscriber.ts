@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../../src/client/connection.ts';
+import { connect } from '../../../src/client/connection/connection.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { openSocket } from '../raw-sockets.ts';

@@ -1,12 +1,12 @@
 import { WebSocket } from 'ws';
 import { changeUsers } from '../../../src/broker/operations.ts';
-import { connect, type FlotillaConnection } from '../../../src/client/connection.ts';
+import { connect, type FlotillaConnection } from '../../../src/client/connection/connection.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { credentialOf } from '../../../src/security/passwords.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { oneRecord } from '../one-record.ts';
 import { openSocket } from '../raw-sockets.ts';
-import { bothProtocols, urlForUsers } from '../two-doors.ts';
+import { bothProtocols, urlForUsers } from '../both-protocols.ts';
 import { percentile, showCount, showMegabytes, showSeconds } from './figures.ts';
 import { residentBytes } from './memory.ts';
 

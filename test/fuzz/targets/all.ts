@@ -3,7 +3,7 @@ import type { Target } from '../target.ts';
 import { batch, marker } from './batch.ts';
 import { clusterRequest } from './cluster-requests.ts';
 import { codecGzip, codecLz4, codecSnappy, codecZstd } from './codecs.ts';
-import { clientFrame, serverFrame } from './door-frames.ts';
+import { clientFrame, serverFrame } from './gateway-frames.ts';
 import { messageFilter, messageJson } from './console.ts';
 import { forwardRequest, forwardResponse } from './forwarded.ts';
 import { hardState, indexFiles, logFiles, metaProperties, startsFile } from './files.ts';

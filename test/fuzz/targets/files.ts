@@ -13,7 +13,7 @@ import {
   decodeIndexFiles,
   encodeIndex,
   encodeTimeIndex,
-} from '../../../src/storage/index-files.ts';
+} from '../../../src/storage/segments/index-files.ts';
 import {
   decodeCleanStop,
   decodeCompacted,
@@ -32,10 +32,10 @@ import {
   encodeMeta,
   type MetaProperties,
 } from '../../../src/storage/meta-properties.ts';
-import { decodeStarts, encodeStarts } from '../../../src/host/start-history.ts';
-import { encodePartitionIdentity } from '../../../src/storage/seal.ts';
-import { decodeSwap, encodeSwap } from '../../../src/storage/segment-swap.ts';
-import { Segment } from '../../../src/storage/segment.ts';
+import { decodeStarts, encodeStarts } from '../../../src/host/files/start-history.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/seal.ts';
+import { decodeSwap, encodeSwap } from '../../../src/storage/segments/segment-swap.ts';
+import { Segment } from '../../../src/storage/segments/segment.ts';
 import { StorageRefused } from '../../../src/storage/storage-refused.ts';
 import { configurationOf, GROUP } from '../../support/log-entries.ts';
 import { requireProportion, requireSame } from '../oracle.ts';
@@ -47,7 +47,7 @@ const FRAME_BYTES_MIN = 16;
 const INDEX_INTERVAL_BYTES = 200;
 const ID = uuid('AAAAAAAAAAAAAAAAAAAABA');
 
-/** Length and checksum of a framed file (storage/framed-file.ts). */
+/** Length and checksum of a framed file (storage/disk/framed-file.ts). */
 export function repairFrame(frame: Uint8Array): void {
   if (frame.length < FRAME_BYTES_MIN) return;
   const view = new DataView(frame.buffer, frame.byteOffset);

@@ -6,7 +6,7 @@ import {
   type ForwardedOperations,
 } from '../../../src/broker/forwarding.ts';
 import type { ReplicaState } from '../../../src/broker/api.ts';
-import type { Peers } from '../../../src/host/peers.ts';
+import type { Peers } from '../../../src/host/peers/peers.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import { flotilla } from '../../../src/protocol/generated/peer.js';
@@ -14,7 +14,7 @@ import { RECEIPT } from '../../unit/gateway/broker.ts';
 import { simpleBatch } from '../../unit/record/samples.ts';
 import { Finding } from '../finding.ts';
 import { accepted, refused, type Target, type Verdict } from '../target.ts';
-import { frameSeeds } from './door-frames.ts';
+import { frameSeeds } from './gateway-frames.ts';
 
 const { ForwardResponse } = flotilla.peer.v1;
 

@@ -1,8 +1,8 @@
 /** The history of a broker: lines with checksums, and the events in them. */
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { decodeEvent, encodeEvent } from '../../../src/broker/history/event.ts';
+import { decodeEvent, encodeEvent } from '../../../src/broker/diagnostics/history/event.ts';
 import { renderHistory } from '../../../src/cli/history/show-partition.ts';
-import { leadershipsOf } from '../../../src/broker/history/leaderships.ts';
+import { leadershipsOf } from '../../../src/broker/diagnostics/history/leaderships.ts';
 import { encodeLines, textOfLine } from '../../../src/storage/event-files.ts';
 import { requireSame } from '../oracle.ts';
 import { seedOf } from '../seed.ts';

@@ -1,10 +1,10 @@
 /** What comes from other brokers: the greeting, to which anyone can connect, and the frames behind it. */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { encodeBeat } from '../../../src/host/beats-wire.ts';
-import { decodePeerFrame, encodePeerFrame } from '../../../src/host/peer-codec.ts';
-import { decodeHello, encodeHello, type Hello } from '../../../src/host/peer-hello.ts';
-import type { PeerItem } from '../../../src/host/peer-item.ts';
+import { encodeBeat } from '../../../src/host/wire/beats-wire.ts';
+import { decodePeerFrame, encodePeerFrame } from '../../../src/host/wire/peer-codec.ts';
+import { decodeHello, encodeHello, type Hello } from '../../../src/host/peers/peer-hello.ts';
+import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
 import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { ORIGIN, position } from '../../../src/model/position.ts';

@@ -17,7 +17,7 @@ import { answeringBroker } from '../answering-broker.ts';
 import { Finding } from '../finding.ts';
 import { joined, seedOf, type Seed } from '../seed.ts';
 import { accepted, refused, type Target } from '../target.ts';
-import { frameSeeds } from './door-frames.ts';
+import { frameSeeds } from './gateway-frames.ts';
 import { goldenRequests, requestSeeds } from './kafka-codec.ts';
 
 const SIZE_BYTES = 4;

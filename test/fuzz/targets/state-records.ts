@@ -43,7 +43,7 @@ import { Metadata } from '../../unit/metadata/samples.ts';
 import { requireSame } from '../oracle.ts';
 import { seedOf, type Seed } from '../seed.ts';
 import { accepted, refused, type Target } from '../target.ts';
-import { frameSeeds } from './door-frames.ts';
+import { frameSeeds } from './gateway-frames.ts';
 import { kindOf, roundTrip, withMarks } from './round-trip.ts';
 
 const EXPIRATION_MS = 1000;

@@ -1,7 +1,7 @@
 // Goal: both benchmarks measure what they say, leave no topic behind, and say when something failed. Method: runs of a
 // few batches against a broker in memory; no figure is asserted.
 import { expect, test } from 'vitest';
-import type { Connection } from '../../../src/cli/cluster-client.ts';
+import type { Connection } from '../../../src/cli/connect/cluster-client.ts';
 import { E2E_CONNECTIONS, openE2eSender } from '../../../src/cli/bench/e2e.ts';
 import { describeMachine } from '../../../src/cli/bench/machine.ts';
 import { openProduceSender } from '../../../src/cli/bench/produce.ts';

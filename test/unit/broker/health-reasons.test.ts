@@ -1,7 +1,7 @@
 // Goal: people read why a broker is away, or has the wrong time, and what helps. Method: what a broker knows of the others.
 import { expect, it } from 'vitest';
-import { absenceReasons } from '../../../src/broker/health/absence-reasons.ts';
-import { clockReasons } from '../../../src/broker/health/clock-differences.ts';
+import { absenceReasons } from '../../../src/broker/diagnostics/health/absence-reasons.ts';
+import { clockReasons } from '../../../src/broker/diagnostics/health/clock-differences.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 it('a broker that is down comes with its command and machine, one that answers without TLS with the cause', () => {

@@ -1,7 +1,7 @@
 // Goal: the events of all brokers give one answer to who led when, and why that ended.
 import { expect, test } from 'vitest';
-import type { BrokerEvent } from '../../../src/broker/history/event.ts';
-import { leadershipAt, leadershipsOf } from '../../../src/broker/history/leaderships.ts';
+import type { BrokerEvent } from '../../../src/broker/diagnostics/history/event.ts';
+import { leadershipAt, leadershipsOf } from '../../../src/broker/diagnostics/history/leaderships.ts';
 
 type Role = readonly [atMs: number, nodeId: number, role: string, term: number, reason: string];
 

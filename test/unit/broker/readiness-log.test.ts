@@ -1,6 +1,6 @@
 // What the log of a broker says of its readiness after the start. Method: a simulated clock and reasons that go away.
 import { expect, it } from 'vitest';
-import { startReadinessLog } from '../../../src/broker/health/readiness-log.ts';
+import { startReadinessLog } from '../../../src/broker/diagnostics/health/readiness-log.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 

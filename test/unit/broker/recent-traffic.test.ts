@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RecentTraffic, TRAFFIC_SECONDS } from '../../../src/broker/traffic/recent-traffic.ts';
+import { RecentTraffic, TRAFFIC_SECONDS } from '../../../src/broker/diagnostics/traffic/recent-traffic.ts';
 
 const NOTHING = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
 

@@ -2,7 +2,7 @@
 // remembers what it was sent, real dialers, and a link between them.
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { encodeHello } from '../../../src/host/peer-hello.ts';
+import { encodeHello } from '../../../src/host/peers/peer-hello.ts';
 import { newId } from '../../../src/cli/new-id.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';

@@ -7,7 +7,7 @@ import {
   parseTopicPartition,
   parseVoters,
 } from '../../../src/cli/arguments.ts';
-import { parseUrls } from '../../../src/cli/broker-urls.ts';
+import { parseUrls } from '../../../src/cli/connect/broker-urls.ts';
 import { parseStartAt } from '../../../src/cli/consume/start-argument.ts';
 import { newId } from '../../../src/cli/new-id.ts';
 

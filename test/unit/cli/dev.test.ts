@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { resolveBrokerUrls } from '../../../src/cli/broker-urls.ts';
+import { resolveBrokerUrls } from '../../../src/cli/connect/broker-urls.ts';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import {
   makeCluster,

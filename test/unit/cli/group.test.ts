@@ -2,8 +2,8 @@
 // commands' own functions against the brokers of a test cluster, with members that join and leave.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
-import type { FlotillaConnection } from '../../../src/client/connection.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../../../src/cli/cluster-client.ts';
+import type { FlotillaConnection } from '../../../src/client/connection/connection.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../../../src/cli/connect/cluster-client.ts';
 import { renderGroup } from '../../../src/cli/commands/group.ts';
 import type { StartAt } from '../../../src/cli/consume/start-argument.ts';
 import {

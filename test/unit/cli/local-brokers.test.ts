@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { BrokerEntry } from '../../../src/broker/operations/list-brokers.ts';
-import { formatBroker } from '../../../src/cli/format-broker.ts';
+import { formatBroker } from '../../../src/cli/broker/format-broker.ts';
 import { localConfigs } from '../../../src/cli/local-brokers/layout.ts';
 import { defaultRack, rejectStrandedBrokers } from '../../../src/cli/local-brokers/local-files.ts';
 import {
@@ -15,7 +15,7 @@ import {
 } from '../../../src/cli/local-brokers/preconditions.ts';
 import { nextBackoffMs } from '../../../src/cli/local-brokers/supervised-broker.ts';
 import { newId } from '../../../src/cli/new-id.ts';
-import { readBrokerConfig } from '../../../src/cli/read-broker-config.ts';
+import { readBrokerConfig } from '../../../src/cli/broker/read-broker-config.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/level.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';

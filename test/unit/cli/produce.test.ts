@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test, vi } from 'vitest';
 import { SeededRandom } from '../../../src/base/seeded-random.ts';
-import { ClusterClient, type Connection } from '../../../src/cli/cluster-client.ts';
+import { ClusterClient, type Connection } from '../../../src/cli/connect/cluster-client.ts';
 import { runProduce, type ProduceOptions } from '../../../src/cli/produce/run.ts';
 import { loneRecordBatchBytes, valueBytesMax } from '../../../src/cli/produce/record-size.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';

@@ -8,7 +8,7 @@ import { connect, connectAny } from '../../../src/client/browser.ts';
 import {
   openStandardWebSocket,
   type StandardWebSocketClass,
-} from '../../../src/client/browser-socket.ts';
+} from '../../../src/client/browser/browser-socket.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';

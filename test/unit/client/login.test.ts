@@ -1,7 +1,7 @@
 // How the client logs in: what it sends, when it renews a login, and what it says when the broker refuses. Method: a real door whose
 // authentication knows the test's tokens, and the RFC's example for SCRAM.
 import { afterEach, expect, it, vi } from 'vitest';
-import { connect, connectAny } from '../../../src/client/connection.ts';
+import { connect, connectAny } from '../../../src/client/connection/connection.ts';
 import { Kafka } from '../../../src/client/index.ts';
 import { scram } from '../../../src/client/login/scram.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';

@@ -1,7 +1,7 @@
 // A subscription whose start comes too late must not go on at the broker without anybody who takes its records.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
-import { connect } from '../../../src/client/connection.ts';
+import { connect } from '../../../src/client/connection/connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { recordingLogger, silentMeter } from '../gateway/broker.ts';

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Authorizer } from '../../../src/broker/guard/access.ts';
 import type { ClientQuotas, QuotaClient } from '../../../src/broker/guard/quotas/client-quotas.ts';
-import { splitBatches } from '../../../src/client/split-batches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';

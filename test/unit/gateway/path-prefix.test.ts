@@ -2,7 +2,7 @@
 // for those who come straight. Method: a broker with http.path.prefix, and URLs as such a proxy passes them on.
 import { Kafka as KafkaJS, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connect } from '../../../src/client/connection.ts';
+import { connect } from '../../../src/client/connection/connection.ts';
 import { socketFactory } from '../../../src/client/kafkajs/index.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 

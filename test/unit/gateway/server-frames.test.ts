@@ -9,7 +9,7 @@ import {
   WebSocketGateway,
   type GatewayModules,
   type Entrance,
-} from '../../../src/gateway/ws/door.ts';
+} from '../../../src/gateway/ws/gateway.ts';
 import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';

@@ -5,7 +5,7 @@ import { ByteBudget } from '../../../src/gateway/byte-budget.ts';
 import type { SessionModules } from '../../../src/gateway/ws/session.ts';
 import { createSessionMeter } from '../../../src/gateway/ws/session-meter.ts';
 import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
-import { PendingLogins } from '../../../src/gateway/strangers.ts';
+import { PendingLogins } from '../../../src/gateway/pending-logins.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import { silentMeter } from './broker.ts';

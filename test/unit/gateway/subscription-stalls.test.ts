@@ -1,6 +1,6 @@
 // A subscription whose leader does not answer, of a client that asked to be told. Method: as in subscriptions.test.ts.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { splitBatches } from '../../../src/client/split-batches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type ServerFrame } from '../../../src/protocol/client-frame.ts';

@@ -2,8 +2,8 @@
 // in the middle of a Buffer which is then used for something else, as frames from a socket may.
 import { expect, test } from 'vitest';
 import { BeatsFrom } from '../../../src/host/beats-from.ts';
-import { encodeBeat } from '../../../src/host/beats-wire.ts';
-import type { Beat } from '../../../src/host/peer-item.ts';
+import { encodeBeat } from '../../../src/host/wire/beats-wire.ts';
+import type { Beat } from '../../../src/host/wire/peer-item.ts';
 import { offset, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';

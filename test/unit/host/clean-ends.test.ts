@@ -2,7 +2,7 @@
 // Method: three hosts in a simulated world; the test says how far each replica is compacted.
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/host/host.ts';
-import type { PeerItem } from '../../../src/host/peer-item.ts';
+import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
 import { nodeId, offset } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import type { CompactionProgress } from '../../../src/partition/compaction-progress.ts';

@@ -1,7 +1,7 @@
 // Goal: messages that come before their group does are not lost, and cost no more than their bound.
 import { describe, expect, test } from 'vitest';
 import { EarlyMessages } from '../../../src/host/early-messages.ts';
-import type { RaftItem } from '../../../src/host/peer-item.ts';
+import type { RaftItem } from '../../../src/host/wire/peer-item.ts';
 import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import { ORIGIN } from '../../../src/model/position.ts';
 import { partitionKey, type PartitionKey } from '../../../src/model/topic-partition.ts';

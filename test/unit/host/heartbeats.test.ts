@@ -1,10 +1,10 @@
 // Goal: idle groups cost one message a broker pair and heartbeat, however many they are, and still know at once when their
 // leader is gone. Method: three hosts in a simulated world with many groups; what broker 1 says is written down.
 import { expect, test } from 'vitest';
-import { BEAT_BYTES } from '../../../src/host/beats-wire.ts';
+import { BEAT_BYTES } from '../../../src/host/wire/beats-wire.ts';
 import { Heartbeats } from '../../../src/host/heartbeats.ts';
 import type { Host } from '../../../src/host/host.ts';
-import type { PeerItem } from '../../../src/host/peer-item.ts';
+import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
 import { nodeId, term } from '../../../src/model/ids.ts';
 import { ORIGIN } from '../../../src/model/position.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';

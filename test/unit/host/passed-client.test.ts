@@ -1,6 +1,6 @@
 // The hello that asks for a tunnel says what the client's listener wants, in a way that brokers without logins refuse.
 import { expect, it } from 'vitest';
-import { decodeHello, encodeHello, type PassedClient } from '../../../src/host/peer-hello.ts';
+import { decodeHello, encodeHello, type PassedClient } from '../../../src/host/peers/peer-hello.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 
 const id = uuid('AAAAAAAAAAAAAAAAAAAAAA');

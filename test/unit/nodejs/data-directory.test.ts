@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, describe, expect, it } from 'vitest';
 import { uuid } from '../../../src/model/ids.ts';
-import { formatBroker } from '../../../src/cli/format-broker.ts';
+import { formatBroker } from '../../../src/cli/broker/format-broker.ts';
 import { newId } from '../../../src/cli/new-id.ts';
 import { isOpenToAll, makeDataDirectory } from '../../../src/nodejs/data-directory.ts';
 import { NodeDisk } from '../../../src/nodejs/disk.ts';

@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lockByAnnouncement, lockByOpenFile } from '../../../src/nodejs/directory-lock.ts';
 import { lockHolder, processesOf } from '../../../src/nodejs/lock-holder.ts';
-import { stopBroker } from '../../../src/cli/stop-broker.ts';
+import { stopBroker } from '../../../src/cli/broker/stop-broker.ts';
 import { diskFaultOf } from '../../../src/nodejs/disk-fault.ts';
 import { NodeDisk } from '../../../src/nodejs/disk.ts';
 import { dropBytes } from '../../../src/nodejs/file.ts';

@@ -1,6 +1,6 @@
 // Goal: a broker gets a large thread pool and a matching flush.concurrency, unless the user decides otherwise. Method: tables.
 import { afterEach, expect, it, vi } from 'vitest';
-import { readBrokerConfig } from '../../../src/cli/read-broker-config.ts';
+import { readBrokerConfig } from '../../../src/cli/broker/read-broker-config.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { defaultFlushConcurrency, poolSizeToSet } from '../../../src/nodejs/thread-pool.ts';
 

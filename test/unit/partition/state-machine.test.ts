@@ -8,7 +8,7 @@ import { Applier, type StateMachine } from '../../../src/partition/state-machine
 import { iterateRecords } from '../../../src/record/records.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
-import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import type { Log } from '../../../src/storage/log.ts';
 import { MemoryLog } from '../../support/memory-log.ts';
 import { SegmentedLog } from '../../../src/storage/segmented-log.ts';

@@ -12,7 +12,7 @@ import { readNow } from '../../../src/partition/reader.ts';
 import { AbortedTransactions } from '../../../src/partition/transactions/aborted-transactions.ts';
 import { stampBatch } from '../../../src/record/batch-header.ts';
 import { iterateRecords } from '../../../src/record/records.ts';
-import { endOffsetOf } from '../../../src/storage/find-timestamp.ts';
+import { endOffsetOf } from '../../../src/storage/reading/find-timestamp.ts';
 import { loneReplica } from '../../support/lone-replica.ts';
 import { markerBatch, transactionalBatch } from '../../support/transaction-samples.ts';
 

@@ -6,7 +6,7 @@ import { ORIGIN, position, type Position } from '../../../src/model/position.ts'
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { damageTargets, type DamageTarget } from '../../../src/sim/swarm/damage-targets.ts';
-import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { openHardStateStore } from '../../../src/storage/hard-state-store.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import { SegmentedLog } from '../../../src/storage/segmented-log.ts';

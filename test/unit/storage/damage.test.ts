@@ -9,7 +9,7 @@ import {
   type Position,
 } from '../../../src/model/position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import { SegmentedLog } from '../../../src/storage/segmented-log.ts';
 import { OTHER_GROUP, SETTINGS, SILENT } from '../../support/log-entries.ts';

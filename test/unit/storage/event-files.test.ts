@@ -1,9 +1,9 @@
 // Goal: a history keeps what fits, reads past damage, and costs nobody anything when its disk refuses.
 import { expect, test } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { dumpLog, type DumpLine } from '../../../src/storage/dump.ts';
+import { dumpLog, type DumpLine } from '../../../src/storage/dump/dump.ts';
 import { EventFiles, HISTORY } from '../../../src/storage/event-files.ts';
-import { readWholeFile, writeWholeFile } from '../../../src/storage/framed-file.ts';
+import { readWholeFile, writeWholeFile } from '../../../src/storage/disk/framed-file.ts';
 import { recordingLogger } from '../gateway/broker.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 

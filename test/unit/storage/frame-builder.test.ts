@@ -12,8 +12,8 @@ import {
   encodeCut,
   encodeFrameHeader,
 } from '../../../src/storage/journal/journal-format.ts';
-import { encodeRuns } from '../../../src/storage/run-writer.ts';
-import { encodePartitionIdentity } from '../../../src/storage/seal.ts';
+import { encodeRuns } from '../../../src/storage/segments/run-writer.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/seal.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 
 const identity = encodePartitionIdentity({ topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 7 });

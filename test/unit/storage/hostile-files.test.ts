@@ -7,15 +7,15 @@ import {
   decodeIndexFiles,
   encodeIndex,
   encodeTimeIndex,
-} from '../../../src/storage/index-files.ts';
+} from '../../../src/storage/segments/index-files.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import {
   decodeSeal,
   encodePartitionIdentity,
   encodeSeal,
   SEAL_BYTES,
-} from '../../../src/storage/seal.ts';
-import { Segment } from '../../../src/storage/segment.ts';
+} from '../../../src/storage/segments/seal.ts';
+import { Segment } from '../../../src/storage/segments/segment.ts';
 import { ORIGIN, position } from '../../../src/model/position.ts';
 import { term } from '../../../src/model/ids.ts';
 import { EntryMaker, GROUP } from '../../support/log-entries.ts';

@@ -2,7 +2,7 @@
 // one journal and small files, whose `journal-files` is kept; a crash at every operation, and files that are removed behind it.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { replaceFile } from '../../../src/storage/framed-file.ts';
+import { replaceFile } from '../../../src/storage/disk/framed-file.ts';
 import {
   encodeBounds,
   JOURNAL_FILES,

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { encodePartitionIdentity } from '../../../src/storage/seal.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/seal.ts';
 import { StorageRefused } from '../../../src/storage/storage-refused.ts';
 import { EntryMaker, SETTINGS, SILENT } from '../../support/log-entries.ts';
 import { settle } from '../../support/settle.ts';

@@ -4,9 +4,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { position } from '../../../src/model/position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { dumpLog } from '../../../src/storage/dump.ts';
+import { dumpLog } from '../../../src/storage/dump/dump.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
-import { encodePartitionIdentity } from '../../../src/storage/seal.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/seal.ts';
 import { StorageRefused } from '../../../src/storage/storage-refused.ts';
 import { EntryMaker, SILENT } from '../../support/log-entries.ts';
 import { settle } from '../../support/settle.ts';

@@ -1,9 +1,9 @@
 // Goal: what the logs of a broker share keeps its bounds: syncs at once, open files, and bytes in memory.
 import { describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { CacheBudget } from '../../../src/storage/cache-budget.ts';
-import { FlushScheduler } from '../../../src/storage/flush-scheduler.ts';
-import { ReadHandles } from '../../../src/storage/read-handles.ts';
+import { CacheBudget } from '../../../src/storage/reading/cache-budget.ts';
+import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
+import { ReadHandles } from '../../../src/storage/reading/read-handles.ts';
 import { FAKE_CLOCK } from '../../support/log-rig.ts';
 
 describe('FlushScheduler', () => {

@@ -4,7 +4,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { Timer } from '../../../platform/clock.ts';
 import { type Deferred, deferred } from '../../deferred.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
-import type { FlotillaConnection } from '../../open-connection.ts';
+import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { asKafkaJSError, type ConsumerContext } from '../consumer-context.ts';
 import {
   IncrementalMembership,

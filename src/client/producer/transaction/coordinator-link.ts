@@ -11,7 +11,7 @@ import {
   KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
 } from '../../errors.ts';
-import type { FlotillaConnection } from '../../open-connection.ts';
+import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { isRetriable, retry } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
 import { typeOf } from '../verdict.ts';

@@ -1,6 +1,6 @@
 /** Records as the pages read them: decoded from whatever compression, and shortened to what a table shows of them. */
 import { decompressBatch } from '../../../client/codecs/batch-compression.ts';
-import { installBrowserCodecs } from '../../../client/browser-codecs.ts';
+import { installBrowserCodecs } from '../../../client/browser/browser-codecs.ts';
 import { CompressionCodecs } from '../../../client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../client/constants.ts';
 import type { Bytes } from '../../../client/types/bytes.ts';

@@ -1,5 +1,5 @@
 /** What reading a topic needs of a cluster. */
-import type { FlotillaConnection } from '../../../client/open-connection.ts';
+import type { FlotillaConnection } from '../../../client/connection/open-connection.ts';
 import { BrokerError } from '../../../model/errors.ts';
 
 export type Source = Pick<FlotillaConnection, 'fetch' | 'listOffsets' | 'subscribe'>;

@@ -4,7 +4,7 @@
  * transaction; from 13 on topics have ids for names. acks=0 has no answer; when
  * something is wrong there the connection ends, so that the client looks for the leaders again.
  */
-import { copyIfSmallView } from '../../../base/without-much-else.ts';
+import { copyIfSmallView } from '../../../base/copy-if-small-view.ts';
 import type { Acks } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transactions.ts';

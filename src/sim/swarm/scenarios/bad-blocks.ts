@@ -2,9 +2,9 @@
  * One broker's disk destroys whole blocks in the closed segments of a compacted log. The other replicas have compacted their
  * copies differently, so the repair cannot simply write the same bytes again.
  */
-import { partitionDirectory } from '../../../host/partition-directory.ts';
-import { LOG_SUFFIX } from '../../../storage/directory-repair.ts';
-import { endOffsetOf } from '../../../storage/find-timestamp.ts';
+import { partitionDirectory } from '../../../host/files/partition-directory.ts';
+import { LOG_SUFFIX } from '../../../storage/recovery/directory-repair.ts';
+import { endOffsetOf } from '../../../storage/reading/find-timestamp.ts';
 import { DATA_DIRECTORY } from '../../cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { excusesOf } from '../damage-excuses.ts';

@@ -4,7 +4,7 @@
  */
 import type { ApiName, RequestDraft, ResponseBody } from '../../../protocol/kafka/registry.ts';
 import { hostOf } from '../../cluster.ts';
-import { KAFKA_PORT } from '../../doors.ts';
+import { KAFKA_PORT } from '../../gateways.ts';
 import { RawKafkaClient } from '../../raw-kafka-client.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { pause, within, type SwarmWorld } from '../world.ts';

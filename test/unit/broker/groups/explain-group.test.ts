@@ -1,11 +1,11 @@
 // Goal: each reason why a consumer is silent has words of its own, and none is named that the facts do not support. Method:
 // facts made by hand, one for each reason; the test looks at the kinds of the findings and at the words that matter.
 import { describe, expect, it } from 'vitest';
-import { explainGroup } from '../../../../src/broker/groups/explain-group.ts';
-import type { Finding } from '../../../../src/broker/groups/finding.ts';
-import type { GroupFacts } from '../../../../src/broker/groups/group-facts.ts';
-import type { PartitionView } from '../../../../src/broker/groups/group-view.ts';
-import type { BrokerEvent } from '../../../../src/broker/history/event.ts';
+import { explainGroup } from '../../../../src/broker/diagnostics/groups/explain-group.ts';
+import type { Finding } from '../../../../src/broker/diagnostics/groups/finding.ts';
+import type { GroupFacts } from '../../../../src/broker/diagnostics/groups/group-facts.ts';
+import type { PartitionView } from '../../../../src/broker/diagnostics/groups/group-view.ts';
+import type { BrokerEvent } from '../../../../src/broker/diagnostics/history/event.ts';
 import type { GroupState, MemberSigns } from '../../../../src/group/requests.ts';
 
 const NOW = Date.parse('2026-01-31T14:05:00Z');

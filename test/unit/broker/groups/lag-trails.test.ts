@@ -2,8 +2,8 @@
 // committed offsets, log ends and a clock that the test sets.
 import { expect, it } from 'vitest';
 import type { CoordinatorReplica } from '../../../../src/broker/coordinator/coordinator-replica.ts';
-import { LagHistory } from '../../../../src/broker/coordinator/lag-trails.ts';
-import type { ActiveGroupCoordinator } from '../../../../src/broker/coordinator/office.ts';
+import { LagHistory } from '../../../../src/broker/coordinator/lag-history.ts';
+import type { ActiveGroupCoordinator } from '../../../../src/broker/coordinator/active-group-coordinator.ts';
 import type { LogEnd } from '../../../../src/broker/replicas/log-ends.ts';
 import { GroupImage } from '../../../../src/group/image.ts';
 import { encodeOffsetKey, encodeOffsetValue } from '../../../../src/group/records.ts';

@@ -1,7 +1,7 @@
 // How a client finds its brokers, loses them and moves over. Method: producers in virtual time over two brokers; what they
 // tell by `status()` and to which broker they connect.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CreateSocket } from '../../../../src/client/open-connection.ts';
+import type { CreateSocket } from '../../../../src/client/connection/open-connection.ts';
 import { sleep } from '../../../../src/client/retry.ts';
 import type { ClientStatus, Producer } from '../../../../src/client/types.ts';
 import { message, ProducerWorld, URLS } from '../producer/producer-world.ts';

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { compressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
 import { Encoder } from '@toondepauw/node-zstd';
-import { installBrowserCodecs } from '../../../../src/client/browser-codecs.ts';
+import { installBrowserCodecs } from '../../../../src/client/browser/browser-codecs.ts';
 import { compressBatch, decompressBatch } from '../../../../src/client/codecs/batch-compression.ts';
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../../src/client/constants.ts';

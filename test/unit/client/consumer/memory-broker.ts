@@ -11,7 +11,7 @@ import type {
 import { type CoordinatorRequest, GroupCoordinator } from '../../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../../src/group/image.ts';
-import type { ConsumerGroupContext } from '../../../../src/group/modern/surroundings.ts';
+import type { ConsumerGroupContext } from '../../../../src/group/modern/cluster-context.ts';
 import type { Outcome } from '../../../../src/group/outcome.ts';
 import type { GroupRequest, GroupResponse } from '../../../../src/group/requests.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';

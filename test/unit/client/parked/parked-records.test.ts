@@ -1,7 +1,7 @@
 // Goal: parked records are listed as they were, come back to their group alone, and are gone when deleted. Method: a real
 // consumer that parks them, on the broker of a test cluster.
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import type { FlotillaConnection } from '../../../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../../../src/client/connection/connection.ts';
 import type { AttemptPayload } from '../../../../src/client/types.ts';
 import {
   deleteParked,

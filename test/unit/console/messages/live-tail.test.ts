@@ -1,7 +1,7 @@
 // Goal: a live tail shows what comes, counts what nobody could read, and goes on through a new leader. Method: real
 // brokers in this process.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { FlotillaConnection } from '../../../../src/client/connection.ts';
+import type { FlotillaConnection } from '../../../../src/client/connection/connection.ts';
 import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import { LiveTail, type TailNews } from '../../../../src/console/messages/reader/live-tail.ts';

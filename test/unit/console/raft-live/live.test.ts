@@ -1,6 +1,6 @@
 // Goal: the page of a partition says and shows what its brokers say of themselves, now and in the past.
 import { expect, test } from 'vitest';
-import type { BrokerEvent } from '../../../../src/broker/history/event.ts';
+import type { BrokerEvent } from '../../../../src/broker/diagnostics/history/event.ts';
 import type { RaftGroup, RaftServer } from '../../../../src/broker/operations/raft-group.ts';
 import { Flights } from '../../../../src/console/raft-live/flights.ts';
 import { headlineOf } from '../../../../src/console/raft-live/headline.ts';

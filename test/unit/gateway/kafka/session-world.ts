@@ -11,7 +11,7 @@ import { ShareSessions } from '../../../../src/gateway/kafka/share-sessions.ts';
 import { ByteBudget } from '../../../../src/gateway/byte-budget.ts';
 import { RefusalLog } from '../../../../src/gateway/refusal-log.ts';
 import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
-import { PendingLogins } from '../../../../src/gateway/strangers.ts';
+import { PendingLogins } from '../../../../src/gateway/pending-logins.ts';
 import type { Authentication } from '../../../../src/model/authentication.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/frames.ts';

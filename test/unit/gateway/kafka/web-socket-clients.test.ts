@@ -9,9 +9,9 @@ import {
   KafkaWebSocketClients,
   type WebSocketClient,
 } from '../../../../src/gateway/kafka/web-socket-clients.ts';
-import type { PassedClient } from '../../../../src/host/peer-hello.ts';
-import { Tunnel } from '../../../../src/host/tunnel.ts';
-import type { AcceptTunnel } from '../../../../src/host/tunnels.ts';
+import type { PassedClient } from '../../../../src/host/peers/peer-hello.ts';
+import { Tunnel } from '../../../../src/host/peers/tunnel.ts';
+import type { AcceptTunnel } from '../../../../src/host/peers/tunnels.ts';
 import { nodeId } from '../../../../src/model/ids.ts';
 import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/frames.ts';
 import type { Address } from '../../../../src/platform/network.ts';

@@ -4,7 +4,7 @@ import type {
   ConsumerGroupContext,
   KnownTopic,
   MigrationPolicy,
-} from '../../../../src/group/modern/surroundings.ts';
+} from '../../../../src/group/modern/cluster-context.ts';
 import type {
   AssignedTopic,
   GroupRequestOf,

@@ -14,7 +14,7 @@ import type { SyncedEntry } from '../../../../src/sim/checkers/synced-entry.ts';
 import { SyncedLog } from '../../../../src/sim/checkers/synced-log.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
 import { SimRandom } from '../../../../src/sim/sim-random.ts';
-import { FlushScheduler } from '../../../../src/storage/flush-scheduler.ts';
+import { FlushScheduler } from '../../../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../../../src/storage/segmented-log.ts';
 import { configurationOf, EntryMaker, GROUP, SILENT } from '../../../support/log-entries.ts';
 import { DIRECTORY, FAKE_CLOCK, LogRig, SMALL } from '../../../support/log-rig.ts';

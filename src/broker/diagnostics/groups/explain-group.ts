@@ -1,0 +1,199 @@
+/**
+ * Why a group does not read, or that all is well. It takes what is known and asks nobody, so every case has a test. The
+ * findings stand in the order in which they help: what is wrong now, then what is good to know.
+ */
+import { shellOperand } from '../../../base/shell-word.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { explainLosses, lossesOf, type Loss } from './explain-losses.ts';
+import { explainMembers } from './explain-members.ts';
+import { explainPartitions, explainQuota } from './explain-partitions.ts';
+import { explainQueue, queueIsWell } from './explain-queue.ts';
+import { explainTransactions } from './explain-transactions.ts';
+import { clockTime, counted, showDuration, showPartitions, type Finding } from './finding.ts';
+import type { GroupFacts } from './group-facts.ts';
+import type { GroupView } from './group-view.ts';
+
+const RANK: Readonly<Record<Finding['level'], number>> = { problem: 0, notice: 1, fine: 2 };
+const STORM_MS = 600_000;
+const STORM_REBALANCES = 15;
+const LOST_AGAIN = 3;
+
+export function explainGroup(facts: GroupFacts): Finding[] {
+  const { view } = facts;
+  const isQueue = view.group.type === 'share';
+  const findings = isQueue ? explainQueue(facts) : explainConsumers(facts);
+  const sorted = findings.toSorted((a, b) => RANK[a.level] - RANK[b.level]);
+  if (sorted.some(({ level }) => level === 'problem')) return sorted;
+  return [...sorted, isQueue ? queueIsWell(view) : allIsWell(view)];
+}
+
+function explainConsumers(facts: GroupFacts): Finding[] {
+  const { nowMs, view, events } = facts;
+  const hasMembers = view.group.members.length > 0;
+  const losses = lossesOf(events);
+  const lost = explainLosses(losses, {
+    ...{ nowMs, hasMembers, isMissed: !hasMembers && lagOf(view) > 0 },
+    wasAllReadAt: (ms) => wasAllReadAt(view, ms),
+    offices: facts.offices,
+  });
+  const findings = [
+    ...explainPartitions(view, facts, nowMs),
+    ...explainTransactions(view, facts, nowMs),
+    ...expired(facts),
+    ...explainMembers(view, facts),
+    ...lostAgain(losses, facts),
+    ...lost,
+    ...storm(facts),
+    ...spare(view),
+    ...pace(facts),
+  ];
+  if (!hasMembers && !lost.some(({ level }) => level === 'problem')) findings.push(nobody(view));
+  return findings;
+}
+
+function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
+  return partitions.reduce((sum, { lag = 0 }) => sum + lag, 0);
+}
+
+/** A record that came just after the last sign of life may have been on its way to the handler. */
+const ON_ITS_WAY_MS = 10_000;
+
+function wasAllReadAt({ partitions }: GroupView, ms: number): boolean {
+  if (partitions.length === 0) return false;
+  return partitions.every(({ lag, heldAt, unreadSinceMs, committedAtMs = 0 }) => {
+    // Others have read since.
+    if (committedAtMs > ms) return false;
+    if (lag === 0 || heldAt !== undefined) return true;
+    return unreadSinceMs !== undefined && unreadSinceMs > ms + ON_ITS_WAY_MS;
+  });
+}
+
+function expired({ events, view, nowMs }: GroupFacts): Finding[] {
+  const last = events.findLast(({ kind }) => kind === 'offsets-expired');
+  const isRepaired = view.partitions.some(
+    ({ committedAtMs = 0 }) => committedAtMs > (last?.atMs ?? 0),
+  );
+  if (last === undefined || isRepaired) return [];
+  return [
+    {
+      ...{ kind: 'offsets-expired', level: 'problem', atMs: last.atMs },
+      text: `${counted(last.offsets ?? 0, 'committed offset')} of the group expired at ${clockTime(last.atMs, nowMs)}, because it had been without members for offsets.retention.minutes. Its next consumer begins where its own setting says (auto.offset.reset, fromBeginning).`,
+      next: 'Choose the place yourself; the command shows what it would change.',
+      command: `npx flotilla group seek ${shellOperand(view.group.groupId, '-t TOPIC --to start')}`,
+    },
+  ];
+}
+
+/** Each loss alone looks harmless, because the client comes back. */
+function lostAgain(losses: readonly Loss[], { nowMs, view }: GroupFacts): Finding[] {
+  const recent = losses.filter(({ removed }) => {
+    return removed.loss !== 'left' && nowMs - removed.atMs < STORM_MS;
+  });
+  const [latest] = recent;
+  if (latest === undefined || recent.length < LOST_AGAIN) return [];
+  const moved = view.group.type === 'consumer' ? 'their partitions' : 'all partitions';
+  return [
+    {
+      ...{ kind: 'lost-again', level: 'problem', atMs: latest.removed.atMs },
+      text: `The group lost members ${recent.length} times in the last ${showDuration(nowMs - recent.at(-1)!.removed.atMs)}, the last time at ${clockTime(latest.removed.atMs, nowMs)}. Each time it hands out ${moved} anew, and records are handled again.`,
+      next: 'The reasons are below, and in the history of the group.',
+      command: historyOf(view),
+    },
+  ];
+}
+
+function storm({ events, nowMs, view }: GroupFacts): Finding[] {
+  const recent = events.filter(
+    ({ kind, atMs }) => kind === 'rebalance-began' && nowMs - atMs < STORM_MS,
+  );
+  if (recent.length < STORM_REBALANCES) return [];
+  // With the new protocol, a rolling restart of a large group does that, and stops nobody.
+  const isHarmless = view.group.type === 'consumer';
+  const effect = isHarmless
+    ? 'which stops only the partitions that move'
+    : 'and reads little meanwhile';
+  return [
+    {
+      ...{
+        kind: 'many-rebalances',
+        level: isHarmless ? 'notice' : 'problem',
+        atMs: recent.at(-1)!.atMs,
+      },
+      text: `The group has rebalanced ${recent.length} times in ${showDuration(nowMs - recent[0]!.atMs)}, ${effect}. The last reason: ${recent.at(-1)!.reason}.`,
+      next: 'See who comes and goes.',
+      command: historyOf(view),
+    },
+  ];
+}
+
+function historyOf({ group }: GroupView): string {
+  return `npx flotilla group history ${shellOperand(group.groupId)}`;
+}
+
+function spare({ group, partitions }: GroupView): Finding[] {
+  if (group.state !== 'Stable') return [];
+  const readers = new Set(partitions.flatMap(({ memberId }) => memberId ?? []));
+  const idle = group.members.length - readers.size;
+  if (idle <= 0) return [];
+  const read = partitions.filter(({ memberId }) => memberId !== undefined).length;
+  return [
+    {
+      ...{ kind: 'spare-members', level: 'notice' },
+      text: `${idle} of ${counted(group.members.length, 'member')} ${idle === 1 ? 'has' : 'have'} nothing to read: the group reads ${counted(read, 'partition')}, and each goes to one member.`,
+      next: 'That is fine for members in reserve. To share the work further, add partitions.',
+    },
+  ];
+}
+
+/** The group reads, but not fast enough. */
+function pace(facts: GroupFacts): Finding[] {
+  const growing = facts.view.partitions.filter(
+    ({ trend, heldAt }) => trend === 'growing' && heldAt === undefined,
+  );
+  if (growing.length === 0) return [];
+  const lag = lagOf({ partitions: growing });
+  const names = growing.map(showTopicPartition);
+  const quota = explainQuota(facts.view, facts);
+  return [
+    {
+      ...{ kind: 'falls-behind', level: 'notice', partitions: names },
+      text: `The lag grows on ${showPartitions(names)}: ${counted(lag, 'record')} ${lag === 1 ? 'waits' : 'wait'}.`,
+      next: 'If the members are well, add some, up to one for each partition, or make the handler faster.',
+    },
+    ...(quota === undefined ? [] : [quota]),
+  ];
+}
+
+function nobody(view: GroupView): Finding {
+  const { group } = view;
+  const lag = lagOf(view);
+  const waiting = lag === 0 ? 'and nothing waits' : `and ${counted(lag, 'record')} wait`;
+  return {
+    ...{ kind: 'nobody-reads', level: lag === 0 ? 'notice' : 'problem' },
+    text: `Nobody reads with group ${group.groupId}: it has no members, ${waiting}.`,
+    next: `Start its consumers. A consumer belongs to the group if its groupId (group.id) is ${group.groupId}.`,
+  };
+}
+
+function allIsWell(view: GroupView): Finding {
+  const { group, partitions } = view;
+  const members = counted(group.members.length, 'member');
+  if (group.state !== 'Stable' && group.members.length > 0) {
+    return {
+      ...{ kind: 'rebalancing', level: 'fine' },
+      text: `The group hands out its partitions among ${members} at the moment.`,
+    };
+  }
+  const lag = lagOf(view);
+  const read = counted(partitions.length, 'partition');
+  if (lag === 0) {
+    return {
+      ...{ kind: 'all-read', level: 'fine' },
+      text: `Everything is read: the group is at the end of ${read}${group.members.length === 0 ? '' : `, with ${members}`}. A consumer that is silent now has nothing to do.`,
+    };
+  }
+  return {
+    ...{ kind: 'reading', level: 'fine' },
+    text: `The group reads ${read} with ${members}; ${counted(lag, 'record')} ${lag === 1 ? 'is' : 'are'} still to come.`,
+  };
+}

@@ -1,0 +1,114 @@
+/** What is wrong with the partitions that a group reads, and with its offsets. */
+import { shellOperand } from '../../../base/shell-word.ts';
+import type { Quota } from '../../../model/quotas.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import type { MovingPartition } from '../../operations/list-moves.ts';
+import { clockTime, counted, showPartitions, type Finding } from './finding.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
+
+const WITHOUT_LEADER: ReadonlySet<string | undefined> = new Set([
+  'LEADER_NOT_AVAILABLE',
+  'NOT_LEADER_OR_FOLLOWER',
+  'REQUEST_TIMED_OUT',
+  'NETWORK_EXCEPTION',
+]);
+
+export interface ClusterContext {
+  readonly unknownTopics: readonly string[];
+  readonly moves: readonly MovingPartition[];
+  readonly quotas: readonly Quota[];
+}
+
+export function explainPartitions(
+  { group, partitions }: GroupView,
+  { unknownTopics, moves }: ClusterContext,
+  nowMs: number,
+): Finding[] {
+  const findings: (Finding | undefined)[] = [
+    leaderless(partitions),
+    ...partitions.map((one) => misplaced(group.groupId, one, nowMs)).slice(0, MISPLACED_MAX),
+    ...unknownTopics.map((topic): Finding => ({
+      ...{ kind: 'unknown-topic', level: 'problem' },
+      text: `A member subscribes to topic ${topic}, which does not exist.`,
+      next: 'Correct the name in the consumer, or create the topic.',
+      command: `npx flotilla topic create ${shellOperand(topic)}`,
+    })),
+    moving(partitions, moves),
+  ];
+  return findings.filter((one) => one !== undefined);
+}
+
+/** Each says nearly the same. */
+const MISPLACED_MAX = 5;
+
+function leaderless(partitions: readonly PartitionView[]): Finding | undefined {
+  const names = partitions.filter(({ fault }) => WITHOUT_LEADER.has(fault)).map(showTopicPartition);
+  if (names.length === 0) return undefined;
+  return {
+    ...{ kind: 'no-leader', level: 'problem', partitions: names },
+    text: `${showPartitions(names)} ${names.length === 1 ? 'has' : 'have'} no leader that answers, so nobody can read there.`,
+    next: 'Start the brokers that are down.',
+    command: 'npx flotilla cluster health',
+  };
+}
+
+/** The group stands where the log has nothing any more, or not yet. */
+function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding | undefined {
+  const { topic, partition, offset, start, end, committedAtMs } = one;
+  if (offset === undefined || start === undefined || end === undefined) return undefined;
+  // A share group has no choice: it goes on with what the log has.
+  if (one.delivery !== undefined) return undefined;
+  const name = showTopicPartition(one);
+  const at = committedAtMs === undefined ? '' : ` at ${clockTime(committedAtMs, nowMs)}`;
+  const seek = `npx flotilla group seek ${shellOperand(groupId, `-t ${topic} -p ${partition} --to start`)}`;
+  // A group at 0 begins with the first record that is left: the coordinator sees to that.
+  if (offset > 0 && offset < start) {
+    return {
+      ...{ kind: 'offset-deleted', level: 'problem', partitions: [name] },
+      text: `The group committed offset ${offset} of ${name}${at}, but the log begins at ${start} now: retention removed ${counted(start - offset, 'record')} that the group had not read. Where a consumer goes on, its own setting decides (auto.offset.reset, fromBeginning): at the first record that is left, at the end, or not at all.`,
+      next: `Stop the consumers and choose the place yourself; the command shows what it would change. Raise retention.ms of ${topic} if its consumers may be away for longer.`,
+      command: seek,
+    };
+  }
+  if (offset <= end) return undefined;
+  return {
+    ...{ kind: 'offset-beyond-end', level: 'problem', partitions: [name] },
+    text: `The group committed offset ${offset} of ${name}${at}, but the log ends at ${end}: its records are others than those that the group read.`,
+    next: 'Stop the consumers and choose the place yourself; the command shows what it would change.',
+    command: seek,
+  };
+}
+
+function moving(
+  partitions: readonly PartitionView[],
+  moves: readonly MovingPartition[],
+): Finding | undefined {
+  const moved = new Set(moves.map(showTopicPartition));
+  const names = partitions.map(showTopicPartition).filter((name) => moved.has(name));
+  if (names.length === 0) return undefined;
+  return {
+    ...{ kind: 'partitions-move', level: 'notice', partitions: names },
+    text: `${showPartitions(names)} ${names.length === 1 ? 'moves' : 'move'} to other brokers at the moment. Reading goes on, perhaps more slowly.`,
+  };
+}
+
+/** A quota that may be the reason why a group falls behind. */
+export function explainQuota(
+  { group }: GroupView,
+  { quotas }: Pick<ClusterContext, 'quotas'>,
+): Finding | undefined {
+  const clients = new Set(group.members.map(({ clientId }) => clientId));
+  const quota = quotas.find(({ clientId, limits }) => {
+    const isMeant = clientId === null || (clientId !== undefined && clients.has(clientId));
+    return isMeant && limits.consumer_byte_rate !== undefined;
+  });
+  const rate = quota?.limits.consumer_byte_rate;
+  if (quota === undefined || rate === undefined) return undefined;
+  const who = quota.clientId === null ? 'each client' : `client ${quota.clientId}`;
+  return {
+    ...{ kind: 'quota', level: 'notice' },
+    text: `A quota lets ${who} read ${counted(rate, 'byte')} a second from each broker, which may be why the group falls behind.`,
+    next: 'Raise the quota if the group needs more.',
+    command: 'npx flotilla quota list',
+  };
+}

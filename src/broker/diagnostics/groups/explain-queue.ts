@@ -1,0 +1,158 @@
+/** Why a share group does not finish its records, or that all is well. Its members own no partitions and commit no offsets. */
+import { shellOperand } from '../../../base/shell-word.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { explainPartitions } from './explain-partitions.ts';
+import { explainRecords } from './explain-records.ts';
+import { explainRemovals } from './explain-removals.ts';
+import { explainTransactions } from './explain-transactions.ts';
+import {
+  clockTime,
+  counted,
+  memberAt,
+  showDuration,
+  showPartitions,
+  type Finding,
+} from './finding.ts';
+import type { GroupFacts } from './group-facts.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
+
+/** A member with room for a record gets it at once. */
+const WAITING_MS = 15_000;
+const RECENT_MS = 600_000;
+/** Each says nearly the same. */
+const SILENT_MAX = 5;
+
+/** Not sorted by level. */
+export function explainQueue(facts: GroupFacts): Finding[] {
+  const { view, nowMs } = facts;
+  return [
+    ...explainPartitions(view, facts, nowMs),
+    ...nobody(view),
+    ...explainRemovals(view, nowMs),
+    ...explainRecords(view),
+    ...explainTransactions(view, facts, nowMs),
+    ...silent(view, nowMs),
+    ...notFetched(view, nowMs),
+    ...lost(facts),
+  ];
+}
+
+export function queueIsWell({ group, partitions, rules }: GroupView): Finding {
+  const members = counted(group.members.length, 'member');
+  const lag = lagOf(partitions);
+  const letters = rules?.deadLetterTopic !== undefined && {
+    next: `Records that the group has given up are in ${rules.deadLetterTopic}; see whether there are any.`,
+    command: `npx flotilla group dead-letters list ${shellOperand(group.groupId)}`,
+  };
+  if (lag === 0) {
+    const text = `No record waits in the queue, which has ${members}.`;
+    return { kind: 'all-read', level: 'fine', text, ...letters };
+  }
+  const text = `The queue works with ${members}; ${counted(lag, 'record')} ${lag === 1 ? 'is' : 'are'} not finished yet.`;
+  return { kind: 'reading', level: 'fine', text, ...letters };
+}
+
+function lagOf(partitions: readonly PartitionView[]): number {
+  return partitions.reduce((sum, { lag = 0 }) => sum + lag, 0);
+}
+
+function waiting(partitions: readonly PartitionView[]): string {
+  const lag = lagOf(partitions);
+  return lag === 0 ? 'nothing waits' : `${counted(lag, 'record')} ${lag === 1 ? 'waits' : 'wait'}`;
+}
+
+function nobody({ group, partitions }: GroupView): Finding[] {
+  if (group.members.length > 0) return [];
+  return [
+    {
+      ...{ kind: 'nobody-reads', level: lagOf(partitions) === 0 ? 'notice' : 'problem' },
+      text: `Nobody works for share group ${group.groupId}: it has no members, and ${waiting(partitions)}.`,
+      next: `Start its workers. A share consumer belongs to the group if its groupId (group.id) is ${group.groupId}.`,
+    },
+  ];
+}
+
+function silent({ group, signs }: GroupView, nowMs: number): Finding[] {
+  const late = signs?.members.filter((one) => nowMs - one.heardAtMs > one.sessionTimeoutMs / 2);
+  return (late ?? []).slice(0, SILENT_MAX).map(({ memberId, heardAtMs, sessionTimeoutMs }) => {
+    const host = group.members.find((one) => one.memberId === memberId)?.clientHost;
+    return {
+      ...{ kind: 'member-silent', level: 'problem', memberId, atMs: heardAtMs },
+      text: `${memberAt(memberId, host)} has sent no heartbeat for ${showDuration(nowMs - heardAtMs)}. Its process has ended or is blocked, or its network is lost. The group drops it after ${showDuration(sessionTimeoutMs)}.`,
+      next: 'Look at the log of this worker, and start it again.',
+    };
+  });
+}
+
+/** Records wait that nothing but the members holds up. */
+function notFetched(view: GroupView, nowMs: number): Finding[] {
+  const { group, signs, partitions } = view;
+  if (group.members.length === 0 || signs === undefined) return [];
+  const behind = partitions.filter(
+    ({ lag = 0, delivery, heldAt }) =>
+      lag > delivery!.unfinished && delivery!.obstacle === undefined && heldAt === undefined,
+  );
+  const subscribed = new Set(signs.members.flatMap(({ topics }) => topics));
+  const left = behind.filter(({ topic }) => !subscribed.has(topic));
+  const read = behind.filter(({ topic }) => subscribed.has(topic));
+  return [...abandoned(left), ...slow(view, read, nowMs)];
+}
+
+function abandoned(left: readonly PartitionView[]): Finding[] {
+  if (left.length === 0) return [];
+  const topics = [...new Set(left.map(({ topic }) => topic))];
+  return [
+    {
+      ...{ kind: 'topic-not-read', level: 'notice', partitions: left.map(showTopicPartition) },
+      text: `No member subscribes to ${showPartitions(topics)} any more, where ${waiting(left)}.`,
+      next: 'Start a worker that subscribes there, if the group still needs these records.',
+    },
+  ];
+}
+
+function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number): Finding[] {
+  const isAtWork = view.partitions.some(({ delivery }) =>
+    delivery!.records.some(({ state }) => state === 'acquired'),
+  );
+  const standing = behind.filter(({ trend, unreadSinceMs = nowMs }) => {
+    return (trend === 'steady' || trend === 'growing') && nowMs - unreadSinceMs > WAITING_MS;
+  });
+  if (!isAtWork && standing.length > 0) {
+    const partitions = standing.map(showTopicPartition);
+    return [
+      {
+        ...{ kind: 'members-idle', level: 'problem', partitions },
+        text: `The members hold no record at this moment, though ${waiting(standing)} on ${showPartitions(partitions)}, and the lag does not fall. They probably do not fetch.`,
+        next: 'Look at the log of the workers: each has to call run or poll, and needs the right to read the topic.',
+      },
+    ];
+  }
+  const growing = behind.filter(({ trend }) => trend === 'growing');
+  if (growing.length === 0) return [];
+  const partitions = growing.map(showTopicPartition);
+  return [
+    {
+      ...{ kind: 'falls-behind', level: 'notice', partitions },
+      text: `The lag grows on ${showPartitions(partitions)}: ${waiting(growing)}.`,
+      next: 'Add workers, or raise their concurrency. The number of partitions is no limit for a share group.',
+    },
+  ];
+}
+
+function lost({ view, events, nowMs }: GroupFacts): Finding[] {
+  const recent = events.filter(({ kind, loss, atMs }) => {
+    return kind === 'member-removed' && loss === 'session' && nowMs - atMs < RECENT_MS;
+  });
+  const last = recent.at(-1);
+  if (last === undefined) return [];
+  const { memberId = '', clientHost, atMs } = last;
+  const more = recent.length === 1 ? '' : ` That has happened ${recent.length} times lately.`;
+  return [
+    {
+      ...{ kind: 'member-lost', level: 'notice', memberId, atMs },
+      text: `${memberAt(memberId, clientHost)} was dropped at ${clockTime(atMs, nowMs)}, because its heartbeats had stopped.${more} Each record that a member takes with it loses one attempt.`,
+      next: 'See who comes and goes.',
+      command: `npx flotilla group history ${shellOperand(view.group.groupId)}`,
+    },
+  ];
+}

@@ -1,0 +1,184 @@
+/** What is wrong with the records that a share group has delivered and not finished. */
+import { shellOperand } from '../../../base/shell-word.ts';
+import { createDeadLetterTopic } from '../../../model/dead-letter-topic.ts';
+import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
+import type { UnfinishedRecords } from '../../../share/requests.ts';
+import { counted, memberAt, showDuration, showPartitions, type Finding } from './finding.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
+import { recordsIn } from './queue-view.ts';
+
+type Range = UnfinishedRecords & TopicPartition;
+
+/** Half of the lock that Kafka's clients get by default. */
+const HELD_LONG_MS = 15_000;
+/** One failure is what retries are for. */
+const FAILURES_MIN = 2;
+/** Each says nearly the same. */
+const HOLDERS_MAX = 5;
+/** The leaders name an obstacle in a sentence (share/share-partition.ts); these tell which one it is. */
+const LETTERS_FAIL = /^Dead letters of /;
+const LOCKS_TAKEN = /share\.partition\.max\.record\.locks/;
+
+export function explainRecords(view: GroupView): Finding[] {
+  const ranges = view.partitions.flatMap(rangesOf);
+  const failing = ranges.filter(
+    (one) => one.state !== 'archiving' && failuresOf(one) >= FAILURES_MIN,
+  );
+  return [
+    ...blockedLetters(view),
+    ...otherBlocker(view),
+    ...locksTaken(view),
+    ...failures(view, failing),
+    ...longHolders(view, ranges),
+    ...noDeadLetters(view, failing.length > 0),
+  ];
+}
+
+function rangesOf({ topic, partition, delivery }: PartitionView): Range[] {
+  return delivery?.records.map((range) => ({ ...range, topic, partition })) ?? [];
+}
+
+function failuresOf({ state, attempts }: UnfinishedRecords): number {
+  return state === 'acquired' ? attempts - 1 : attempts;
+}
+
+function heldUpBy({ partitions }: GroupView, what: RegExp): PartitionView[] {
+  return partitions.filter(({ delivery }) => what.test(delivery?.obstacle ?? ''));
+}
+
+function blockedLetters(view: GroupView): Finding[] {
+  const blocked = heldUpBy(view, LETTERS_FAIL);
+  if (blocked.length === 0) return [];
+  const partitions = blocked.map(showTopicPartition);
+  const waiting = recordsIn(blocked.flatMap(rangesOf).filter(({ state }) => state === 'archiving'));
+  const obstacle = blocked[0]!.delivery!.obstacle!;
+  const [, why = obstacle, command] = /^(.*): (npx flotilla .*)$/s.exec(obstacle) ?? [];
+  return [
+    {
+      ...{ kind: 'dead-letters-blocked', level: 'problem', partitions },
+      text: `${sentence(why)} ${counted(waiting, 'record')} of ${showPartitions(partitions)} ${waiting === 1 ? 'waits' : 'wait'} for that. Nothing is lost, but each takes a lock, and a partition stands still when all its locks are taken.`,
+      next: 'Repair the topic of the dead letters. The brokers try again every few seconds.',
+      command: command ?? configOf(view),
+    },
+  ];
+}
+
+function otherBlocker({ partitions: all }: GroupView): Finding[] {
+  const held = all.filter(({ delivery, fault }) => {
+    const obstacle = fault === undefined ? delivery?.obstacle : undefined;
+    return obstacle !== undefined && !LETTERS_FAIL.test(obstacle) && !LOCKS_TAKEN.test(obstacle);
+  });
+  if (held.length === 0) return [];
+  const partitions = held.map(showTopicPartition);
+  return [
+    {
+      ...{ kind: 'delivery-blocked', level: 'problem', partitions },
+      text: `Delivery is held up on ${showPartitions(partitions)}: ${sentence(held[0]!.delivery!.obstacle!)}`,
+      next: 'Look at the brokers.',
+      command: 'npx flotilla cluster health',
+    },
+  ];
+}
+
+/** Busy members may take all locks, and give them back at once. That only limits their pace. */
+function locksTaken(view: GroupView): Finding[] {
+  const full = heldUpBy(view, LOCKS_TAKEN);
+  if (full.length === 0) return [];
+  const partitions = full.map(showTopicPartition);
+  const ranges = full.flatMap(rangesOf);
+  const delayed = recordsIn(ranges.filter(({ state }) => state === 'delayed'));
+  const held = recordsIn(ranges.filter(({ heldMs = 0 }) => heldMs >= HELD_LONG_MS));
+  const behind = full.reduce(
+    (sum, { lag = 0, delivery }) => sum + Math.max(0, lag - delivery!.unfinished),
+    0,
+  );
+  const locks = view.rules?.locksMax ?? full[0]!.delivery!.unfinished;
+  const causes = [
+    delayed > 0
+      ? ` ${counted(delayed, 'record')} or more wait for their next attempt, and take locks once there are over 10,000.`
+      : '',
+    held > 0 ? ` Records that members hold for long take ${held} or more.` : '',
+  ].join('');
+  return [
+    {
+      ...{ kind: 'locks-taken', partitions },
+      level: behind > 0 && causes !== '' ? 'problem' : 'notice',
+      text: `All locks of ${showPartitions(partitions)} are taken (${locks.toLocaleString('en-US')} for each partition), and ${counted(behind, 'new record')} cannot be delivered.${causes}`,
+      next: 'Find out why records fail or take long. If they have to, allow more locks.',
+      command: configOf(view, `--set share.partition.max.record.locks=${2 * locks}`),
+    },
+  ];
+}
+
+function failures({ rules }: GroupView, failing: readonly Range[]): Finding[] {
+  const [worst] = failing.toSorted((a, b) => failuresOf(b) - failuresOf(a));
+  if (worst === undefined) return [];
+  const count = recordsIn(failing);
+  const partitions = [...new Set(failing.map(showTopicPartition))];
+  const why = worst.reason === undefined ? '.' : `, last with: ${sentence(worst.reason)}`;
+  const end =
+    rules?.deadLetterTopic === undefined ? 'is dropped' : `goes to ${rules.deadLetterTopic}`;
+  const fate = rules === undefined ? '' : ` After ${rules.attemptsMax} attempts a record ${end}.`;
+  return [
+    {
+      ...{ kind: 'records-fail', level: 'problem', partitions },
+      text: `${counted(count, 'record')} of ${showPartitions(partitions)} ${count === 1 ? 'fails' : 'fail'} again and again. Offset ${worst.firstOffset} of ${showTopicPartition(worst)} has failed ${failuresOf(worst)} times${why}${fate}`,
+      next: 'Look at the log of the workers, and at the record.',
+      command: lookAt(worst),
+    },
+  ];
+}
+
+/** A job may take long. One that has used half of its lock, or has renewed it, is more likely to hang. */
+function longHolders({ group }: GroupView, ranges: readonly Range[]): Finding[] {
+  const long = ranges.filter(({ heldMs = 0 }) => heldMs >= HELD_LONG_MS);
+  const byMember = new Map<string, Range[]>();
+  for (const range of long.toSorted((a, b) => b.heldMs! - a.heldMs!)) {
+    const held = byMember.get(range.memberId!) ?? [];
+    byMember.set(range.memberId!, held);
+    held.push(range);
+  }
+  return [...byMember].slice(0, HOLDERS_MAX).map(([memberId, held]): Finding => {
+    const oldest = held[0]!;
+    const { heldMs = 0, leftMs = 0 } = oldest;
+    const host = group.members.find((one) => one.memberId === memberId)?.clientHost;
+    const others = recordsIn(held) - 1;
+    const more = others === 0 ? '' : `, and ${counted(others, 'more record')} for long`;
+    return {
+      ...{ kind: 'records-held', level: heldMs >= leftMs ? 'problem' : 'notice', memberId },
+      text: `${memberAt(memberId, host)} has held offset ${oldest.firstOffset} of ${showTopicPartition(oldest)} for ${showDuration(heldMs)}${more}. The lock ends in ${showDuration(leftMs)}, unless the member renews it; then the attempt has failed.`,
+      next: 'Look at what its handler does. If you stop the member, others get its records.',
+      command: lookAt(oldest),
+    };
+  });
+}
+
+function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
+  const { rules, group } = view;
+  if (rules === undefined || rules.deadLetterTopic !== undefined) return [];
+  const topic = `dlq.${group.groupId.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 249);
+  const use = configOf(
+    view,
+    `--set errors.deadletterqueue.topic.name=${topic} --set errors.deadletterqueue.copy.record.enable=true`,
+  );
+  return [
+    {
+      ...{ kind: 'no-dead-letters', level: isAtRisk ? 'problem' : 'notice' },
+      text: `The group has no topic for dead letters. It drops a record that is rejected or fails ${rules.attemptsMax} times. Only the broker's log tells which one it was (share-record-dropped).`,
+      next: 'Give it one.',
+      command: `${createDeadLetterTopic(topic)} && ${use}`,
+    },
+  ];
+}
+
+function configOf({ group }: GroupView, options?: string): string {
+  return `npx flotilla group config ${shellOperand(group.groupId, options)}`;
+}
+
+function lookAt({ topic, partition, firstOffset }: Range): string {
+  return `npx flotilla consume ${shellOperand(topic, `-p ${partition} -o ${firstOffset} -n 1`)}`;
+}
+
+function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,0 +1,63 @@
+/** Jobs that left their topic before a share group had finished them, and topics in which that can happen at any time. */
+import { shellOperand } from '../../../base/shell-word.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { counted, showPartitions, type Finding } from './finding.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
+
+/** After this, an operator has had time to hear of a removal. */
+const REPORTED_FOR_MS = 24 * 3_600_000;
+
+export function explainRemovals({ partitions }: GroupView, nowMs: number): Finding[] {
+  return [...removed(partitions, nowMs), ...compacted(partitions)];
+}
+
+function removed(all: readonly PartitionView[], nowMs: number): Finding[] {
+  const hit = all.filter((one) => removedIn(one, nowMs) > 0);
+  if (hit.length === 0) return [];
+  const count = hit.reduce((sum, one) => sum + removedIn(one, nowMs), 0);
+  const partitions = hit.map(showTopicPartition);
+  return [
+    {
+      kind: 'records-removed',
+      level: 'problem',
+      partitions,
+      text: `Retention, compaction or DeleteRecords removed up to ${counted(count, 'record')} of ${showPartitions(partitions)} before the group had finished them. They have no dead letters.`,
+      next: 'Keep records for longer than the workers may be down or behind.',
+      command: configOf(hit[0]!),
+    },
+  ];
+}
+
+/** The leader counts them when a member fetches. Until then, the group's position lies before the start of the log. */
+function removedIn({ delivery, start = 0 }: PartitionView, nowMs: number): number {
+  const { removed: known, nextOffset = start, records = [] } = delivery ?? {};
+  const waiting = records
+    .filter(({ state }) => state === 'available' || state === 'delayed')
+    .map(({ firstOffset, lastOffset }) =>
+      Math.max(0, Math.min(lastOffset + 1, start) - firstOffset),
+    );
+  const unnoticed = waiting.reduce((sum, count) => sum + count, Math.max(0, start - nextOffset));
+  return (
+    unnoticed + (known !== undefined && nowMs - known.atMs < REPORTED_FOR_MS ? known.count : 0)
+  );
+}
+
+function compacted(all: readonly PartitionView[]): Finding[] {
+  const found = all.filter(({ delivery }) => delivery?.isCompacted);
+  if (found.length === 0) return [];
+  const topics = [...new Set(found.map(({ topic }) => topic))];
+  return [
+    {
+      kind: 'queue-compacted',
+      level: 'notice',
+      partitions: found.map(showTopicPartition),
+      text: `The queue reads ${showPartitions(topics)}, where compaction removes a waiting job once a later one has the same key.`,
+      next: 'If every job has to run, set cleanup.policy=delete.',
+      command: configOf(found[0]!),
+    },
+  ];
+}
+
+function configOf({ topic }: PartitionView): string {
+  return `npx flotilla topic config ${shellOperand(topic)}`;
+}

@@ -1,0 +1,68 @@
+/** Open transactions that keep a group from going on. Its consumers can do nothing about them. */
+import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
+import { OVERDUE_MS, type TransactionView } from '../health/transaction-view.ts';
+import { wordsFor } from '../health/transaction-words.ts';
+import { showDuration, showPartitions, type Finding } from './finding.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
+
+/** Each says nearly the same. */
+const NAMED_MAX = 5;
+
+export interface TransactionFacts {
+  /** Those that the client may see. Asked for only if the group waits for one. */
+  readonly transactions?: readonly TransactionView[];
+  /** The partition of `__consumer_offsets` that has the group. */
+  readonly offsetsPartition?: number | undefined;
+}
+
+export function waitsForTransaction({ heldAt, isUnstable }: PartitionView): boolean {
+  return heldAt !== undefined || isUnstable === true;
+}
+
+export function explainTransactions(
+  { partitions }: GroupView,
+  { transactions = [], offsetsPartition }: TransactionFacts,
+  nowMs: number,
+): Finding[] {
+  const held = partitions.filter(({ heldAt }) => heldAt !== undefined);
+  const pending = partitions.filter(({ isUnstable }) => isUnstable).map(showTopicPartition);
+  const unexplained = new Map(held.map((one) => [showTopicPartition(one), one]));
+  const findings = transactions.flatMap((view): Finding[] => {
+    // Retention may have removed its first records.
+    const names = view.holds
+      .filter((one) => one.firstOffset <= (unexplained.get(showTopicPartition(one))?.heldAt ?? -1))
+      .map(showTopicPartition);
+    for (const name of names) unexplained.delete(name);
+    if (!view.isOverdue) return [];
+    const words = wordsFor(view);
+    if (names.length > 0) {
+      const text = `The group has read all that it can of ${showPartitions(names)}, and waits for a transaction. ${words.text}`;
+      return [{ ...words, kind: 'held-by-transaction', level: 'problem', partitions: names, text }];
+    }
+    const hasOffsets = view.partitions.some(
+      ({ topic, partition }) => topic === GROUPS_TOPIC && partition === offsetsPartition,
+    );
+    if (!hasOffsets || pending.length === 0) return [];
+    const text = `The group's offsets of ${showPartitions(pending)} wait in a transaction, and so does each consumer that starts there. ${words.text}`;
+    return [
+      { ...words, kind: 'offsets-in-transaction', level: 'problem', partitions: pending, text },
+    ];
+  });
+  return [...findings.slice(0, NAMED_MAX), ...unnamed([...unexplained.values()], nowMs)];
+}
+
+/** For a client that may not see the transactions. The time of a record is that of its producer, so this raises no alarm. */
+function unnamed(held: readonly PartitionView[], nowMs: number): Finding[] {
+  const old = held.filter(({ unreadSinceMs = nowMs }) => nowMs - unreadSinceMs >= OVERDUE_MS);
+  if (old.length === 0) return [];
+  const names = old.map(showTopicPartition);
+  const sinceMs = old.reduce((least, one) => Math.min(least, one.unreadSinceMs!), nowMs);
+  return [
+    {
+      ...{ kind: 'held-by-transaction', level: 'notice', partitions: names },
+      text: `The group has read all that it can of ${showPartitions(names)}, and waits for a transaction whose first record is ${showDuration(nowMs - sinceMs)} old.`,
+      next: 'See which one it is.',
+      command: 'npx flotilla txn list',
+    },
+  ];
+}

@@ -1,0 +1,115 @@
+/** Asks a cluster for everything that may explain why a group does not read. */
+import { BrokerError } from '../../../model/errors.ts';
+import type { BrokerApi } from '../../api.ts';
+import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
+import { listMoves, listQuotas } from '../../operations.ts';
+import { partitionOfGroup } from '../../coordinator/state-topic.ts';
+import type { SilentBroker } from '../../operations/broker-answer.ts';
+import { groupHistory } from '../../operations/group-history.ts';
+import type { JoinedHistory } from '../../operations/histories.ts';
+import type { Leadership } from '../history/leaderships.ts';
+import { partitionHistory } from '../../operations/partition-history.ts';
+import { viewTransactions, type TransactionView } from '../health/transaction-view.ts';
+import { explainGroup } from './explain-group.ts';
+import { waitsForTransaction } from './explain-transactions.ts';
+import type { Finding } from './finding.ts';
+import type { GroupFacts } from './group-facts.ts';
+import { viewGroup, type Asking as Viewing, type GroupView } from './group-view.ts';
+
+export interface GroupExplanation {
+  readonly groupId: string;
+  readonly state: string;
+  /** Nobody has to do anything. */
+  readonly isWell: boolean;
+  /** What matters most comes first. */
+  readonly findings: readonly Finding[];
+  /** What these brokers know is missing. */
+  readonly notAsked: readonly SilentBroker[];
+}
+
+type Asking = Viewing & Pick<BrokerApi, 'describeTopics' | 'transaction'>;
+
+/** Undefined if there is no such group. */
+export async function explanationOf(
+  broker: Asking,
+  groupId: string,
+): Promise<GroupExplanation | undefined> {
+  const view = await viewGroup(broker, groupId);
+  if (view === undefined) return undefined;
+  const { history, ...facts } = await factsOf(broker, view);
+  const findings = explainGroup({ ...facts, events: history.events });
+  const isWell = findings.every(({ level }) => level !== 'problem');
+  return { groupId, state: view.group.state, isWell, findings, notAsked: history.notAsked };
+}
+
+async function factsOf(
+  broker: Asking,
+  view: GroupView,
+): Promise<Omit<GroupFacts, 'events'> & { readonly history: JoinedHistory }> {
+  const { groupId } = view.group;
+  const topics = [...new Set(view.signs?.members.flatMap((member) => member.topics))];
+  const offsetsPartition = await ifAllowed(offsetsPartitionOf(broker, groupId), undefined);
+  const [history, moves, quotas, described, offices, transactions] = await Promise.all([
+    ifAllowed(groupHistory(broker, groupId), NO_HISTORY),
+    ifAllowed(broker.ask(listMoves, {}), []),
+    ifAllowed(broker.ask(listQuotas, {}), []),
+    topics.length === 0 ? [] : ifAllowed(broker.describeTopics(topics), []),
+    ifAllowed(coordinatorsOf(broker, offsetsPartition), []),
+    transactionsBefore(broker, view),
+  ]);
+  const unknownTopics = described
+    .filter(({ error }) => error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
+    .map(({ name }) => name);
+  const lastEventMs = history.events.at(-1)?.atMs ?? 0;
+  return {
+    ...{ view, history, moves, quotas, unknownTopics, offices, transactions, offsetsPartition },
+    // Without an answer of the coordinator, the history is the only clock of the cluster.
+    nowMs: view.signs?.atMs ?? lastEventMs,
+  };
+}
+
+async function offsetsPartitionOf(broker: Asking, groupId: string): Promise<number | undefined> {
+  const [described] = await broker.describeTopics([GROUPS_TOPIC]);
+  const count = described?.partitions.length ?? 0;
+  return count === 0 ? undefined : partitionOfGroup(groupId, count);
+}
+
+/** Finds the brokers that have coordinated the group, the oldest first. */
+async function coordinatorsOf(
+  broker: Asking,
+  partition: number | undefined,
+): Promise<readonly Leadership[]> {
+  if (partition === undefined) return [];
+  return (await partitionHistory(broker, { topic: GROUPS_TOPIC, partition })).leaderships;
+}
+
+/** A client that may not describe the cluster is told of the transactions in so many of its topics. */
+const TOPICS_MAX = 5;
+
+async function transactionsBefore(
+  broker: Asking,
+  { partitions }: GroupView,
+): Promise<readonly TransactionView[]> {
+  const topics = [...new Set(partitions.filter(waitsForTransaction).map(({ topic }) => topic))];
+  if (topics.length === 0) return [];
+  const all = await ifAllowed(viewTransactions(broker), undefined);
+  if (all !== undefined) return all.transactions;
+  const each = await Promise.all(
+    topics
+      .slice(0, TOPICS_MAX)
+      .map((topic) => ifAllowed(viewTransactions(broker, topic), undefined)),
+  );
+  return each.flatMap((one) => one?.transactions ?? []);
+}
+
+const NO_HISTORY: JoinedHistory = { events: [], notAsked: [] };
+
+/** A client that may only see the group gets a shorter explanation, not an error. */
+async function ifAllowed<T, U>(asked: Promise<T>, otherwise: U): Promise<T | U> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof BrokerError) return otherwise;
+    throw error;
+  }
+}

@@ -1,0 +1,264 @@
+/**
+ * Everything that is known of one consumer group, through any door: its members, and for each partition where the group
+ * stands, how far the log goes, and whether the group comes closer. Where nothing is committed, a member that is assigned
+ * the partition has all of its records before it. A share group stands at its first record that is not finished.
+ */
+import { trendOf, type LagSample, type LagTrend } from '../../../group/lag-trend.ts';
+import type {
+  CommittedOffset,
+  GroupDescription,
+  GroupResponseOf,
+  OffsetTrail,
+} from '../../../group/requests.ts';
+import { assignedPartitions } from '../../../group/subscription.ts';
+import { BrokerError, type ErrorName } from '../../../model/errors.ts';
+import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
+import type { BrokerApi, ListOffsetsRequest, ShareApi } from '../../api.ts';
+import { groupConfigs } from '../../operations/group-configs.ts';
+import { deliveryIn, rulesIn, sharesOf, type DeliveryView, type QueueRules } from './queue-view.ts';
+
+export interface GroupView {
+  readonly group: GroupDescription;
+  /** Undefined if the coordinator cannot say. */
+  readonly signs: GroupResponseOf<'inspect'> | undefined;
+  readonly partitions: readonly PartitionView[];
+  /** Of a share group, if the client may read its configs. */
+  readonly rules?: QueueRules | undefined;
+}
+
+export interface PartitionView extends CommittedOffset {
+  readonly committedAtMs: number | undefined;
+  /** Undefined if its leader did not answer, as are the next three. */
+  readonly start: number | undefined;
+  readonly end: number | undefined;
+  readonly lag: number | undefined;
+  /** When the first unread record was written. */
+  readonly unreadSinceMs: number | undefined;
+  /** The group has read all that lies before the open transaction at this offset. */
+  readonly heldAt?: number;
+  readonly trend: LagTrend | undefined;
+  readonly samples: readonly LagSample[];
+  readonly memberId: string | undefined;
+  /** Why its leader did not answer. */
+  readonly fault: ErrorName | undefined;
+  /** In share groups. */
+  readonly delivery?: DeliveryView;
+}
+
+export type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> & Partial<ShareApi>;
+type Placed = CommittedOffset & Pick<PartitionView, 'memberId' | 'delivery'>;
+
+/** Each asks the leader of its partition. */
+const ASKED_AT_ONCE = 32;
+/** Beyond it committed offsets are shown without lag. */
+const ENDS_MAX = 2000;
+/** The age of the first unread record is looked up for so many partitions with the largest lags. */
+const AGES_MAX = 64;
+/** And for those with at most this lag: it may consist of markers and aborted records alone. */
+const SMALL_LAG = 100;
+/** A client that commits without being a member counts as a reader for this long after each commit. */
+const COMMITS_SHOW_READER_MS = 60_000;
+/** Two measurements that are closer together show no trend. */
+const APART_MS_MIN = 1000;
+
+/** Undefined if there is no such group. */
+export async function viewGroup(broker: Asking, groupId: string): Promise<GroupView | undefined> {
+  const { groups } = await broker.group({ kind: 'describe', groupIds: [groupId] });
+  const [group] = groups;
+  if (group?.error !== undefined) throw new BrokerError(group.error);
+  if (group === undefined || group.state === 'Dead') return undefined;
+  if (group.type === 'share') return viewQueue(broker, group);
+  const [{ offsets }, signs] = await Promise.all([
+    broker.group({ kind: 'fetch-offsets', groupId }),
+    inspect(broker, groupId),
+  ]);
+  const placed = placesOf(group, [...offsets, ...notCommitted(offsets, signs?.partitions)]);
+  const trails = new Map(signs?.partitions.map((trail) => [showTopicPartition(trail), trail]));
+  const nowMs = signs?.atMs;
+  const measured = await eachOf(placed, async (place, index) => {
+    const ends = index < ENDS_MAX ? await endsOf(broker, place) : NOT_ASKED;
+    const trail = trails.get(showTopicPartition(place));
+    return measure(group, { place, ends, nowMs, trail, lag: lagOf(place, ends) });
+  });
+  return { group, signs, partitions: await withAges(broker, measured) };
+}
+
+async function viewQueue(broker: Asking, group: GroupDescription): Promise<GroupView> {
+  const { groupId } = group;
+  const [{ partitions }, signs, configs] = await Promise.all([
+    sharesOf(broker).share<'offsets'>({ kind: 'offsets', groupId, withRecords: true }),
+    inspect(broker, groupId),
+    unlessRefused(broker.ask(groupConfigs, { groupId })),
+  ]);
+  const rules = configs && rulesIn(configs);
+  const trails = new Map(signs?.partitions.map((trail) => [showTopicPartition(trail), trail]));
+  const measured = await eachOf(partitions, async (progress, index) => {
+    const { topic, partition, startOffset: offset, lag } = progress;
+    const delivery = deliveryIn(progress);
+    const place = { topic, partition, offset, metadata: '', memberId: undefined, delivery };
+    const ends = index < ENDS_MAX ? await endsOf(broker, place) : NOT_ASKED;
+    const trail = trails.get(showTopicPartition(place));
+    return measure(group, { place, ends, nowMs: signs?.atMs, trail, lag });
+  });
+  const readsAll = rules?.readCommitted !== true;
+  return { group, signs, rules, partitions: await withAges(broker, measured, readsAll) };
+}
+
+/** An older coordinator does not know the question. */
+function inspect(broker: Asking, groupId: string): Promise<GroupResponseOf<'inspect'> | undefined> {
+  return unlessRefused(broker.group<'inspect'>({ kind: 'inspect', groupId }));
+}
+
+async function unlessRefused<T>(asked: Promise<T>): Promise<T | undefined> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof BrokerError) return undefined;
+    throw error;
+  }
+}
+
+/** What the last members read, and never committed. */
+function notCommitted(
+  offsets: readonly CommittedOffset[],
+  trails: readonly TopicPartition[] = [],
+): CommittedOffset[] {
+  const committed = new Set(offsets.map(showTopicPartition));
+  return trails
+    .filter((tp) => !committed.has(showTopicPartition(tp)))
+    .map(({ topic, partition }) => ({ topic, partition, offset: undefined, metadata: '' }));
+}
+
+function placesOf(
+  { members }: GroupDescription,
+  offsets: readonly CommittedOffset[],
+): readonly Placed[] {
+  const readers = new Map<string, string>();
+  const assigned = members.flatMap(({ memberId, assignment }) => {
+    const partitions = assignedPartitions(assignment);
+    for (const tp of partitions) readers.set(showTopicPartition(tp), memberId);
+    return partitions;
+  });
+  return [...offsets, ...notCommitted(offsets, assigned)].map((place) => {
+    return { ...place, memberId: readers.get(showTopicPartition(place)) };
+  });
+}
+
+interface Ends {
+  readonly start: number | undefined;
+  readonly end: number | undefined;
+  readonly fault: ErrorName | undefined;
+}
+
+const NOT_ASKED: Ends = { start: undefined, end: undefined, fault: undefined };
+
+async function endsOf(broker: Asking, tp: TopicPartition): Promise<Ends> {
+  try {
+    const [start, end] = await Promise.all([
+      offsetAt(broker, tp, { kind: 'earliest' }),
+      offsetAt(broker, tp, { kind: 'latest' }),
+    ]);
+    return { start: start.offset, end: end.offset, fault: undefined };
+  } catch (error) {
+    if (error instanceof BrokerError) return { ...NOT_ASKED, fault: error.errorName };
+    throw error;
+  }
+}
+
+interface Measured {
+  readonly place: Placed;
+  readonly ends: Ends;
+  readonly nowMs: number | undefined;
+  readonly trail: OffsetTrail | undefined;
+  readonly lag: number | undefined;
+}
+
+function lagOf({ offset }: Placed, { start, end }: Ends): number | undefined {
+  const from = offset ?? start;
+  return end === undefined || from === undefined ? undefined : Math.max(0, end - from);
+}
+
+function measure(
+  group: GroupDescription,
+  { place, ends, nowMs, trail, lag }: Measured,
+): PartitionView {
+  const samples = [...(trail?.samples ?? [])];
+  const isLater = nowMs !== undefined && nowMs - (samples.at(-1)?.atMs ?? 0) >= APART_MS_MIN;
+  if (isLater && lag !== undefined) samples.push({ atMs: nowMs, lag });
+  const committedAtMs = trail?.committedAtMs;
+  const isRead =
+    place.memberId !== undefined ||
+    (group.type === 'share' && group.members.length > 0) ||
+    // While it rebalances, nobody knows who will read what.
+    group.state !== (group.members.length === 0 ? 'Empty' : 'Stable') ||
+    (nowMs !== undefined && nowMs - (committedAtMs ?? 0) < COMMITS_SHOW_READER_MS);
+  const trend = isRead ? trendOf(samples) : 'unread';
+  return { ...place, ...ends, lag, samples, committedAtMs, trend, unreadSinceMs: undefined };
+}
+
+/** `readsAll`: the group is known to read the records of open and aborted transactions. */
+async function withAges(
+  broker: Asking,
+  partitions: readonly PartitionView[],
+  readsAll = false,
+): Promise<readonly PartitionView[]> {
+  const behind = partitions.filter(({ lag = 0 }) => lag > 0);
+  const sorted = behind.toSorted((a, b) => b.lag! - a.lag!);
+  const looked = await eachOf(sorted, async (one, index) => {
+    const isWanted = index < AGES_MAX || one.lag! <= SMALL_LAG;
+    return [one, await withUnread(broker, one, { isWanted, readsAll }).catch(() => one)] as const;
+  });
+  const changed = new Map(looked);
+  return partitions.map((one) => changed.get(one) ?? one);
+}
+
+/** Looks at what lies before the group. Without `isWanted`, only where a transaction is open: it may need the disk. */
+async function withUnread(
+  broker: Asking,
+  one: PartitionView,
+  { isWanted, readsAll }: Record<'isWanted' | 'readsAll', boolean>,
+): Promise<PartitionView> {
+  const { topic, partition, offset, start = 0, end = 0 } = one;
+  const from = Math.max(offset ?? 0, start);
+  const committed = { topic, partition, readCommitted: !readsAll };
+  const { offset: stable = end } = await broker.listOffsets({
+    ...committed,
+    at: { kind: 'latest' },
+  });
+  if (!isWanted && stable >= end) return one;
+  const at = { kind: 'record', from } as const;
+  // Only a reader of uncommitted records gets beyond an open transaction.
+  const readCommitted = !readsAll && from <= stable;
+  const next = await broker.listOffsets({ topic, partition, at, readCommitted });
+  if (next.offset !== undefined) return { ...one, unreadSinceMs: next.timestampMs };
+  if (readCommitted && stable < end) {
+    const first = await offsetAt(broker, one, { kind: 'record', from: stable });
+    return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
+  }
+  // What retention has removed before the group read it stays a lag.
+  if (from > (offset ?? from)) return one;
+  const samples = one.samples.map((sample) =>
+    sample.lag === one.lag ? { ...sample, lag: 0 } : sample,
+  );
+  return { ...one, lag: 0, samples, trend: one.trend === 'unread' ? 'unread' : trendOf(samples) };
+}
+
+function offsetAt(
+  broker: Asking,
+  { topic, partition }: TopicPartition,
+  at: ListOffsetsRequest['at'],
+): ReturnType<BrokerApi['listOffsets']> {
+  return broker.listOffsets({ topic, partition, at });
+}
+
+async function eachOf<T, U>(
+  items: readonly T[],
+  ask: (item: T, index: number) => Promise<U>,
+): Promise<U[]> {
+  const answers: U[] = [];
+  for (let at = 0; at < items.length; at += ASKED_AT_ONCE) {
+    const some = items.slice(at, at + ASKED_AT_ONCE);
+    answers.push(...(await Promise.all(some.map((item, index) => ask(item, at + index)))));
+  }
+  return answers;
+}

@@ -1,0 +1,56 @@
+/** What is known of a share group beside what all groups have: its rules, and the records that are not finished. */
+import { BrokerError } from '../../../model/errors.ts';
+import type { GroupConfigEntry } from '../../../model/group-configs.ts';
+import type { OffsetRange, PartitionProgress, UnfinishedRecords } from '../../../share/requests.ts';
+import type { ShareApi } from '../../api.ts';
+
+export interface QueueRules {
+  readonly attemptsMax: number;
+  /** For each partition. */
+  readonly locksMax: number;
+  readonly readCommitted: boolean;
+  /** Undefined: the group drops the records that it gives up. */
+  readonly deadLetterTopic: string | undefined;
+}
+
+export interface DeliveryView extends Pick<
+  PartitionProgress,
+  'nextOffset' | 'obstacle' | 'removed' | 'isCompacted'
+> {
+  /** How many delivered records are not finished. */
+  readonly unfinished: number;
+  /** The first ranges of those. */
+  readonly records: readonly UnfinishedRecords[];
+}
+
+/** Every door and connection has `share`; the types of most tools do not say so. */
+export function sharesOf(broker: Partial<ShareApi> & object): ShareApi {
+  if (broker.share !== undefined) return broker as ShareApi;
+  throw new BrokerError('UNSUPPORTED_VERSION', 'This connection knows no share groups.');
+}
+
+export function rulesIn(entries: readonly GroupConfigEntry[]): QueueRules {
+  const value = (wanted: string) => entries.find(({ name }) => name === wanted)?.value;
+  return {
+    attemptsMax: Number(value('share.delivery.count.limit')),
+    locksMax: Number(value('share.partition.max.record.locks')),
+    readCommitted: value('share.isolation.level') === 'read_committed',
+    deadLetterTopic: value('errors.deadletterqueue.topic.name') || undefined,
+  };
+}
+
+export function deliveryIn(progress: PartitionProgress): DeliveryView {
+  const { nextOffset, obstacle, removed, isCompacted, records = [] } = progress;
+  // The coordinator counts what is stored, and an acquisition is not stored.
+  const unfinished = Math.max(progress.unfinished, recordsIn(records));
+  return { nextOffset, unfinished, records, obstacle, removed, isCompacted };
+}
+
+export function recordsIn(ranges: readonly OffsetRange[]): number {
+  return ranges.reduce((sum, one) => sum + one.lastOffset - one.firstOffset + 1, 0);
+}
+
+/** `17`, `17-20`. */
+export function showRange({ firstOffset, lastOffset }: OffsetRange): string {
+  return firstOffset === lastOffset ? String(firstOffset) : `${firstOffset}-${lastOffset}`;
+}

@@ -1,0 +1,40 @@
+/** How far the members of a group with the new consumer protocol have come towards their target. */
+import type { AssignedTopic, ConsumerDetails } from '../../../group/requests.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+
+/**
+ * 'behind': its epoch is older than the target. It stays so until the member has given partitions back, or else until its
+ * next heartbeat. 'waiting': others still have partitions of its target.
+ */
+export type MemberProgress = 'stable' | 'behind' | 'waiting';
+
+export function progressOf(details: ConsumerDetails, assignmentEpoch = 0): MemberProgress {
+  if (details.memberEpoch < assignmentEpoch) return 'behind';
+  return missingOf(details).length > 0 ? 'waiting' : 'stable';
+}
+
+/** The partitions of its target that the member does not have yet. */
+export function missingOf({ assigned, target }: ConsumerDetails): string[] {
+  const own = new Set(namesOf(assigned));
+  return namesOf(target).filter((name) => !own.has(name));
+}
+
+function namesOf(topics: readonly AssignedTopic[]): string[] {
+  return topics.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => showTopicPartition({ topic, partition })),
+  );
+}
+
+/** `orders/0-3,7 refunds/1`: a member may have thousands. */
+export function showAssignment(topics: readonly AssignedTopic[]): string {
+  const shown = topics.map(({ topic, partitions }) => {
+    const runs: [number, number][] = [];
+    for (const partition of partitions.toSorted((a, b) => a - b)) {
+      const last = runs.at(-1);
+      if (last?.[1] === partition - 1) last[1] = partition;
+      else runs.push([partition, partition]);
+    }
+    return `${topic}/${runs.map(([from, to]) => (from === to ? from : `${from}-${to}`)).join(',')}`;
+  });
+  return shown.toSorted().join(' ');
+}

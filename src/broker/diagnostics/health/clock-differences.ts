@@ -1,0 +1,34 @@
+/** Which broker has a clock that differs from those of the others, by when each of them says it is. */
+import type { NodeId } from '../../../model/ids.ts';
+import type { Reason } from './unhealthy-partitions.ts';
+
+/** Smaller differences harm little, and `flotilla doctor` names them. */
+const APART_MS_MAX = 60_000;
+
+/** An answer took its time, so a difference smaller than that is none. */
+export function clockAheadMs(
+  timeMs: number,
+  { askedMs, answeredMs }: { readonly askedMs: number; readonly answeredMs: number },
+): number {
+  return timeMs > answeredMs ? timeMs - answeredMs : Math.min(timeMs - askedMs, 0);
+}
+
+/** `ahead`: of the clock of whoever asked, which may itself be the one that is wrong. */
+export function clockReasons(ahead: ReadonlyMap<NodeId, number>): Reason[] {
+  const ordered = [...ahead].toSorted(([, a], [, b]) => a - b);
+  const [usual, usualMs] = ordered[(ordered.length - 1) >> 1] ?? [];
+  if (usual === undefined || usualMs === undefined) return [];
+  return ordered.flatMap(([nodeId, ms]) => {
+    const apartMs = ms - usualMs;
+    if (Math.abs(apartMs) <= APART_MS_MAX) return [];
+    const minutes = Math.round(Math.abs(apartMs) / 60_000);
+    const how = `${minutes} min ${apartMs > 0 ? 'ahead of' : 'behind'}`;
+    return [
+      {
+        text:
+          `The clock of broker ${nodeId} is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
+          'let both machines take it from the same NTP servers.',
+      },
+    ];
+  });
+}

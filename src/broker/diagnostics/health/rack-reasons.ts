@@ -1,0 +1,21 @@
+/** Reports partitions that have two replicas in one rack although another rack could take one of them. */
+import type { MetadataImage } from '../../../metadata/image.ts';
+import { placesOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-moves.ts';
+import { crowdedPlaces } from '../../../metadata/plan-balance.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { showPartitions } from '../groups/finding.ts';
+import type { Reason } from './unhealthy-partitions.ts';
+
+export function rackReasons(image: MetadataImage): Reason[] {
+  // Operators set `broker.rack` in a rolling restart, and wait for a healthy cluster after each broker.
+  if (image.brokers.some(({ rack }) => rack === undefined)) return [];
+  const crowded = crowdedPlaces(placesOf(image), eligibleBrokersOf(image, new Set()));
+  if (crowded.length === 0) return [];
+  const names = showPartitions(crowded.map(showTopicPartition));
+  return [
+    {
+      text: `Replicas of ${names} share a rack, so the loss of that rack can lose acknowledged records.`,
+      command: 'npx flotilla cluster balance',
+    },
+  ];
+}

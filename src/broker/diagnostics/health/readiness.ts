@@ -1,0 +1,56 @@
+/** Why a broker is not ready, one sentence each; none when it is. */
+import type { Host } from '../../../host/host.ts';
+import { partitionKey } from '../../../model/topic-partition.ts';
+import type { LeaderLookup } from '../../leaders/leader-lookup.ts';
+import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
+import type { WantedPartitions } from '../../replicas/wanted-partitions.ts';
+
+export interface ReadinessModules {
+  readonly host: Host;
+  readonly lookup: Pick<LeaderLookup, 'known'>;
+  readonly wanted: Pick<WantedPartitions, 'all'>;
+  readonly isRegistered: boolean;
+  /** Its own calls to other brokers are without TLS. */
+  readonly callsPlain: boolean;
+}
+
+export function readinessOf({
+  host,
+  lookup,
+  wanted,
+  isRegistered,
+  callsPlain,
+}: ReadinessModules): readonly string[] {
+  const reasons: string[] = [];
+  const { refusal, isolation } = host.peers;
+  if (refusal !== undefined) reasons.push(`The other brokers reject this one: ${refusal}.`);
+  if (lookup.known(METADATA_PARTITION) === undefined) {
+    if (refusal === undefined && isolation !== undefined) {
+      const isHungUpOn = callsPlain && isolation.includes('closed during the greeting');
+      const hint = isHungUpOn ? '; perhaps they require TLS, and peer.ssl is off here' : '';
+      reasons.push(`This broker reaches none of the others (${isolation}${hint}).`);
+    }
+    reasons.push('The metadata partition has no leader.');
+  }
+  const fault = host.failures.of(partitionKey(METADATA_PARTITION));
+  if (fault !== undefined)
+    reasons.push(`The metadata partition has failed on this broker: ${fault}.`);
+  // A replica that has to vote shows it, too; but until then, or once that is deleted, nobody would know.
+  const { votesFault, votesBlocker, filesBlocker, diskBlocker } = host;
+  if (votesFault !== undefined)
+    reasons.push(`This broker cannot store its votes: ${votesFault}; restart it.`);
+  if (votesBlocker !== undefined) reasons.push(`Votes have to wait: ${votesBlocker}.`);
+  if (filesBlocker !== undefined) reasons.push(`This broker waits: ${filesBlocker}.`);
+  if (diskBlocker !== undefined) reasons.push(`No partition here takes records: ${diskBlocker}.`);
+  if (!isRegistered) reasons.push('This broker is not registered with the cluster yet.');
+  for (const [key, spec] of wanted.all) {
+    const name = `${spec.topic}/${spec.id.partition}`;
+    const damage = host.failures.of(key);
+    // One sentence says it for all.
+    if (damage !== undefined && damage === diskBlocker) continue;
+    if (damage !== undefined) reasons.push(`${name} has failed on this broker: ${damage}.`);
+    else if (host.replica(key) === undefined) reasons.push(`${name} is still opening.`);
+    else if (lookup.known(spec.id) === undefined) reasons.push(`${name} has no leader.`);
+  }
+  return reasons;
+}

@@ -1,0 +1,58 @@
+/** What a broker logs at its start because its settings are accepted, but may not do what somebody expects. */
+import { ignoredThreads } from '../../../config/ignored-threads.ts';
+import { isLoopback } from '../../../config/hosts.ts';
+import { idleProtection } from '../../../config/idle-protection.ts';
+import { listenersOf } from '../../../config/listeners.ts';
+import { listenersOfSilentClients, SILENT_CLIENTS } from '../../../config/silent-clients.ts';
+import { warnOfJoinedSuperUsers } from '../../../config/super-users.ts';
+import { knowsItsClients } from '../../../config/tls-settings.ts';
+import type { BrokerConfig } from '../../../config/values.ts';
+import type { Logger } from '../../../platform/logger.ts';
+import type { Endpoint } from '../../endpoint.ts';
+
+export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
+  const listeners = [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')];
+  const unknown = listeners.filter(({ protocol }) => !knowsItsClients(config, protocol));
+  const hosts = unknown.map(({ host }) => host);
+  if (config.peerSsl !== 'required') hosts.push(config.peerHost);
+  const open = [...new Set(hosts)].filter((host) => !isLoopback(host));
+  if (open.length > 0) {
+    logger.warn('listening-without-authentication', {
+      hosts: open,
+      consequence: 'everyone who can reach these addresses can read, write and delete all data',
+    });
+  }
+  const idle = idleProtection(config);
+  if (idle.length > 0) {
+    logger.warn('protection-without-listener', {
+      settings: idle,
+      consequence: 'they protect nobody, because no listener has such a protocol',
+      next: 'name the protocol of each listener in listener.security.protocol.map',
+    });
+  }
+  const silent = listenersOfSilentClients(config);
+  if (silent.length > 0) {
+    logger.warn('certificates-not-required', { listeners: silent, ...SILENT_CLIENTS });
+  }
+  warnOfJoinedSuperUsers(config.superUsers, logger);
+  if (config.threads > 1) logger.warn('threads-ignored', ignoredThreads(config.threads));
+}
+
+/** Clients of other machines come in and are then sent to their own, unless somebody has chosen that address. */
+export function warnOfLocalAddresses(
+  config: BrokerConfig,
+  endpoint: Endpoint,
+  logger: Logger,
+): void {
+  for (const door of ['http', 'kafka'] as const) {
+    for (const { name, host, advertised } of listenersOf(config, door)) {
+      const told = endpoint.listeners!.find((one) => one.door === door && one.name === name)!;
+      if (advertised !== undefined || isLoopback(host) || !isLoopback(told.host)) continue;
+      logger.warn('advertised-address-is-local', {
+        listener: `${door} ${name}`,
+        told: `${told.host}:${told.port}`,
+        next: 'set advertised.host, advertised.listeners or advertised.http.listeners',
+      });
+    }
+  }
+}

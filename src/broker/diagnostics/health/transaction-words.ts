@@ -1,0 +1,64 @@
+/** What an operator is told about a transaction that holds readers back: the same in `doctor`, `explain` and the console. */
+import { shellOperand, shellWord } from '../../../base/shell-word.ts';
+import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { counted, showDuration, showPartitions } from '../groups/finding.ts';
+import type { TransactionView } from './transaction-view.ts';
+
+export interface TransactionWords {
+  readonly text: string;
+  readonly next: string;
+  readonly command: string;
+}
+
+/** Such as `npx flotilla txn abort pay`. An id may look like an option. */
+export function commandOn(verb: 'abort' | 'describe', transactionalId: string): string {
+  return `npx flotilla txn ${verb} ${shellOperand(transactionalId)}`;
+}
+
+export function isEnding({ state }: Pick<TransactionView, 'state'>): boolean {
+  return state === 'PrepareCommit' || state === 'PrepareAbort';
+}
+
+export function wordsFor(view: TransactionView): TransactionWords {
+  const { transactionalId, producerId, state, openMs = 0, timeoutMs, partitions } = view;
+  const age = `has been open for ${showDuration(openMs)}`;
+  const held = heldBy(view);
+  if (state === 'Hanging') {
+    const place = shellWord(showTopicPartition(partitions[0]!));
+    return {
+      text: `A transaction of producer ${producerId} ${age}, and hangs: no coordinator knows it, so nothing will end it.${held}`,
+      next: 'Abort it, so that readers of committed records skip it and go on.',
+      command: `npx flotilla txn abort --hanging ${place} --producer-id ${producerId}`,
+    };
+  }
+  if (transactionalId === undefined) {
+    return {
+      text: `A transaction of producer ${producerId} ${age}.${held}`,
+      next: 'Its coordinator does not answer, or you may not describe its transactional id. Start the brokers that are down, or ask an administrator.',
+      command: 'npx flotilla txn list',
+    };
+  }
+  const who = `Transaction ${transactionalId} of producer ${producerId}`;
+  if (isEnding(view)) {
+    const outcome = state === 'PrepareCommit' ? 'committed' : 'aborted';
+    const lacking = showPartitions(partitions.map(showTopicPartition)) || 'a partition';
+    return {
+      text: `${who} ${age}. It is ${outcome}, but its marker has not reached ${lacking} yet.${held}`,
+      next: 'The coordinator tries until each partition has a leader that can write. Start the brokers that are down, or free their disks.',
+      command: 'npx flotilla cluster health',
+    };
+  }
+  const left = timeoutMs === undefined ? '' : ` in ${showDuration(timeoutMs - openMs)}`;
+  return {
+    text: `${who} ${age}.${held}`,
+    next: `Look at its producer. Its time-out aborts it${left}, or you can abort it now.`,
+    command: commandOn('abort', transactionalId),
+  };
+}
+
+function heldBy({ holds }: TransactionView): string {
+  if (holds.length === 0) return '';
+  const waiting = holds.reduce((sum, one) => sum + one.waiting, 0);
+  const from = holds.length === 1 ? ` at offset ${holds[0]!.firstOffset}` : '';
+  return ` It holds back readers of ${showPartitions(holds.map(showTopicPartition))}${from}, and ${counted(waiting, 'offset')} ${waiting === 1 ? 'waits' : 'wait'}.`;
+}

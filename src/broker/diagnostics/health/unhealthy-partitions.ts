@@ -1,0 +1,145 @@
+/** Partitions without a leader, or with fewer replicas in sync than they should have, and what to say of them. */
+import { shellOperand } from '../../../base/shell-word.ts';
+import type { Host } from '../../../host/host.ts';
+import type { MetadataImage } from '../../../metadata/image.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import {
+  partitionKey,
+  showTopicPartition,
+  type TopicPartition,
+} from '../../../model/topic-partition.ts';
+import type { ReplicaDescription } from '../../api.ts';
+import { showPartitions } from '../groups/finding.ts';
+import { progressOfMove } from '../../moves/move-progress.ts';
+
+export interface Reason {
+  readonly text: string;
+  /** Helps, or says more. */
+  readonly command?: string;
+}
+
+export interface ReplicaQuestions {
+  readonly replicasOf: (tp: TopicPartition) => Promise<readonly ReplicaDescription[]>;
+}
+
+/** What people miss first: nobody can write there, or read what is new. `isExplained`: the next reasons say why. */
+export function withoutLeader(
+  unwell: readonly UnhealthyPartition[],
+  { isExplained }: { readonly isExplained: boolean },
+): Reason[] {
+  const found = unwell.filter(({ hasLeader }) => !hasLeader);
+  const [first] = found;
+  if (first === undefined) return [];
+  const command = isExplained
+    ? {}
+    : { command: `npx flotilla raft history ${shellOperand(showTopicPartition(first.tp))}` };
+  if (found.length === 1) {
+    return [{ text: `Writes to ${named(found)} fail: it has no leader.`, ...command }];
+  }
+  const topics = new Set(found.map(({ tp }) => tp.topic)).size;
+  const where = topics === 1 ? '' : ` of ${topics} topics`;
+  const text = `Writes fail on ${found.length} partitions${where}, which have no leader: ${named(found)}.`;
+  return [{ text, ...command }];
+}
+
+/** Names the partitions of a broker that is known to be away or at fault in one sentence, and all others one by one. */
+export async function withoutCopies(
+  unwell: readonly UnhealthyPartition[],
+  isExplained: (broker: NodeId) => boolean,
+  shownMax: number,
+  moves: Moves,
+): Promise<{ readonly reasons: Reason[]; readonly left: number }> {
+  const led = unwell.filter(({ hasLeader }) => hasLeader);
+  const byBrokers = new Map<string, UnhealthyPartition[]>();
+  const single: UnhealthyPartition[] = [];
+  for (const one of led) {
+    if (moves.isMoving(one) || !one.missing.every(isExplained)) single.push(one);
+    else {
+      const brokers = [...one.missing].sort((a, b) => a - b).join(' and ');
+      byBrokers.set(brokers, [...(byBrokers.get(brokers) ?? []), one]);
+    }
+  }
+  const together = Array.from(byBrokers, ([brokers, found]): Reason => {
+    const lack = found.length === 1 ? 'lacks its copy' : 'lack their copies';
+    return { text: `${named(found)} ${lack} on broker ${brokers}.` };
+  });
+  const shown = single.slice(0, Math.max(0, shownMax - together.length));
+  const reasons = [...together, ...(await Promise.all(shown.map((one) => moves.reasonOf(one))))];
+  return { reasons, left: single.length - shown.length };
+}
+
+function named(found: readonly UnhealthyPartition[]): string {
+  return showPartitions(found.map(({ tp }) => showTopicPartition(tp)));
+}
+
+function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): Reason {
+  const name = showTopicPartition(tp);
+  return {
+    text: `${name} has ${replicaCount - missing.length} of ${replicaCount} replicas in sync.`,
+    command: `npx flotilla raft describe ${shellOperand(name)}`,
+  };
+}
+
+/** Says of a partition that moves or heals why it does so, and how far it is. */
+export class Moves {
+  private readonly image: MetadataImage;
+  private readonly host: Host;
+  private readonly questions: ReplicaQuestions;
+
+  constructor(image: MetadataImage, host: Host, questions: ReplicaQuestions) {
+    this.image = image;
+    this.host = host;
+    this.questions = questions;
+  }
+
+  isMoving({ tp }: UnhealthyPartition): boolean {
+    return this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move !== undefined;
+  }
+
+  async reasonOf(unwell: UnhealthyPartition): Promise<Reason> {
+    const { tp } = unwell;
+    const plain = plainReason(unwell);
+    const move = this.image.topic(tp.topic)?.moved?.get(tp.partition)?.move;
+    if (move === undefined) return plain;
+    const [target, before] = [move.target, move.before].map((list) =>
+      list.map(({ nodeId }) => nodeId),
+    );
+    const { state, percent } = progressOfMove(
+      { target: target!, before: before! },
+      await this.questions.replicasOf(tp),
+      (id) => this.host.peers.isConnected(id),
+    );
+    const done = percent === undefined ? '' : `, ${percent} % copied`;
+    return {
+      text: `${plain.text.slice(0, -1)}, because it moves (${move.reason}): ${state}${done}.`,
+      command: 'npx flotilla cluster moves',
+    };
+  }
+}
+
+export interface UnhealthyPartition {
+  readonly tp: TopicPartition;
+  readonly hasLeader: boolean;
+  /** The brokers whose replicas are not in sync: all of them when there is no leader. */
+  readonly missing: readonly NodeId[];
+  readonly replicaCount: number;
+}
+
+/** Returns the partitions that have no leader, or fewer replicas in sync than they should. */
+export function unhealthyPartitions(image: MetadataImage, host: Host): UnhealthyPartition[] {
+  const found: UnhealthyPartition[] = [];
+  for (const topic of image.topics) {
+    for (const [partition, replicas] of topic.partitions.entries()) {
+      const row = host.leadership.get(partitionKey({ topicId: topic.topicId, partition }));
+      const hasLeader = row?.leader !== undefined;
+      const inSync = hasLeader ? row.inSync : [];
+      if (inSync.length >= replicas.length) continue;
+      const missing = replicas
+        .map(({ nodeId }) => nodeId)
+        .filter((nodeId) => !inSync.includes(nodeId));
+      const tp = { topic: topic.name, partition };
+      found.push({ tp, hasLeader, missing, replicaCount: replicas.length });
+    }
+  }
+  return found;
+}

@@ -1,0 +1,74 @@
+/** Finds in the history of this broker what is about one partition or group. */
+import { BrokerError } from '../../../model/errors.ts';
+import type { EventFiles } from '../../../storage/event-files.ts';
+import { decodeEvent, type HistoryEvent } from './event.ts';
+
+/** About one partition (a PartitionKey) or one consumer group. */
+export type HistorySubject = { readonly partition: string } | { readonly groupId: string };
+
+export type HistoryQuestion = HistorySubject & {
+  /** Asks for the events around this time; undefined for the latest ones. */
+  readonly atMs: number | undefined;
+};
+
+export type HistoryFiles = Readonly<Record<'partitions' | 'groups', Pick<EventFiles, 'read'>>>;
+
+/** Each reads all files, one after another. */
+const QUESTIONS_MAX = 16;
+/** On each side of the time that is asked for. */
+const EVENTS_MAX = 200;
+
+export class HistoryReader {
+  private readonly files: HistoryFiles;
+  private questions = 0;
+
+  constructor(files: HistoryFiles) {
+    this.files = files;
+  }
+
+  /** The events as they are in the files, the oldest first. */
+  async read(question: HistoryQuestion): Promise<readonly string[]> {
+    if (this.questions >= QUESTIONS_MAX) {
+      throw new BrokerError(
+        'THROTTLING_QUOTA_EXCEEDED',
+        'Too many clients ask about the history; try again later.',
+      );
+    }
+    this.questions += 1;
+    try {
+      return await this.find(question);
+    } finally {
+      this.questions -= 1;
+    }
+  }
+
+  private async find({ atMs = Infinity, ...subject }: HistoryQuestion): Promise<readonly string[]> {
+    const before: string[] = [];
+    const after: string[] = [];
+    const seen = new Set<string>();
+    let isKnown = false;
+    const { partitions, groups } = this.files;
+    const mark = JSON.stringify(subject).slice(1, -1);
+    await ('groupId' in subject ? groups : partitions).read(
+      (line) => line.includes(mark) || line.includes(OF_ALL_PARTITIONS),
+      (text) => {
+        const event = decodeEvent(text);
+        if (event === undefined || seen.has(text)) return;
+        const isAbout = isOf(event, subject);
+        if (!isAbout && !event.kind.startsWith('broker-')) return;
+        seen.add(text);
+        isKnown ||= isAbout;
+        if (event.atMs <= atMs) before.push(text);
+        else if (after.length < EVENTS_MAX) after.push(text);
+        if (before.length > EVENTS_MAX) before.shift();
+      },
+    );
+    return isKnown ? [...before, ...after] : [];
+  }
+}
+
+const OF_ALL_PARTITIONS = '"kind":"broker-';
+
+function isOf({ partition, groupId }: HistoryEvent, subject: HistorySubject): boolean {
+  return 'groupId' in subject ? groupId === subject.groupId : partition === subject.partition;
+}

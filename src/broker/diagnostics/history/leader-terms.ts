@@ -1,0 +1,63 @@
+/** Since when the replicas of this broker lead, and why the leader before them does not lead any more. */
+import type { NodeId } from '../../../model/ids.ts';
+import type { PartitionKey } from '../../../model/topic-partition.ts';
+import type { Clock } from '../../../platform/clock.ts';
+import type { Effect } from '../../../raft/effects.ts';
+import { closedConnections, handedOver, heardNothing, steppedDown } from './reasons.ts';
+
+export interface LeaderTerm {
+  readonly sinceMs: number;
+  /** One sentence. Undefined if nobody led before, as far as this broker knows. */
+  readonly reason?: string;
+}
+
+export class LeaderTerms {
+  private readonly clock: Clock;
+  /** Why the last leader of a partition no longer leads it, for partitions that this broker does not lead. */
+  private readonly reasons = new Map<PartitionKey, string>();
+  private readonly leaderTerms = new Map<PartitionKey, LeaderTerm>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  /** Undefined unless the replica leads. */
+  of(key: PartitionKey): LeaderTerm | undefined {
+    return this.leaderTerms.get(key);
+  }
+
+  forget(key: PartitionKey): void {
+    this.reasons.delete(key);
+    this.leaderTerms.delete(key);
+  }
+
+  roleChanged(
+    key: PartitionKey,
+    self: NodeId,
+    change: Extract<Effect, { kind: 'role-changed' }>,
+  ): void {
+    const { role, leader } = change;
+    if (role === 'leader') {
+      const reason = this.reasons.get(key);
+      const sinceMs = Math.floor(this.clock.now());
+      this.leaderTerms.set(key, reason === undefined ? { sinceMs } : { sinceMs, reason });
+      return;
+    }
+    this.leaderTerms.delete(key);
+    // Once there is another leader, the past does not matter.
+    if (leader !== undefined) this.reasons.delete(key);
+    const reason = reasonOf(self, change);
+    if (reason !== undefined) this.reasons.set(key, reason);
+  }
+}
+
+function reasonOf(
+  self: NodeId,
+  { reason, former }: Extract<Effect, { kind: 'role-changed' }>,
+): string | undefined {
+  if (former === undefined) return steppedDown(self, reason);
+  if (reason === 'transfer') return handedOver(former.nodeId, self);
+  return former.connection === 'closed'
+    ? closedConnections(former.nodeId)
+    : heardNothing(self, former.nodeId);
+}

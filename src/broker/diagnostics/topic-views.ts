@@ -1,0 +1,176 @@
+/** Topics as `/v1/topics?summary` and `/v1/topics/TOPIC` show them. Null stands for what nobody can say, or not to this client. */
+import type { BrokerApi, ConfigEntry, TopicDescription } from '../api.ts';
+import { partitionSizes, topicSizes, type TopicSize } from '../operations/log-sizes.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { isOwnTopic } from '../../model/topic-partition.ts';
+
+/** A client that may not see the cluster gets the sizes of this many topics, each asked for by itself. */
+const ASKED_BY_NAME_MAX = 50;
+
+export interface TopicSummary {
+  readonly name: string;
+  readonly topicId: string | null;
+  /** Whether Flotilla made the topic for itself. */
+  readonly isInternal: boolean;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly withoutLeader: number;
+  readonly underReplicated: number;
+  /** Whether compaction removes records, so that `records` is only the most that there can be. */
+  readonly isCompacted: boolean;
+  /** Likewise, because markers and aborted records take offsets. Absent: none are known. */
+  readonly hasTransactions?: true;
+  readonly records: number | null;
+  /** Records that were ever written: how fast it grows is the rate. */
+  readonly written: number | null;
+  readonly sizeBytes: number | null;
+  /** -1: no limit, or retention does not count for the topic. */
+  readonly retentionMs: number | null;
+  readonly retentionBytes: number | null;
+}
+
+type Transactional = Pick<TopicSummary, 'hasTransactions'>;
+
+export async function showTopicSummaries(broker: BrokerApi): Promise<object> {
+  const topics = await broker.describeTopics();
+  const sizes = await sizesOf(broker, topics);
+  const summaries = topics.map(async (topic): Promise<TopicSummary> => {
+    const { name, topicId = null, partitions } = topic;
+    const configs = await orNothing(broker.describeTopicConfig(name));
+    const size = sizes.get(name);
+    // While a partition has no leader, nobody knows how large it is.
+    const isKnown = size?.partitions === partitions.length;
+    const valueOf = (config: string) => configs?.find((one) => one.name === config)?.value;
+    const isKept = valueOf('cleanup.policy')?.includes('delete') === false;
+    const limitOf = (config: string): number | null => {
+      const value = valueOf(config);
+      if (value === undefined) return null;
+      return isKept ? -1 : Number(value);
+    };
+    return {
+      ...{ name, topicId, isInternal: isOwnTopic(name), partitions: partitions.length },
+      replicationFactor: Math.max(0, ...partitions.map(({ replicas }) => replicas.length)),
+      ...healthOf(topic),
+      isCompacted: isCompacted(configs),
+      ...transactionsIn([size]),
+      records: isKnown ? size.records : null,
+      written: isKnown ? size.written : null,
+      sizeBytes: isKnown ? size.sizeBytes : null,
+      retentionMs: limitOf('retention.ms'),
+      retentionBytes: limitOf('retention.bytes'),
+    };
+  });
+  return { topics: await Promise.all(summaries) };
+}
+
+export async function showTopic(broker: BrokerApi, name: string): Promise<object> {
+  const [topic] = await broker.describeTopics([name]);
+  if (topic === undefined || topic.error !== undefined) {
+    const { name: errorName = 'UNKNOWN_TOPIC_OR_PARTITION', message } = topic?.error ?? {};
+    throw new BrokerError(errorName as BrokerError['errorName'], message);
+  }
+  const [{ sizes, notAsked }, configs] = await Promise.all([
+    partitionSizes(broker, name),
+    orRefusal(broker.describeTopicConfig(name)),
+  ]);
+  const byPartition = new Map(sizes.map((size) => [size.partition, size]));
+  const partitions = topic.partitions.map((one) => {
+    const {
+      startOffset = null,
+      endOffset = null,
+      sizeBytes = null,
+      compaction = null,
+    } = byPartition.get(one.partition) ?? {};
+    return { ...one, startOffset, endOffset, sizeBytes, compaction };
+  });
+  return {
+    ...{ name, topicId: topic.topicId, isInternal: isOwnTopic(name), partitions },
+    isCompacted: isCompacted(configs.entries),
+    ...transactionsIn(sizes),
+    ...{ configs: configs.entries, configsRefusal: configs.refusal },
+    notAsked,
+  };
+}
+
+function isCompacted(configs: readonly ConfigEntry[] | null | undefined): boolean {
+  const policy = configs?.find(({ name }) => name === 'cleanup.policy');
+  return policy?.value.includes('compact') === true;
+}
+
+function transactionsIn(sizes: readonly (Transactional | undefined)[]): Transactional {
+  return sizes.some((one) => one?.hasTransactions) ? { hasTransactions: true } : {};
+}
+
+function healthOf({ partitions }: TopicDescription) {
+  const isBehind = ({ replicas, inSyncReplicas }: TopicDescription['partitions'][number]) =>
+    replicas.some((replica) => !inSyncReplicas.includes(replica));
+  return {
+    withoutLeader: partitions.filter(({ leader }) => leader === undefined).length,
+    underReplicated: partitions.filter(isBehind).length,
+  };
+}
+
+async function sizesOf(
+  broker: BrokerApi,
+  topics: readonly TopicDescription[],
+): Promise<ReadonlyMap<string, TopicSize>> {
+  const all = await orNothing(topicSizes(broker));
+  const byTopic = new Map<string, TopicSize>();
+  for (const size of all?.sizes ?? (await sizesByName(broker, topics))) {
+    const before = byTopic.get(size.topic);
+    byTopic.set(size.topic, before === undefined ? size : sumOf(before, size));
+  }
+  return byTopic;
+}
+
+async function sizesByName(
+  broker: BrokerApi,
+  topics: readonly TopicDescription[],
+): Promise<TopicSize[]> {
+  const asked = topics.slice(0, ASKED_BY_NAME_MAX).map(async ({ name: topic }) => {
+    const found = await orNothing(partitionSizes(broker, topic));
+    return (found?.sizes ?? []).map((size) => {
+      const { startOffset, endOffset, sizeBytes } = size;
+      const records = endOffset - startOffset;
+      return {
+        topic,
+        partitions: 1,
+        records,
+        written: endOffset,
+        sizeBytes,
+        ...transactionsIn([size]),
+      };
+    });
+  });
+  return (await Promise.all(asked)).flat();
+}
+
+function sumOf(a: TopicSize, b: TopicSize): TopicSize {
+  return {
+    topic: a.topic,
+    partitions: a.partitions + b.partitions,
+    records: a.records + b.records,
+    written: a.written + b.written,
+    sizeBytes: a.sizeBytes + b.sizeBytes,
+    ...transactionsIn([a, b]),
+  };
+}
+
+/** Undefined where this client may not ask, or the topic has just gone. */
+async function orNothing<T>(answer: Promise<T>): Promise<T | undefined> {
+  return answer.catch((error: unknown) => {
+    if (error instanceof BrokerError) return undefined;
+    throw error;
+  });
+}
+
+async function orRefusal(
+  answer: Promise<ConfigEntry[]>,
+): Promise<{ entries: readonly ConfigEntry[] | null; refusal: string | null }> {
+  try {
+    return { entries: await answer, refusal: null };
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error;
+    return { entries: null, refusal: error.message };
+  }
+}

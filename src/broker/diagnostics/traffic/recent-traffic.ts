@@ -1,0 +1,74 @@
+/** What went through this broker in each of the last seconds, as the leader of partitions. */
+import type { Clock } from '../../../platform/clock.ts';
+
+export interface Traffic {
+  readonly bytesIn: number;
+  readonly recordsIn: number;
+  /** What consumers read; copies for followers are not in it. */
+  readonly bytesOut: number;
+  readonly recordsOut: number;
+}
+
+/** Traffic by seconds since 1970: each new second adds an entry and removes the oldest. */
+export type TrafficBySecond = Readonly<Record<string, Traffic>>;
+
+interface Second {
+  at: number;
+  traffic: { -readonly [Key in keyof Traffic]: number };
+}
+
+export const TRAFFIC_SECONDS = 60;
+const MS = 1000;
+const NOTHING: Traffic = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
+
+export class RecentTraffic {
+  private readonly clock: Pick<Clock, 'now'>;
+  /** One more than is shown: the last one is not over. */
+  private readonly seconds: Second[] = Array.from({ length: TRAFFIC_SECONDS + 1 }, () => ({
+    at: -1,
+    traffic: { ...NOTHING },
+  }));
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.clock = clock;
+  }
+
+  appended(bytes: number, records: number): void {
+    const { traffic } = this.current();
+    traffic.bytesIn += bytes;
+    traffic.recordsIn += records;
+  }
+
+  fetched(bytes: number, records: number): void {
+    const { traffic } = this.current();
+    traffic.bytesOut += bytes;
+    traffic.recordsOut += records;
+  }
+
+  /** The traffic of whole seconds, the oldest first. */
+  latest(): TrafficBySecond {
+    const now = Math.floor(this.clock.now() / MS);
+    const shown: [string, Traffic][] = [];
+    for (let at = now - TRAFFIC_SECONDS; at < now; at += 1) {
+      const second = this.seconds[placeOf(at)]!;
+      shown.push([String(at), second.at === at ? { ...second.traffic } : NOTHING]);
+    }
+    return Object.fromEntries(shown);
+  }
+
+  private current(): Second {
+    const at = Math.floor(this.clock.now() / MS);
+    const second = this.seconds[placeOf(at)]!;
+    if (second.at !== at) {
+      second.at = at;
+      second.traffic = { ...NOTHING };
+    }
+    return second;
+  }
+}
+
+/** The clock of a simulation may begin before 1970. */
+function placeOf(at: number): number {
+  const length = TRAFFIC_SECONDS + 1;
+  return ((at % length) + length) % length;
+}

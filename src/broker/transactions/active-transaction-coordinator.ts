@@ -1,0 +1,359 @@
+/**
+ * One term of a transaction coordinator. It decides at once (transaction/decisions.ts) and runs ahead of its log. An answer
+ * leaves when the state that it rests on is committed, and markers leave when their Prepare record is. If the leadership is
+ * lost or an append fails, the office ends. The next one starts from the image, and finishes every Prepare.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import type { Term } from '../../model/ids.ts';
+import type { ProducerIdentity } from '../../model/transactions.ts';
+import type { Replica } from '../../partition/replica.ts';
+import { steadyDates } from '../../partition/steady-dates.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import { completed, expired, type Context, type Step } from '../../transaction/decisions.ts';
+import type { TransactionImage } from '../../transaction/image.ts';
+import type { TransactionDescription, TransactionListing } from '../../transaction/requests.ts';
+import { isEnding, isOpen, outcomeOf, type TransactionState } from '../../transaction/state.ts';
+import { asCoordinatorError } from '../coordinator/coordinator-leadership.ts';
+import { MarkerDelivery, type MarkerDeliveryModules } from './marker-delivery.ts';
+import { Signal } from './signal.ts';
+import { TransactionLog } from './transaction-log.ts';
+
+export interface ActiveTransactionCoordinatorOptions {
+  /** How long a request waits for its commit, and for the markers of the transaction before. */
+  readonly waitMsMax: number;
+  /** transactional.id.expiration.ms */
+  readonly expirationMs: number;
+  /** Above it no new id is taken: the snapshot must fit into a frame between brokers. */
+  readonly stateBytesMax: number;
+}
+
+export interface ActiveTransactionCoordinatorModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly mark: MarkerDeliveryModules['mark'];
+  readonly takeProducerId: () => Promise<ProducerIdentity>;
+  /** How much of the time since a date does not count for an age. */
+  readonly skippedSince: (dateMs: number) => number;
+  /** For the meter. */
+  readonly counted: (ending: 'commit' | 'abort' | 'time-out') => void;
+}
+
+export type Decision<Answer> = (
+  state: TransactionState | undefined,
+  context: Context,
+) => Step<Answer>;
+
+interface Ending {
+  readonly done: Signal;
+  /** Undefined until the Prepare record is committed. */
+  delivery: MarkerDelivery | undefined;
+}
+
+const WAITING_MAX = 20_000;
+/** A look at all open transactions comes at most this often. */
+const SWEEP_MS_MIN = 100;
+const EXPIRY_CHECK_MS_MAX = 600_000;
+/** The broker answers nobody meanwhile. */
+const EXPIRED_AT_ONCE = 1000;
+/** Beyond it an open transaction takes no more partitions either. */
+const GROWTH_MAX = 2;
+
+export class ActiveTransactionCoordinator {
+  readonly term: Term;
+  private readonly replica: Replica;
+  private readonly image: TransactionImage;
+  private readonly options: ActiveTransactionCoordinatorOptions;
+  private readonly modules: ActiveTransactionCoordinatorModules;
+  private readonly log: TransactionLog;
+  /** Setting the wall clock ends no transaction. */
+  private readonly dates: { now(): number };
+  /** As they will be when all decisions are committed. */
+  private readonly states: Map<string, TransactionState>;
+  /** When each ongoing transaction times out. */
+  private readonly deadlines = new Map<string, number>();
+  private readonly endings = new Map<string, Ending>();
+  private sweep: { readonly dueMs: number; readonly timer: Timer } | undefined;
+  private expiryCheckMs: number;
+  private waiting = 0;
+  private hasEnded = false;
+
+  /** The image has applied everything in the log of this leader. */
+  constructor(
+    replica: Replica,
+    image: TransactionImage,
+    options: ActiveTransactionCoordinatorOptions,
+    modules: ActiveTransactionCoordinatorModules & { readonly ended: () => void },
+  ) {
+    const { clock, logger, ended } = modules;
+    this.term = replica.raft.currentTerm;
+    this.replica = replica;
+    this.image = image;
+    this.options = options;
+    this.modules = modules;
+    this.dates = steadyDates(clock);
+    this.log = new TransactionLog({
+      ...{ clock, replica },
+      committed: (transactionalId, state) => this.committed(transactionalId, state),
+      failed: (reason) => {
+        if (this.hasEnded) return;
+        logger.warn('transaction-coordinator-ended', { partition: replica.options.name, reason });
+        this.end();
+        ended();
+      },
+    });
+    this.states = new Map(image.states());
+    for (const [transactionalId, state] of this.states) {
+      this.keep(transactionalId, state);
+      this.committed(transactionalId, state);
+    }
+    this.expiryCheckMs = this.dates.now() + this.expiryIntervalMs;
+    this.sweepAt(this.expiryCheckMs);
+  }
+
+  /**
+   * Decides before it returns. `isProvenLater`: an answer that changes nothing need not confirm the leadership, because the
+   * caller finds out if it is outdated.
+   */
+  async decide<Answer>(
+    transactionalId: string,
+    decision: Decision<Answer>,
+    { isProvenLater = false } = {},
+  ): Promise<Answer> {
+    if (this.waiting >= WAITING_MAX) throw tooManyWaiting();
+    const deadlineMs = this.modules.clock.monotonic() + this.options.waitMsMax;
+    this.waiting += 1;
+    try {
+      for (let freshProducerId: number | undefined; ;) {
+        const step = this.step(transactionalId, decision, freshProducerId);
+        if (step instanceof BrokerError || step.kind === 'answer') {
+          await this.log.settled(transactionalId, deadlineMs);
+          const isRefusal = step instanceof BrokerError;
+          // A deposed coordinator's refusal would end a producer that is well.
+          if (isRefusal || (step.state === undefined && !isProvenLater)) await this.confirm();
+          if (isRefusal) throw step;
+          return step.answer;
+        }
+        if (step.kind === 'needs-id') freshProducerId = await this.freshProducerId();
+        else if (!(await this.untilMarked(transactionalId, deadlineMs))) throw stillEnding();
+      }
+    } finally {
+      this.waiting -= 1;
+    }
+  }
+
+  /** Resolves with false if the transaction of this id still lacks markers at the deadline. */
+  async untilMarked(transactionalId: string, deadlineMs: number): Promise<boolean> {
+    return this.endings.get(transactionalId)?.done.until(deadlineMs) ?? true;
+  }
+
+  describe(transactionalId: string): TransactionDescription | undefined {
+    const state = this.states.get(transactionalId);
+    if (state === undefined) return undefined;
+    const { producerEpoch, timeoutMs, startedMs } = state;
+    const partitions = this.endings.get(transactionalId)?.delivery?.missing ?? state.partitions;
+    return {
+      ...{ ...this.listingOf(transactionalId, state), producerEpoch, timeoutMs },
+      ...(startedMs === undefined ? {} : { startedMs }),
+      partitions: Array.from(partitions, ({ topic, partition }) => ({ topic, partition })),
+    };
+  }
+
+  list(): TransactionListing[] {
+    return Array.from(this.states, ([transactionalId, state]) =>
+      this.listingOf(transactionalId, state),
+    );
+  }
+
+  /** Those that are ongoing or ending. */
+  listOpen(): TransactionListing[] {
+    const ids = [...this.deadlines.keys(), ...this.endings.keys()];
+    return ids.map((id) => this.listingOf(id, this.states.get(id)!));
+  }
+
+  /** The image has applied this batch. */
+  applied(batch: Uint8Array): void {
+    this.log.applied(batch);
+  }
+
+  /** Waiting clients must ask again: their requests may or may not take effect. */
+  end(): void {
+    this.hasEnded = true;
+    this.sweep?.timer.cancel();
+    this.log.end();
+    for (const { delivery, done } of this.endings.values()) {
+      delivery?.stop();
+      done.fire();
+    }
+  }
+
+  private step<Answer>(
+    transactionalId: string,
+    decision: Decision<Answer>,
+    freshProducerId: number | undefined,
+  ): Step<Answer> | BrokerError {
+    if (this.hasEnded) throw new BrokerError('NOT_COORDINATOR');
+    const nowMs = this.dates.now();
+    // Its timer may be late, and a transaction must not commit after its time.
+    this.timeOutIfDue(transactionalId, nowMs);
+    const before = this.states.get(transactionalId);
+    let step: Step<Answer>;
+    try {
+      step = decision(before, { nowMs, freshProducerId });
+    } catch (error) {
+      if (error instanceof BrokerError) return error;
+      throw error;
+    }
+    if (step.state === undefined) return step;
+    this.refuseWithoutRoom(before, step.state);
+    this.change(transactionalId, step.state);
+    return step;
+  }
+
+  private refuseWithoutRoom(before: TransactionState | undefined, after: TransactionState): void {
+    const { obstacle } = this.log;
+    if (obstacle?.errorName === 'NOT_LEADER_OR_FOLLOWER') throw asCoordinatorError(obstacle);
+    if (obstacle !== undefined)
+      throw new BrokerError('COORDINATOR_NOT_AVAILABLE', obstacle.message);
+    if (before !== undefined && after.partitions.length <= before.partitions.length) return;
+    const bytesMax = this.options.stateBytesMax * (before === undefined ? 1 : GROWTH_MAX);
+    if (this.image.sizeBytes < bytesMax) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The coordinator has ${this.states.size} transactional ids, and no room for more; use the same ids again, or lower transactional.id.expiration.ms.`,
+    );
+  }
+
+  private change(transactionalId: string, state: TransactionState): void {
+    this.states.set(transactionalId, state);
+    this.keep(transactionalId, state);
+    this.log.write(transactionalId, state);
+  }
+
+  /** Notes what the office has to do for this state. */
+  private keep(transactionalId: string, state: TransactionState): void {
+    if (isEnding(state)) {
+      this.endings.set(transactionalId, {
+        done: new Signal(this.modules.clock),
+        delivery: undefined,
+      });
+    }
+    if (state.phase !== 'Ongoing') this.deadlines.delete(transactionalId);
+    else if (!this.deadlines.has(transactionalId)) {
+      // The clock of an earlier coordinator may have been ahead.
+      const deadlineMs = Math.min(state.startedMs ?? 0, this.dates.now()) + state.timeoutMs;
+      this.deadlines.set(transactionalId, deadlineMs);
+      this.sweepAt(deadlineMs);
+    }
+  }
+
+  private committed(transactionalId: string, state: TransactionState): void {
+    const ending = this.endings.get(transactionalId);
+    if (!isEnding(state) || ending === undefined) return;
+    const { clock, mark, logger, counted } = this.modules;
+    const { producerId, producerEpoch, transactionNumber, partitions } = state;
+    const outcome = outcomeOf(state)!;
+    ending.delivery = new MarkerDelivery(
+      { producerId, producerEpoch, transactionNumber, outcome, coordinatorEpoch: this.term },
+      partitions,
+      { clock, mark, failed: (error) => logger.error('marker-failed', { reason: String(error) }) },
+    );
+    void ending.delivery.run().then((isDone) => {
+      if (!isDone || this.hasEnded) return;
+      const complete = completed(state, this.dates.now());
+      this.states.set(transactionalId, complete);
+      this.endings.delete(transactionalId);
+      this.log.writeLater(transactionalId, complete);
+      counted(state.hasTimedOut ? 'time-out' : outcome);
+      ending.done.fire();
+    });
+  }
+
+  private timeOutIfDue(transactionalId: string, nowMs: number): void {
+    const isDue = (this.deadlines.get(transactionalId) ?? Infinity) <= nowMs;
+    if (!isDue || this.log.obstacle !== undefined) return;
+    const state = this.states.get(transactionalId)!;
+    const { producerId, timeoutMs } = state;
+    this.modules.logger.warn('transaction-timed-out', { transactionalId, producerId, timeoutMs });
+    this.change(transactionalId, expired(state, nowMs));
+  }
+
+  private sweepAt(dueMs: number): void {
+    if (this.hasEnded || (this.sweep !== undefined && this.sweep.dueMs <= dueMs)) return;
+    this.sweep?.timer.cancel();
+    const delayMs = Math.min(Math.max(dueMs - this.dates.now(), SWEEP_MS_MIN), EXPIRY_CHECK_MS_MAX);
+    const timer = this.modules.clock.setTimer(delayMs, () => {
+      this.sweep = undefined;
+      const nowMs = this.dates.now();
+      for (const transactionalId of this.deadlines.keys())
+        this.timeOutIfDue(transactionalId, nowMs);
+      if (this.expiryCheckMs <= nowMs && this.forgetUnused(nowMs)) {
+        this.expiryCheckMs = nowMs + this.expiryIntervalMs;
+      }
+      let nextMs = this.expiryCheckMs;
+      for (const deadlineMs of this.deadlines.values()) nextMs = Math.min(nextMs, deadlineMs);
+      this.sweepAt(nextMs);
+    });
+    this.sweep = { dueMs, timer };
+  }
+
+  /** Returns false if more are left. */
+  private forgetUnused(nowMs: number): boolean {
+    if (this.log.obstacle !== undefined) return false;
+    const { clock, skippedSince } = this.modules;
+    // The wall clock may have been ahead when the office began.
+    const unusedSinceMs = Math.min(nowMs, clock.now()) - this.options.expirationMs;
+    let count = 0;
+    for (const [transactionalId, state] of this.states) {
+      if (isOpen(state) || state.updatedMs > unusedSinceMs) continue;
+      if (state.updatedMs + skippedSince(state.updatedMs) > unusedSinceMs) continue;
+      this.states.delete(transactionalId);
+      this.log.write(transactionalId, undefined);
+      count += 1;
+      if (count === EXPIRED_AT_ONCE) return false;
+    }
+    return true;
+  }
+
+  private get expiryIntervalMs(): number {
+    return Math.min(this.options.expirationMs, EXPIRY_CHECK_MS_MAX);
+  }
+
+  private listingOf(transactionalId: string, state: TransactionState): TransactionListing {
+    const { producerId, phase, startedMs = 0 } = state;
+    const age = isOpen(state) ? { openMs: Math.max(this.dates.now() - startedMs, 0) } : {};
+    return { transactionalId, producerId, phase, ...age };
+  }
+
+  private async confirm(): Promise<void> {
+    await this.replica.confirmLeadership().catch((error: unknown) => {
+      throw asCoordinatorError(error);
+    });
+    if (this.hasEnded) throw new BrokerError('NOT_COORDINATOR');
+  }
+
+  /** Never 0: some clients name that id when they have none. */
+  private async freshProducerId(): Promise<number> {
+    try {
+      const { producerId } = await this.modules.takeProducerId();
+      return producerId === 0 ? await this.freshProducerId() : producerId;
+    } catch (error) {
+      if (!(error instanceof BrokerError) || !error.retriable) throw error;
+      throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
+    }
+  }
+}
+
+function tooManyWaiting(): BrokerError {
+  return new BrokerError(
+    'THROTTLING_QUOTA_EXCEEDED',
+    `${WAITING_MAX} requests are already waiting for this coordinator; try again later.`,
+  );
+}
+
+function stillEnding(): BrokerError {
+  return new BrokerError(
+    'CONCURRENT_TRANSACTIONS',
+    'A partition of the previous transaction has not taken its marker yet; try again, or see which with: npx flotilla txn list',
+  );
+}

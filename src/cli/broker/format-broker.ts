@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+import { resolve } from 'node:path';
+import { uuidToText } from '../../base/uuid.ts';
+import { METADATA_LEVEL } from '../../metadata/level.ts';
+import { nodeId, uuid } from '../../model/ids.ts';
+import type { DiskLock } from '../../platform/disk.ts';
+import type { VoterArgument } from '../arguments.ts';
+import { CliError } from '../cli-error.ts';
+import { newId } from '../new-id.ts';
+
+export interface FormatOptions {
+  readonly clusterId: string;
+  readonly nodeId: number;
+  readonly voters: readonly VoterArgument[];
+  /** Refuses while somebody else uses or formats the directory. */
+  readonly locks?: boolean;
+}
+
+/** Makes `directory` the data directory of one broker. It takes its own directory id from its entry among the voters. */
+export async function formatBroker(directory: string, options: FormatOptions): Promise<void> {
+  const voters = options.voters.map((voter) => ({
+    nodeId: nodeId(voter.nodeId),
+    host: voter.host,
+    port: voter.port,
+    directoryId: uuid(voter.directoryId ?? directoryIdOf(options.clusterId, voter.nodeId)),
+  }));
+  const own = voters.find((voter) => voter.nodeId === options.nodeId);
+  if (own === undefined) {
+    throw new CliError(`Node ${options.nodeId} is not among the voters.`, 'name it in --voters.');
+  }
+  const { FORMAT_VERSION, formatDirectory } = await import('../../storage/meta-properties.ts');
+  const { NodeDisk } = await import('../../nodejs/disk.ts');
+  const { makeDataDirectory } = await import('../../nodejs/data-directory.ts');
+  const path = resolve(directory);
+  const disk = new NodeDisk();
+  let lock: DiskLock | undefined;
+  try {
+    await makeDataDirectory(disk, path);
+    if (options.locks === true) lock = await disk.lock(`${path}/lock`);
+    await formatDirectory(disk, path, {
+      formatVersion: FORMAT_VERSION,
+      clusterId: uuid(options.clusterId),
+      nodeId: nodeId(options.nodeId),
+      directoryId: own.directoryId,
+      formatId: uuid(newId()),
+      voters,
+      metadataLevel: METADATA_LEVEL,
+    });
+  } catch (error) {
+    const { kind, message } = error as { kind?: unknown; message: string };
+    if (kind === 'locked') {
+      throw new CliError(
+        `${path} is in use (${message}).`,
+        'stop that broker, or name another directory.',
+      );
+    }
+    if (kind !== 'not-permitted') throw error;
+    throw new CliError(
+      `${path} is not writable by this user (id ${process.getuid?.()}).`,
+      'check the owner and the permissions of the directory.',
+    );
+  } finally {
+    await lock?.release();
+  }
+}
+
+/** All brokers derive the same id without asking. A directory that is formatted again has another format id. */
+function directoryIdOf(clusterId: string, node: number): string {
+  const hash = createHash('sha256').update(`${clusterId}/${node}`).digest();
+  return uuidToText(hash.subarray(0, 16));
+}

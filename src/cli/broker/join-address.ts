@@ -1,0 +1,20 @@
+import { isLoopback } from '../../config/hosts.ts';
+import type { BrokerConfig } from '../../config/values.ts';
+import { CliError } from '../cli-error.ts';
+
+/**
+ * The others, and their clients, would look for the new broker on their own machines. `host`: what they would be told.
+ * Whoever has set that address, or runs all brokers on one machine, means it.
+ */
+export function refuseLocalAddress(
+  { advertisedHost }: Pick<BrokerConfig, 'advertisedHost'>,
+  host: string,
+  brokers: readonly { readonly host: string }[],
+): void {
+  const far = brokers.find((broker) => !isLoopback(broker.host));
+  if (advertisedHost !== undefined || !isLoopback(host) || far === undefined) return;
+  throw new CliError(
+    `The brokers of this cluster are on other machines, such as ${far.host}, and would be told that this one is at ${host}.`,
+    'set peer.host to the address of this machine, or advertised.host to the name or address at which the others reach it.',
+  );
+}

@@ -1,0 +1,201 @@
+/**
+ * Makes this machine a broker of a running cluster: formats its empty directory under the next free id, and tells the cluster,
+ * which lets nobody in whom it does not know. All of it can be repeated.
+ */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { BrokerApi } from '../../broker/api.ts';
+import { listBrokers, registerBroker } from '../../broker/operations.ts';
+import type { BrokerList } from '../../broker/operations/list-brokers.ts';
+import { endpointOf, type Endpoint } from '../../broker/endpoint.ts';
+import { listenersOf } from '../../config/listeners.ts';
+import type { BrokerConfig } from '../../config/values.ts';
+import type { BrokerRegistration } from '../../metadata/entities.ts';
+import { formatOfLevel, METADATA_LEVEL } from '../../metadata/level.ts';
+import { nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
+import { makeDataDirectory } from '../../nodejs/data-directory.ts';
+import { NodeDisk } from '../../nodejs/disk.ts';
+import { lockData } from '../../server.ts';
+import {
+  formatDirectory,
+  formatUnused,
+  META_PROPERTIES,
+  readMetaProperties,
+  type MetaProperties,
+} from '../../storage/meta-properties.ts';
+import { CliError } from '../cli-error.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
+import { refuseLocalAddress } from './join-address.ts';
+import { newId } from '../new-id.ts';
+import { changeCluster, readFromCluster } from '../reading.ts';
+import { tell } from '../output/stdout.ts';
+
+interface JoinOptions {
+  readonly urls: readonly string[];
+  /** Undefined: the next free one. */
+  readonly nodeId: number | undefined;
+}
+
+/** How a joining broker reaches the cluster, and what it asks for. */
+interface Admission {
+  /** Undefined: the next free one. */
+  readonly nodeId: number | undefined;
+  /** The host to advertise for listeners that bind to every address, if it is known. */
+  readonly voterHost?: string;
+  readonly read: () => Promise<Cluster>;
+  readonly register: (broker: BrokerRegistration) => Promise<void>;
+}
+
+interface Cluster {
+  readonly clusterId: Uuid;
+  readonly list: BrokerList;
+}
+
+interface Opened {
+  readonly disk: NodeDisk;
+  readonly directory: string;
+  readonly config: BrokerConfig;
+  readonly cluster: Cluster;
+}
+
+export async function joinCluster(config: BrokerConfig, options: JoinOptions): Promise<void> {
+  const target = { broker: options.urls };
+  const read = () => readFromCluster(target, readCluster);
+  const cluster = await read();
+  if (cluster.list.level === 0) {
+    throw new CliError(
+      'This cluster takes no new brokers before its upgrade is finished.',
+      'upgrade all brokers, then run: npx flotilla cluster upgrade --finalize',
+    );
+  }
+  if (!existsSync(join(resolve(config.dataDir), META_PROPERTIES)))
+    refuseLocalAddress(config, addressesOf(config).host, cluster.list.brokers);
+  const id = await formatAndRegister(config, cluster, {
+    nodeId: options.nodeId,
+    read,
+    register: (broker) => changeCluster(target, (client) => client.ask(registerBroker, { broker })),
+  });
+  tell(`Broker ${id} joins cluster ${cluster.clusterId}.`);
+}
+
+/** Returns the id under which the cluster now knows this broker. The controller gives each id to one directory only. */
+export async function formatAndRegister(
+  config: BrokerConfig,
+  cluster: Cluster,
+  admission: Admission,
+): Promise<NodeId> {
+  const directory = resolve(config.dataDir);
+  const disk = new NodeDisk();
+  await makeDataDirectory(disk, directory);
+  const lock = await lockData(disk, directory);
+  try {
+    return await joinAs(admission, { disk, directory, config, cluster });
+  } finally {
+    await lock.release();
+  }
+}
+
+async function joinAs(admission: Admission, opened: Opened): Promise<NodeId> {
+  const { config } = opened;
+  let meta = await formatted(admission, opened);
+  for (;;) {
+    try {
+      await admission.register({
+        nodeId: meta.nodeId,
+        directoryId: meta.directoryId,
+        ...addressesOf(config, admission.voterHost),
+        level: METADATA_LEVEL,
+        ...(config.brokerRack === undefined ? {} : { rack: config.brokerRack }),
+      });
+      return meta.nodeId;
+    } catch (error) {
+      if (!isBrokerError(error) || error.errorName !== 'DUPLICATE_BROKER_REGISTRATION') throw error;
+      // Another broker may have joined at the same time and got this id.
+      const next = await reformatted(admission, { ...opened, cluster: await admission.read() });
+      if (next === undefined) throw error;
+      meta = next;
+    }
+  }
+}
+
+export async function readCluster(broker: BrokerApi): Promise<Cluster> {
+  return {
+    clusterId: (await broker.describeCluster()).clusterId,
+    list: await broker.ask(listBrokers, {}),
+  };
+}
+
+/** The addresses that a broker with this configuration registers. */
+export function addressesOf(
+  config: BrokerConfig,
+  voterHost = config.peerHost,
+): Endpoint & { readonly peerPort: number } {
+  const ports = {
+    http: listenersOf(config, 'http').map(({ port }) => port),
+    kafka: listenersOf(config, 'kafka').map(({ port }) => port),
+  };
+  const peerPort = config.advertisedPeerPort ?? config.peerPort;
+  return { ...endpointOf(config, ports, voterHost), peerPort };
+}
+
+async function formatted(
+  admission: Admission,
+  { disk, directory, config, cluster }: Opened,
+): Promise<MetaProperties> {
+  const { clusterId } = cluster;
+  if (existsSync(join(directory, META_PROPERTIES))) {
+    const meta = await readMetaProperties(disk, directory);
+    if (meta.clusterId === clusterId) return meta;
+    throw new CliError(
+      `${directory} belongs to cluster ${meta.clusterId}, not to ${clusterId}.`,
+      'give this broker an empty directory with --data.',
+    );
+  }
+  const meta = newMeta(admission, config, cluster);
+  await formatDirectory(disk, directory, meta);
+  return meta;
+}
+
+/** Under another id. Undefined if a broker has worked with this directory: then it must keep its own. */
+async function reformatted(
+  admission: Admission,
+  { disk, directory, config, cluster }: Opened,
+): Promise<MetaProperties | undefined> {
+  const meta = newMeta(admission, config, cluster);
+  return (await formatUnused(disk, directory, meta)) ? meta : undefined;
+}
+
+/** Under the id that was asked for, or the next free one. */
+function newMeta(
+  admission: Admission,
+  config: BrokerConfig,
+  { clusterId, list }: Cluster,
+): MetaProperties {
+  const taken = list.brokers.map((one) => one.nodeId);
+  const id = admission.nodeId ?? Math.max(0, ...taken) + 1;
+  if (taken.some((one) => one === id)) {
+    throw new CliError(
+      `Node id ${id} is taken, or was taken once; ids are never reused.`,
+      'leave --node-id out to get the next free one.',
+    );
+  }
+  const { voterHost: host } = admission;
+  const port = config.advertisedPeerPort ?? config.peerPort;
+  const contacts = list.brokers.filter(({ state }) => state !== 'removed');
+  return {
+    // Until the upgrade is finalised, this broker can go back to the older version too.
+    formatVersion: formatOfLevel(list.level),
+    clusterId,
+    nodeId: nodeId(id),
+    directoryId: uuid(newId()),
+    formatId: uuid(newId()),
+    voters: contacts.map((one) => ({
+      nodeId: one.nodeId,
+      host: one.host,
+      port: one.peerPort,
+      directoryId: one.directoryId,
+    })),
+    ...(host === undefined ? {} : { others: [{ nodeId: nodeId(id), host, port }] }),
+    metadataLevel: list.level,
+  };
+}

@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { BrokerConfig } from '../../config/values.ts';
+import { shellWord } from '../../base/shell-word.ts';
+import { textOf } from '../../base/marked-text.ts';
+import { defaultFlushConcurrency } from '../../nodejs/thread-pool.ts';
+import { startArguments, type LocalOptions } from '../local-brokers/options.ts';
+
+/** The configuration with which `broker start` runs a broker that has these options. */
+export async function readBrokerConfig(options: LocalOptions): Promise<BrokerConfig> {
+  const {
+    DEFAULT_ORIGIN,
+    defaultsLayer,
+    environmentLayer,
+    parseBrokerConfig,
+    resolveBrokerConfig,
+  } = await import('../../config/broker-config.ts');
+  const fromOption =
+    options.data === undefined
+      ? []
+      : [{ origin: '--data', settings: { 'data.dir': resolve(options.data) } }];
+  const { config: file } = options;
+  const settings = {
+    // The other brokers were probably started in the same way.
+    'restart.command': startCommand(options),
+    'flush.concurrency': defaultFlushConcurrency(process.env),
+  };
+  const defaults = [{ origin: DEFAULT_ORIGIN, settings }, defaultsLayer(process.env)];
+  const layers = [environmentLayer(process.env), ...fromOption];
+  return file === undefined
+    ? resolveBrokerConfig([...defaults, ...layers])
+    : parseBrokerConfig(textOf(readFileSync(file)), file, layers, defaults);
+}
+
+function startCommand(options: LocalOptions): string {
+  return ['npx flotilla broker start', ...startArguments(options).map(shellWord)].join(' ');
+}

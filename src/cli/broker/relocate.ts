@@ -1,0 +1,27 @@
+import { nodeId } from '../../model/ids.ts';
+import type { MetaProperties } from '../../storage/meta-properties.ts';
+import type { VoterArgument } from '../arguments.ts';
+
+/** storage/new-addresses.ts says what it does. Nobody else may use the directory meanwhile. */
+export async function relocate(
+  directory: string,
+  brokers: readonly VoterArgument[],
+): Promise<MetaProperties> {
+  const [{ writeAddresses }, { NodeDisk }, { lockData }] = await Promise.all([
+    import('../../storage/new-addresses.ts'),
+    import('../../nodejs/disk.ts'),
+    import('../../server.ts'),
+  ]);
+  const disk = new NodeDisk();
+  const lock = await lockData(disk, directory);
+  try {
+    const places = brokers.map(({ nodeId: id, host, port }) => ({
+      nodeId: nodeId(id),
+      host,
+      port,
+    }));
+    return await writeAddresses(disk, directory, places);
+  } finally {
+    await lock.release();
+  }
+}

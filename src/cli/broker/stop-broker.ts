@@ -1,0 +1,57 @@
+/**
+ * Ends the broker that runs with a data directory, as SIGTERM does, and waits for its end. Whoever started it through npx
+ * knows only the pid of npx, which ends at a signal and leaves the broker running.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CliError } from '../cli-error.ts';
+
+const LOOK_MS = 100;
+/** The time that systemd gives a broker to stop (config/systemd/flotilla.service). */
+const STOP_MS_MAX = 60_000;
+
+/** Gives false if no broker runs there. */
+export async function stopBroker(
+  directory: string,
+  { msMax = STOP_MS_MAX } = {},
+): Promise<boolean> {
+  if (process.platform === 'win32') {
+    throw new CliError(
+      'Windows cannot tell another process to stop.',
+      'press Ctrl-C where it runs.',
+    );
+  }
+  const { lockHolder, processesOf } = await import('../../nodejs/lock-holder.ts');
+  const holder = await lockHolder(`${directory}/lock`);
+  if (holder === undefined) return false;
+  if (holder === 'elsewhere') {
+    throw new CliError(
+      `The broker of ${directory} runs in another container or on another machine.`,
+      'stop it there.',
+    );
+  }
+  const { pid, isCertain } = holder;
+  if (!isCertain) {
+    throw new CliError(
+      `Process ${pid} seems to be the broker of ${directory}, but that is not certain.`,
+      `if it is, run: kill ${pid}`,
+    );
+  }
+  const processes = processesOf();
+  const start = await processes.startOf(pid);
+  tellToStop(pid);
+  for (let waitedMs = 0; waitedMs < msMax; waitedMs += LOOK_MS) {
+    if ((await processes.startOf(pid)) !== start) return true;
+    await sleep(LOOK_MS);
+  }
+  throw new CliError(`Process ${pid} still runs after ${msMax / 1000} s.`, 'its log says why.');
+}
+
+function tellToStop(pid: number): void {
+  try {
+    process.kill(pid, 'SIGTERM');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ESRCH') return;
+    throw new CliError(`Process ${pid} belongs to another user.`, 'run this as that user.');
+  }
+}

@@ -1,0 +1,116 @@
+/** Which brokers a command talks to: --broker, else FLOTILLA_BROKERS, else a running `flotilla dev`, else the default ports. */
+import { join } from 'node:path';
+import { InvalidArgumentError, type Command } from 'commander';
+import { CliError } from '../cli-error.ts';
+import { ClusterClient, NoBrokerAnswers } from './cluster-client.ts';
+import { Connector } from './connector.ts';
+import { DATA_DIRECTORY_DEFAULT } from '../dev/cluster-file.ts';
+import { readRunningDev } from '../dev/running-file.ts';
+import { findKafkaPort } from '../kafka-port.ts';
+import { addLoginOptions, type LoginFlags } from './login.ts';
+import { tlsFaultIn } from './tls.ts';
+import { meantTopic, UnknownTopic } from '../topics.ts';
+
+const DEFAULT_URLS = ['ws://127.0.0.1:8081', 'ws://127.0.0.1:8082', 'ws://127.0.0.1:8083'];
+
+export interface BrokerOption extends LoginFlags {
+  readonly broker?: readonly string[];
+}
+
+/** Adds the options that say which brokers to ask and how to log in. */
+export function addBrokerOption(command: Command): Command {
+  return addLoginOptions(
+    command.option(
+      '--broker <urls>',
+      'comma-separated, such as ws://127.0.0.1:8081 (env FLOTILLA_BROKERS; else the cluster of "flotilla dev")',
+      parseUrls,
+    ),
+  );
+}
+
+export function parseUrls(text: string): string[] {
+  const urls = text
+    .split(',')
+    .map((part) => part.trim())
+    .filter((part) => part !== '');
+  if (urls.length === 0) throw new InvalidArgumentError('It must name at least one broker.');
+  return urls.map(parseUrl);
+}
+
+/** `host:port` is taken for a WebSocket URL, and http for ws: both stand on the same port. */
+function parseUrl(text: string): string {
+  const full = /^[a-z]+:\/\//i.test(text) ? text : `ws://${text}`;
+  const url = URL.canParse(full) ? new URL(full) : undefined;
+  const protocol = url?.protocol.replace(/^http/, 'ws');
+  if (url === undefined || url.hostname === '' || !/^wss?:$/.test(protocol!)) {
+    throw new InvalidArgumentError('It must look like ws://HOST:PORT,ws://HOST:PORT,...');
+  }
+  const path = url.pathname === '/' ? '' : url.pathname;
+  return `${protocol}//${url.host}${path}`;
+}
+
+interface Resolved {
+  readonly urls: readonly string[];
+  /** They are those of a `flotilla dev` that runs in this directory. */
+  readonly areOfDev: boolean;
+}
+
+export function resolveBrokerUrls(option: BrokerOption): Resolved {
+  if (option.broker !== undefined) return { urls: option.broker, areOfDev: false };
+  const fromEnvironment = process.env['FLOTILLA_BROKERS'];
+  if (fromEnvironment !== undefined && fromEnvironment !== '') {
+    return { urls: parseEnvironment(fromEnvironment), areOfDev: false };
+  }
+  const dev = readRunningDev(join(process.cwd(), DATA_DIRECTORY_DEFAULT));
+  if (dev === undefined) return { urls: DEFAULT_URLS, areOfDev: false };
+  return { urls: dev.brokers.map((broker) => broker.url), areOfDev: true };
+}
+
+function parseEnvironment(text: string): string[] {
+  try {
+    return parseUrls(text);
+  } catch {
+    throw new CliError(
+      `FLOTILLA_BROKERS is "${text}", which does not look like ws://HOST:PORT,ws://HOST:PORT,...`,
+      'correct it, or name the brokers with --broker.',
+    );
+  }
+}
+
+/** For the length of one command. */
+export async function withCluster<T>(
+  option: BrokerOption,
+  use: (client: ClusterClient, connector: Connector) => Promise<T>,
+): Promise<T> {
+  const { urls, areOfDev } = resolveBrokerUrls(option);
+  const connector = new Connector(option);
+  const client = new ClusterClient(urls, connector.connect);
+  try {
+    return await use(client, connector);
+  } catch (error) {
+    if (error instanceof UnknownTopic) {
+      const meant = await client.use((broker) => meantTopic(broker, error)).catch(() => undefined);
+      throw meant ?? error;
+    }
+    if (!(error instanceof NoBrokerAnswers)) throw error;
+    if (areOfDev) {
+      throw new CliError(error.message, 'start its brokers again with: npx flotilla dev restart 1');
+    }
+    const kafkaUrl = await findKafkaPort(urls);
+    if (kafkaUrl !== undefined) throw isForKafka(kafkaUrl);
+    if (urls === DEFAULT_URLS || tlsFaultIn(error.cause) !== undefined) throw error;
+    throw new CliError(
+      error.message,
+      'start its brokers, or correct the address: the port is that of http.port or http.listeners.',
+    );
+  } finally {
+    await client.close();
+  }
+}
+
+function isForKafka(url: string): CliError {
+  return new CliError(
+    `${new URL(url).host} is a port for Kafka clients; this command needs the port for WebSockets and HTTP.`,
+    'use http.port of the broker (8081 with "flotilla dev"): --broker ws://HOST:PORT',
+  );
+}

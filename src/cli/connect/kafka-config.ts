@@ -1,0 +1,23 @@
+import type { KafkaConfig } from '../../client/types/config.ts';
+import type { ClusterClient } from './cluster-client.ts';
+import type { Connector } from './connector.ts';
+import { tlsOptions } from './tls.ts';
+
+/** For the client of the library, where a command uses its producer or consumer: the same brokers, and the same login. */
+export async function kafkaConfig(
+  { urls }: ClusterClient,
+  connector: Connector,
+  clientId: string,
+): Promise<KafkaConfig> {
+  const [{ socketsWith }, { logLevel }] = await Promise.all([
+    import('../../client/node/web-socket.ts'),
+    import('../../client/constants.ts'),
+  ]);
+  return {
+    ...(await connector.login()),
+    brokers: urls,
+    createSocket: socketsWith(tlsOptions()),
+    clientId,
+    logLevel: logLevel.NOTHING,
+  };
+}

@@ -1,0 +1,71 @@
+/** The login of a command: a user with a password, or a token. Neither is ever an argument, since others can see arguments. */
+import type { Command } from 'commander';
+import type { LoginOptions, SASLOptions } from '../../client/types/login.ts';
+import { readTextFile } from '../../nodejs/text-file.ts';
+import { CliError } from '../cli-error.ts';
+
+export interface LoginFlags {
+  readonly user?: string;
+  readonly passwordFile?: string;
+  readonly tokenFile?: string;
+}
+
+export function addLoginOptions(command: Command): Command {
+  return command
+    .option('--user <name>', 'log in as this user (env FLOTILLA_USER)')
+    .option('--password-file <file>', 'holds the password of the user (env FLOTILLA_PASSWORD)')
+    .option('--token-file <file>', 'log in with the token in this file (env FLOTILLA_TOKEN)');
+}
+
+/**
+ * Several, to be tried in this order: a user may have a password for one mechanism only. An empty one where nothing is given.
+ */
+export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions[]> {
+  const { passwordFile, tokenFile } = flags;
+  if (tokenFile !== undefined) {
+    if (flags.user !== undefined || passwordFile !== undefined) {
+      throw new CliError('--token-file says who logs in.', 'remove --user and --password-file.');
+    }
+    // A file that cannot be read is named here; in the midst of connecting it would look like a broker that does not answer.
+    await readSecret(tokenFile);
+    // Read again for each login: whoever issues tokens may replace the file.
+    return [{ getToken: () => readSecret(tokenFile) }];
+  }
+  const username = flags.user ?? variable('FLOTILLA_USER');
+  if (username === undefined) {
+    if (passwordFile !== undefined) {
+      throw new CliError('A password needs a user.', 'add --user NAME.');
+    }
+    const token = variable('FLOTILLA_TOKEN');
+    return [token === undefined ? {} : { getToken: () => token }];
+  }
+  const password =
+    passwordFile === undefined ? variable('FLOTILLA_PASSWORD') : await readSecret(passwordFile);
+  if (password === undefined) {
+    throw new CliError(
+      `There is no password for the user ${username}.`,
+      'name a file that holds it with --password-file, or set FLOTILLA_PASSWORD.',
+    );
+  }
+  const mechanisms = ['scram-sha-512', 'scram-sha-256'] as const;
+  return mechanisms.map((mechanism): { sasl: SASLOptions } => ({
+    sasl: { mechanism, username, password },
+  }));
+}
+
+function variable(name: string): string | undefined {
+  return process.env[name] || undefined;
+}
+
+/** Editors end a file with a line feed, which is no part of the secret. */
+async function readSecret(file: string): Promise<string> {
+  const text = await readTextFile(file).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new CliError(
+      `${file} cannot be read (${code}).`,
+      'name the file of a password or token.',
+    );
+  });
+  const secret = text.replace(/\r?\n$/, '');
+  if (secret !== '') return secret;
+  throw new CliError(`${file} is empty.`, 'write the password or token into it.');
+}

@@ -1,0 +1,55 @@
+/** The certificates of commands. They come from the environment, so that one line serves all commands of a shell. */
+import { readFileSync } from 'node:fs';
+import type { TLSOptions } from '../../client/types/tls.ts';
+import { certificateFault } from '../../model/tls-faults.ts';
+import { textOf } from '../../base/marked-text.ts';
+import { CliError } from '../cli-error.ts';
+
+/** For URLs with `wss://`. Undefined: Node's own authorities are trusted, and this side shows no certificate. */
+export function tlsOptions(): TLSOptions | undefined {
+  const ca = read('FLOTILLA_CA');
+  const [cert, key] = [read('FLOTILLA_CERT'), read('FLOTILLA_KEY')];
+  if ((cert === undefined) !== (key === undefined)) {
+    throw new CliError(
+      'A certificate and its key belong together.',
+      'set both FLOTILLA_CERT and FLOTILLA_KEY.',
+    );
+  }
+  if (ca === undefined && cert === undefined) return undefined;
+  return { ...(ca && { ca }), ...(cert && { cert, key }) };
+}
+
+function read(variable: string): string | undefined {
+  const path = process.env[variable] || undefined;
+  if (path === undefined) return undefined;
+  try {
+    return textOf(readFileSync(path));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new CliError(`${variable} is ${path}, which cannot be read (${code}).`, 'correct it.');
+  }
+}
+
+export interface TlsFault {
+  readonly sentence: string;
+  readonly next: string | undefined;
+}
+
+/** What an attempt to connect says of TLS. Undefined if it failed for another reason. */
+export function tlsFaultIn(cause: unknown): TlsFault | undefined {
+  const failures = cause instanceof Error ? cause.message.split(/ (?=Cannot connect to )/) : [];
+  for (const failure of failures) {
+    // The system's own words come last.
+    const code = /\(([\w ]+)\)\.$/.exec(failure)?.[1] ?? '';
+    if (certificateFault({ code }) === undefined && !OTHERS.test(code)) continue;
+    const next = NEXT_STEPS.find(([pattern]) => pattern.test(failure))?.[1];
+    return { sentence: failure, next };
+  }
+  return undefined;
+}
+
+const OTHERS = /^(?:ERR_SSL_|EPROTO|socket hang up)/;
+const NEXT_STEPS: readonly (readonly [sentence: RegExp, next: string])[] = [
+  [/not trusted here/, 'name the file of its CA: export FLOTILLA_CA=certificates/ca.pem'],
+  [/wants a certificate/, 'name the files of a certificate with FLOTILLA_CERT and FLOTILLA_KEY'],
+];

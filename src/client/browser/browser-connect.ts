@@ -1,0 +1,38 @@
+/** The low-level connection on the WebSocket that is there. */
+import { BrokerError } from '../../model/errors.ts';
+import { openStandardWebSocket, type StandardWebSocketClass } from './browser-socket.ts';
+import {
+  type ConnectOptions,
+  type CreateSocket,
+  type FlotillaConnection,
+  openAnyConnection,
+  openConnection,
+} from '../connection/open-connection.ts';
+import { systemClock } from '../system-clock.ts';
+
+export const openGlobalWebSocket: CreateSocket = (url, signal) => {
+  const { WebSocket } = globalThis as { WebSocket?: StandardWebSocketClass };
+  if (WebSocket === undefined) {
+    const sentence =
+      'There is no global WebSocket (Node has one from version 22 on); pass createSocket.';
+    return Promise.reject(new BrokerError('NETWORK_EXCEPTION', sentence));
+  }
+  return openStandardWebSocket(WebSocket, url, signal);
+};
+
+export function connect(url: string, options: ConnectOptions = {}): Promise<FlotillaConnection> {
+  return openConnection(options.createSocket ?? openGlobalWebSocket, url, {
+    clock: systemClock,
+    ...options,
+  });
+}
+
+export function connectAny(
+  urls: readonly string[],
+  options: ConnectOptions = {},
+): Promise<FlotillaConnection> {
+  return openAnyConnection(options.createSocket ?? openGlobalWebSocket, urls, {
+    clock: systemClock,
+    ...options,
+  });
+}

@@ -1,0 +1,154 @@
+/** The WebSocket that browsers, Deno and Bun have, as a platform Connection. */
+import { BrokerError } from '../../model/errors.ts';
+import type { Connection, ConnectionHandlers } from '../../platform/network.ts';
+import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
+import { onAbort } from '../on-abort.ts';
+
+/** The part of the standard WebSocket that is used here. */
+export interface StandardWebSocket {
+  binaryType: string;
+  readonly bufferedAmount: number;
+  send(data: Uint8Array<ArrayBuffer>): void;
+  close(code?: number, reason?: string): void;
+  addEventListener(type: 'open', listener: () => void): void;
+  /** Browsers give no message. */
+  addEventListener(type: 'error', listener: (event: { readonly message?: string }) => void): void;
+  addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void;
+  addEventListener(
+    type: 'close',
+    listener: (event: { readonly code: number; readonly reason: string }) => void,
+  ): void;
+}
+
+export type StandardWebSocketClass = new (url: string, protocol: string) => StandardWebSocket;
+
+const CLOSE_REASON_CHARACTERS_MAX = 40;
+
+export function openStandardWebSocket(
+  WebSocketClass: StandardWebSocketClass,
+  url: string,
+  signal?: AbortSignal,
+): Promise<Connection> {
+  return new Promise((resolve, reject) => {
+    const fail = (what: string): void =>
+      reject(new BrokerError('NETWORK_EXCEPTION', `Cannot connect to ${url}: ${what}.`));
+    if (signal?.aborted) return fail('given up');
+    let socket: StandardWebSocket;
+    try {
+      socket = new WebSocketClass(url, SUBPROTOCOL);
+    } catch (error) {
+      return fail((error as Error).message);
+    }
+    socket.binaryType = 'arraybuffer';
+    const giveUp = (): void => {
+      fail('given up');
+      socket.close();
+    };
+    const unlisten = onAbort(signal, giveUp);
+    let hasFailed = false;
+    socket.addEventListener('error', () => {
+      hasFailed = true;
+      void likelyCause(url, signal).then((cause) => {
+        unlisten();
+        fail(cause);
+      });
+    });
+    socket.addEventListener('close', ({ code }) => {
+      if (hasFailed) return;
+      unlisten();
+      fail(`closed with code ${code}`);
+    });
+    socket.addEventListener('open', () => {
+      unlisten();
+      resolve(new BrowserConnection(socket, url));
+    });
+  });
+}
+
+interface Page {
+  readonly location?: { readonly host: string; readonly origin: string };
+  readonly fetch?: (
+    url: string,
+    options: { method: string; mode: string; signal: AbortSignal | undefined },
+  ) => Promise<unknown>;
+}
+
+/**
+ * A page is not told why, so that it cannot explore the network behind the browser. But it may learn whether a web server answers
+ * there: then the broker refuses pages of this origin, the most frequent cause while a page is developed. Never rejects.
+ */
+async function likelyCause(url: string, signal: AbortSignal | undefined): Promise<string> {
+  const { location, fetch } = globalThis as Page;
+  // The origin of a file is the text `null`, which is no URL.
+  if (!fetch || location?.origin === undefined || new URL(url).host === location.host) {
+    return 'the browser does not say why';
+  }
+  const question = { method: 'HEAD', mode: 'no-cors', signal };
+  return fetch(url.replace(/^ws/, 'http'), question).then(
+    () =>
+      `a server answers there, but refuses this page; its setting allowed.origins probably lacks ${location.origin}, and its log says why`,
+    () => 'no web server answers there',
+  );
+}
+
+class BrowserConnection implements Connection {
+  readonly remote: { host: string; port: number };
+  readonly showsOnlyFrames = true;
+  private readonly socket: StandardWebSocket;
+  private sentBytes = 0;
+  /** The state of the buffer when `hasMoved` looked at it last. */
+  private seen = { leftBytes: 0, isEmpty: true };
+
+  constructor(socket: StandardWebSocket, url: string) {
+    this.socket = socket;
+    const { hostname, port } = new URL(url);
+    this.remote = { host: hostname, port: Number(port) };
+  }
+
+  get bufferedBytes(): number {
+    return this.socket.bufferedAmount;
+  }
+
+  /** What leaves an empty buffer at once says nothing of the other side. */
+  hasMoved(): boolean {
+    const { bufferedBytes, seen } = this;
+    const leftBytes = this.sentBytes - bufferedBytes;
+    this.seen = { leftBytes, isEmpty: bufferedBytes === 0 };
+    return !seen.isEmpty && leftBytes > seen.leftBytes;
+  }
+
+  handle(handlers: ConnectionHandlers): void {
+    this.socket.addEventListener('message', ({ data }) => {
+      if (data instanceof ArrayBuffer) handlers.frame(new Uint8Array(data));
+    });
+    this.socket.addEventListener('close', ({ code, reason }) =>
+      handlers.closed(`${reason || 'the connection was closed'} (${code})`),
+    );
+  }
+
+  /**
+   * A browser can only send a message as one piece. Always true: the client bounds what it has in flight, and browsers tell
+   * nobody when their buffer has drained.
+   */
+  send(chunks: readonly Uint8Array[]): boolean {
+    const message = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
+    let at = 0;
+    for (const chunk of chunks) {
+      message.set(chunk, at);
+      at += chunk.length;
+    }
+    this.sentBytes += message.length;
+    this.socket.send(message);
+    return true;
+  }
+
+  /** Browsers have no way to stop a WebSocket from receiving; fetches bound what comes. */
+  pause(): void {}
+
+  resume(): void {}
+
+  close(reason: string): void {
+    // A page may use 1000 and 3000 to 4999 only.
+    this.socket.close(1000, reason.slice(0, CLOSE_REASON_CHARACTERS_MAX));
+  }
+}

@@ -1,0 +1,405 @@
+/**
+ * The queue of one producer for one partition. Records leave in batches, in order. Failed batches are sent again in
+ * order until their outcome is known; new batches wait for that.
+ *
+ * `sending --a failure--> settling --every attempt has its answer--> working --sent again--> sending`
+ *
+ * A batch with a sequence number (KIP-98) may be resent any number of times, with the same bytes and the same sequence,
+ * so up to `maxInFlight` batches are in flight at once. Without sequence numbers, only one batch is in flight, or a
+ * retry could end up behind the next batch.
+ *
+ * A batch that fails for good leaves a gap in the sequence. The lane then increases its epoch and restarts at sequence
+ * 0 (KIP-360), which also rejects late copies. Batches after the gap cannot have been written and are sent again. The
+ * exception: if the outcome of the failed batch is unknown, later batches with an unknown outcome fail with it, because
+ * resending them could write them twice.
+ *
+ * In a transaction the epoch belongs to the coordinator. There a gap ends the lane: all later batches fail.
+ */
+import { invariant } from '../../base/invariant.ts';
+import type { ProduceReceipt, ProducerIdentity } from '../../broker/api.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { Timer } from '../../platform/clock.ts';
+import type { NewRecord } from '../../record/batch-builder.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { CompressionTypes } from '../constants.ts';
+import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { Backoff, isRetriable, sleep } from '../retry.ts';
+import type { RetryOptions } from '../types/config.ts';
+import { BatchQueue } from './batch-queue.ts';
+import type { OutboxBatch, SendOptions } from './outbox-batch.ts';
+import type { Outcome, PartOwner } from './part.ts';
+import { Sequencer } from './sequencer.ts';
+import type { SpareBuffers } from './spare-buffers.ts';
+import { splitBatch } from './split-batch.ts';
+import * as verdict from './verdict.ts';
+
+/** For whoever wants to know more than what becomes of each record. */
+export interface PartitionQueueObserver {
+  /** The batch takes no more records, and is on its way. */
+  left(partition: number, batch: OutboxBatch): void;
+  /** An attempt at a batch failed; others may follow. */
+  failed(error: Error): void;
+  /** Called before the owners of its records hear of it. Afterwards its bytes may be those of another batch. */
+  settled(settled: SettledBatch): void;
+}
+
+export interface SettledBatch {
+  readonly partition: number;
+  readonly batch: OutboxBatch;
+  readonly outcome: Outcome;
+  /** Since it was sent the last time. */
+  readonly tookMs: number;
+}
+
+export interface PartitionQueueOptions {
+  readonly cluster: Cluster;
+  readonly retry: RetryOptions & { readonly retries: number };
+  readonly lingerMs: number;
+  readonly batchBytes: number;
+  readonly deliveryTimeoutMs: number;
+  /** A batch may wait for its turn as long as it takes: only then its time-out begins. */
+  readonly hasPatientQueue?: boolean;
+  /** 1 to 5: a broker remembers the last five batches of a producer. */
+  readonly maxInFlight: number;
+  readonly identify: (spentId: number | undefined) => Promise<ProducerIdentity>;
+  readonly compress: (type: CompressionTypes, batch: Uint8Array) => Promise<Uint8Array>;
+  readonly decompress: (batch: Uint8Array) => Promise<Uint8Array>;
+  /** Looks the topic up again, and creates it if that is allowed. */
+  readonly refreshTopic: (topic: string) => Promise<unknown>;
+  readonly observer?: PartitionQueueObserver;
+  readonly spares?: SpareBuffers;
+}
+
+/**
+ * Limits retries of errors that time alone does not fix: an unknown topic, or a sequence that is rejected every time.
+ */
+const STUBBORN_MAX = 5;
+
+export class PartitionQueue {
+  readonly topic: string;
+  readonly partition: number;
+  private readonly options: PartitionQueueOptions;
+  private readonly queue: BatchQueue;
+  private readonly sequencer: Sequencer;
+  /** In sending order: batches in flight, failed batches, and batches that must wait for something first. */
+  private readonly sent: OutboxBatch[] = [];
+  private readonly life = new AbortController();
+  private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
+  private unanswered = 0;
+  /** The connection of the unanswered batches. A batch on another connection could overtake them. */
+  private connection: FlotillaConnection | undefined;
+  private backoff: Backoff;
+  private linger: Timer | undefined;
+  private isScheduled = false;
+
+  constructor(topic: string, partition: number, options: PartitionQueueOptions) {
+    this.topic = topic;
+    this.partition = partition;
+    this.options = options;
+    const { clock } = options.cluster.options.platform;
+    this.queue = new BatchQueue(partition, { ...options, clock, inFlight: () => this.sent.length });
+    this.sequencer = new Sequencer(options.identify);
+    this.backoff = this.newBackoff();
+  }
+
+  add(records: readonly NewRecord[], options: SendOptions, owner: PartOwner): void {
+    invariant(this.state !== 'closed', 'a closed lane takes no records');
+    this.queue.add(records, options, owner);
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    // Wait for the end of the turn, so that all records of a turn share a batch.
+    void Promise.resolve().then(() => {
+      this.isScheduled = false;
+      this.readInput();
+    });
+  }
+
+  /** Sends the queued records without waiting for more. */
+  flush(): void {
+    this.queue.flush();
+    this.readInput();
+  }
+
+  /** Fails everything that is queued or in flight. */
+  close(error: Error): void {
+    this.state = 'closed';
+    this.linger?.cancel();
+    this.life.abort(error);
+    for (const batch of [...this.sent.splice(0), ...this.queue.takeAll()]) {
+      const isOpen = batch.isInDoubt || batch.isAwaitingAnswer;
+      this.settle(batch, { kind: 'failed', error: isOpen ? outcomeUnknown(error) : error });
+    }
+  }
+
+  private readInput(): void {
+    while (this.state === 'sending' && this.headMayGo()) {
+      const connection = this.options.cluster.currentConnection();
+      if (this.unanswered > 0 && connection !== this.connection) return;
+      const batch = this.queue.shift()!;
+      this.sent.push(batch);
+      if (this.options.hasPatientQueue === true) {
+        batch.timedFrom = this.options.cluster.options.platform.clock.monotonic();
+      }
+      this.options.observer?.left(this.partition, batch);
+      const { compression, isIdempotent } = batch.options;
+      const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
+      if (connection === undefined || !isReady) return void this.work();
+      this.transmit(batch, connection);
+    }
+  }
+
+  private headMayGo(): boolean {
+    const { head } = this.queue;
+    if (head === undefined) return false;
+    const { length } = this.sent;
+    const isIdle = length === 0;
+    const hasTurn =
+      isIdle ||
+      (head.options.isIdempotent &&
+        this.sent[0]!.options.isIdempotent &&
+        length < this.options.maxInFlight);
+    if (!hasTurn) return false;
+    const waitMs = this.queue.waitMs(isIdle);
+    if (waitMs !== undefined && waitMs > 0) this.armLinger(waitMs);
+    return waitMs === 0;
+  }
+
+  private armLinger(waitMs: number): void {
+    this.linger ??= this.options.cluster.options.platform.clock.setTimer(waitMs, () => {
+      this.linger = undefined;
+      this.readInput();
+    });
+  }
+
+  private transmit(batch: OutboxBatch, connection: FlotillaConnection): void {
+    this.seal(batch);
+    this.connection = connection;
+    this.unanswered += 1;
+    batch.isAwaitingAnswer = true;
+    batch.sentAt = this.options.cluster.options.platform.clock.monotonic();
+    const { topic, partition } = this;
+    const { acks, timeoutMs, transaction } = batch.options;
+    const { isTraced: trace } = batch;
+    const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace };
+    const request = transaction ? { ...plain, transaction } : plain;
+    this.options.cluster
+      .send('Produce', connection, (broker) => broker.produce(request), {
+        about: showTopicPartition(this),
+      })
+      .then(
+        (receipt) => this.answered(batch, receipt),
+        (error: Error) => this.answered(batch, error),
+      );
+  }
+
+  private seal(batch: OutboxBatch): void {
+    if (batch.isSealed) return;
+    if (batch.options.isIdempotent) return this.sequencer.seal(batch);
+    if (batch.bytes === undefined) batch.finish();
+    batch.isSealed = true;
+  }
+
+  private answered(batch: OutboxBatch, answer: ProduceReceipt | Error): void {
+    this.unanswered -= 1;
+    batch.isAwaitingAnswer = false;
+    if (this.state === 'closed') return;
+    if (!(answer instanceof Error)) this.written(batch, answer);
+    else if (verdict.isDuplicate(answer)) this.written(batch, undefined);
+    else {
+      batch.isInDoubt ||= verdict.leavesInDoubt(answer);
+      this.noteFailure(batch, answer);
+      if (this.state === 'sending') this.state = 'settling';
+    }
+    if (this.state === 'settling' && this.unanswered === 0) void this.work();
+    else this.readInput();
+  }
+
+  private written(batch: OutboxBatch, receipt: ProduceReceipt | undefined): void {
+    this.sent.splice(this.sent.indexOf(batch), 1);
+    this.backoff = this.newBackoff();
+    this.settle(batch, { kind: 'written', receipt });
+  }
+
+  private settle(batch: OutboxBatch, outcome: Outcome): void {
+    const { cluster, observer } = this.options;
+    const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
+    observer?.settled({ partition: this.partition, batch, outcome, tookMs });
+    batch.settle(outcome);
+  }
+
+  private noteFailure(batch: OutboxBatch, error: Error): void {
+    this.options.observer?.failed(error);
+    batch.error = error;
+    batch.failedAttempts += 1;
+    batch.isRefused = !isRetriable(error) && !verdict.isAboutTheSequence(error);
+  }
+
+  /** Sends failed batches again, and those that waited for a connection, a producer id or their compression. */
+  private async work(): Promise<void> {
+    this.state = 'working';
+    for (;;) {
+      if (this.hasFailed()) {
+        if (this.unanswered > 0) break;
+        await this.dropFailed();
+      }
+      const batches = this.nextToGo();
+      if (this.life.signal.aborted || batches.length === 0) break;
+      const wasBusy = this.unanswered > 0;
+      const connection = await this.prepare(batches);
+      if (this.life.signal.aborted) return;
+      if (connection === undefined || (wasBusy && this.hasFailed())) continue;
+      if (this.unanswered > 0 && connection !== this.connection) break;
+      for (const batch of batches) this.transmit(batch, connection);
+      break;
+    }
+    if (this.life.signal.aborted) return;
+    const isDone = this.sent.every(({ isAwaitingAnswer }) => isAwaitingAnswer);
+    this.state = isDone ? 'sending' : 'settling';
+    this.readInput();
+  }
+
+  private hasFailed(): boolean {
+    return this.sent.some(({ error }) => error !== undefined);
+  }
+
+  /** Stops at the first batch that cannot continue; later ones wait until it is dropped. */
+  private nextToGo(): OutboxBatch[] {
+    const start = this.sent.findIndex(({ isAwaitingAnswer }) => !isAwaitingAnswer);
+    const waiting = start < 0 ? [] : this.sent.slice(start);
+    const refusedAt = waiting.findIndex(({ isRefused }) => isRefused);
+    const inFlightMax = waiting[0]?.options.isIdempotent ? this.options.maxInFlight : 1;
+    const room = Math.max(inFlightMax - this.unanswered, 0);
+    return waiting.slice(0, refusedAt < 0 ? room : Math.min(refusedAt, room));
+  }
+
+  /** Waits for everything that a batch may need first. A failure is stored with the first batch. */
+  private async prepare(batches: readonly OutboxBatch[]): Promise<FlotillaConnection | undefined> {
+    const first = batches[0]!;
+    const { cluster, compress } = this.options;
+    try {
+      if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
+      for (const batch of batches) batch.error = undefined;
+      const connection = await cluster.connection(this.life.signal);
+      if (first.options.isIdempotent) await this.sequencer.acquire();
+      for (const batch of batches) {
+        const { compression } = batch.options;
+        if (compression === 0 || batch.bytes !== undefined) continue;
+        batch.bytes = await compress(compression, batch.finish());
+      }
+      return cluster.currentConnection() ?? connection;
+    } catch (error) {
+      this.noteFailure(first, error as Error);
+      return undefined;
+    }
+  }
+
+  private async recoverFrom(error: Error, failedAttempts: number): Promise<void> {
+    const { cluster, refreshTopic } = this.options;
+    const { clock } = cluster.options.platform;
+    // Reconnecting takes long enough, so no extra delay is needed.
+    const isFirstLoss = verdict.isLostConnection(error) && failedAttempts <= 1;
+    if (!isFirstLoss) await sleep(clock, this.backoff.next(), this.life.signal);
+    const type = verdict.typeOf(error);
+    if (type === 'UNKNOWN_TOPIC_OR_PARTITION') await refreshTopic(this.topic);
+    if (type !== '') cluster.topics.forget(this.topic);
+  }
+
+  /** Removes batches that failed for good from the front. Nothing is in flight. */
+  private async dropFailed(): Promise<void> {
+    invariant(this.unanswered === 0, 'what is in flight is not judged');
+    for (let head = this.sent[0]; head !== undefined; head = this.sent[0]) {
+      this.judge(head);
+      if (!head.isRefused) return;
+      this.sent.shift();
+      const parts = await this.partsOf(head);
+      if (parts.length > 1) this.sent.unshift(...parts);
+      else this.settle(head, { kind: 'failed', error: head.error! });
+      if (!head.isSealed || !head.options.isIdempotent) continue;
+      if (head.options.transaction) this.goOnInTransaction(head, parts.length > 1);
+      else this.beginBehind(head);
+    }
+  }
+
+  private judge(head: OutboxBatch): void {
+    const { error, failedAttempts } = head;
+    if (error === undefined) return;
+    if (head.isRefused) {
+      // Refused this time; an earlier attempt may still have been written.
+      if (head.isInDoubt && !verdict.leavesInDoubt(error)) head.refuse(outcomeUnknown(error));
+      return;
+    }
+    const isSequence = verdict.isAboutTheSequence(error);
+    const { retries } = this.options.retry;
+    const retriesMax = verdict.isBoundToPass(error) ? retries : Math.min(retries, STUBBORN_MAX);
+    const { clock } = this.options.cluster.options.platform;
+    const ageMs = clock.monotonic() - head.timedFrom;
+    if (failedAttempts > retriesMax || ageMs > this.options.deliveryTimeoutMs) {
+      const facts = { retryCount: failedAttempts - 1, retryTime: this.backoff.next() };
+      // The last error may be definite, but an earlier attempt may still have been written.
+      const hidesDoubt = head.isInDoubt && !verdict.leavesInDoubt(error);
+      const last = hidesDoubt ? outcomeUnknown(error) : error;
+      head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
+    } else if (head.options.transaction) {
+      // Out of order may only mean that the batch overtook the one before, so it goes again as it is.
+      if (verdict.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
+    } else if (isSequence && head.isInDoubt && !verdict.isBehindLoss(error, head.options.acks)) {
+      head.refuse(outcomeUnknown(error));
+    } else if (isSequence) {
+      // The broker has forgotten this producer and did not write the batch.
+      if (verdict.typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
+      else this.sequencer.startNewEpoch();
+      for (const batch of this.sent) this.startAgain(batch);
+    }
+  }
+
+  /** Returns several batches if the batch was too large as a whole. */
+  private async partsOf(batch: OutboxBatch): Promise<OutboxBatch[]> {
+    const isTooLarge = verdict.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
+    if (!isTooLarge || batch.isInDoubt || batch.recordsCount < 2) return [];
+    const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
+    // A lane that was closed meanwhile would neither send nor fail the parts.
+    if (plain === undefined || this.life.signal.aborted) return [];
+    this.queue.limitTo(Math.ceil(plain.length / 2));
+    return splitBatch(batch, plain);
+  }
+
+  /** Restarts the remaining batches after the gap that `failed` leaves in the sequence. */
+  private beginBehind(failed: OutboxBatch): void {
+    this.sequencer.startNewEpoch();
+    for (const batch of this.sent.splice(0)) {
+      if (failed.isInDoubt && batch.isInDoubt) {
+        this.settle(batch, { kind: 'failed', error: outcomeUnknown(failed.error!) });
+      } else {
+        this.startAgain(batch);
+        this.sent.push(batch);
+      }
+    }
+  }
+
+  /**
+   * The parts of a batch that was split fill its place, so later batches get the same sequences again. Behind a gap they ask
+   * for another producer id, which a transaction refuses.
+   */
+  private goOnInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
+    if (wasSplit) this.sequencer.rewindTo(dropped);
+    else this.sequencer.startNewProducer();
+    for (const batch of this.sent) this.startAgain(batch);
+  }
+
+  /** A definite refusal stays one. */
+  private startAgain(batch: OutboxBatch): void {
+    if (!batch.isRefused) batch.startAgain();
+  }
+
+  private newBackoff(): Backoff {
+    return new Backoff(this.options.retry, this.options.cluster.options.platform.random);
+  }
+}
+
+function outcomeUnknown(cause: Error): FlotillaOutcomeUnknown {
+  return new FlotillaOutcomeUnknown(
+    `These records may or may not have been written; read the end of the partition before you send them again. ${cause.message}`,
+    { cause },
+  );
+}

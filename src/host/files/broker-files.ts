@@ -1,0 +1,82 @@
+/** The files that a broker has open: those of all partitions together, and those of each. */
+import type { Clock } from '../../platform/clock.ts';
+import type { Disk } from '../../platform/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { Random } from '../../platform/random.ts';
+import type { HardStateStore } from '../../storage/hard-state.ts';
+import { openHardStateStore } from '../../storage/hard-state-store.ts';
+import { DescriptorRetryDisk } from '../../storage/disk/descriptor-retry-disk.ts';
+import { Reserve } from '../../storage/disk/reserve.ts';
+import type { HostOptions } from '../host-options.ts';
+import { removeDeletedDirectories } from './partition-directory.ts';
+import { PeerIdentities } from '../peers/peer-identity.ts';
+import { ReplicaFiles } from './replica-files.ts';
+import { ReplicaMarks } from './replica-marks.ts';
+import { StartHistory } from './start-history.ts';
+import { TimeMarks } from './time-marks.ts';
+
+export interface BrokerFiles {
+  readonly disk: DescriptorRetryDisk;
+  readonly reserve: Reserve;
+  readonly hardState: HardStateStore;
+  readonly identities: PeerIdentities;
+  readonly starts: StartHistory;
+  readonly timeMarks: TimeMarks;
+  readonly files: ReplicaFiles;
+}
+
+interface BrokerFilesModules {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Disk;
+  readonly logger: Logger;
+  readonly observer: { synced(seconds: number): void };
+}
+
+export async function openBrokerFiles(
+  options: HostOptions,
+  modules: BrokerFilesModules,
+): Promise<BrokerFiles> {
+  const { data: directory, reserveBytes: bytes } = options;
+  const disk = new DescriptorRetryDisk(modules.disk, modules);
+  const reserve = await Reserve.open({ ...modules, disk, directory, bytes });
+  try {
+    return { disk, reserve, ...(await openWith(reserve, options, { ...modules, disk })) };
+  } catch (error) {
+    await reserve.close();
+    throw error;
+  }
+}
+
+/** A broker starts, votes and greets the others on a full disk too, or it would never hear what to delete. */
+async function openWith(
+  reserve: Reserve,
+  options: HostOptions,
+  modules: BrokerFilesModules,
+): Promise<Omit<BrokerFiles, 'disk' | 'reserve'>> {
+  const { clock, logger, random, observer } = modules;
+  const { data } = options;
+  const disk = reserve.remedies;
+  await removeDeletedDirectories(disk, data);
+  const starts = await StartHistory.open(disk, data, random);
+  const timeMarks = new TimeMarks(starts, modules);
+  const hardState = await openHardStateStore({
+    disk,
+    clock,
+    logger,
+    written: () => timeMarks.written(),
+    path: `${data}/hard-state`,
+  });
+  const identities = await PeerIdentities.open(disk, data);
+  const files = await ReplicaFiles.open(options, {
+    ...modules,
+    reserve,
+    hardState,
+    marks: await ReplicaMarks.open(disk, data),
+    synced: (seconds) => {
+      timeMarks.written();
+      observer.synced(seconds);
+    },
+  });
+  return { hardState, identities, starts, timeMarks, files };
+}

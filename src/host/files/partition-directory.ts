@@ -1,0 +1,246 @@
+/**
+ * Chooses the directories of partitions: `<data>/<topic>-<partition>`, as in Kafka. The file `partition.metadata` names
+ * the topic id, so that a new topic with an old name never opens the old log. A deleted directory is renamed first, so
+ * that after a crash its rest cannot be taken for a partition.
+ *
+ * A directory with another topic id is put aside until that id is wanted again. The reason: a broker that replays the
+ * metadata may for a moment want the old topic of that name, while the directory has the log of the new one.
+ *
+ * macOS and Windows treat `Orders-0` and `orders-0` as one name. There the second topic gets a directory that is named
+ * after its id.
+ */
+import { isUuidText } from '../../base/uuid.ts';
+import { uuid, type Uuid } from '../../model/ids.ts';
+import type { PartitionId } from '../../model/topic-partition.ts';
+import { DiskFault, type Disk } from '../../platform/disk.ts';
+import { LOG_START, RESET } from '../../storage/log-files.ts';
+import { LogDamage } from '../../storage/log.ts';
+
+const METADATA = 'partition.metadata';
+const DELETED = '.deleted';
+/** A person may have other directories that end so. */
+const DELETED_NAME = /^.{22}-\d+\.deleted$/;
+const STRAY = '.stray';
+
+export function partitionDirectory(data: string, topic: string, partition: number): string {
+  return `${data}/${topic}-${partition}`;
+}
+
+export interface PreparedDirectory {
+  readonly path: string;
+  /** The generation of the replica in this directory. */
+  readonly generation: number;
+}
+
+/** The partition directories of one broker. */
+export class PartitionDirectories {
+  private readonly disk: Disk;
+  private readonly data: string;
+  private readonly preparing = new Map<string, Promise<unknown>>();
+
+  constructor(disk: Disk, data: string) {
+    this.disk = disk;
+    this.data = data;
+  }
+
+  /**
+   * Returns the directory of this partition. Partitions that may want the same name are handled one after the other.
+   */
+  prepare(topic: string, id: PartitionId, generation = 0): Promise<PreparedDirectory> {
+    const wanted = partitionDirectory(this.data, topic, id.partition);
+    return this.inTurn(wanted, () => preparePartitionDirectory(this.disk, wanted, id, generation));
+  }
+
+  private async inTurn<T>(wanted: string, work: () => Promise<T>): Promise<T> {
+    const name = wanted.toLowerCase();
+    const before = this.preparing.get(name) ?? Promise.resolve();
+    const done = before.then(work);
+    const ended = done.catch(() => undefined);
+    this.preparing.set(name, ended);
+    await ended;
+    if (this.preparing.get(name) === ended) this.preparing.delete(name);
+    return done;
+  }
+
+  /** The generation of the replica of this partition here. Undefined if there is none. */
+  async generationOf(topic: string, id: PartitionId): Promise<number | undefined> {
+    const wanted = partitionDirectory(this.data, topic, id.partition);
+    for (const place of [wanted, apartFrom(wanted, id), besides(wanted, id, STRAY)]) {
+      const owner = await readOwner(this.disk, place);
+      if (owner?.topicId === id.topicId) return owner.generation;
+    }
+    return undefined;
+  }
+
+  async delete(topic: string, id: PartitionId): Promise<void> {
+    const wanted = partitionDirectory(this.data, topic, id.partition);
+    await deletePartitionDirectory(this.disk, wanted, id);
+    // A directory that was never finished names no owner. One that a successor is just making looks the same.
+    await this.inTurn(wanted, async () => {
+      if ((await readOwner(this.disk, wanted)) === undefined) await removeUnused(this.disk, wanted);
+    });
+  }
+}
+
+/**
+ * Creates or finds the directory of this partition. A directory of another topic is put aside, never deleted. The path
+ * differs from the wanted one only if that belongs to a topic whose name differs in case. `generation`: of the replica
+ * that a new directory is for.
+ */
+export async function preparePartitionDirectory(
+  disk: Disk,
+  wanted: string,
+  id: PartitionId,
+  generation = 0,
+): Promise<PreparedDirectory> {
+  const topic = wanted.slice(parentOf(wanted).length + 1, wanted.lastIndexOf('-'));
+  const owner = await readOwner(disk, wanted);
+  if (owner?.topicId === id.topicId) return { path: wanted, generation: owner.generation };
+  const apart = apartFrom(wanted, id);
+  const there = await readOwner(disk, apart);
+  if (there?.topicId === id.topicId) return { path: apart, generation: there.generation };
+  const hasOtherCase = owner !== undefined && !(await isOfTopic(disk, { wanted, topic, owner }));
+  const directory = hasOtherCase ? apart : wanted;
+  if (owner !== undefined && !hasOtherCase) {
+    await move(disk, directory, besides(directory, { ...id, ...owner }, STRAY));
+  }
+  const stray = besides(directory, id, STRAY);
+  const strayed = await readOwner(disk, stray);
+  if (strayed?.topicId === id.topicId) {
+    await removeUnused(disk, directory);
+    await move(disk, stray, directory);
+    return { path: directory, generation: strayed.generation };
+  }
+  await disk.makeDirectory(directory);
+  const file = await disk.open(`${directory}/${METADATA}`, 'write');
+  try {
+    const replica = generation === 0 ? '' : `replica: ${generation}\n`;
+    const text = `version: 0\ntopic_id: ${id.topicId}\ntopic: ${topic}\n${replica}`;
+    await file.truncate(0);
+    await file.write(0, [new TextEncoder().encode(text)]);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await disk.syncDirectory(directory);
+  await disk.syncDirectory(parentOf(directory));
+  return { path: directory, generation };
+}
+
+/**
+ * For a partition in which this broker has taken part before. A missing log must not be taken for an empty one, or the
+ * replica would vote and acknowledge as if it had promised nothing.
+ */
+export async function requireLog(disk: Disk, directory: string): Promise<void> {
+  const names = await namesIn(disk, directory);
+  if (names?.some((name) => name === LOG_START || name === RESET)) return;
+  throw new LogDamage(
+    `${directory} has lost its log, so this replica no longer knows what it acknowledged and cannot take part; restore the directory`,
+  );
+}
+
+export async function deletePartitionDirectory(
+  disk: Disk,
+  directory: string,
+  id: PartitionId,
+): Promise<void> {
+  const doomed = besides(directory, id, DELETED);
+  const apart = apartFrom(directory, id);
+  for (const place of [directory, apart, besides(directory, id, STRAY)]) {
+    if ((await readOwner(disk, place))?.topicId !== id.topicId) continue;
+    await move(disk, place, doomed);
+    await removeTree(disk, doomed);
+  }
+}
+
+/** Deletes the directories whose deletion was interrupted by a crash. */
+export async function removeDeletedDirectories(disk: Disk, data: string): Promise<void> {
+  for (const entry of await disk.list(data)) {
+    if (entry.kind === 'directory' && DELETED_NAME.test(entry.name)) {
+      await removeTree(disk, `${data}/${entry.name}`);
+    }
+  }
+}
+
+/** Deletes a directory that a crash left unfinished. It has no owner and no log yet. */
+async function removeUnused(disk: Disk, directory: string): Promise<void> {
+  const names = await namesIn(disk, directory);
+  if (names === undefined || names.some((name) => name !== METADATA)) return;
+  await removeTree(disk, directory);
+}
+
+/** Undefined if there is no such directory. */
+export async function namesIn(disk: Disk, directory: string): Promise<string[] | undefined> {
+  try {
+    return (await disk.list(directory)).map(({ name }) => name);
+  } catch (error) {
+    if (error instanceof DiskFault && error.kind === 'not-found') return undefined;
+    throw error;
+  }
+}
+
+export async function removeTree(disk: Disk, directory: string): Promise<void> {
+  for (const { name, kind } of await disk.list(directory)) {
+    if (kind === 'directory') await removeTree(disk, `${directory}/${name}`);
+    else await disk.remove(`${directory}/${name}`);
+  }
+  await disk.removeDirectory(directory);
+}
+
+/** Leaves out the topic's name, which may already be as long as the file system allows. */
+function besides(directory: string, id: PartitionId, ending: string): string {
+  return `${parentOf(directory)}/${id.topicId}-${id.partition}${ending}`;
+}
+
+/** No topic name contains this character. */
+function apartFrom(directory: string, id: PartitionId): string {
+  return `${parentOf(directory)}/~${id.topicId}-${id.partition}`;
+}
+
+interface Owner {
+  readonly topicId: Uuid;
+  /** Missing if the first release created the directory. */
+  readonly topic?: string;
+  /** See model/replica-generation.ts. 0 if an older version created the directory. */
+  readonly generation: number;
+}
+
+/** Whether the owner of the wanted directory has exactly this name, and not one that differs in case. */
+async function isOfTopic(
+  disk: Disk,
+  { wanted, topic, owner }: { wanted: string; topic: string; owner: Owner },
+): Promise<boolean> {
+  if (owner.topic !== undefined) return owner.topic === topic;
+  const data = parentOf(wanted);
+  return (await namesIn(disk, data))?.includes(wanted.slice(data.length + 1)) === true;
+}
+
+async function move(disk: Disk, from: string, to: string): Promise<void> {
+  await disk.rename(from, to);
+  await disk.syncDirectory(parentOf(from));
+}
+
+/** Reads the partition that a directory belongs to. Undefined also if the file has no valid id: the log contains the id too, with a checksum. */
+export async function readOwner(disk: Disk, directory: string): Promise<Owner | undefined> {
+  try {
+    const file = await disk.open(`${directory}/${METADATA}`, 'read');
+    try {
+      const text = new TextDecoder().decode(await file.read(0, await file.size()));
+      const [, id] = /^topic_id: (\S+)$/m.exec(text) ?? [];
+      const [, topic] = /^topic: (\S+)$/m.exec(text) ?? [];
+      const [, generation = 0] = /^replica: (\d{1,15})$/m.exec(text) ?? [];
+      if (id === undefined || !isUuidText(id)) return undefined;
+      const names = topic === undefined ? {} : { topic };
+      return { topicId: uuid(id), ...names, generation: Number(generation) };
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    if (error instanceof DiskFault && error.kind === 'not-found') return undefined;
+    throw error;
+  }
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/'));
+}

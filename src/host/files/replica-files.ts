@@ -1,0 +1,231 @@
+/** The files of all replicas of a broker: prepares their directories, and removes those of replicas that are gone for good. */
+import { generationOf, replicaOfGeneration } from '../../model/replica-generation.ts';
+import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
+import type { Logger } from '../../platform/logger.ts';
+import { DirectoryFormat } from '../../storage/directory-format.ts';
+import type { HardStateStore } from '../../storage/hard-state.ts';
+import { TombstonedPartitions } from './tombstoned-partitions.ts';
+import type { HostOptions, PartitionSpec } from '../host-options.ts';
+import { Leftovers } from './leftovers.ts';
+import { PartitionDirectories, requireLog } from './partition-directory.ts';
+import {
+  ReplicaLogs,
+  type LogPlace,
+  type OpenedLog,
+  type ReplicaLogsModules,
+} from '../replica-logs.ts';
+import type { ReplicaMarks } from './replica-marks.ts';
+import { ThreadJournals } from './thread-journals.ts';
+
+export interface ReplicaFilesModules extends ReplicaLogsModules {
+  readonly hardState: HardStateStore;
+  readonly marks: ReplicaMarks;
+}
+
+interface SharedFiles {
+  /** Defined only if an earlier version left the journals of its threads here. */
+  readonly threadJournals: ThreadJournals | undefined;
+  readonly logs: ReplicaLogs;
+  readonly format: DirectoryFormat;
+  /** Undefined if an older version can have been at work here, of which it could not know. */
+  readonly leftovers: Leftovers | undefined;
+}
+
+export class ReplicaFiles {
+  private readonly options: HostOptions;
+  private readonly modules: ReplicaFilesModules;
+  private readonly logs: ReplicaLogs;
+  private readonly threadJournals: ThreadJournals | undefined;
+  private readonly format: DirectoryFormat;
+  private readonly directories: PartitionDirectories;
+  private readonly tombstoned: TombstonedPartitions;
+  private readonly leftovers: Leftovers | undefined;
+
+  private constructor(
+    options: HostOptions,
+    modules: ReplicaFilesModules,
+    { logs, threadJournals, format, leftovers }: SharedFiles,
+  ) {
+    const { hardState, reserve } = modules;
+    this.options = options;
+    this.modules = modules;
+    this.logs = logs;
+    this.threadJournals = threadJournals;
+    this.format = format;
+    this.leftovers = leftovers;
+    this.tombstoned = new TombstonedPartitions(hardState);
+    this.directories = new PartitionDirectories(reserve.remedies, options.data);
+    format.whenExact(() => this.useJournal());
+  }
+
+  static async open(options: HostOptions, modules: ReplicaFilesModules): Promise<ReplicaFiles> {
+    const disk = modules.reserve.remedies;
+    const format = await DirectoryFormat.open(options.data, { ...modules, disk });
+    const home = { directory: options.data, hasBounds: format.isExact };
+    const logs = await ReplicaLogs.open(options, modules, home);
+    format.prepare(() => logs.journal.keepBounds());
+    const threadJournals =
+      format.journals.length > 0 ? await ThreadJournals.open(options, modules, format) : undefined;
+    const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
+    const leftovers = format.isExact
+      ? await Leftovers.open(options.data, { ...modules, hasTakenPart })
+      : undefined;
+    return new ReplicaFiles(options, modules, { logs, threadJournals, format, leftovers });
+  }
+
+  /** No broker of this cluster goes back to a version that does not read the journal. */
+  useJournal(): void {
+    if (this.options.journalBytes > 0) this.logs.journal.allow();
+  }
+
+  /** Nor to one that does not read this format of the directory. */
+  raiseFormat(version: number): void {
+    this.format.raise(version);
+  }
+
+  get hasGaps(): boolean {
+    return this.format.hasGaps;
+  }
+
+  /** When all logs are closed. */
+  async close(): Promise<void> {
+    await this.format.close();
+    await this.logs.journal.close();
+    await this.threadJournals?.close();
+  }
+
+  releaseIdleCaches(): void {
+    this.logs.releaseIdleCaches();
+  }
+
+  /** The partition was deleted, or this replica of it left or was replaced: it is not opened again. */
+  isGone(spec: PartitionSpec): boolean {
+    const key = partitionKey(spec.id);
+    const generation = this.generationOf(spec);
+    const mark = this.modules.marks.get(key);
+    const hasLeft = generation === mark.generation && !mark.isHere;
+    return this.tombstoned.has(key) || generation < mark.generation || hasLeft;
+  }
+
+  /** Rejects with LogDamage when the log is damaged or lost. Undefined if a later replica lies here. */
+  async open(spec: PartitionSpec, logger: Logger): Promise<OpenedLog | undefined> {
+    const place = await this.prepare(spec, logger);
+    return place && this.logs.open(spec, place, { logger, mark: () => this.mark(spec) });
+  }
+
+  private async prepare(spec: PartitionSpec, logger: Logger): Promise<LogPlace | undefined> {
+    const { hardState, marks, reserve } = this.modules;
+    const { guide } = this.options;
+    const key = partitionKey(spec.id);
+    const isGuide = guide !== undefined && partitionKey(guide) === key;
+    const disk = isGuide ? reserve.remedies : this.modules.disk;
+    const generation = this.generationOf(spec);
+    // Before a successor comes, there is a mark of the replica that left. So a mark is lost if the directory is newer.
+    const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
+    if (mayLackMark && generation > 0) {
+      const lies = await this.directories.generationOf(spec.topic, spec.id);
+      await this.markAgain(spec.id, lies, logger);
+    }
+    const isSuccessor = generation > marks.get(key).generation;
+    // What lies there is of the replica before, or a log of this one that never took part because of a crash.
+    if (isSuccessor) await this.leaveNow(spec, marks.get(key).generation);
+    const isNew = isSuccessor || hardState.read(key) === undefined;
+    if (isNew && !isGuide && reserve.isFull)
+      throw reserve.refusal(`${spec.topic}-${spec.id.partition}`);
+    const prepared = await this.directories.prepare(spec.topic, spec.id, generation);
+    const directory = prepared.path;
+    if (mayLackMark && generation === 0) await this.markAgain(spec.id, prepared.generation, logger);
+    if (this.isGone(spec)) return undefined;
+    if (!isSuccessor && hardState.read(key) !== undefined) await requireLog(disk, directory);
+    const isClosedToOlder = this.format.isExact;
+    const place = { directory, generation, isGuide, isSuccessor, isClosedToOlder };
+    await this.threadJournals?.handOver(spec, place, logger);
+    return place;
+  }
+
+  /** A successor has its log. */
+  private mark(spec: ReplicaName): Promise<void> {
+    return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
+  }
+
+  private async markAgain(id: PartitionId, generation = 0, logger: Logger): Promise<void> {
+    if (generation === 0) return;
+    logger.warn('replica-mark-restored', { generation });
+    await this.modules.marks.set(id, { generation, isHere: true });
+  }
+
+  /** Closes the replica of a deleted topic. `metadataEnd`: how far the metadata went when that was learned. */
+  async addTombstones({ topic, id }: ReplicaName, metadataEnd: number): Promise<void> {
+    const key = partitionKey(id);
+    await this.tombstoned.addTombstones(key);
+    await this.modules.marks.forget(key);
+    await this.deleteLog(topic, id);
+    this.tombstoned.filesGone(key, metadataEnd);
+  }
+
+  /** The partition goes on without this replica: its files go, its term and vote stay. */
+  async leave(spec: ReplicaName): Promise<void> {
+    const generation = this.generationOf(spec);
+    if (generation >= this.modules.marks.get(partitionKey(spec.id)).generation) {
+      await this.leaveNow(spec, generation);
+    }
+  }
+
+  private async leaveNow({ topic, id }: ReplicaName, generation: number): Promise<void> {
+    await this.modules.marks.set(id, { generation, isHere: false });
+    await this.deleteLog(topic, id);
+  }
+
+  /** The journal first, or a later log of this partition would go on with what it has. */
+  private async deleteLog(topic: string, id: PartitionId): Promise<void> {
+    await this.logs.forget(id);
+    await this.threadJournals?.forget(id);
+    await this.directories.delete(topic, id);
+  }
+
+  /** Replicas that are neither wanted nor open. The metadata here is as new as that of the others (leftovers.ts). */
+  async findLeft(
+    wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
+    here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
+  ): Promise<readonly ReplicaName[]> {
+    if (this.leftovers === undefined) return [];
+    const { nodeId } = this.options.self;
+    const isKnown = (id: PartitionId): boolean =>
+      wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
+    // Where one is still to be opened, or could not be, the files of an earlier topic of that name can be.
+    const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
+    const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
+    const { leftovers } = this;
+    const { left, spared } = await leftovers.find(isKnown, new Set(names));
+    const kept = new Set(spared.map(({ id }) => partitionKey(id)));
+    const isNeeded = (id: PartitionId): boolean =>
+      isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id);
+    await this.logs.journal.forgetAllBut(isNeeded);
+    await this.threadJournals?.forgetAllBut(isNeeded);
+    return left.map(({ id, topic }) => {
+      const { generation } = this.modules.marks.get(partitionKey(id));
+      if (generation === 0) return { id, topic };
+      return { id, topic, self: { nodeId, directoryId: replicaOfGeneration(generation) } };
+    });
+  }
+
+  private generationOf({ self = this.options.self }: Pick<PartitionSpec, 'self'>): number {
+    return generationOf(self.directoryId);
+  }
+
+  /** Deleted partitions that replicas of this broker had left before: nothing of them is needed any more. */
+  async tombstoneRemoved(isDeleted: (id: PartitionId) => boolean, metadataEnd: number): Promise<void> {
+    for (const id of this.modules.marks.left.filter(isDeleted)) {
+      await this.tombstoned.addTombstones(partitionKey(id));
+      await this.modules.marks.forget(partitionKey(id));
+      this.tombstoned.filesGone(partitionKey(id), metadataEnd);
+    }
+  }
+
+  /** The oldest metadata that this broker can start from begins there: nothing speaks of what was deleted before. */
+  forgetDeletedBefore(metadataStart: number): Promise<void> {
+    return this.tombstoned.forgetBelow(metadataStart);
+  }
+}
+
+export type ReplicaName = Pick<PartitionSpec, 'id' | 'topic' | 'self'>;

@@ -1,0 +1,101 @@
+/**
+ * Which replica of a partition this broker had last, and whether it is still here. It matters once partitions move:
+ *
+ * - A broker that replays older metadata for a moment wants a replica that it gave up since, or one that another has
+ *   replaced. It must not open the files that lie there now as those of the earlier replica, nor delete them.
+ * - The term and vote of a replica that left stay in the hard state. Its successor must not vote twice in a term, nor
+ *   follow a leader that the first one had left behind.
+ *
+ * A mark is an empty file whose name says everything, so writing one is atomic. A broker's first replica of a partition
+ * has no mark while it is here. The directory of the partition names its replica too, in case a mark gets lost.
+ */
+import { isUuidText } from '../../base/uuid.ts';
+import { uuid } from '../../model/ids.ts';
+import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
+import type { Disk } from '../../platform/disk.ts';
+
+export interface ReplicaMark {
+  /** See model/replica-generation.ts. */
+  readonly generation: number;
+  readonly isHere: boolean;
+}
+
+interface StoredMark extends ReplicaMark {
+  readonly id: PartitionId;
+  readonly name: string;
+}
+
+const NAME = /^(.{22})-(\d+)\.(\d+)\.(here|left)$/;
+const FIRST: ReplicaMark = { generation: 0, isHere: true };
+
+export class ReplicaMarks {
+  private readonly disk: Disk;
+  private readonly data: string;
+  private readonly marks = new Map<PartitionKey, StoredMark>();
+
+  private constructor(disk: Disk, data: string) {
+    this.disk = disk;
+    this.data = data;
+  }
+
+  static async open(disk: Disk, data: string): Promise<ReplicaMarks> {
+    const marks = new ReplicaMarks(disk, data);
+    for (const { name } of await disk.list(data)) {
+      const mark = parse(name);
+      if (mark === undefined) continue;
+      const key = partitionKey(mark.id);
+      const other = marks.marks.get(key);
+      const isNewer = other === undefined || isAfter(mark, other);
+      if (isNewer) marks.marks.set(key, mark);
+      // A crash came between writing the newer one and removing the older one.
+      if (other !== undefined) await disk.remove(`${data}/${(isNewer ? other : mark).name}`);
+    }
+    return marks;
+  }
+
+  get(key: PartitionKey): ReplicaMark {
+    return this.marks.get(key) ?? FIRST;
+  }
+
+  has(key: PartitionKey): boolean {
+    return this.marks.has(key);
+  }
+
+  /** Partitions whose replica has left and has no successor here. */
+  get left(): readonly PartitionId[] {
+    return [...this.marks.values()].filter((mark) => !mark.isHere).map(({ id }) => id);
+  }
+
+  /** Durable when it resolves. */
+  async set(id: PartitionId, { generation, isHere }: ReplicaMark): Promise<void> {
+    const key = partitionKey(id);
+    const before = this.marks.get(key);
+    const name = `${id.topicId}-${id.partition}.${generation}.${isHere ? 'here' : 'left'}`;
+    if (before?.name === name) return;
+    const file = await this.disk.open(`${this.data}/${name}`, 'write');
+    await file.close();
+    await this.disk.syncDirectory(this.data);
+    this.marks.set(key, { id, generation, isHere, name });
+    if (before !== undefined) await this.disk.remove(`${this.data}/${before.name}`);
+  }
+
+  /** The partition is deleted. */
+  async forget(key: PartitionKey): Promise<void> {
+    const mark = this.marks.get(key);
+    if (mark === undefined) return;
+    this.marks.delete(key);
+    await this.disk.remove(`${this.data}/${mark.name}`);
+    await this.disk.syncDirectory(this.data);
+  }
+}
+
+function isAfter(a: ReplicaMark, b: ReplicaMark): boolean {
+  return a.generation === b.generation ? !a.isHere : a.generation > b.generation;
+}
+
+function parse(name: string): StoredMark | undefined {
+  const [, topicId, partition, generation, state] = NAME.exec(name) ?? [];
+  if (topicId === undefined || !isUuidText(topicId)) return undefined;
+  const id = { topicId: uuid(topicId), partition: Number(partition) };
+  return { id, name, generation: Number(generation), isHere: state === 'here' };
+}

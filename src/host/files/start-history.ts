@@ -1,0 +1,242 @@
+/**
+ * The file `starts` tells a data directory from an older copy of itself. Each start of a broker chooses an id, and a
+ * broker that writes adds a mark from time to time. The other brokers remember its newest mark. A directory that does
+ * not know that mark is an older copy, so votes and acknowledged records may be missing in it.
+ *
+ * A mark is stored before it is sent. So after a crash in between, the directory knows more than the others, never
+ * less.
+ */
+import { isUuidText, uuidToText } from '../../base/uuid.ts';
+import { NODE_ID_MAX, nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
+import type { Disk } from '../../platform/disk.ts';
+import type { Random } from '../../platform/random.ts';
+import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checked-text.ts';
+import { readWholeFile, replaceFile } from '../../storage/disk/framed-file.ts';
+import { LatestState } from '../../storage/latest-state.ts';
+import { lacksRoom } from '../../storage/disk/room.ts';
+import { StorageRefused } from '../../storage/storage-refused.ts';
+
+/** A moment in the life of a data directory. */
+export interface StartMark {
+  /** Counts the starts of the broker. A copy counts up to the same number, so the id has to be the same too. */
+  readonly start: number;
+  readonly startId: Uuid;
+  /** Counts up within one start. */
+  readonly mark: number;
+}
+
+/** The last mark that this broker has seen of another one. */
+export interface SeenStart extends StartMark {
+  /** If the directory was formatted again since, peer-identity.ts refuses it. */
+  readonly formatId: Uuid;
+}
+
+export interface StartsFile {
+  /** The last mark of each start of this directory. The oldest start is first, and there are no gaps in the numbers. */
+  readonly own: readonly StartMark[];
+  /** The newest mark from each of the other brokers. */
+  readonly seen: ReadonlyMap<NodeId, SeenStart>;
+  /** The broker that has seen a newer state of this directory. */
+  readonly outdatedFor: NodeId | undefined;
+}
+
+export const STARTS = 'starts';
+const HEADER = 'flotilla-starts 1';
+const COUNT_MAX = 0xffff_ffff;
+/** Older starts are forgotten and count as known. Only a peer that was away for so many starts can ask for one. */
+const STARTS_MAX = 256;
+
+export class StartHistory {
+  private readonly disk: Disk;
+  private readonly directory: string;
+  private readonly own: StartMark[];
+  private readonly seen: Map<NodeId, SeenStart>;
+  private newerSeenBy: NodeId | undefined;
+  /** The latest durable mark of this start. Undefined until there is one. */
+  private present: StartMark | undefined;
+  private beginning: Promise<StartMark> | undefined;
+  private drawn: StartMark | undefined;
+  private readonly drawId: () => Uuid;
+  private readonly state = new LatestState(() => this.write());
+
+  private constructor(disk: Disk, directory: string, random: Random, file: StartsFile) {
+    this.disk = disk;
+    this.directory = directory;
+    this.own = [...file.own];
+    this.seen = new Map(file.seen);
+    this.newerSeenBy = file.outdatedFor;
+    this.drawId = () => uuid(uuidToText(random.bytes(16)));
+  }
+
+  /** Rejects with StorageRefused if the file is damaged. */
+  static async open(disk: Disk, directory: string, random: Random): Promise<StartHistory> {
+    const path = `${directory}/${STARTS}`;
+    const bytes = await readWholeFile(disk, path);
+    const file = bytes === undefined ? NOTHING : decodeStarts(bytes, path);
+    return new StartHistory(disk, directory, random, file);
+  }
+
+  /**
+   * Returns the durable mark for the other brokers. The first call begins a new start. After a failure, the next call
+   * tries again.
+   */
+  now(): Promise<StartMark> {
+    if (this.present !== undefined) return Promise.resolve(this.present);
+    this.beginning ??= this.begin().finally(() => (this.beginning = undefined));
+    return this.beginning;
+  }
+
+  /** Adds a mark to this start. Resolves when it is durable. */
+  async markTime(): Promise<StartMark> {
+    const { start, startId, mark } = await this.now();
+    return this.enter({ start, startId, mark: Math.min(mark + 1, COUNT_MAX) });
+  }
+
+  /** Whether this directory has ever been in this state. */
+  knows({ start, startId, mark }: StartMark): boolean {
+    const oldest = this.own[0]?.start ?? 1;
+    if (start < oldest) return true;
+    const own = this.own[start - oldest];
+    return own !== undefined && own.startId === startId && mark <= own.mark;
+  }
+
+  seenOf(peer: NodeId): SeenStart | undefined {
+    return this.seen.get(peer);
+  }
+
+  /**
+   * Resolves when it is durable. On a full disk without a reserve it is known only until this process ends, unless a later
+   * change is stored: the check for old copies is weaker then, which is better than to talk to nobody.
+   */
+  async remember(peer: NodeId, { formatId, start, startId, mark }: SeenStart): Promise<void> {
+    const before = this.seen.get(peer);
+    if (before?.startId !== startId || before.mark !== mark) {
+      this.seen.set(peer, { formatId, start, startId, mark });
+      this.state.changed();
+    }
+    try {
+      await this.state.store();
+    } catch (error) {
+      if (!lacksRoom(error)) throw error;
+    }
+  }
+
+  /**
+   * The broker that has seen a newer state of this directory. This is kept, because that broker may be away at the next
+   * start.
+   */
+  get outdatedFor(): NodeId | undefined {
+    return this.newerSeenBy;
+  }
+
+  markOutdated(knownBy: NodeId): Promise<void> {
+    if (this.newerSeenBy === undefined) {
+      this.newerSeenBy = knownBy;
+      this.state.changed();
+    }
+    return this.state.store();
+  }
+
+  private begin(): Promise<StartMark> {
+    const start = (this.own.at(-1)?.start ?? 0) + 1;
+    this.drawn ??= { start, startId: this.drawId(), mark: 0 };
+    return this.enter(this.drawn);
+  }
+
+  private async enter(mark: StartMark): Promise<StartMark> {
+    if (this.own.at(-1)?.start === mark.start) this.own.pop();
+    this.own.push(mark);
+    if (this.own.length > STARTS_MAX) this.own.shift();
+    this.state.changed();
+    await this.state.store();
+    this.present = mark;
+    return mark;
+  }
+
+  private async write(): Promise<void> {
+    const { own, seen, newerSeenBy: outdatedFor } = this;
+    const bytes = encodeStarts({ own, seen, outdatedFor });
+    await replaceFile(this.disk, this.directory, STARTS, bytes);
+  }
+}
+
+const NOTHING: StartsFile = { own: [], seen: new Map(), outdatedFor: undefined };
+
+/** Forgets the marks of other brokers, and that this directory was outdated (from-backup.ts). */
+export async function forgetOtherStarts(disk: Disk, directory: string): Promise<void> {
+  const path = `${directory}/${STARTS}`;
+  const bytes = await readWholeFile(disk, path);
+  if (bytes === undefined) return;
+  const { own } = decodeStarts(bytes, path);
+  await replaceFile(disk, directory, STARTS, encodeStarts({ ...NOTHING, own }));
+}
+
+export function encodeStarts({ own, seen, outdatedFor }: StartsFile): Uint8Array {
+  return encodeCheckedText([
+    HEADER,
+    ...own.map((mark) => `own ${showMark(mark)}`),
+    ...[...seen].map(([peer, mark]) => `seen ${peer} ${showMark(mark)} ${mark.formatId}`),
+    ...(outdatedFor === undefined ? [] : [`outdated ${outdatedFor}`]),
+  ]);
+}
+
+export function decodeStarts(bytes: Uint8Array, path: string): StartsFile {
+  const [header, ...rows] = decodeCheckedText(bytes) ?? [];
+  const own: StartMark[] = [];
+  const seen = new Map<NodeId, SeenStart>();
+  let outdatedFor: NodeId | undefined;
+  if (header !== HEADER) throw damaged(path);
+  for (const row of rows) {
+    const [kind, ...fields] = row.split(' ');
+    const mark = readMark(fields.slice(kind === 'seen' ? 1 : 0));
+    const peer = readNodeId(fields[0]);
+    const formatId = readId(fields[4]);
+    const next = (own.at(-1)?.start ?? (mark?.start ?? 0) - 1) + 1;
+    if (kind === 'own' && mark?.start === next) own.push(mark);
+    else if (kind === 'outdated' && peer !== undefined) outdatedFor = peer;
+    else if (kind !== 'seen' || peer === undefined || mark === undefined || formatId === undefined)
+      throw damaged(path);
+    else seen.set(peer, { ...mark, formatId });
+  }
+  return { own, seen, outdatedFor };
+}
+
+function showMark({ start, startId, mark }: StartMark): string {
+  return `${start} ${startId} ${mark}`;
+}
+
+function readMark([start, startId, mark]: readonly string[]): StartMark | undefined {
+  const [startNumber, id, markNumber] = [readCount(start), readId(startId), readCount(mark)];
+  if (startNumber === undefined || id === undefined || markNumber === undefined) return undefined;
+  return { start: startNumber, startId: id, mark: markNumber };
+}
+
+function readId(text: string | undefined): Uuid | undefined {
+  return text !== undefined && isUuidText(text) ? uuid(text) : undefined;
+}
+
+function readNodeId(text: string | undefined): NodeId | undefined {
+  const value = readCount(text);
+  return value === undefined || value > NODE_ID_MAX ? undefined : nodeId(value);
+}
+
+function readCount(text: string | undefined): number | undefined {
+  return text !== undefined && /^\d{1,10}$/.test(text) && Number(text) <= COUNT_MAX
+    ? Number(text)
+    : undefined;
+}
+
+function damaged(path: string): StorageRefused {
+  return new StorageRefused(
+    `${path} is damaged, so this broker cannot show that its data directory is the newest and must not take part: ` +
+      'restore the disk, or format the broker again with a new directory id.',
+  );
+}
+
+/** Used in answers about the broker. The message at its own start adds the path of the directory. */
+export function outdatedReason(broker: NodeId, seenBy: NodeId): string {
+  return (
+    `broker ${broker} has an older copy of its data directory than broker ${seenBy} has seen: votes and acknowledged records ` +
+    `may be missing from it, so it takes no part; put the newer directory back, or leave broker ${broker} stopped while the others are a majority`
+  );
+}

@@ -1,0 +1,68 @@
+/**
+ * Adds marks to the start history while a broker writes, and sends them to the others. So a copy of its directory that
+ * was taken while it ran is known to be old as soon as the next mark follows. A broker that writes nothing adds no
+ * marks.
+ */
+import type { NodeId } from '../../model/ids.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { StartHistory, StartMark } from './start-history.ts';
+
+/** The time between marks: within it, a copy cannot be told from the newest state. */
+const MARK_MS = 10_000;
+
+export class TimeMarks {
+  private readonly starts: StartHistory;
+  private readonly clock: Clock;
+  private readonly logger: Logger;
+  private timer: Timer | undefined;
+  private hasWritten = false;
+
+  constructor(
+    starts: StartHistory,
+    { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  ) {
+    this.starts = starts;
+    this.clock = clock;
+    this.logger = logger;
+  }
+
+  /** Called when something that must not be lost has reached the disk. */
+  written(): void {
+    this.hasWritten = true;
+  }
+
+  run(peers: Peers): void {
+    this.timer = this.clock.setTimer(MARK_MS, () => {
+      this.run(peers);
+      if (this.hasWritten && peers.hasOpenLink) void this.mark(peers);
+    });
+  }
+
+  stop(): void {
+    this.timer?.cancel();
+  }
+
+  /** Another broker sent its mark. */
+  heard(from: NodeId, mark: StartMark): void {
+    const before = this.starts.seenOf(from);
+    if (before === undefined) return;
+    const seen = { formatId: before.formatId, ...mark };
+    this.starts.remember(from, seen).catch((error: unknown) => this.notStored(error));
+  }
+
+  private async mark(peers: Peers): Promise<void> {
+    this.hasWritten = false;
+    try {
+      peers.broadcast({ kind: 'start-mark', mark: await this.starts.markTime() });
+    } catch (error) {
+      this.hasWritten = true;
+      this.notStored(error);
+    }
+  }
+
+  private notStored(error: unknown): void {
+    this.logger.warn('mark-not-stored', { reason: String(error) });
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Before a broker takes part, it asks the others what they know of it. It also asks at its own address, where another
+ * process may listen. It learns whether its directory is an older copy (start-history.ts) and whether another process
+ * already runs under its identity. If so, it ends before it has voted. It does not wait for brokers that do not answer,
+ * because the greeting asks them again later.
+ */
+import type { NodeId } from '../../model/ids.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Disk } from '../../platform/disk.ts';
+import type { Address, Connection, Network } from '../../platform/network.ts';
+import type { Random } from '../../platform/random.ts';
+import { StorageRefused } from '../../storage/storage-refused.ts';
+import { isOutdated, type Refusal } from './handshake.ts';
+import { decodeHello, encodeHello, type Hello, type Opening } from './peer-hello.ts';
+import { outdatedReason, StartHistory } from '../files/start-history.ts';
+
+export interface IdentityCheck {
+  readonly directory: string;
+  readonly self: Hello;
+  /** Includes this broker, because another process with its identity may listen at its address. */
+  readonly brokers: readonly { readonly nodeId: NodeId; readonly address: Address }[];
+}
+
+export interface IdentityCheckModules {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly network: Network;
+}
+
+/** A machine without power does not answer at all. */
+const CONNECT_MS_MAX = 1000;
+/** The other broker may first have to find out whether this one runs elsewhere. */
+const ANSWER_MS_MAX = 3000;
+
+/** Rejects with StorageRefused if this broker must not take part. */
+export async function checkIdentity(call: IdentityCheck, modules: IdentityCheckModules): Promise<void> {
+  const { directory, self } = call;
+  const starts = await StartHistory.open(modules.disk, directory, modules.random);
+  const answers = await Promise.all(
+    call.brokers.map(async ({ nodeId, address }) => {
+      return { nodeId, ...(await askAt(address, self, modules)) };
+    }),
+  );
+  for (const { nodeId, opening } of answers) {
+    const seen = opening?.kind === 'hello' ? opening.hello.seen : undefined;
+    if (seen !== undefined && isOutdated({ starts, self }, seen)) await starts.markOutdated(nodeId);
+  }
+  const { outdatedFor } = starts;
+  const outdated: Refusal | undefined =
+    outdatedFor === undefined
+      ? undefined
+      : { reason: outdatedReason(self.nodeId, outdatedFor), cause: 'outdated' };
+  for (const { connection } of answers) {
+    if (outdated !== undefined) connection?.send([encodeHello({ kind: 'refusal', ...outdated })]);
+    connection?.close('it was only a question');
+  }
+  if (outdated !== undefined) throw exclusion(outdated, directory);
+  for (const { opening } of answers) {
+    if (opening?.kind === 'refusal' && opening.cause === 'runs-already') {
+      throw exclusion(opening, directory);
+    }
+  }
+}
+
+/** The error with which the broker ends. */
+export function exclusion({ reason, cause }: Refusal, directory: string): StorageRefused {
+  const sentence = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}`;
+  if (cause !== 'outdated') return new StorageRefused(`${sentence}.`);
+  return new StorageRefused(
+    `${sentence}; if the directories of all brokers come from one backup, say so for each of them with: npx flotilla broker from-backup --data ${directory}`,
+  );
+}
+
+export interface IdentityResponse {
+  /** Open: who asked closes it. */
+  readonly connection: Connection;
+  /** Undefined if what came is no valid answer. */
+  readonly opening: Opening | undefined;
+}
+
+/** Undefined if nobody takes the connection. */
+export async function askAt(
+  address: Address,
+  self: Hello,
+  modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
+): Promise<IdentityResponse | undefined> {
+  const connection = await connectTo(address, modules);
+  if (connection === undefined) return undefined;
+  return { connection, opening: await ask(connection, self, modules.clock) };
+}
+
+function connectTo(
+  address: Address,
+  { clock, network }: Pick<IdentityCheckModules, 'clock' | 'network'>,
+): Promise<Connection | undefined> {
+  return new Promise((resolve) => {
+    let isLate = false;
+    const timer = clock.setTimer(CONNECT_MS_MAX, () => {
+      isLate = true;
+      resolve(undefined);
+    });
+    network.connect(address).then(
+      (connection) => {
+        if (isLate) return connection.close('it came too late');
+        timer.cancel();
+        return resolve(connection);
+      },
+      () => {
+        timer.cancel();
+        resolve(undefined);
+      },
+    );
+  });
+}
+
+/** Undefined if there is no valid answer. */
+function ask(connection: Connection, self: Hello, clock: Clock): Promise<Opening | undefined> {
+  return new Promise((resolve) => {
+    const end = (opening?: Opening): void => {
+      timer.cancel();
+      resolve(opening);
+    };
+    const timer = clock.setTimer(ANSWER_MS_MAX, () => end());
+    connection.handle({
+      frame: (frame) => {
+        try {
+          end(decodeHello(frame));
+        } catch {
+          end();
+        }
+      },
+      closed: () => end(),
+    });
+    connection.send([encodeHello({ kind: 'hello', hello: { ...self, isQuestion: true } })]);
+  });
+}

@@ -1,0 +1,47 @@
+/**
+ * Finds out whether the broker behind an open connection still runs. A connection to a machine without power looks open
+ * for a long time.
+ */
+import type { Clock, Timer } from '../../platform/clock.ts';
+
+/** Something that arrives sooner may have been on its way when the other broker died. */
+const ON_ITS_WAY_MS_MAX = 250;
+
+export class LivenessCheck {
+  private readonly clock: Clock;
+  private readonly waiting = new Set<(isAlive: boolean, atMs: number) => void>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  /** Something arrived over the connection. */
+  beat(): void {
+    if (this.waiting.size > 0) this.tell(true);
+  }
+
+  /** The connection ended. */
+  stop(): void {
+    this.tell(false);
+  }
+
+  /** Resolves with true when something new arrives, or with false if nothing does within `msMax`. */
+  isAlive(msMax: number): Promise<boolean> {
+    const askedMs = this.clock.monotonic();
+    return new Promise((resolve) => {
+      const answer = (isAlive: boolean, atMs: number): void => {
+        if (isAlive && atMs - askedMs < ON_ITS_WAY_MS_MAX) return;
+        timer.cancel();
+        this.waiting.delete(answer);
+        resolve(isAlive);
+      };
+      const timer: Timer = this.clock.setTimer(msMax, () => answer(false, 0));
+      this.waiting.add(answer);
+    });
+  }
+
+  private tell(isAlive: boolean): void {
+    const atMs = this.clock.monotonic();
+    for (const answer of [...this.waiting]) answer(isAlive, atMs);
+  }
+}

@@ -1,0 +1,508 @@
+/** The other brokers of the cluster: a link to each, their identities, and the requests that were forwarded to them. */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { InvariantViolation } from '../../base/invariant.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Logger } from '../../platform/logger.ts';
+import type { Address, Listener, Network } from '../../platform/network.ts';
+import type { Random } from '../../platform/random.ts';
+import { sendRemovalNotice, type Leaver } from './removal-notice.ts';
+import {
+  handshakeAsDialer,
+  handshakeAsListener,
+  handshakeForTunnel,
+  HandshakeRejected,
+  removedFrom,
+  type HandshakeModules,
+  type Refusal,
+} from './handshake.ts';
+import { decodePeerFrame, encodePeerFrame } from '../wire/peer-codec.ts';
+import { UnknownPeers, type Guide } from './unknown-peers.ts';
+import type { Hello } from './peer-hello.ts';
+import type { PeerIdentities } from './peer-identity.ts';
+import type { PartitionItem, PeerItem, PeerRequest } from '../wire/peer-item.ts';
+import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
+import type { Piece } from '../wire/pieces.ts';
+import { ForwardedRequests } from './requests.ts';
+import { askAt } from './identity-check.ts';
+import { outdatedReason, type StartHistory } from '../files/start-history.ts';
+import type { Tunnel } from './tunnel.ts';
+import { Tunnels } from './tunnels.ts';
+import { AddressDiscovery } from './address-discovery.ts';
+
+export interface PeerAddress {
+  readonly nodeId: NodeId;
+  readonly directoryId: Uuid;
+  readonly address: Address;
+}
+
+export interface Answer {
+  readonly body: Uint8Array;
+  readonly payloads: readonly Uint8Array[];
+}
+
+/** Answers a request that another broker forwarded. Must not reject. */
+export type RequestHandler = (from: NodeId, request: PeerRequest) => Promise<Answer>;
+
+export interface PeersOptions {
+  readonly self: Hello;
+  readonly bufferedBytesMax: number;
+  readonly frameBytesMax: number;
+  /** See PeerLinkOptions. */
+  readonly wholeBytesMax?: number;
+  readonly forwardedMax: number;
+  /** The limit for tunnels from all other brokers together. */
+  readonly tunnelsMax: number;
+}
+
+export interface PeersModules {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly network: Network;
+  readonly logger: Logger;
+  readonly identities: PeerIdentities;
+  readonly starts: StartHistory;
+  /** Gets every item except requests and responses. */
+  readonly received: (from: NodeId, item: PartitionItem) => void;
+  readonly opened: (peer: NodeId) => void;
+  readonly closed: (peer: NodeId) => void;
+  /** See unknown-peers.ts. */
+  readonly guide: () => Guide | undefined;
+  /** Called when this broker may no longer take part. It has stopped talking to the others. */
+  readonly excluded: (refusal: Refusal) => void;
+}
+
+const SHOWN_REFUSALS_MAX = 100;
+/**
+ * A broker counts as running elsewhere only if it says something within this time. It is shorter than the limit for a
+ * greeting.
+ */
+const SILENT_MS_MAX = 2000;
+
+export class Peers {
+  private readonly options: PeersOptions;
+  private readonly modules: PeersModules;
+  private readonly handshake: HandshakeModules;
+  private readonly links = new Map<NodeId, PeerLink>();
+  /** Brokers that have called this one and that it does not know yet. */
+  private readonly unknownPeers: UnknownPeers;
+  private readonly directories = new Map<NodeId, Uuid>();
+  private readonly discovery: AddressDiscovery;
+  private readonly removed = new Set<NodeId>();
+  private readonly forwarded: ForwardedRequests;
+  /** Connections of clients that this broker passes on, or that are passed on to it. */
+  readonly tunnels: Tunnels;
+  private handleRequest: RequestHandler | undefined;
+  private readonly openedListeners: ((peer: NodeId) => void)[] = [];
+  private listener: Listener | undefined;
+  private theirReason: string | undefined;
+  private readonly absent = new Map<NodeId, string>();
+  private readonly lostAtMs = new Map<NodeId, number>();
+  private readonly shownRefusals = new Set<string>();
+
+  constructor(options: PeersOptions, modules: PeersModules) {
+    this.options = options;
+    this.modules = modules;
+    this.forwarded = new ForwardedRequests(modules.clock, options.forwardedMax);
+    this.tunnels = new Tunnels(options.tunnelsMax, (peer, tunnel) => this.dialTunnel(peer, tunnel));
+    this.discovery = new AddressDiscovery(options.self.nodeId, {
+      ...modules,
+      connected: () => this.connected(),
+      send: (to, places) => this.send(to, { kind: 'places', places }),
+      ask: (peer, address) => this.answersAt(peer, address),
+    });
+    this.unknownPeers = new UnknownPeers({
+      clock: modules.clock,
+      guide: modules.guide,
+      makeLink: (unknownPeer) => this.makeUnknownPeerLink(unknownPeer),
+    });
+    this.handshake = {
+      clock: modules.clock,
+      identities: modules.identities,
+      starts: modules.starts,
+      self: options.self,
+      expectedDirectory: (peer) => this.directories.get(peer),
+      isRemoved: (peer) => this.removed.has(peer),
+      hosts: () => this.discovery.hosts(),
+      linkOf: (peer) => this.links.get(peer),
+      unknownPeers: this.unknownPeers,
+      acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
+      otherAtWork: (hello) => this.otherAtWork(hello),
+      lostDisk: (peer, reason) => {
+        if (this.links.has(peer)) this.absent.set(peer, reason.replace(/\.$/, ''));
+      },
+      outdated: (peer) => this.outdated(peer),
+    };
+  }
+
+  async listen(address: Address): Promise<void> {
+    this.listener = await this.modules.network.listen(address, (connection) => {
+      handshakeAsListener(this.handshake, connection).catch((error: unknown) => this.refused(error));
+    });
+  }
+
+  /** Says why other brokers refuse this one. Undefined if most of them accept it. */
+  get refusal(): string | undefined {
+    return this.connected().size * 2 > this.links.size ? undefined : this.theirReason;
+  }
+
+  /** Why this broker reaches none of the others. Undefined if it reaches one, or has none. */
+  get isolation(): string | undefined {
+    if (this.connected().size > 0) return undefined;
+    for (const [peer, { obstacle }] of this.links) {
+      if (obstacle !== undefined) return `broker ${peer}: ${obstacle}`;
+    }
+    return undefined;
+  }
+
+  /** A sentence if a broker is there, but TLS between the two fails. */
+  insecurityOf(peer: NodeId): string | undefined {
+    return this.links.get(peer)?.insecurity;
+  }
+
+  /** Brokers that take no part, with their reasons. */
+  get absences(): ReadonlyMap<NodeId, string> {
+    return this.absent;
+  }
+
+  get address(): Address {
+    return this.listener!.address;
+  }
+
+  onRequest(handler: RequestHandler): void {
+    this.handleRequest = handler;
+  }
+
+  /** Calls the listener for each new connection to another broker, when requests can be sent over it. */
+  onOpened(listener: (peer: NodeId) => void): void {
+    this.openedListeners.push(listener);
+  }
+
+  /** The addresses at which the others may reach this broker. */
+  announce(...addresses: readonly Address[]): void {
+    this.discovery.announce(addresses);
+  }
+
+  /** A broker may be there, too. */
+  suggest(peer: NodeId, address: Address): void {
+    this.discovery.suggest(peer, address);
+  }
+
+  /** Registered addresses at which nobody reaches their brokers, although these are connected. */
+  get unanswered(): ReadonlyMap<NodeId, Address> {
+    return this.discovery.unanswered;
+  }
+
+  /**
+   * Sets the brokers of the cluster. This broker may be among them. A changed address is tried at the next attempt to
+   * connect, before those that are known already.
+   */
+  set(peers: readonly PeerAddress[]): void {
+    for (const peer of peers) {
+      if (peer.nodeId === this.options.self.nodeId) continue;
+      this.directories.set(peer.nodeId, peer.directoryId);
+      this.discovery.register(peer.nodeId, peer.address);
+      if (this.links.has(peer.nodeId)) continue;
+      this.unknownPeers.end(peer.nodeId);
+      const link = this.makeLink(peer.nodeId);
+      this.links.set(peer.nodeId, link);
+      link.start();
+    }
+  }
+
+  /** Brokers that left the cluster for good. If this one is among them, it takes no part any more. */
+  remove(peers: readonly NodeId[]): void {
+    for (const peer of peers) {
+      if (this.removed.has(peer)) continue;
+      this.removed.add(peer);
+      const { nodeId, clusterId } = this.options.self;
+      if (peer === nodeId) this.exclude(removedFrom(clusterId, peer));
+      this.links.get(peer)?.stop();
+      this.links.delete(peer);
+      this.discovery.forget(peer);
+      this.unknownPeers.end(peer);
+    }
+  }
+
+  /** Tells a removed broker, if it is still there. */
+  async sendRemovalNotice(leaver: Leaver): Promise<void> {
+    if (this.removed.has(leaver.nodeId)) await sendRemovalNotice(leaver, this.options.self, this.modules);
+  }
+
+  /** Whether this is a broker of the cluster. This one counts too. */
+  isKnown(peer: NodeId): boolean {
+    return peer === this.options.self.nodeId || this.links.has(peer);
+  }
+
+  isConnected(peer: NodeId): boolean {
+    return peer === this.options.self.nodeId || this.links.get(peer)?.isOpen === true;
+  }
+
+  /** Since the link to a peer last closed. Undefined if it never did. */
+  lostMsAgo(peer: NodeId): number | undefined {
+    const atMs = this.lostAtMs.get(peer);
+    return atMs === undefined ? undefined : this.modules.clock.monotonic() - atMs;
+  }
+
+  get hasOpenLink(): boolean {
+    return [...this.links.values()].some((link) => link.isOpen);
+  }
+
+  send(to: NodeId, item: PeerItem): void {
+    (this.links.get(to) ?? this.unknownPeers.get(to))?.send(item);
+  }
+
+  queueLengths(): readonly QueueLength[] {
+    return [
+      this.forwarded.queueLength,
+      ...[...this.links.values()].map((link) => link.queueLength),
+      ...this.unknownPeers.queueLengths(),
+    ];
+  }
+
+  broadcast(item: PeerItem): void {
+    for (const link of this.links.values()) link.send(item);
+  }
+
+  beat(silentBeatsMax: number): void {
+    for (const link of this.links.values()) link.beat(silentBeatsMax);
+    this.unknownPeers.beat(silentBeatsMax);
+  }
+
+  /** Forwards a request to the broker that leads. Requests to one peer stay in order. */
+  async forward(
+    to: NodeId,
+    request: Pick<PeerRequest, 'body' | 'payloads'>,
+    timeoutMs: number,
+  ): Promise<Answer> {
+    const link = this.links.get(to);
+    if (link === undefined)
+      throw new BrokerError('LEADER_NOT_AVAILABLE', `This broker does not know broker ${to}.`);
+    return this.forwarded.forward(to, request, timeoutMs, (item) => link.send(item));
+  }
+
+  async stop(): Promise<void> {
+    this.discovery.stop();
+    this.tunnels.stop();
+    this.unknownPeers.stop();
+    for (const [peer, link] of this.links) {
+      link.stop();
+      this.forwarded.disconnected(peer);
+    }
+    await this.listener?.close();
+  }
+
+  private connected(): ReadonlyMap<NodeId, string> {
+    const hosts = [...this.links].map(([peer, link]) => [peer, link.remoteHost] as const);
+    return new Map(hosts.filter((one): one is [NodeId, string] => one[1] !== undefined));
+  }
+
+  /** With its start, so that it is not taken for another process under its identity. */
+  private async answersAt(peer: NodeId, address: Address): Promise<boolean> {
+    const start = await this.modules.starts.now().catch(() => undefined);
+    if (start === undefined) return false;
+    const answer = await askAt(address, { ...this.options.self, start }, this.modules);
+    answer?.connection.close('it was only a question');
+    return answer?.opening?.kind === 'hello' && answer.opening.hello.nodeId === peer;
+  }
+
+  private async dialTunnel(peer: NodeId, tunnel: Tunnel): Promise<void> {
+    const client = tunnel.remote;
+    let failure: unknown;
+    for (const address of this.discovery.addressesOf(peer)) {
+      try {
+        const connection = await this.modules.network.connect(address);
+        return await handshakeForTunnel(this.handshake, connection, { peer, client, tunnel });
+      } catch (error) {
+        failure = error;
+        // Who refuses is there.
+        if (error instanceof HandshakeRejected && error.theirs !== undefined) break;
+        this.discovery.called(peer, address, false);
+      }
+    }
+    tunnel.end(failure instanceof Error ? failure.message : String(failure));
+    throw failure;
+  }
+
+  private makeLink(peer: NodeId): PeerLink {
+    const { logger } = this.modules;
+    return new PeerLink(this.linkOptions(peer), {
+      ...this.linkModules(),
+      opened: (node) => {
+        this.theirReason = undefined;
+        this.absent.delete(node);
+        logger.info('peer-connected', { peer: node });
+        this.discovery.opened(node);
+        this.modules.opened(node);
+        for (const listener of this.openedListeners) listener(node);
+      },
+      closed: (node, reason) => {
+        logger.warn('peer-disconnected', { peer: node, reason });
+        this.lostAtMs.set(node, this.modules.clock.monotonic());
+        this.discovery.closed(node);
+        this.forwarded.disconnected(node);
+        this.tunnels.disconnected(node);
+        this.modules.closed(node);
+      },
+    });
+  }
+
+  private makeUnknownPeerLink(unknownPeer: NodeId): PeerLink {
+    const { logger } = this.modules;
+    return new PeerLink(this.linkOptions(unknownPeer), {
+      ...this.linkModules(),
+      opened: (peer) => logger.info('guest-connected', { peer }),
+      closed: (peer, reason) => logger.info('guest-disconnected', { peer, reason }),
+    });
+  }
+
+  private linkOptions(peer: NodeId): PeerLinkOptions {
+    const { self, bufferedBytesMax, frameBytesMax, wholeBytesMax = Infinity } = this.options;
+    return {
+      peer,
+      isDialer: self.nodeId < peer,
+      address: () => this.discovery.addressesOf(peer)[0],
+      called: (address, isReached) => this.discovery.called(peer, address, isReached),
+      reconnectMsMin: 20,
+      reconnectMsMax: 500,
+      bufferedBytesMax,
+      frameBytesMax,
+      wholeBytesMax,
+    };
+  }
+
+  private linkModules(): Omit<PeerLinkModules, 'opened' | 'closed'> {
+    return {
+      ...this.modules,
+      runHandshake: async (connection, node) => {
+        try {
+          await handshakeAsDialer(this.handshake, connection, node);
+        } catch (error) {
+          this.noteRefusal(error);
+          throw error;
+        }
+      },
+      encode: encodePeerFrame,
+      received: (from, frame) => this.receivedFrame(from, frame),
+    };
+  }
+
+  /** Anyone can try to connect again and again, so each reason is logged only once. */
+  private refused(error: unknown): void {
+    this.noteRefusal(error);
+    const reason = error instanceof Error ? error.message : String(error);
+    if (this.shownRefusals.has(reason) || this.shownRefusals.size >= SHOWN_REFUSALS_MAX) return;
+    this.shownRefusals.add(reason);
+    this.modules.logger.warn('peer-refused', { reason });
+  }
+
+  private noteRefusal(error: unknown): void {
+    if (!(error instanceof HandshakeRejected) || error.theirs === undefined) return;
+    const { from, reason, cause } = error.theirs;
+    if (cause === undefined) this.theirReason = reason;
+    else if (cause !== 'outdated') this.exclude({ reason, cause });
+    // A connected peer has passed the same check, so the rejection comes from a process that it replaced.
+    else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
+  }
+
+  private async outdated(peer: NodeId): Promise<Refusal> {
+    const reason = outdatedReason(this.options.self.nodeId, peer);
+    const refusal: Refusal = { reason, cause: 'outdated' };
+    // Stop first: this broker must not vote any more, even if the next write fails.
+    await this.stop();
+    await this.modules.starts.markOutdated(peer).catch((error: unknown) => {
+      this.modules.logger.error('starts-not-stored', { reason: String(error) });
+    });
+    this.modules.excluded(refusal);
+    return refusal;
+  }
+
+  private exclude(refusal: Refusal): void {
+    void this.stop();
+    this.modules.excluded(refusal);
+  }
+
+  /**
+   * Two brokers with the same identity would replace each other's connections again and again. So the one that is
+   * already at work stays.
+   */
+  private async otherAtWork(hello: Hello): Promise<Refusal | undefined> {
+    const { self } = this.options;
+    if (hello.nodeId === self.nodeId) {
+      const { startId } = await this.modules.starts.now();
+      if (hello.start?.startId !== startId) return atWork(self, this.address);
+      return { reason: `broker ${self.nodeId} has called itself; check the addresses` };
+    }
+    const link = this.links.get(hello.nodeId);
+    const known = link?.openTo;
+    if (link === undefined || known === undefined) return undefined;
+    // Before it takes part, a process asks without a start.
+    const isNew = hello.isQuestion === true && hello.start === undefined;
+    if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
+    const { connectionNumber } = link;
+    if (await link.liveness.isAlive(SILENT_MS_MAX)) {
+      return atWork(known, this.discovery.addressesOf(hello.nodeId)[0]!);
+    }
+    if (link.connectionNumber === connectionNumber) link.hangUp('the peer has started anew');
+    return undefined;
+  }
+
+  private receivedFrame(from: NodeId, frame: Uint8Array): void {
+    const isUnknownPeer = !this.links.has(from);
+    for (const item of this.understood(from, () => decodePeerFrame(frame)) ?? []) {
+      if (isUnknownPeer && !this.unknownPeers.mayBring(item)) continue;
+      if (item.kind === 'request') this.receivedRequest(from, item);
+      else if (item.kind === 'response') this.forwarded.answered(item);
+      else if (item.kind === 'places') this.discovery.heard(from, item.places);
+      else if (item.kind === 'piece') this.receivedPiece(from, item);
+      else this.modules.received(from, item);
+    }
+  }
+
+  private receivedPiece(from: NodeId, piece: Piece): void {
+    const link = this.links.get(from) ?? this.unknownPeers.get(from);
+    const frame = this.understood(from, () => link?.pieces.add(piece));
+    if (frame !== undefined) this.receivedFrame(from, frame);
+  }
+
+  /** Whoever sends what is malformed is disconnected. */
+  private understood<T>(from: NodeId, read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      // Impossible numbers violate invariants of the model. They too mean that the frame is malformed.
+      if (!(error instanceof MalformedBytes || error instanceof InvariantViolation)) throw error;
+      this.modules.logger.error('peer-frame-malformed', { peer: from, reason: error.message });
+      (this.links.get(from) ?? this.unknownPeers.get(from))?.hangUp(
+        `a frame was malformed: ${error.message}`,
+      );
+      return undefined;
+    }
+  }
+
+  /**
+   * The answer must go over the connection that brought the request. On a later connection, the id may belong to
+   * another request, because a restarted peer counts from 1 again.
+   */
+  private receivedRequest(from: NodeId, request: PeerRequest): void {
+    const link = this.links.get(from);
+    if (this.handleRequest === undefined || link === undefined) return;
+    const { connectionNumber } = link;
+    const { id } = request;
+    void this.handleRequest(from, request).then((answer) => {
+      if (link.connectionNumber !== connectionNumber) return;
+      link.send({ kind: 'response', id, ...answer });
+    });
+  }
+}
+
+function atWork({ nodeId, sinceMs }: Hello, { host, port }: Address): Refusal {
+  const place = host === '0.0.0.0' || host === '::' ? `on port ${port}` : `at ${host}:${port}`;
+  const since = sinceMs === undefined ? '' : ` since ${new Date(sinceMs).toISOString()}`;
+  const reason =
+    `broker ${nodeId} is already running ${place}${since}, and only one process may run with its identity: ` +
+    'a copy of a data directory is not a new broker; stop one of the two. To add a broker, start it with an empty directory: npx flotilla broker join';
+  return { reason, cause: 'runs-already' };
+}

@@ -1,0 +1,134 @@
+/**
+ * A client's connection that one broker passes on to another. The bytes are not interpreted, and have a connection of
+ * their own between the two brokers. The tunnel also says why it ends, and when no more requests should be read.
+ *
+ *   opening --greeted--> open --drain--> draining
+ *   any of them --close, their close, lost--> ended
+ */
+import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
+import { ByteWriter } from '../../base/byte-writer.ts';
+import type { Connection, ConnectionHandlers } from '../../platform/network.ts';
+import type { HandshakeTarget } from './handshake.ts';
+import type { PassedClient } from './peer-hello.ts';
+
+export interface TunnelListener {
+  /** Both sides have accepted each other. The handlers must be set by now. */
+  readonly opened: () => void;
+  /** The other side asks this one to answer the requests in flight and then to end. */
+  readonly draining: () => void;
+  /** Called once, whichever side ended the tunnel. */
+  readonly ended: () => void;
+}
+
+const BYTES = Uint8Array.of(0);
+const KIND_BYTES = 0;
+const KIND_CLOSE = 1;
+const KIND_DRAIN = 2;
+
+export class Tunnel implements Connection, HandshakeTarget {
+  /** The client, on both ends. */
+  readonly remote: PassedClient;
+  private readonly listener: TunnelListener;
+  private connection: Connection | undefined;
+  private handlers: ConnectionHandlers | undefined;
+  private state: 'opening' | 'open' | 'ended' = 'opening';
+  private readonly early: (readonly Uint8Array[])[] = [];
+  private theirCode: number | undefined;
+
+  constructor(client: PassedClient, listener: TunnelListener) {
+    this.remote = client;
+    this.listener = listener;
+  }
+
+  /** The code with which the other side closed. Undefined if it gave none. */
+  get closeCode(): number | undefined {
+    return this.theirCode;
+  }
+
+  get certifiedName(): string | undefined {
+    return this.remote.certifiedName;
+  }
+
+  get bufferedBytes(): number {
+    return this.connection?.bufferedBytes ?? 0;
+  }
+
+  handle(handlers: ConnectionHandlers): void {
+    this.handlers = handlers;
+  }
+
+  /** Chunks sent before the tunnel is open wait here. The result then tells the sender to wait too. */
+  send(chunks: readonly Uint8Array[]): boolean {
+    if (this.state === 'ended') return true;
+    if (this.connection !== undefined) return this.connection.send([BYTES, ...chunks]);
+    this.early.push(chunks);
+    return false;
+  }
+
+  pause(): void {
+    this.connection?.pause();
+  }
+
+  resume(): void {
+    this.connection?.resume();
+  }
+
+  close(reason: string, code = 0): void {
+    if (this.state === 'ended') return;
+    const writer = new ByteWriter(64).uint8(KIND_CLOSE).uint16(code).string(reason);
+    this.connection?.send([writer.finish()]);
+    this.end(reason);
+  }
+
+  /** Asks the other side to answer its requests and then to end. */
+  drain(): void {
+    if (this.state === 'open') this.connection!.send([Uint8Array.of(KIND_DRAIN)]);
+  }
+
+  attach(connection: Connection): void {
+    if (this.state === 'ended') return connection.close('the client disconnected');
+    this.connection = connection;
+    connection.handle({
+      frame: (frame) => this.received(frame),
+      written: () => this.handlers?.written?.(),
+      drained: () => this.handlers?.drained?.(),
+      closed: (reason) => this.end(reason),
+    });
+    this.state = 'open';
+    this.listener.opened();
+    for (const chunks of this.early.splice(0)) this.send(chunks);
+  }
+
+  private received(frame: Uint8Array): void {
+    if (this.state !== 'open') return;
+    const kind = frame[0];
+    if (kind === KIND_BYTES) return this.handlers?.frame(frame.subarray(1));
+    if (kind === KIND_DRAIN) return this.listener.draining();
+    try {
+      this.closedByThem(kind, frame);
+    } catch (error) {
+      if (!(error instanceof MalformedBytes)) throw error;
+      this.end(error.message);
+    }
+  }
+
+  disconnected(_connection: Connection, reason: string): void {
+    this.end(reason);
+  }
+
+  /** The tunnel could not be opened, or the other broker is gone. */
+  end(reason: string): void {
+    if (this.state === 'ended') return;
+    this.state = 'ended';
+    this.connection?.close(reason);
+    this.listener.ended();
+    this.handlers?.closed(reason);
+  }
+
+  private closedByThem(kind: number | undefined, frame: Uint8Array): void {
+    if (kind !== KIND_CLOSE) throw new MalformedBytes('a frame of a tunnel is of no known kind');
+    const reader = new ByteReader(frame.subarray(1));
+    this.theirCode = reader.uint16() || undefined;
+    this.end(reader.string());
+  }
+}

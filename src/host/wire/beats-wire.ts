@@ -1,0 +1,58 @@
+/** Packs beats and reads them. The format is `Beats` in peer.proto. */
+import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
+import { ByteWriter } from '../../base/byte-writer.ts';
+import { TERM_MAX } from '../../model/ids.ts';
+import { position } from '../../model/position.ts';
+import type { Beat } from './peer-item.ts';
+import { bytesOfUuid, decodeTerm, decodeUuid } from './raft-wire.ts';
+
+export const BEAT_BYTES = 36;
+const TERM_AT = 20;
+const OFFSET_AT = 24;
+/** The upper half of the largest safe integer. */
+const SAFE_HIGH_MAX = 0x1f_ffff;
+
+export function encodeBeat({ id, term, commitIndex }: Beat): Uint8Array {
+  return new ByteWriter(BEAT_BYTES)
+    .bytes(bytesOfUuid(id.topicId))
+    .uint32(id.partition)
+    .uint32(term)
+    .int64(commitIndex.nextOffset)
+    .uint32(commitIndex.ordinal)
+    .finish();
+}
+
+/** Reads a beat from bytes that `checkBeats` has passed. */
+export function decodeBeat(beats: Uint8Array, place: number): Beat {
+  const at = place * BEAT_BYTES;
+  const reader = new ByteReader(beats.subarray(at, at + BEAT_BYTES));
+  const id = { topicId: decodeUuid(reader.bytes(16)), partition: reader.uint32() };
+  const term = decodeTerm(reader.uint32());
+  return { id, term, commitIndex: position(reader.int64(), reader.uint32()) };
+}
+
+/** Throws MalformedBytes unless every beat can be decoded. There may be thousands, and most are never decoded. */
+export function checkBeats(beats: Uint8Array): void {
+  if (beats.length % BEAT_BYTES !== 0) throw new MalformedBytes('a beat is cut short');
+  const view = new DataView(beats.buffer, beats.byteOffset, beats.length);
+  for (let at = 0; at < beats.length; at += BEAT_BYTES) {
+    if (view.getUint32(at + TERM_AT) > TERM_MAX) throw new MalformedBytes('a term is out of range');
+    if (view.getUint32(at + OFFSET_AT) > SAFE_HIGH_MAX)
+      throw new MalformedBytes('a beat has an impossible offset');
+  }
+}
+
+/** The list has the same beat at this place as the one before it. */
+export function isSameBeat(before: DataView, now: DataView, place: number): boolean {
+  const start = place * BEAT_BYTES;
+  for (let at = start; at < start + BEAT_BYTES; at += 4) {
+    if (before.getUint32(at) !== now.getUint32(at)) return false;
+  }
+  return true;
+}
+
+/** No partition has a topic id of zeros; such a place is free. */
+export function isEmptyBeat(beats: DataView, place: number): boolean {
+  const at = place * BEAT_BYTES;
+  return [0, 4, 8, 12].every((offset) => beats.getUint32(at + offset) === 0);
+}

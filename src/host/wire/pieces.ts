@@ -1,0 +1,56 @@
+/**
+ * A snapshot may be longer than a frame can be. So it travels in pieces, and other messages go between them. Whoever takes
+ * pieces says so in its greeting.
+ */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+
+export interface Piece {
+  readonly kind: 'piece';
+  readonly bytes: Uint8Array;
+  readonly isLast: boolean;
+}
+
+/** More than the metadata of a cluster can be, and less than one array can hold. */
+const WHOLE_BYTES_MAX = 1 << 30;
+
+/** Cuts a frame. The pieces are views of it. */
+export function* cutIntoPieces(
+  chunks: readonly Uint8Array[],
+  pieceBytes: number,
+): Generator<Piece> {
+  let left = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+  for (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += pieceBytes) {
+      const bytes = chunk.subarray(at, at + pieceBytes);
+      left -= bytes.length;
+      yield { kind: 'piece', bytes, isLast: left === 0 };
+    }
+  }
+}
+
+/** Puts the frames of one connection together again. */
+export class Pieces {
+  private collected: Uint8Array[] = [];
+  private length = 0;
+
+  /** Gives the frame with its last piece. Throws MalformedBytes if it is too long. */
+  add({ bytes, isLast }: Piece): Uint8Array | undefined {
+    this.length += bytes.length;
+    if (this.length > WHOLE_BYTES_MAX) throw new MalformedBytes('a frame in pieces is too long');
+    this.collected.push(bytes);
+    if (!isLast) return undefined;
+    const frame = new Uint8Array(this.length);
+    let at = 0;
+    for (const piece of this.collected) {
+      frame.set(piece, at);
+      at += piece.length;
+    }
+    this.clear();
+    return frame;
+  }
+
+  clear(): void {
+    this.collected = [];
+    this.length = 0;
+  }
+}

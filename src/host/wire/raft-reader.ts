@@ -1,0 +1,182 @@
+/**
+ * Reads the entries and acknowledgements at the start of a frame, as raft-writer.ts writes them. These come with every
+ * batch, and the generated code takes several times as long. It reads the rest, from the first item on that is not in its
+ * usual form.
+ */
+import { ByteReader } from '../../base/byte-reader.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { offset, type Uuid } from '../../model/ids.ts';
+import { position, type Position } from '../../model/position.ts';
+import type { Message } from '../../raft/messages.ts';
+import { raftItem, type RaftItem } from './peer-item.ts';
+import { decodeTerm, takeBatch, uuidAt } from './raft-wire.ts';
+import { TAGS } from './raft-tags.ts';
+
+const UUID_BYTES = 16;
+const UINT32_MAX = 0xffff_ffff;
+/** Seven bytes hold 49 bits, which is enough for the offset of a log. */
+const SCALE_MAX = 2 ** 49;
+
+/** Thrown when the generated code has to read an item. There is only one, because a stack trace takes long. */
+const UNUSUAL = new Error('an unusual item');
+
+export interface UsualItems {
+  readonly items: RaftItem[];
+  /** What they take of the header and of the payload. */
+  readonly headerBytes: number;
+  readonly payloadBytes: number;
+}
+
+/** Throws MalformedBytes. */
+export function readUsualItems(header: Uint8Array, payload: Uint8Array): UsualItems {
+  const [fields, payloads] = [new Fields(header), new ByteReader(payload)];
+  const read = { items: [] as RaftItem[], headerBytes: 0, payloadBytes: 0 };
+  try {
+    while (fields.isAt(TAGS.frame.messages)) {
+      read.items.push(readItem(fields, payloads));
+      read.headerBytes = fields.position;
+      read.payloadBytes = payloads.position;
+    }
+  } catch (error) {
+    if (error !== UNUSUAL) throw error;
+  }
+  return read;
+}
+
+function readItem(fields: Fields, payloads: ByteReader): RaftItem {
+  const end = fields.enter(TAGS.frame.messages);
+  const id = { topicId: fields.uuid(TAGS.group.topicId), partition: 0 };
+  id.partition = fields.uint32(TAGS.group.partition);
+  const message = fields.isAt(TAGS.group.appendEntries)
+    ? readRequest(fields, payloads)
+    : readResponse(fields);
+  const generation = fields.uint(TAGS.group.generation);
+  fields.leave(end);
+  return raftItem(id, message, generation);
+}
+
+function readRequest(fields: Fields, payloads: ByteReader): Message {
+  const end = fields.enter(TAGS.group.appendEntries);
+  const term = decodeTerm(fields.uint32(TAGS.request.term));
+  const prevLogIndex = readPosition(fields, TAGS.request.prevLogIndex);
+  const prevLogTerm = decodeTerm(fields.uint32(TAGS.request.prevLogTerm));
+  const entries: LogEntry[] = [];
+  let prev = prevLogIndex;
+  while (fields.isAt(TAGS.request.entries)) {
+    const entry = readBatch(fields, prev, payloads);
+    entries.push(entry);
+    prev = entry.end;
+  }
+  const leaderCommit = readPosition(fields, TAGS.request.leaderCommit);
+  const readContext = fields.uint(TAGS.request.readContext);
+  const deletedBefore = fields.uint(TAGS.request.deletedBefore);
+  fields.leave(end);
+  const request = {
+    kind: 'append-entries',
+    term,
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    leaderCommit,
+    readContext,
+  } as const;
+  return deletedBefore === 0 ? request : { ...request, deletedBefore: offset(deletedBefore) };
+}
+
+/** A marker has its kind as the first field, and is unusual. */
+function readBatch(fields: Fields, prev: Position, payloads: ByteReader): LogEntry {
+  const outer = fields.enter(TAGS.request.entries);
+  const end = readPosition(fields, TAGS.entry.end);
+  const term = decodeTerm(fields.uint32(TAGS.entry.term));
+  const size = fields.uint32(TAGS.entry.size);
+  fields.leave(outer);
+  return takeBatch(payloads, size, { prev, end, term });
+}
+
+function readResponse(fields: Fields): Message {
+  const end = fields.enter(TAGS.group.appendEntriesResponse);
+  const term = decodeTerm(fields.uint32(TAGS.response.term));
+  const readContext = fields.uint(TAGS.response.readContext);
+  const matchIndex = readPosition(fields, TAGS.response.matchIndex);
+  fields.leave(end);
+  const result = { kind: 'success', matchIndex } as const;
+  return { kind: 'append-entries-response', term, readContext, result };
+}
+
+function readPosition(fields: Fields, tag: number): Position {
+  const end = fields.enter(tag);
+  const nextOffset = fields.uint(TAGS.position.nextOffset);
+  const ordinal = fields.uint32(TAGS.position.ordinal);
+  fields.leave(end);
+  return position(nextOffset, ordinal);
+}
+
+/** The fields of nested messages, each in its place or absent. */
+class Fields {
+  private readonly bytes: Uint8Array;
+  private at = 0;
+  /** The end of the message that is being read. */
+  private end: number;
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes;
+    this.end = bytes.length;
+  }
+
+  get position(): number {
+    return this.at;
+  }
+
+  isAt(tag: number): boolean {
+    return this.at < this.end && this.bytes[this.at] === tag;
+  }
+
+  /** Returns what `leave` wants to know. */
+  enter(tag: number): number {
+    if (!this.isAt(tag)) throw UNUSUAL;
+    this.at += 1;
+    const outer = this.end;
+    const size = this.varint();
+    if (this.at + size > outer) throw UNUSUAL;
+    this.end = this.at + size;
+    return outer;
+  }
+
+  leave(outer: number): void {
+    if (this.at !== this.end) throw UNUSUAL;
+    this.end = outer;
+  }
+
+  /** Absent: 0. */
+  uint(tag: number): number {
+    if (!this.isAt(tag)) return 0;
+    this.at += 1;
+    return this.varint();
+  }
+
+  uint32(tag: number): number {
+    const value = this.uint(tag);
+    if (value > UINT32_MAX) throw UNUSUAL;
+    return value;
+  }
+
+  uuid(tag: number): Uuid {
+    const outer = this.enter(tag);
+    if (this.end - this.at !== UUID_BYTES) throw UNUSUAL;
+    const id = uuidAt(this.bytes, this.at);
+    this.at = this.end;
+    this.leave(outer);
+    return id;
+  }
+
+  private varint(): number {
+    let value = 0;
+    for (let scale = 1; scale < SCALE_MAX && this.at < this.end; scale *= 0x80) {
+      const byte = this.bytes[this.at]!;
+      this.at += 1;
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) return value;
+    }
+    throw UNUSUAL;
+  }
+}

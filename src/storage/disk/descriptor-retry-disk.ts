@@ -1,0 +1,116 @@
+/**
+ * Waits when the process, or its machine, has no file descriptor to spare. That happens when many clients connect at once. Nothing
+ * was done when a file could not be opened, so each such step is safe to repeat. Reads and writes of open files go on.
+ */
+import type { Clock } from '../../platform/clock.ts';
+import {
+  DiskFault,
+  type DirectoryEntry,
+  type Disk,
+  type DiskFile,
+  type DiskLock,
+  type OpenMode,
+} from '../../platform/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
+
+const RETRY_MS = 100;
+
+export interface DescriptorRetryDiskModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class DescriptorRetryDisk implements Disk {
+  private readonly disk: Disk;
+  private readonly modules: DescriptorRetryDiskModules;
+  private readonly waiting = new Set<() => void>();
+  private isGivenUp = false;
+  private lack: string | undefined;
+
+  constructor(disk: Disk, modules: DescriptorRetryDiskModules) {
+    this.disk = disk;
+    this.modules = modules;
+  }
+
+  /** Says why files wait to be opened. Undefined when none does. */
+  get obstacle(): string | undefined {
+    return this.lack;
+  }
+
+  /** From now on, what cannot be opened fails. For a broker that stops. */
+  giveUp(): void {
+    this.isGivenUp = true;
+    for (const wake of this.waiting) wake();
+  }
+
+  makeDirectory(path: string): Promise<void> {
+    return this.patiently(() => this.disk.makeDirectory(path));
+  }
+
+  list(path: string): Promise<DirectoryEntry[]> {
+    return this.patiently(() => this.disk.list(path));
+  }
+
+  open(path: string, mode: OpenMode): Promise<DiskFile> {
+    return this.patiently(() => this.disk.open(path, mode));
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.disk.rename(from, to);
+  }
+
+  remove(path: string): Promise<void> {
+    return this.disk.remove(path);
+  }
+
+  removeDirectory(path: string): Promise<void> {
+    return this.disk.removeDirectory(path);
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return this.patiently(() => this.disk.syncDirectory(path));
+  }
+
+  freeBytes(path: string): Promise<number | undefined> {
+    return this.disk.freeBytes(path);
+  }
+
+  lock(path: string): Promise<DiskLock> {
+    return this.disk.lock(path);
+  }
+
+  private async patiently<T>(step: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        const result = await step();
+        if (this.lack !== undefined) this.modules.logger.info('files-can-be-opened');
+        this.lack = undefined;
+        return result;
+      } catch (error) {
+        const isPassing = error instanceof DiskFault && error.kind === 'too-many-files';
+        if (!isPassing || this.isGivenUp) throw error;
+        this.lacking(error);
+      }
+      await this.pause();
+    }
+  }
+
+  private lacking({ path, message }: DiskFault): void {
+    if (this.lack === undefined) {
+      this.modules.logger.warn('too-many-files', { path, reason: message });
+    }
+    this.lack = `no file can be opened (${message}); close connections, or raise the limit of open files`;
+  }
+
+  private pause(): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        this.waiting.delete(wake);
+        resolve();
+      };
+      const timer = this.modules.clock.setTimer(RETRY_MS, wake);
+      this.waiting.add(wake);
+    });
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * Limits how many synced writes of a broker run at once. Each occupies a libuv thread, and reads need some of those
+ * too. The queue is first in, first out, and needs no bound of its own: each log has at most one sync in it.
+ */
+import { invariant } from '../../base/invariant.ts';
+import type { Clock } from '../../platform/clock.ts';
+
+/** Hears how long each sync took, without its time in the queue. */
+export interface FlushObserver {
+  readonly clock: Clock;
+  observe(durationMs: number): void;
+}
+
+/** Background work still makes progress while producers keep the queue full. */
+const OVERTAKES_MAX = 16;
+
+export class FlushScheduler {
+  private running = 0;
+  private readonly waiting: (() => void)[] = [];
+  private readonly waitingInBackground: (() => void)[] = [];
+  private overtakes = 0;
+  private clientWrites = 0;
+
+  private readonly concurrencyMax: number;
+  private readonly observer: FlushObserver | undefined;
+
+  constructor(concurrencyMax: number, observer?: FlushObserver) {
+    invariant(concurrencyMax > 0, 'at least one sync may run');
+    this.concurrencyMax = concurrencyMax;
+    this.observer = observer;
+  }
+
+  /** True while a write that clients wait for is in flight. Background work avoids these moments. */
+  get hasClientWrites(): boolean {
+    return this.clientWrites > 0;
+  }
+
+  run<T>(task: () => Promise<T>): Promise<T> {
+    return this.withPlace(this.waiting, () => this.runAtOnce(task));
+  }
+
+  /** For syncs that no client waits for. They let the others go first, and the observer does not hear of them. */
+  runInBackground<T>(task: () => Promise<T>): Promise<T> {
+    return this.withPlace(this.waitingInBackground, task);
+  }
+
+  /** Without a place in the queue: for the one file that all partitions wait for. */
+  async runAtOnce<T>(task: () => Promise<T>): Promise<T> {
+    const startedMs = this.observer?.clock.monotonic() ?? 0;
+    this.clientWrites += 1;
+    try {
+      return await task();
+    } finally {
+      this.clientWrites -= 1;
+      if (this.observer !== undefined) {
+        this.observer.observe(this.observer.clock.monotonic() - startedMs);
+      }
+    }
+  }
+
+  private async withPlace<T>(queue: (() => void)[], task: () => Promise<T>): Promise<T> {
+    if (this.running >= this.concurrencyMax) {
+      // The task that ends hands over its place, so `running` does not change.
+      await new Promise<void>((resolve) => queue.push(resolve));
+    } else {
+      this.running += 1;
+    }
+    try {
+      return await task();
+    } finally {
+      const next = this.takeNext();
+      if (next === undefined) this.running -= 1;
+      else next();
+    }
+  }
+
+  private takeNext(): (() => void) | undefined {
+    if (this.waitingInBackground.length === 0) return this.waiting.shift();
+    if (this.waiting.length > 0 && this.overtakes < OVERTAKES_MAX) {
+      this.overtakes += 1;
+      return this.waiting.shift();
+    }
+    this.overtakes = 0;
+    return this.waitingInBackground.shift();
+  }
+}

@@ -1,0 +1,16 @@
+import type { Logger } from '../../platform/logger.ts';
+
+/** Runs a step that is not needed, but saves work later: an expected fault is only logged, as `event`. */
+export async function unless(
+  isExpected: (error: unknown) => boolean,
+  step: () => Promise<void>,
+  { logger, directory }: { readonly logger: Logger; readonly directory: string },
+  event: string,
+): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    if (!isExpected(error)) throw error;
+    logger.warn(event, { directory, reason: String(error) });
+  }
+}

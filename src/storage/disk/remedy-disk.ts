@@ -1,0 +1,91 @@
+/** A disk for what frees room, or has to go on without it: where there is none, the reserve is given up (reserve.ts). */
+import type { DirectoryEntry, Disk, DiskFile, DiskLock, OpenMode } from '../../platform/disk.ts';
+import { lacksRoom, type RoomForRemedies } from './room.ts';
+
+export class RemedyDisk implements Disk {
+  private readonly disk: Disk;
+  private readonly reserve: RoomForRemedies;
+
+  constructor(disk: Disk, reserve: RoomForRemedies) {
+    this.disk = disk;
+    this.reserve = reserve;
+  }
+
+  makeDirectory(path: string): Promise<void> {
+    return this.reserve.spend(() => this.disk.makeDirectory(path));
+  }
+
+  list(path: string): Promise<DirectoryEntry[]> {
+    return this.disk.list(path);
+  }
+
+  async open(path: string, mode: OpenMode): Promise<DiskFile> {
+    if (mode === 'read') return this.disk.open(path, mode);
+    const file = await this.reserve.spend(() => this.disk.open(path, mode));
+    return new RemedyFile(file, this.reserve);
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.reserve.spend(() => this.disk.rename(from, to));
+  }
+
+  remove(path: string): Promise<void> {
+    return this.reserve.spend(() => this.disk.remove(path));
+  }
+
+  removeDirectory(path: string): Promise<void> {
+    return this.reserve.spend(() => this.disk.removeDirectory(path));
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return this.disk.syncDirectory(path);
+  }
+
+  freeBytes(path: string): Promise<number | undefined> {
+    return this.disk.freeBytes(path);
+  }
+
+  lock(path: string): Promise<DiskLock> {
+    return this.disk.lock(path);
+  }
+}
+
+class RemedyFile implements DiskFile {
+  private readonly file: DiskFile;
+  private readonly reserve: RoomForRemedies;
+
+  constructor(file: DiskFile, reserve: RoomForRemedies) {
+    this.file = file;
+    this.reserve = reserve;
+  }
+
+  size(): Promise<number> {
+    return this.file.size();
+  }
+
+  read(position: number, length: number): Promise<Uint8Array> {
+    return this.file.read(position, length);
+  }
+
+  write(position: number, chunks: readonly Uint8Array[]): Promise<void> {
+    return this.reserve.spend(() => this.file.write(position, chunks));
+  }
+
+  /** Not repeated, because the kernel would not write the pages of a failed sync. Whoever writes them again has room. */
+  async sync(): Promise<void> {
+    try {
+      await this.file.sync();
+    } catch (error) {
+      if (lacksRoom(error)) await this.reserve.giveUp();
+      throw error;
+    }
+  }
+
+  truncate(size: number): Promise<void> {
+    return this.reserve.spend(() => this.file.truncate(size));
+  }
+
+  close(): Promise<void> {
+    return this.file.close();
+  }
+}

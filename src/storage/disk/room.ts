@@ -1,0 +1,164 @@
+/**
+ * Waits while the disk is full: repeats a step every second until there is room for it, or until the caller gives up. The step
+ * must be safe to repeat, and must write its bytes again each time, because the kernel drops pages whose sync failed.
+ */
+import type { Clock } from '../../platform/clock.ts';
+import { DiskFault, type Disk } from '../../platform/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
+
+const RETRY_MS = 1000;
+
+export function isDiskFault(error: unknown): boolean {
+  return error instanceof DiskFault;
+}
+
+export function lacksRoom(error: unknown): boolean {
+  return error instanceof DiskFault && error.kind === 'no-space';
+}
+
+/** Room that is kept for what frees some (reserve.ts). */
+export interface RoomForRemedies {
+  /** While it is true, others leave alone what room there is. */
+  readonly isFull: boolean;
+  readonly obstacle: string | undefined;
+  refusal(path: string): DiskFault;
+  lends(bytes: number): Promise<boolean>;
+  spend<T>(step: () => Promise<T>): Promise<T>;
+  giveUp(): Promise<void>;
+}
+
+export interface ReservedRoom extends RoomForRemedies {
+  /** For remedies: what finds no room there is done again in the room of the reserve. */
+  readonly remedies: Disk;
+}
+
+interface RoomModules {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Called after each attempt that found no room. */
+  readonly lacking?: () => void;
+  /** Without one, everybody takes what room there is. */
+  readonly reserve?: RoomForRemedies | undefined;
+}
+
+interface FindOptions {
+  readonly isRemedy?: boolean;
+  /** How much room a step takes that is no remedy. */
+  readonly bytes?: number;
+  readonly meanwhile?: () => Promise<void>;
+}
+
+export class Room {
+  private readonly clock: Clock;
+  private readonly logger: Logger;
+  /** The file or directory that is written, for messages. */
+  private readonly path: string;
+  private lack: string | undefined;
+  private isGivenUp = false;
+  /** A write and a swap can wait at the same time. */
+  private readonly sleepers = new Set<() => void>();
+  private readonly onLacking: (() => void) | undefined;
+  private readonly reserve: RoomForRemedies | undefined;
+
+  constructor(path: string, { clock, logger, lacking, reserve }: RoomModules) {
+    this.path = path;
+    this.clock = clock;
+    this.logger = logger;
+    this.onLacking = lacking;
+    this.reserve = reserve;
+  }
+
+  /** The room that is left is for remedies, so a step of another kind would wait. */
+  get isForRemedies(): boolean {
+    return this.reserve?.isFull === true;
+  }
+
+  /** A step has found no room, and waits. */
+  get isLacking(): boolean {
+    return this.lack !== undefined;
+  }
+
+  /** Whether a step that is no remedy may take so much. */
+  async lends(bytes: number): Promise<boolean> {
+    return this.reserve === undefined || this.reserve.lends(bytes);
+  }
+
+  /** Says why a step waits, or would wait, and what to do about it. Undefined when there is room. */
+  get obstacle(): string | undefined {
+    return this.reserve?.obstacle ?? this.lack;
+  }
+
+  /**
+   * Runs `meanwhile` after each attempt that found no room. Rejects on any other fault, and after `giveUp`. A step that is no
+   * remedy is not tried while the room is kept for remedies, unless these can spare `bytes`.
+   */
+  async find<T>(
+    step: () => Promise<T>,
+    { isRemedy = false, bytes = 0, meanwhile }: FindOptions = {},
+  ): Promise<T> {
+    for (;;) {
+      try {
+        const result = await (isRemedy ? this.spend(step) : this.tryFor(step, bytes));
+        this.found();
+        return result;
+      } catch (error) {
+        if (!lacksRoom(error) || this.isGivenUp) throw error;
+        this.lacking(error as DiskFault);
+      }
+      await meanwhile?.();
+      await this.pause();
+    }
+  }
+
+  /** Rejects at once while another step waits for room. */
+  async unlessLacking(step: () => Promise<void>): Promise<void> {
+    if (this.isLacking) throw new DiskFault('no-space', this.path, 'a write waits for room');
+    await step();
+  }
+
+  private spend<T>(step: () => Promise<T>): Promise<T> {
+    return this.reserve === undefined ? step() : this.reserve.spend(step);
+  }
+
+  private async tryFor<T>(step: () => Promise<T>, bytes: number): Promise<T> {
+    const { reserve } = this;
+    if (reserve?.isFull === true && !(await reserve.lends(bytes))) throw reserve.refusal(this.path);
+    try {
+      return await step();
+    } catch (error) {
+      if (lacksRoom(error)) await reserve?.giveUp();
+      throw error;
+    }
+  }
+
+  /** Lets a waiting step try once more. If there is still no room, the step fails. */
+  giveUp(): void {
+    this.isGivenUp = true;
+    for (const wake of this.sleepers) wake();
+  }
+
+  private lacking({ message }: DiskFault): void {
+    if (this.lack === undefined)
+      this.logger.warn('disk-full', { path: this.path, reason: message });
+    this.lack = `the disk of ${this.path} is full (${message}); free some room there, and it goes on by itself`;
+    this.onLacking?.();
+  }
+
+  private found(): void {
+    if (this.lack !== undefined) this.logger.info('disk-has-room', { path: this.path });
+    this.lack = undefined;
+  }
+
+  private pause(): Promise<void> {
+    if (this.isGivenUp) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = this.clock.setTimer(RETRY_MS, () => wake());
+      const wake = (): void => {
+        this.sleepers.delete(wake);
+        timer.cancel();
+        resolve();
+      };
+      this.sleepers.add(wake);
+    });
+  }
+}

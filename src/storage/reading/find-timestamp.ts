@@ -1,0 +1,82 @@
+/** Finds the first record with a given timestamp or a later one. Both implementations of the log use it. */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { offset, term, type Offset, type Term } from '../../model/ids.ts';
+import {
+  baseOffsetAt,
+  lastOffsetDeltaAt,
+  leaderEpochAt,
+  maxTimestampAt,
+} from '../../record/batch-header.ts';
+import { iterateRecords } from '../../record/records.ts';
+import type { Log } from '../log.ts';
+
+const SEARCH_BYTES = 1024 * 1024;
+
+export interface TimestampQuestion {
+  readonly timestampMs: number;
+  /** The record is not before this offset. */
+  readonly from: Offset;
+  readonly before: Offset;
+}
+
+export type FoundTimestamp = {
+  readonly offset: Offset;
+  readonly timestampMs: number;
+  readonly term: Term;
+};
+
+/**
+ * Timestamps need not rise. So this looks at every batch from `from` on, until one has a record that is late enough.
+ */
+export async function findTimestampIn(
+  log: Pick<Log, 'readBatches'>,
+  question: TimestampQuestion,
+): Promise<FoundTimestamp | undefined> {
+  let next = question.from;
+  while (next < question.before) {
+    const batches = await log.readBatches(next, question.before, SEARCH_BYTES);
+    for (const batch of batches) {
+      const found = findInBatch(batch, question);
+      if (found !== undefined) return found;
+    }
+    const last = batches.at(-1);
+    if (last === undefined) return undefined;
+    next = endOffsetOf(last);
+  }
+  return undefined;
+}
+
+/** Exclusive. */
+export function endOffsetOf(batch: Uint8Array): Offset {
+  return offset(baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1);
+}
+
+function findInBatch(batch: Uint8Array, question: TimestampQuestion): FoundTimestamp | undefined {
+  if (maxTimestampAt(batch) < question.timestampMs) return undefined;
+  const found = firstRecordOf(batch, question);
+  return found && { ...found, term: term(leaderEpochAt(batch)) };
+}
+
+/**
+ * Nothing has read the compressed records of the batch before. If they are damaged or too large to read, the batch
+ * counts as one record. A client that reads from there misses no record, and finds out what is wrong with the batch.
+ */
+function firstRecordOf(
+  batch: Uint8Array,
+  { timestampMs, from, before }: TimestampQuestion,
+): Omit<FoundTimestamp, 'term'> | undefined {
+  try {
+    for (const record of iterateRecords(batch)) {
+      if (record.offset < from) continue;
+      if (record.offset >= before) return undefined;
+      if (record.timestampMs >= timestampMs) {
+        return { offset: offset(record.offset), timestampMs: record.timestampMs };
+      }
+    }
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof MalformedBytes)) throw error;
+    const first = offset(Math.max(baseOffsetAt(batch), from));
+    return { offset: first, timestampMs: maxTimestampAt(batch) };
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * Reads entries from segment files and verifies every checksum. A read begins at the seal that the sparse index names,
+ * and skips the entries before the wanted ones. If the files change during a read, it is repeated; after several
+ * attempts it rejects with LogDamage of kind `gone`. It never returns wrong entries.
+ */
+import type { Offset } from '../../model/ids.ts';
+import { partOf } from '../../model/gap.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import {
+  isAtOrBefore,
+  isBefore,
+  isSamePosition,
+  position,
+  showPosition,
+  type Position,
+} from '../../model/position.ts';
+import { DiskFault } from '../../platform/disk.ts';
+import {
+  entryIsIntact,
+  openRun,
+  READ_BYTES,
+  walkRuns,
+  type RunSource,
+  type SealedRun,
+} from '../segments/sealed-run.ts';
+import { LogDamage } from '../log.ts';
+import type { ReadHandles } from './read-handles.ts';
+import type { BatchRange } from './recent-entries.ts';
+import type { SegmentFiles } from '../segments/segment-files.ts';
+import type { Segment } from '../segments/segment.ts';
+
+/** Read in addition to the wanted bytes, because the run that the index names may begin before them. */
+const SLACK_BYTES = 64 * 1024;
+/** If less is left to fill, another read of the file would bring more than is wanted. */
+const ROOM_BYTES_MIN = READ_BYTES;
+const ATTEMPTS = 3;
+
+export class LogReader {
+  private readonly files: SegmentFiles;
+  private readonly handles: ReadHandles;
+  private readonly identity: Uint8Array;
+
+  constructor(files: SegmentFiles, handles: ReadHandles, identity: Uint8Array) {
+    this.files = files;
+    this.handles = handles;
+    this.identity = identity;
+  }
+
+  /**
+   * The entries of `(from, upTo]`. Both are boundaries or lie inside a gap, and the disk has everything between them.
+   */
+  entries(from: Position, upTo: Position): Promise<LogEntry[]> {
+    let at = from;
+    return this.undisturbed(
+      async () => {
+        const found: LogEntry[] = [];
+        at = from;
+        while (isBefore(at, upTo)) {
+          const segment = this.segmentBehind(at);
+          const start = at;
+          // Reading ahead would waste I/O, and would fail on a bad sector that the caller does not need.
+          const reading = { fileBytes: segment.ceiling(upTo) };
+          await this.walk(segment, segment.floor(at).filePosition, reading, (run) => {
+            for (const entry of this.open(run)) {
+              if (isAtOrBefore(entry.end, at)) continue;
+              const part = partOf(entry, at, upTo);
+              if (part === undefined || !isSamePosition(part.prev, at)) {
+                throw new LogDamage(noBoundary(isSamePosition(entry.prev, at) ? upTo : at));
+              }
+              found.push(verified(part));
+              at = part.end;
+              if (isSamePosition(at, upTo)) return false;
+            }
+            return true;
+          });
+          if (isSamePosition(at, start)) throw new LogDamage(this.endsBefore(segment, at));
+        }
+        return found;
+      },
+      () => at,
+    );
+  }
+
+  /** The batches with offsets of the range, all of which is on the disk. See Log.readBatches. */
+  batches(range: BatchRange): Promise<Uint8Array[]> {
+    let next = range.from;
+    return this.undisturbed(
+      async () => {
+        const found: Uint8Array[] = [];
+        let room = range.bytesMax;
+        let isFull = false as boolean;
+        next = range.from;
+        const isEnough = (): boolean => found.length > 0 && room < ROOM_BYTES_MIN;
+        while (next < range.before) {
+          const segment = this.segmentHolding(next);
+          const start = next;
+          const at = { nextOffset: next, ordinal: 0 };
+          const from = segment.floor(at).filePosition;
+          const wantedBytes = Math.min(Math.max(room, 0) + SLACK_BYTES, READ_BYTES);
+          // Whole runs, because a part of one is of no use.
+          const firstReadBytes = segment.reach(at, from, wantedBytes).filePosition - from;
+          await this.walk(segment, from, { firstReadBytes, isEnough }, (run) => {
+            for (const entry of this.open(run)) {
+              // Markers take no offset.
+              if (entry.end.nextOffset <= next) continue;
+              if (entry.prev.nextOffset > next) throw new LogDamage(noBoundary(entry.prev));
+              if (entry.kind === 'batch') {
+                isFull = found.length > 0 && entry.bytes.length > room;
+                if (isFull) return false;
+                verified(entry);
+                found.push(entry.bytes);
+                room -= entry.bytes.length;
+              }
+              next = entry.end.nextOffset;
+              if (next >= range.before) return false;
+            }
+            return true;
+          });
+          if (isFull) break;
+          if (next === start) {
+            throw new LogDamage(this.endsBefore(segment, at));
+          }
+          if (next < segment.end.nextOffset && isEnough()) break;
+        }
+        return found;
+      },
+      () => position(next, 0),
+    );
+  }
+
+  private async walk(
+    segment: Segment,
+    filePosition: number,
+    reading: Partial<Pick<RunSource, 'fileBytes' | 'firstReadBytes' | 'isEnough'>>,
+    visit: (run: SealedRun) => boolean,
+  ): Promise<void> {
+    const path = this.files.pathOf(segment);
+    const walk = await this.handles.use(path, (file) =>
+      walkRuns(
+        { file, fileBytes: segment.bytes, identity: this.identity, ...reading },
+        filePosition,
+        visit,
+      ),
+    );
+    if (walk.fault !== undefined) {
+      throw new LogDamage(`${path} ${walk.fault}, in the run at byte ${walk.filePosition}`);
+    }
+  }
+
+  /**
+   * A disk that lost a write may show what was there before: sound entries, but of an earlier log. The last one tells: two
+   * logs with the same term at one place are the same up to there.
+   */
+  private open(run: SealedRun): LogEntry[] {
+    const entries = openRun(run);
+    const last = entries.at(-1);
+    if (last !== undefined && this.files.termAt(last.end) !== last.term) {
+      throw new LogDamage('has entries of an earlier log');
+    }
+    return entries;
+  }
+
+  private segmentBehind(position: Position): Segment {
+    const found = this.files.segments.findLast((segment) => isAtOrBefore(segment.start, position));
+    if (found === undefined || isAtOrBefore(found.end, position)) {
+      throw new LogDamage(`${showPosition(position)} is no longer in the log`, 'gone');
+    }
+    return found;
+  }
+
+  private segmentHolding(offset: Offset): Segment {
+    const found = this.files.segments.findLast((segment) => segment.start.nextOffset <= offset);
+    if (found === undefined || found.end.nextOffset <= offset) {
+      throw new LogDamage(`offset ${offset} is no longer in the log`, 'gone');
+    }
+    return found;
+  }
+
+  private endsBefore(segment: Segment, at: Position): string {
+    return `${this.files.pathOf(segment)} ends before ${showPosition(at)}`;
+  }
+
+  /** Repeats a read if the files have changed in the meantime. `reached` says how far a read came. */
+  private async undisturbed<T>(read: () => Promise<T>, reached: () => Position): Promise<T> {
+    const { gate } = this.files;
+    for (let attempt = 1; ; attempt += 1) {
+      const found = await gate.read(async () => {
+        const { generation } = gate;
+        try {
+          const result = await read();
+          return gate.generation === generation ? result : undefined;
+        } catch (error) {
+          const isDisturbed =
+            gate.generation !== generation &&
+            (error instanceof LogDamage || error instanceof DiskFault);
+          if (!isDisturbed) throw damageAt(reached(), error);
+          return undefined;
+        }
+      });
+      if (found !== undefined) return found;
+      if (attempt === ATTEMPTS) {
+        throw new LogDamage('what was read was cut off or dropped meanwhile', 'gone');
+      }
+    }
+  }
+}
+
+/** A sector that cannot be read is damage like any other, and so is a file that is gone. */
+function damageAt(at: Position, error: unknown): unknown {
+  if (error instanceof LogDamage) return new LogDamage(error.message, error.kind, at);
+  const isLost = error instanceof DiskFault && (error.kind === 'io' || error.kind === 'not-found');
+  return isLost
+    ? new LogDamage(`${error.path} cannot be read: ${error.message}`, 'damaged', at)
+    : error;
+}
+
+function verified(entry: LogEntry): LogEntry {
+  if (!entryIsIntact(entry)) {
+    throw new LogDamage(`has a batch at offset ${entry.prev.nextOffset} that fails its checksum`);
+  }
+  return entry;
+}
+
+function noBoundary(position: Position): string {
+  return `has no boundary at ${showPosition(position)}`;
+}

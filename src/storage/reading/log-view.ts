@@ -1,0 +1,94 @@
+/** Reads a log: its newest entries from memory, the others from its files. */
+import type { Offset } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { earlier, isAtOrBefore, isBefore, type Position } from '../../model/position.ts';
+import type { CacheBudget } from './cache-budget.ts';
+import { endOffsetOf } from './find-timestamp.ts';
+import type { LogReader } from './log-reader.ts';
+import type { BatchRange, RecentEntries } from './recent-entries.ts';
+import type { SegmentFiles } from '../segments/segment-files.ts';
+import { SharedReads } from './shared-reads.ts';
+
+export interface LogViewModules {
+  readonly reader: LogReader;
+  readonly cacheBudget?: CacheBudget | undefined;
+}
+
+export class LogView {
+  private readonly recent: RecentEntries;
+  private readonly files: SegmentFiles;
+  private readonly reader: LogReader;
+  private readonly shared: SharedReads;
+
+  constructor(recent: RecentEntries, files: SegmentFiles, { reader, cacheBudget }: LogViewModules) {
+    this.recent = recent;
+    this.files = files;
+    this.reader = reader;
+    this.shared = new SharedReads(files.gate, cacheBudget);
+  }
+
+  /** May lie below the base; undefined if nothing that is known does not lie behind `position`. */
+  boundaryAtOrBefore(position: Position): Position | undefined {
+    if (isAtOrBefore(this.recent.start, position)) return this.recent.boundaryAtOrBefore(position);
+    const segment = this.files.segments.findLast((one) => isAtOrBefore(one.start, position));
+    return segment?.floor(position).position;
+  }
+
+  boundaryAfter(
+    from: Position,
+    bytesMax: number,
+  ): { readonly end: Position; readonly bytes: number } {
+    if (isAtOrBefore(this.recent.start, from)) return this.recent.boundaryAfter(from, bytesMax);
+    const segment = this.files.segments.findLast((one) => isAtOrBefore(one.start, from));
+    if (segment === undefined) return { end: this.recent.start, bytes: 0 };
+    const start = segment.floor(from);
+    const reached = segment.reach(from, start.filePosition, bytesMax);
+    return {
+      // The files may still have entries after this that are already cut off in memory.
+      end: earlier(reached.position, this.recent.start),
+      bytes: reached.filePosition - start.filePosition,
+    };
+  }
+
+  /** Both are boundaries of the log, or lie inside a gap. */
+  entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
+    // A follower that keeps up gets its entries before the files have them, and needs no cache.
+    if (isBefore(from, this.files.end)) this.recent.noteRead();
+    const { start } = this.recent;
+    if (isAtOrBefore(start, from)) return this.recent.between(from, upTo);
+    const recent = isBefore(start, upTo) ? this.recent.between(start, upTo) : [];
+    const cold = this.reader.entries(from, earlier(start, upTo));
+    return recent.length === 0 ? cold : cold.then((entries) => entries.concat(recent));
+  }
+
+  /** `resets` counts what makes the entries in memory those of another log. */
+  batches(
+    range: BatchRange,
+    resets: () => number,
+  ): readonly Uint8Array[] | Promise<readonly Uint8Array[]> {
+    this.recent.noteRead();
+    if (range.from < this.recent.start.nextOffset) return this.coldBatches(range, resets);
+    const batches: Uint8Array[] = [];
+    this.recent.collectBatches(batches, range);
+    return batches;
+  }
+
+  private async coldBatches(range: BatchRange, resets: () => number): Promise<Uint8Array[]> {
+    const { before, bytesMax } = range;
+    const resetsBefore = resets();
+    const coldEnd: Offset = this.recent.start.nextOffset;
+    const cold = { ...range, before: coldEnd < before ? coldEnd : before };
+    const batches = [...(await this.shared.read(cold, () => this.reader.batches(cold)))];
+    const last = batches.at(-1);
+    if (last === undefined) {
+      // The files have only gaps there. What follows may have left the memory meanwhile.
+      return coldEnd < before ? [...(await this.batches({ ...range, from: coldEnd }, resets))] : [];
+    }
+    const isReadToMemory = endOffsetOf(last) === coldEnd;
+    const isStillInMemory = resets() === resetsBefore && this.recent.start.nextOffset <= coldEnd;
+    if (before > coldEnd && isReadToMemory && isStillInMemory) {
+      this.recent.collectBatches(batches, { from: coldEnd, before, bytesMax });
+    }
+    return batches;
+  }
+}

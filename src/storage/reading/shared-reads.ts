@@ -1,0 +1,125 @@
+/**
+ * Lets consumers that read a partition at about the same offset share one disk read. Results are cached only after a second
+ * consumer has followed the first closely enough to profit. Caching has a price: cached buffers reach V8's old generation, and
+ * freeing them takes a full garbage collection for about every 50 MB.
+ */
+import type { Offset } from '../../model/ids.ts';
+import { baseOffsetAt } from '../../record/batch-header.ts';
+import type { CacheBudget, CacheMember } from './cache-budget.ts';
+import type { ReadGate } from './read-gate.ts';
+import type { BatchRange } from './recent-entries.ts';
+
+/** How many reads are remembered to detect a second consumer, and after how many reads without it caching stops. */
+const PLACES_MAX = 64;
+const KEPT_BYTES_MAX = 8 * 1024 * 1024;
+
+type Batches = readonly Uint8Array[];
+
+interface SharedRead {
+  readonly range: BatchRange;
+  readonly batches: Promise<Batches>;
+  /** The generation of the files that were read; undefined while the read is under way. */
+  generation?: number;
+  bytes: number;
+}
+
+export class SharedReads {
+  /** Reads by the offset at which they begin, the oldest first. */
+  private readonly reads = new Map<Offset, SharedRead>();
+  /** The latest disk reads, as many as the cache could have held. */
+  private readonly history: { readonly from: Offset; readonly bytes: number }[] = [];
+  private historyBytes = 0;
+  private readsToKeep = 0;
+  private keptBytes = 0;
+  private readonly cached: CacheMember = { release: () => this.release() };
+
+  private readonly files: Pick<ReadGate, 'generation'>;
+  private readonly budget: CacheBudget | undefined;
+
+  constructor(files: Pick<ReadGate, 'generation'>, budget?: CacheBudget) {
+    this.files = files;
+    this.budget = budget;
+  }
+
+  /** `readDisk` is called if nobody has read this place. */
+  async read(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
+    const found = this.reads.get(range.from);
+    if (found === undefined || !this.isOfUse(found, range)) return this.readFirst(range, readDisk);
+    this.readsToKeep = PLACES_MAX;
+    const batches = await found.batches;
+    // There was only a gap, up to where that consumer might read.
+    if (batches.length === 0 && found.range.before < range.before) return readDisk();
+    return partOf(batches, range);
+  }
+
+  private isOfUse({ generation, range }: SharedRead, wanted: BatchRange): boolean {
+    const isCurrent = generation === undefined || generation === this.files.generation;
+    // What was read for a consumer with little room would slow down the others.
+    return isCurrent && range.bytesMax * 2 >= wanted.bytesMax;
+  }
+
+  private async readFirst(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
+    if (this.history.some(({ from }) => from === range.from)) this.readsToKeep = PLACES_MAX;
+    this.drop(range.from);
+    const read: SharedRead = { range, batches: readDisk(), bytes: 0 };
+    this.reads.set(range.from, read);
+    try {
+      const batches = await read.batches;
+      read.generation = this.files.generation;
+      const bytes = batches.reduce((sum, { length }) => sum + length, 0);
+      this.remember(range.from, bytes);
+      this.keep(read, bytes);
+      return batches;
+    } catch (error) {
+      if (this.reads.get(range.from) === read) this.reads.delete(range.from);
+      throw error;
+    }
+  }
+
+  private remember(from: Offset, bytes: number): void {
+    this.history.push({ from, bytes });
+    this.historyBytes += bytes;
+    while (this.history.length > PLACES_MAX || this.historyBytes > KEPT_BYTES_MAX) {
+      this.historyBytes -= this.history.shift()!.bytes;
+    }
+  }
+
+  private keep(read: SharedRead, bytes: number): void {
+    const { from } = read.range;
+    if (this.reads.get(from) !== read) return;
+    if (this.readsToKeep === 0) {
+      this.reads.delete(from);
+      return;
+    }
+    this.readsToKeep -= 1;
+    read.bytes = bytes;
+    this.keptBytes += bytes;
+    for (const [oldest, { generation }] of this.reads) {
+      if (this.keptBytes <= KEPT_BYTES_MAX) break;
+      if (generation !== undefined) this.drop(oldest);
+    }
+    this.budget?.update(this.cached, this.keptBytes);
+  }
+
+  private drop(from: Offset): void {
+    this.keptBytes -= this.reads.get(from)?.bytes ?? 0;
+    this.reads.delete(from);
+  }
+
+  private release(): number {
+    for (const [from, { generation }] of this.reads) if (generation !== undefined) this.drop(from);
+    return this.keptBytes;
+  }
+}
+
+/** What a read of this range would have given: at least the first batch, and the next ones that fit. */
+function partOf(batches: Batches, { before, bytesMax }: BatchRange): Batches {
+  let room = bytesMax;
+  let count = 0;
+  for (const batch of batches) {
+    if (baseOffsetAt(batch) >= before || (count > 0 && batch.length > room)) break;
+    room -= batch.length;
+    count += 1;
+  }
+  return batches.slice(0, count);
+}

@@ -1,0 +1,85 @@
+/**
+ * Some changes of a partition directory take several disk operations. Each stores its intent first, so that recovery can
+ * finish the change after a crash at any point. The log and recovery use the same functions, and running one twice does
+ * no harm.
+ */
+import { DiskFault, type Disk } from '../../platform/disk.ts';
+import { removeIfThere } from '../disk/framed-file.ts';
+import { LOG_START, RESET, REWRITE, type TailRewrite } from '../log-files.ts';
+import { LogDamage } from '../log.ts';
+
+export const LOG_SUFFIX = '.log';
+export const INDEX_SUFFIX = '.index';
+/** After `.log`: a segment of which nothing could be read. Only people look at it. */
+export const UNREADABLE_SUFFIX = '.unreadable';
+export const TIME_INDEX_SUFFIX = '.timeindex';
+
+export function logPath(directory: string, segmentName: string): string {
+  return `${directory}/${segmentName}${LOG_SUFFIX}`;
+}
+
+/** Not durable by itself. */
+export async function removeIndexFiles(disk: Disk, directory: string, name: string): Promise<void> {
+  await removeIfThere(disk, `${directory}/${name}${INDEX_SUFFIX}`);
+  await removeIfThere(disk, `${directory}/${name}${TIME_INDEX_SUFFIX}`);
+}
+
+/** Matches segments, their indexes, the small files beside them, and what a crash left of writing one of these. */
+const OWN_FILE =
+  /^(?:\d{20}\.(?:log|index|timeindex)|log-start|rewrite|swap|clean-stop|compacted|producer-state)(?:\.new)?$|^reset\.new$|^newest-\d{20}$|^\d{20}\.log\.unreadable$/;
+
+/**
+ * Runs when the intent `reset` is durable: deletes everything else, then renames the intent to the checkpoint. The
+ * deletions must be durable before the rename, or an old segment could come back under the new base.
+ */
+export async function finishReset(disk: Disk, directory: string): Promise<void> {
+  for (const entry of await disk.list(directory)) {
+    // A rewrite that ends now removes its own file (segment-rewriter.ts).
+    if (OWN_FILE.test(entry.name)) await removeIfThere(disk, `${directory}/${entry.name}`);
+  }
+  await disk.syncDirectory(directory);
+  await disk.rename(`${directory}/${RESET}`, `${directory}/${LOG_START}`);
+  await disk.syncDirectory(directory);
+}
+
+/**
+ * Runs when the intent `rewrite` is durable: writes its bytes to the end of the segment, syncs them, and deletes the
+ * intent.
+ */
+export async function finishRewrite(
+  disk: Disk,
+  directory: string,
+  rewrite: TailRewrite,
+): Promise<void> {
+  const path = logPath(directory, rewrite.segmentName);
+  const file = await disk.open(path, 'write');
+  try {
+    if ((await file.size()) < rewrite.filePosition) {
+      throw new LogDamage(`${path} is too short for the stored rewrite of its end`);
+    }
+    await file.truncate(rewrite.filePosition);
+    await file.write(rewrite.filePosition, [rewrite.bytes]);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await disk.remove(`${directory}/${REWRITE}`);
+  await disk.syncDirectory(directory);
+}
+
+/** Creates the directory if there is none, and syncs its name. The parent must exist. */
+export async function listOrMakeDirectory(disk: Disk, directory: string): Promise<string[]> {
+  try {
+    const entries = await disk.list(directory);
+    const strange = entries.find((entry) => entry.kind !== 'file');
+    if (strange !== undefined) {
+      throw new LogDamage(`${directory}/${strange.name} is not a plain file; move it elsewhere`);
+    }
+    return entries.map((entry) => entry.name);
+  } catch (error) {
+    if (!(error instanceof DiskFault && error.kind === 'not-found')) throw error;
+    await disk.makeDirectory(directory);
+    await disk.syncDirectory(directory.slice(0, directory.lastIndexOf('/')) || '/');
+    return [];
+  }
+}

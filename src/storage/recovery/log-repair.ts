@@ -1,0 +1,278 @@
+/**
+ * Finds the parts of a log's files that cannot be read, and writes them again with entries that another replica has. The
+ * smallest part is a *stretch*: from one place that the sparse index knows to the next. If its length does not change,
+ * everything around it stays where it is. Otherwise, since compaction has removed other records there, its segment is replaced.
+ */
+import type { LogEntry } from '../../model/log-entry.ts';
+import {
+  earlier,
+  isAtOrBefore,
+  isBefore,
+  isSamePosition,
+  ORIGIN,
+  showPosition,
+  type Position,
+} from '../../model/position.ts';
+import { DiskFault, type DiskFile } from '../../platform/disk.ts';
+import { plainBytes } from '../disk/framed-file.ts';
+import type { LogReader } from '../reading/log-reader.ts';
+import { LogDamage, type FetchEntries, type Repairer, type Stretch } from '../log.ts';
+import type { ReadHandles } from '../reading/read-handles.ts';
+import { encodeRuns, entryBytes, RUN_BYTES_MAX } from '../segments/run-writer.ts';
+import { sealAt } from './scan-segment.ts';
+import { SEAL_BYTES } from '../segments/seal.ts';
+import { entryIsIntact, openRun, READ_BYTES, walkRuns } from '../segments/sealed-run.ts';
+import type { SegmentFiles, StretchPlace } from '../segments/segment-files.ts';
+import { COPY_BYTES, type SegmentRewriter } from '../segments/segment-rewriter.ts';
+import type { Segment } from '../segments/segment.ts';
+
+export interface RepairModules {
+  readonly files: SegmentFiles;
+  readonly handles: ReadHandles;
+  readonly identity: Uint8Array;
+  /** Runs a step when nothing else changes the files. */
+  readonly inTurn: (step: () => Promise<void>) => Promise<void>;
+  readonly reader: LogReader;
+  readonly rewriter: Pick<SegmentRewriter, 'replace'>;
+}
+
+/** Compaction has left more of them here than on the other replica, or fewer. */
+const OTHER_LENGTH = Symbol('other length');
+/** A disk loses at least this much at a time. */
+const BLOCK_BYTES = 512;
+
+export class LogRepairer implements Repairer {
+  private readonly modules: RepairModules;
+
+  constructor(modules: RepairModules) {
+    this.modules = modules;
+  }
+
+  /** A read that fails at `from` wanted at most the stretch there and READ_BYTES behind it. */
+  async firstUnreadable(from: Position): Promise<Stretch | undefined> {
+    let left = READ_BYTES;
+    for (let at = from, isFirst = true; ; isFirst = false) {
+      const place = this.stretchAt(at);
+      if (place === undefined || left <= 0) return undefined;
+      if (!(await this.isReadable(place))) return { from: place.from, to: place.to };
+      if (!isFirst) left -= place.bytes;
+      at = place.to;
+    }
+  }
+
+  async readableOf({ from, to }: Stretch): Promise<readonly LogEntry[]> {
+    const found: LogEntry[] = [];
+    let place = this.stretchAt(from);
+    while (place !== undefined && isBefore(place.from, to)) {
+      const bytes = await this.whatIsLeftOf(place);
+      found.push(...soundEntries(bytes, this.modules.identity));
+      place = this.stretchAt(place.to);
+    }
+    // A lost write leaves sound entries of an earlier log there. With these it would look as if nothing was missing.
+    return found.filter(
+      (entry) =>
+        isAtOrBefore(from, entry.prev) && isAtOrBefore(entry.end, to) && this.isOurs(entry),
+    );
+  }
+
+  async repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void> {
+    // A fault of this step is none of the log, which only goes on without the part.
+    let fault: unknown;
+    const { files, inTurn, rewriter } = this.modules;
+    await inTurn(async () => {
+      fault = await this.write(entries);
+      // Only then is it closed, whichever segment it is.
+      if (fault === OTHER_LENGTH) await files.roll();
+    });
+    if (fault === undefined) return;
+    if (fault !== OTHER_LENGTH) throw fault;
+    const { prev: start } = entries[0]!;
+    await rewriter.replace(start, async (from) => {
+      if (isSamePosition(from, start)) return entries;
+      const reached = files.reach(from, COPY_BYTES);
+      const to = isBefore(from, start) ? earlier(reached, start) : reached;
+      return this.readOrFetch({ from, to }, fetch);
+    });
+  }
+
+  /**
+   * Returns the first entries of `wanted`. One bad block can span several stretches, and the copy of a segment has to get
+   * past all of them. Only the unreadable ones are fetched, since the other replicas may have lost or deleted the rest.
+   */
+  private async readOrFetch(wanted: Stretch, fetch: FetchEntries): Promise<readonly LogEntry[]> {
+    const { reader } = this.modules;
+    const { from } = wanted;
+    if (isAtOrBefore(wanted.to, from))
+      throw new LogDamage('the log was reset during a repair', 'gone');
+    try {
+      return await reader.entries(from, wanted.to);
+    } catch (error) {
+      if (!(error instanceof LogDamage) || error.kind === 'gone') throw error;
+    }
+    let to = from;
+    while (isBefore(to, wanted.to)) {
+      const place = this.stretchAt(to);
+      if (place === undefined) throw new LogDamage('the log was reset during a repair', 'gone');
+      if (await this.isReadable(place)) {
+        if (isBefore(from, to)) break;
+        return reader.entries(from, earlier(place.to, wanted.to));
+      }
+      to = earlier(place.to, wanted.to);
+    }
+    const fetched = await fetch({ from, to });
+    if (!this.hasJust(fetched, { from, to })) throw otherEntries({ from, to });
+    return fetched;
+  }
+
+  private async write(entries: readonly LogEntry[]): Promise<unknown> {
+    const { files } = this.modules;
+    const start = entries[0]?.prev ?? ORIGIN;
+    const place = this.stretchAt(start);
+    // A truncation or retention may have taken it away meanwhile.
+    if (place === undefined || !isSamePosition(place.from, start)) return undefined;
+    if (this.hasJust(entries, place)) {
+      const bytes = this.encode(entries, place);
+      return bytes === undefined ? OTHER_LENGTH : files.writeAgain(place, bytes);
+    }
+    return otherEntries(place);
+  }
+
+  /** A term and a position name one entry, on whatever replica. */
+  private isOurs({ end, term }: LogEntry): boolean {
+    return this.modules.files.termAt(end) === term;
+  }
+
+  private hasJust(entries: readonly LogEntry[], { from, to }: Stretch): boolean {
+    let at = from;
+    for (const entry of entries) {
+      const isNext = isSamePosition(entry.prev, at);
+      if (!isNext || !this.isOurs(entry) || !entryIsIntact(entry)) return false;
+      at = entry.end;
+    }
+    return isSamePosition(at, to);
+  }
+
+  private stretchAt(position: Position): StretchPlace | undefined {
+    const { segments } = this.modules.files;
+    const segment = segments.find(({ end }) => isBefore(position, end));
+    if (segment === undefined) return undefined;
+    const start = isBefore(position, segment.start) ? segment.start : position;
+    const floor = segment.floor(start);
+    const next = segment.reach(start, floor.filePosition, 0);
+    return {
+      segment,
+      from: floor.position,
+      to: next.position,
+      filePosition: floor.filePosition,
+      bytes: next.filePosition - floor.filePosition,
+    };
+  }
+
+  /** With zeros for the blocks that the disk does not give. */
+  private async whatIsLeftOf({ segment, filePosition, bytes }: StretchPlace): Promise<Uint8Array> {
+    const read = (at: number, length: number): Promise<Uint8Array | undefined> =>
+      this.withFile(segment, (file) => file.read(filePosition + at, length)).catch(unreadable);
+    const whole = await read(0, bytes);
+    if (whole !== undefined) return plainBytes(whole);
+    const left = new Uint8Array(bytes);
+    for (let at = 0; at < bytes; at += BLOCK_BYTES) {
+      const block = await read(at, Math.min(BLOCK_BYTES, bytes - at));
+      if (block !== undefined) left.set(block, at);
+    }
+    return left;
+  }
+
+  private async isReadable(place: StretchPlace): Promise<boolean> {
+    try {
+      return await this.withFile(place.segment, (file) => this.isSound(file, place));
+    } catch (error) {
+      if (error instanceof DiskFault && error.kind !== 'too-many-files') return false;
+      throw error;
+    }
+  }
+
+  private withFile<T>(segment: Segment, use: (file: DiskFile) => Promise<T>): Promise<T> {
+    const { files, handles } = this.modules;
+    return files.gate.read(() => handles.use(files.pathOf(segment), use));
+  }
+
+  private async isSound(
+    file: DiskFile,
+    { filePosition, bytes, from, to }: StretchPlace,
+  ): Promise<boolean> {
+    const { identity } = this.modules;
+    const found: LogEntry[] = [];
+    const source = { file, fileBytes: filePosition + bytes, identity, firstReadBytes: bytes };
+    const walk = await walkRuns(source, filePosition, (run) => {
+      for (const entry of openRun(run)) found.push(entry);
+      return true;
+    });
+    return walk.fault === undefined && this.hasJust(found, { from, to });
+  }
+
+  /** With as many runs as there were, or the length would change. Undefined if that cannot be. */
+  private encode(entries: readonly LogEntry[], place: StretchPlace): Uint8Array | undefined {
+    const sizes = entries.map((entry) => entryBytes(entry).length);
+    const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
+    // Each replica compacts for itself, so the other one may have more or less of the same entries.
+    if (!Number.isInteger(runs)) return undefined;
+    const bytes = new Uint8Array(place.bytes);
+    let at = 0;
+    let first = 0;
+    for (let runsLeft = runs; runsLeft > 0 && first < entries.length; runsLeft -= 1) {
+      let next = first + 1;
+      let size = sizes[first]!;
+      // Each run that follows needs an entry.
+      while (entries.length - next >= runsLeft && size + sizes[next]! <= RUN_BYTES_MAX) {
+        size += sizes[next]!;
+        next += 1;
+      }
+      const { prev } = entries[first]!;
+      const { chunks } = encodeRuns(entries.slice(first, next), {
+        identity: this.modules.identity,
+        filePosition: place.filePosition + at,
+        prevTerm: this.modules.files.termAt(prev)!,
+        // As in a copy, each seal vouches for the runs before it, in case these are the last of the log.
+        synced: prev,
+        writtenMs: place.segment.createdMs,
+      });
+      for (const chunk of chunks) {
+        bytes.set(chunk, at);
+        at += chunk.length;
+      }
+      first = next;
+    }
+    return at === place.bytes && first === entries.length ? bytes : undefined;
+  }
+}
+
+function otherEntries({ from, to }: Stretch): LogDamage {
+  const range = `${showPosition(from)} to ${showPosition(to)}`;
+  return new LogDamage(`another replica has other entries from ${range}`);
+}
+
+function unreadable(error: unknown): undefined {
+  if (!(error instanceof DiskFault)) throw error;
+}
+
+/** The entries of all runs that are still there. After a fault, nothing says where the next run begins. */
+function soundEntries(bytes: Uint8Array, identity: Uint8Array): LogEntry[] {
+  const found: LogEntry[] = [];
+  for (let at = 0; at + SEAL_BYTES <= bytes.length;) {
+    const seal = sealAt(bytes, at, identity);
+    const end = at + SEAL_BYTES + (seal?.entriesBytes ?? 0);
+    if (seal === undefined || end > bytes.length) {
+      at += 1;
+      continue;
+    }
+    try {
+      const run = { seal, filePosition: at, bytes: bytes.subarray(at + SEAL_BYTES, end) };
+      found.push(...openRun(run).filter(entryIsIntact));
+      at = end;
+    } catch (error) {
+      if (!(error instanceof LogDamage)) throw error;
+      at += SEAL_BYTES;
+    }
+  }
+  return found;
+}

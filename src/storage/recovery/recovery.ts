@@ -1,0 +1,259 @@
+/**
+ * Opens a partition's directory: finishes what a crash interrupted, tells a torn end from damage, and returns a log
+ * that is synced as a whole (docs/formats/segment.md).
+ *
+ *   intents finished -> checkpoint -> segments, oldest to newest -> torn tail cut -> tail rewritten and synced
+ *
+ * Bytes that cannot be read are torn if they lie above the durable mark and no later write follows them. Otherwise they
+ * are damage, and recovery changes nothing. After a stop that was not clean, recovery writes the last write again, by
+ * way of a new file. The reason: if the sync of that write had failed, the kernel would take its pages for clean, and
+ * another sync would report success without writing them.
+ */
+import { position, type Position } from '../../model/position.ts';
+import type { Disk } from '../../platform/disk.ts';
+import {
+  finishReset,
+  finishRewrite,
+  listOrMakeDirectory,
+  LOG_SUFFIX,
+  logPath,
+  UNREADABLE_SUFFIX,
+} from './directory-repair.ts';
+import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from '../disk/framed-file.ts';
+import {
+  CLEAN_STOP,
+  COMPACTED,
+  decodeCleanStop,
+  decodeCompacted,
+  decodeLogStart,
+  decodeProducerState,
+  decodeTailRewrite,
+  encodeLogStart,
+  LOG_START,
+  newLogStart,
+  PRODUCER_STATE,
+  RESET,
+  REWRITE,
+  SWAP,
+  type CleanStop,
+  type LogStart,
+} from '../log-files.ts';
+import { LogDamage, NOT_COMPACTED, type Compacted } from '../log.ts';
+import type { LogOutline } from '../log-outline.ts';
+import { NewestSegment, newestSegmentIn } from '../segments/newest-segment.ts';
+import { located, SegmentChain, type Leftover, type RecoveryOptions } from './segment-chain.ts';
+import { decodeSwap, recoverSwap } from '../segments/segment-swap.ts';
+import type { Segment } from '../segments/segment.ts';
+
+export interface RecoveredDirectory {
+  readonly start: LogStart;
+  /** The state that the floor above stored. Undefined if it has to be derived from the log again. */
+  readonly checkpoint: Uint8Array | undefined;
+  readonly compacted: Compacted;
+  readonly segments: Segment[];
+  /** From the start of the first segment, which may lie below the base. */
+  readonly outline: LogOutline;
+  /** Undefined if an older version may use the directory. */
+  readonly newest: NewestSegment | undefined;
+}
+
+export async function recoverDirectory(options: RecoveryOptions): Promise<RecoveredDirectory> {
+  const { disk, directory } = options;
+  await finishIntents(options);
+  const names = await listOrMakeDirectory(disk, directory);
+  const segmentNames = segmentNamesOf(directory, names);
+  const newest = options.isClosedToOlder === true ? newestSegmentIn(names) : undefined;
+  if (newest !== undefined && !segmentNames.includes(newest)) {
+    throw new LogDamage(`${directory} has lost its newest segment, ${newest}${LOG_SUFFIX}`);
+  }
+  const start = await loadLogStart(options, names);
+  const cleanStop = names.includes(CLEAN_STOP) ? await loadCleanStop(options) : undefined;
+  const stored = names.includes(COMPACTED) ? await loadCompacted(options) : NOT_COMPACTED;
+  const chain = new SegmentChain({
+    ...{ options, names: new Set(names), start, cleanStop, newest },
+    compactedTo: passedWithin(stored, start),
+  });
+  for (const [i, name] of segmentNames.entries()) {
+    await chain.add(name, i === segmentNames.length - 1);
+  }
+  chain.check();
+  const { segments, outline } = chain;
+  const naming =
+    options.isClosedToOlder === true ? new NewestSegment(disk, directory, names) : undefined;
+  if (newest !== undefined) {
+    await naming?.replace(segments.some(({ name }) => name === newest) ? newest : undefined);
+  }
+  for (const leftover of chain.leftovers) await clearAway(options, leftover);
+  await reopen(options, names, segments);
+  const checkpoint = names.includes(PRODUCER_STATE) ? await loadCheckpoint(options) : undefined;
+  const end = segments.at(-1)?.end ?? start.base.position;
+  const isBeyondLog = end.nextOffset < passedWithin(stored, start).nextOffset;
+  const compacted = isBeyondLog ? await discardCompacted(options) : stored;
+  return { start, checkpoint, compacted, segments, outline, newest: naming };
+}
+
+/** A pass that finds nothing above the log start records the log start, which only the journal may have reached. */
+function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
+  return position(passedTo > logStartOffset ? passedTo : 0, 0);
+}
+
+/** An earlier version may have cut the log below it. The records that take those offsets are not compacted yet. */
+async function discardCompacted({ disk, directory, logger }: RecoveryOptions): Promise<Compacted> {
+  const path = `${directory}/${COMPACTED}`;
+  logger.warn('log-compacted-unreadable', { path, reason: 'it belongs to a longer log' });
+  await disk.remove(path);
+  await disk.syncDirectory(directory);
+  return NOT_COMPACTED;
+}
+
+/** What cannot be read is kept for people: nothing vouches for it, but nothing proves that it was torn either. */
+async function clearAway(
+  { disk, directory, logger }: RecoveryOptions,
+  { name, reason }: Leftover,
+): Promise<void> {
+  const path = logPath(directory, name);
+  if (reason === undefined) return disk.remove(path);
+  const kept = `${path}${UNREADABLE_SUFFIX}`;
+  logger.warn('log-segment-unreadable', { path, reason, kept });
+  await disk.rename(path, kept);
+}
+
+/** Finishes changes that a crash interrupted. It also replaces a damaged log: then it reads only the intent `reset`. */
+export async function finishIntents({
+  disk,
+  directory,
+  identity,
+  logger,
+  journaled,
+}: Pick<
+  RecoveryOptions,
+  'disk' | 'directory' | 'identity' | 'logger' | 'journaled'
+>): Promise<void> {
+  const names = await listOrMakeDirectory(disk, directory);
+  if (names.includes(RESET)) {
+    await readSound(disk, `${directory}/${RESET}`, (bytes) => decodeLogStart(identity, bytes));
+    logger.warn('log-reset-finished', { directory });
+    await journaled?.forget();
+    await finishReset(disk, directory);
+    return;
+  }
+  // Before leftovers go: the new segment looks like one.
+  if (names.includes(SWAP)) {
+    const swap = await readSound(disk, `${directory}/${SWAP}`, (bytes) =>
+      decodeSwap(identity, bytes),
+    );
+    logger.warn('log-swap-finished', { directory, segment: swap.name });
+    await recoverSwap(disk, directory, { names, swap });
+    return finishIntents({ disk, directory, identity, logger, journaled });
+  }
+  for (const name of names) {
+    if (name.endsWith(TEMPORARY_SUFFIX)) await disk.remove(`${directory}/${name}`);
+  }
+  if (names.includes(REWRITE)) {
+    const rewrite = await readSound(disk, `${directory}/${REWRITE}`, (bytes) =>
+      decodeTailRewrite(identity, bytes),
+    );
+    logger.warn('log-rewrite-finished', { directory, bytes: rewrite.bytes.length });
+    await finishRewrite(disk, directory, rewrite);
+  }
+}
+
+/**
+ * Other files may be in the directory (the host keeps one there), but none that looks like a log file with a wrong
+ * name.
+ */
+function segmentNamesOf(directory: string, names: readonly string[]): string[] {
+  const segments: string[] = [];
+  for (const name of names) {
+    const [, stem, ending] = /^(.*)(\.log|\.index|\.timeindex)$/.exec(name) ?? [];
+    if (stem === undefined) continue;
+    if (!/^\d{20}$/.test(stem)) {
+      throw new LogDamage(
+        `${directory}/${name} does not have a valid name for a log file; move it elsewhere`,
+      );
+    }
+    if (ending === LOG_SUFFIX) segments.push(stem);
+  }
+  return segments.sort();
+}
+
+async function loadLogStart(options: RecoveryOptions, names: readonly string[]): Promise<LogStart> {
+  const { disk, directory, identity, bootstrap } = options;
+  const path = `${directory}/${LOG_START}`;
+  if (names.includes(LOG_START)) {
+    return readSound(disk, path, (bytes) => decodeLogStart(identity, bytes));
+  }
+  if (names.some((name) => name.endsWith(LOG_SUFFIX)))
+    throw new LogDamage(`${directory} has segments but no ${LOG_START} checkpoint`);
+  const start = newLogStart(bootstrap);
+  await replaceFile(disk, directory, LOG_START, encodeLogStart(identity, start));
+  return start;
+}
+
+async function loadCleanStop(options: RecoveryOptions): Promise<CleanStop | undefined> {
+  const path = `${options.directory}/${CLEAN_STOP}`;
+  try {
+    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
+    return decodeCleanStop(options.identity, bytes);
+  } catch (error) {
+    if (!(error instanceof LogDamage)) throw error;
+    // Without this file the stop does not count as clean. That costs a scan, and no data.
+    options.logger.warn('log-clean-stop-unreadable', { path, reason: error.message });
+    return undefined;
+  }
+}
+
+async function loadCheckpoint(options: RecoveryOptions): Promise<Uint8Array | undefined> {
+  const path = `${options.directory}/${PRODUCER_STATE}`;
+  try {
+    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
+    return decodeProducerState(options.identity, bytes);
+  } catch (error) {
+    if (!(error instanceof LogDamage)) throw error;
+    options.logger.warn('log-checkpoint-unreadable', { path, reason: error.message });
+    return undefined;
+  }
+}
+
+async function loadCompacted(options: RecoveryOptions): Promise<Compacted> {
+  const path = `${options.directory}/${COMPACTED}`;
+  try {
+    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
+    return decodeCompacted(options.identity, bytes);
+  } catch (error) {
+    if (!(error instanceof LogDamage)) throw error;
+    options.logger.warn('log-compacted-unreadable', { path, reason: error.message });
+    return NOT_COMPACTED;
+  }
+}
+
+/** From now on the last segment may be written, so its indexes and the mark of the clean stop must go. */
+async function reopen(
+  { disk, directory }: RecoveryOptions,
+  names: readonly string[],
+  segments: readonly Segment[],
+): Promise<void> {
+  const indexed = new Set(segments.slice(0, -1).map((segment) => segment.name));
+  const isStale = (name: string): boolean => {
+    const [, stem] = /^(\d{20})\.(?:index|timeindex)$/.exec(name) ?? [];
+    if (stem === undefined) return name === CLEAN_STOP;
+    return !indexed.has(stem);
+  };
+  const stale = names.filter(isStale);
+  for (const name of stale) await disk.remove(`${directory}/${name}`);
+  // This also syncs the name of a segment that a crash of the process left unsynced.
+  await disk.syncDirectory(directory);
+}
+
+async function readSound<T>(
+  disk: Disk,
+  path: string,
+  decode: (bytes: Uint8Array) => T,
+): Promise<T> {
+  const bytes = await readWholeFile(disk, path);
+  try {
+    return decode(bytes ?? new Uint8Array(0));
+  } catch (error) {
+    throw located(error, path);
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * Reads a segment file from start to end, verifies everything and returns a summary. Whether a fault is a torn write or
+ * damage is decided in segment-chain.ts.
+ */
+import type { Term } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import {
+  isAtOrBefore,
+  isBefore,
+  isSamePosition,
+  later,
+  showPosition,
+  type Position,
+} from '../../model/position.ts';
+import { maxTimestampAt } from '../../record/batch-header.ts';
+import {
+  entryIsIntact,
+  openRun,
+  READ_BYTES,
+  walkRuns,
+  type SealedRun,
+  type RunSource,
+} from '../segments/sealed-run.ts';
+import type { SegmentSummary } from '../segments/index-files.ts';
+import { LogDamage } from '../log.ts';
+import { decodeSeal, SEAL_BYTES, SEAL_MAGIC, type Seal } from '../segments/seal.ts';
+import { Segment, segmentName } from '../segments/segment.ts';
+import { LogOutline, type PlacedConfiguration } from '../log-outline.ts';
+
+export interface SegmentScan {
+  /** Describes the part of the file before the fault, if there is one. */
+  readonly summary: SegmentSummary;
+  /** The highest durable mark of its seals. */
+  readonly mark: Position;
+  /** The place of the first run that may not be durable in this file. If all are, the end of the valid part. */
+  readonly unmarkedFrom: number;
+  readonly fault: { readonly filePosition: number; readonly reason: string } | undefined;
+}
+
+export interface ScanOptions {
+  readonly name: string;
+  /** Where the previous segment ends. Undefined for the first segment: then its first seal says where it starts. */
+  readonly start: Position | undefined;
+  /** Used in place of `start` and `prevTerm` if the file has no valid run. */
+  readonly startIfEmpty: Position;
+  /** Everything up to there was synced, as other files say. */
+  readonly synced: Position;
+  readonly prevTermIfEmpty: Term;
+  readonly prevTerm: Term | undefined;
+  readonly indexIntervalBytes: number;
+}
+
+export async function scanSegment(source: RunSource, options: ScanOptions): Promise<SegmentScan> {
+  const scan = new Scanner(options);
+  const walk = await walkRuns(source, 0, (run) => scan.visit(run));
+  const { filePosition, fault } = walk;
+  return scan.finish(
+    fault === undefined ? undefined : { filePosition, reason: fault },
+    filePosition,
+  );
+}
+
+class Scanner {
+  private segment: Segment | undefined;
+  private prevTerm: Term;
+  private outline: LogOutline | undefined;
+  private mark: Position;
+  /** The synced end without what only the journal had: this file may have got that by a write that was not synced. */
+  private fileMark: Position;
+  private unmarked: { filePosition: number; end: Position }[] = [];
+
+  private readonly options: ScanOptions;
+
+  constructor(options: ScanOptions) {
+    this.options = options;
+    this.mark = options.synced;
+    this.fileMark = options.synced;
+    this.prevTerm = options.prevTermIfEmpty;
+  }
+
+  visit(run: SealedRun): boolean {
+    const { seal } = run;
+    this.expect(run);
+    const entries = openRun(run);
+    for (const entry of entries) {
+      if (!entryIsIntact(entry)) {
+        throw new LogDamage(
+          `has a batch at offset ${entry.prev.nextOffset} that fails its checksum`,
+        );
+      }
+    }
+    const segment = (this.segment ??= this.begin(run));
+    for (const entry of entries) this.outline!.add(entry);
+    segment.addRun({
+      prev: seal.prev,
+      filePosition: run.filePosition,
+      maxTimestampMs: maxTimestampOf(entries),
+    });
+    segment.end = entries.at(-1)?.end ?? segment.end;
+    segment.bytes = run.filePosition + SEAL_BYTES + run.bytes.length;
+    this.prevTerm = this.outline!.lastTerm;
+    this.mark = later(this.mark, seal.synced);
+    if (seal.isMarkOfJournal !== true) this.fileMark = later(this.fileMark, seal.synced);
+    this.unmarked.push({ filePosition: run.filePosition, end: segment.end });
+    while (this.unmarked.length > 0 && isAtOrBefore(this.unmarked[0]!.end, this.fileMark)) {
+      this.unmarked.shift();
+    }
+    return true;
+  }
+
+  finish(fault: SegmentScan['fault'], soundBytes: number): SegmentScan {
+    const segment = this.segment ?? this.emptySegment();
+    const configurations: readonly PlacedConfiguration[] = this.outline?.configurations ?? [];
+    return {
+      summary: {
+        segment,
+        prevTerm: this.firstPrevTerm ?? this.options.prevTermIfEmpty,
+        runs: this.outline?.runs ?? [],
+        configurations,
+      },
+      mark: this.mark,
+      unmarkedFrom: this.unmarked[0]?.filePosition ?? soundBytes,
+      fault,
+    };
+  }
+
+  private firstPrevTerm: Term | undefined;
+
+  private begin(run: SealedRun): Segment {
+    const { seal } = run;
+    this.firstPrevTerm = seal.prevTerm;
+    this.outline = new LogOutline({
+      position: seal.prev,
+      term: seal.prevTerm,
+      configuration: { voters: [], learners: [] },
+    });
+    const segment = new Segment(seal.prev, this.options.indexIntervalBytes);
+    segment.createdMs = seal.writtenMs;
+    return segment;
+  }
+
+  private emptySegment(): Segment {
+    return new Segment(
+      this.options.start ?? this.options.startIfEmpty,
+      this.options.indexIntervalBytes,
+    );
+  }
+
+  /** Throws unless the run begins exactly where the previous one ended. */
+  private expect({ seal }: SealedRun): void {
+    const expected = this.segment?.end ?? this.options.start;
+    if (expected !== undefined && !isSamePosition(seal.prev, expected)) {
+      throw new LogDamage(
+        `continues at ${showPosition(seal.prev)} instead of ${showPosition(expected)}`,
+      );
+    }
+    if (this.segment === undefined && segmentName(seal.prev.nextOffset) !== this.options.name) {
+      throw new LogDamage(`begins at ${showPosition(seal.prev)}, which does not match its name`);
+    }
+    const hasTerm = this.segment !== undefined || this.options.prevTerm !== undefined;
+    if (hasTerm && seal.prevTerm !== this.prevTerm) {
+      throw new LogDamage(
+        `has a seal that names term ${seal.prevTerm} for an entry of term ${this.prevTerm}`,
+      );
+    }
+    if (isBefore(seal.prev, seal.synced))
+      throw new LogDamage('has a seal with a durable mark after its own position');
+  }
+}
+
+function maxTimestampOf(entries: readonly LogEntry[]): number {
+  let max = -1;
+  for (const entry of entries) {
+    if (entry.kind === 'batch') max = Math.max(max, maxTimestampAt(entry.bytes));
+  }
+  return max;
+}
+
+/**
+ * Calls `visit` for each valid seal of this partition from `from` on, until `visit` returns false. Looks at every byte,
+ * because after a fault nothing says where the next run begins.
+ */
+export async function findSeals(
+  source: RunSource,
+  from: number,
+  visit: (seal: Seal, filePosition: number) => boolean,
+): Promise<void> {
+  const first = SEAL_MAGIC >>> 24;
+  for (let at = from; at + SEAL_BYTES <= source.fileBytes;) {
+    const window = await source.file.read(at, Math.min(READ_BYTES, source.fileBytes - at));
+    if (window.length < SEAL_BYTES) return;
+    for (let i = window.indexOf(first); i >= 0; i = window.indexOf(first, i + 1)) {
+      const seal = sealAt(window, i, source.identity);
+      if (seal !== undefined && !visit(seal, at + i)) return;
+    }
+    // A seal may begin in this window and end in the next one.
+    at += window.length - (SEAL_BYTES - 1);
+  }
+}
+
+/** The highest durable mark of all valid seals from `from` on. Recovery must not cut off anything below it. */
+export async function highestMarkBehind(
+  source: RunSource,
+  from: number,
+): Promise<Position | undefined> {
+  let highest: Position | undefined;
+  await findSeals(source, from, ({ synced }) => {
+    highest = highest === undefined ? synced : later(highest, synced);
+    return true;
+  });
+  return highest;
+}
+
+export function sealAt(window: Uint8Array, at: number, identity: Uint8Array): Seal | undefined {
+  try {
+    const seal = decodeSeal(window, at, identity);
+    return typeof seal === 'string' ? undefined : seal;
+  } catch (error) {
+    if (error instanceof LogDamage) return undefined;
+    throw error;
+  }
+}

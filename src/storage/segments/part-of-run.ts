@@ -1,0 +1,33 @@
+/** For a log that is cut inside a run. */
+import { cutEntries } from '../../model/gap.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { isAtOrBefore, isSamePosition, showPosition, type Position } from '../../model/position.ts';
+import { LogDamage } from '../log.ts';
+import { openRun, walkRuns, type RunSource } from './sealed-run.ts';
+
+export interface PartOfRun {
+  readonly filePosition: number;
+  readonly kept: readonly LogEntry[];
+}
+
+/** The run that contains `to` or begins there, and those of its entries that stay. Looks from the place `from` on. */
+export async function partOfRun(
+  path: string,
+  source: RunSource,
+  { from, to }: { readonly from: number; readonly to: Position },
+): Promise<PartOfRun> {
+  let found: PartOfRun | undefined;
+  const walk = await walkRuns(source, from, (run) => {
+    const entries = openRun(run);
+    if (isAtOrBefore(entries.at(-1)!.end, to)) return true;
+    cutEntries(entries, to);
+    if (isSamePosition(entries.at(-1)?.end ?? run.seal.prev, to)) {
+      found = { filePosition: run.filePosition, kept: entries };
+    }
+    return false;
+  });
+  if (found !== undefined) return found;
+  throw new LogDamage(
+    `${path} cannot be cut at ${showPosition(to)}: it ${walk.fault ?? 'has no such boundary'}`,
+  );
+}

@@ -1,0 +1,139 @@
+/** Writes the file that is to replace one or more closed segments. The file is created with the first write. */
+import { crc32c } from '../../base/crc32c.ts';
+import { joinGaps } from '../../model/gap.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { DiskFault, type Disk, type DiskFile } from '../../platform/disk.ts';
+import { entryBytesOf } from '../change-queue.ts';
+import type { FlushScheduler } from '../disk/flush-scheduler.ts';
+import { removeIfThere } from '../disk/framed-file.ts';
+import { encodeRuns, RUN_BYTES_MAX } from './run-writer.ts';
+import type { SegmentFiles } from './segment-files.ts';
+import { newSegmentPath, type NewSegment, type SwapSource } from './segment-swap.ts';
+import { Segment } from './segment.ts';
+
+export interface SegmentCopyModules {
+  readonly disk: Disk;
+  readonly flush: FlushScheduler;
+  readonly files: SegmentFiles;
+  readonly directory: string;
+  readonly identity: Uint8Array;
+  readonly indexIntervalBytes: number;
+}
+
+/** One large sync at the end would hold up the syncs of producers. */
+const SYNC_BYTES = 1024 * 1024;
+/** A large copy leaves this much of the disk to producers: twice the default reserve (reserve.ts). */
+const SPARE_BYTES = 32 * 1024 * 1024;
+
+export class SegmentCopy {
+  private readonly modules: SegmentCopyModules;
+  private readonly segment: Segment;
+  private readonly path: string;
+  private file: DiskFile | undefined;
+  private crc = 0;
+  /** The entries of the next run. */
+  private entries: LogEntry[] = [];
+  private entriesBytes = 0;
+  private unsyncedBytes = 0;
+
+  /** The copy gets the start, the name and the age of `first`. */
+  constructor(first: Segment, modules: SegmentCopyModules) {
+    this.modules = modules;
+    this.segment = new Segment(first.start, modules.indexIntervalBytes);
+    this.segment.createdMs = first.createdMs;
+    this.path = newSegmentPath(modules.directory, first.name);
+  }
+
+  get bytes(): number {
+    return this.segment.bytes + this.entriesBytes;
+  }
+
+  /**
+   * Whether the copy may grow by `bytes`. A small copy may use half of the free space, however little that is: compaction
+   * may be the only way to free more.
+   */
+  async hasRoomFor(bytes: number): Promise<boolean> {
+    const { disk, directory } = this.modules;
+    const free = await disk.freeBytes(directory);
+    const spare = Math.min(SPARE_BYTES, this.bytes + bytes);
+    return free === undefined || free - this.entriesBytes - bytes >= spare;
+  }
+
+  /** Rejects with a DiskFault if the copy would take too much of the free space. */
+  async add(entry: LogEntry): Promise<void> {
+    const bytes = entryBytesOf(entry);
+    const joins = entry.kind === 'gap' && this.entries.at(-1)?.kind === 'gap';
+    if (!joins && this.entriesBytes + bytes > RUN_BYTES_MAX) await this.write([this.entries]);
+    joinGaps(this.entries, entry);
+    if (!joins) this.entriesBytes += bytes;
+  }
+
+  /**
+   * Makes the file and its name durable. The last entry gets a run of its own, whose seal vouches for all the others. The copy
+   * may become the last segment of the log, where recovery would otherwise take damage in the last run for a torn write.
+   */
+  async finish(sources: readonly SwapSource[]): Promise<NewSegment> {
+    const { disk, directory, flush } = this.modules;
+    await this.write([this.entries.slice(0, -1), this.entries.slice(-1)]);
+    if (this.unsyncedBytes > 0) await this.sync();
+    await this.file!.close();
+    await flush.runInBackground(() => disk.syncDirectory(directory));
+    return { segment: this.segment, crc: this.crc, sources };
+  }
+
+  /** Never rejects: the next start deletes a file that cannot be deleted now. */
+  async discard(): Promise<void> {
+    if (this.file === undefined) return;
+    await this.file.close().catch(() => undefined);
+    await removeIfThere(this.modules.disk, this.path).catch(() => undefined);
+  }
+
+  private async write(runs: readonly (readonly LogEntry[])[]): Promise<void> {
+    const { disk, directory } = this.modules;
+    if (this.entries.length === 0) return;
+    if (!(await this.hasRoomFor(0))) {
+      throw new DiskFault(
+        'no-space',
+        directory,
+        'the disk has too little free space for a copy of a segment',
+      );
+    }
+    if (this.file === undefined) {
+      this.file = await disk.open(this.path, 'write');
+      await this.file.truncate(0);
+    }
+    const filePosition = this.segment.bytes;
+    await this.file.write(
+      filePosition,
+      runs.flatMap((run) => this.encode(run)),
+    );
+    this.entries = [];
+    this.entriesBytes = 0;
+    this.unsyncedBytes += this.segment.bytes - filePosition;
+    if (this.unsyncedBytes >= SYNC_BYTES) await this.sync();
+  }
+
+  /** Each seal vouches for everything before its run, since the file joins the log only when all of it is durable. */
+  private encode(entries: readonly LogEntry[]): readonly Uint8Array[] {
+    const { segment } = this;
+    const [first] = entries;
+    if (first === undefined) return [];
+    const { chunks, runs, bytes } = encodeRuns(entries, {
+      identity: this.modules.identity,
+      filePosition: segment.bytes,
+      prevTerm: this.modules.files.termAt(first.prev)!,
+      synced: first.prev,
+      writtenMs: segment.createdMs,
+    });
+    for (const chunk of chunks) this.crc = crc32c(chunk, this.crc);
+    for (const run of runs) segment.addRun(run);
+    segment.bytes += bytes;
+    segment.end = entries.at(-1)!.end;
+    return chunks;
+  }
+
+  private async sync(): Promise<void> {
+    await this.modules.flush.runInBackground(() => this.file!.sync());
+    this.unsyncedBytes = 0;
+  }
+}

@@ -1,0 +1,535 @@
+/**
+ * The segment files of one log, and all changes of them. This is the log as the *disk* has it, which is behind the log
+ * in memory. Calls come one at a time, in the order of the log's changes (segmented-log.ts). Only compaction may run
+ * beside an append, under `lock`. After a rejection, the files may differ from what this object says.
+ */
+import { invariant } from '../../base/invariant.ts';
+import type { Term } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/position.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Disk, DiskFile } from '../../platform/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
+import {
+  finishReset,
+  finishRewrite,
+  INDEX_SUFFIX,
+  logPath,
+  removeIndexFiles,
+  TIME_INDEX_SUFFIX,
+} from '../recovery/directory-repair.ts';
+import { removeIfThere, replaceFile, writeWholeFile } from '../disk/framed-file.ts';
+import { partOfRun } from './part-of-run.ts';
+import { encodeRuns } from './run-writer.ts';
+import type { FlushScheduler } from '../disk/flush-scheduler.ts';
+import { encodeIndex, encodeTimeIndex } from './index-files.ts';
+import {
+  CLEAN_STOP,
+  COMPACTED,
+  encodeCleanStop,
+  encodeCompacted,
+  encodeLogStart,
+  encodeProducerState,
+  encodeTailRewrite,
+  LOG_START,
+  PRODUCER_STATE,
+  RESET,
+  REWRITE,
+  SWAP,
+  type LogStart,
+} from '../log-files.ts';
+import type { JournalMember } from '../journal/journal-member.ts';
+import { LayoutLock } from '../layout-lock.ts';
+import type { Compacted, LogSettings, Stretch } from '../log.ts';
+import type { NewestSegment } from './newest-segment.ts';
+import { ReadGate } from '../reading/read-gate.ts';
+import type { ReadHandles } from '../reading/read-handles.ts';
+import { lacksRoom, type Room } from '../disk/room.ts';
+import { SEAL_BYTES } from './seal.ts';
+import {
+  dropSwap,
+  encodeSwap,
+  installNewSegment,
+  removeReplacedSegments,
+  restBetweenDeletions,
+  type NewSegment,
+  type SwapSource,
+} from './segment-swap.ts';
+import { Segment } from './segment.ts';
+import { LogOutline } from '../log-outline.ts';
+
+/** What a log needs besides its options. */
+export interface SegmentFilesModules {
+  readonly disk: Disk;
+  /** For changes that free room (reserve.ts). */
+  readonly remedies: Disk;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly handles: ReadHandles;
+  readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
+  readonly room: Room;
+  /** What the journal has of the log. It no longer counts when the log begins anew. */
+  readonly journaled?: JournalMember | undefined;
+}
+
+export interface SegmentFilesOptions {
+  readonly directory: string;
+  readonly identity: Uint8Array;
+  readonly indexIntervalBytes: number;
+}
+
+export interface StretchPlace extends Stretch {
+  readonly segment: Segment;
+  readonly filePosition: number;
+  readonly bytes: number;
+}
+
+export class SegmentFiles {
+  /** Oldest first. The last one is written, unless it was closed for good. */
+  segments: Segment[];
+  readonly gate = new ReadGate();
+  /** `cut` and `startOver` take it themselves. The callers of all other changes but appends must hold it. */
+  readonly lock = new LayoutLock();
+
+  /** Begins with the first segment, which may start below the base. */
+  private outline: LogOutline;
+  private base: Position;
+  /** The file of the last segment, open for writing. */
+  private file: DiskFile | undefined;
+  /** The name of `file` is not durable yet. */
+  private isNameNew = false;
+  /** The next write begins a new segment. */
+  private isRolled = false;
+
+  /** Undefined if an older version may use the directory. */
+  private readonly newest: NewestSegment | undefined;
+  private readonly options: SegmentFilesOptions;
+  private readonly modules: SegmentFilesModules;
+
+  constructor(
+    recovered: {
+      readonly segments: Segment[];
+      readonly outline: LogOutline;
+      readonly start: LogStart;
+      readonly newest: NewestSegment | undefined;
+    },
+    options: SegmentFilesOptions,
+    modules: SegmentFilesModules,
+  ) {
+    this.segments = recovered.segments;
+    this.outline = recovered.outline;
+    this.base = recovered.start.base.position;
+    this.newest = recovered.newest;
+    this.options = options;
+    this.modules = modules;
+  }
+
+  /** Those that are no longer written. */
+  get closed(): readonly Segment[] {
+    return this.isRolled ? this.segments : this.segments.slice(0, -1);
+  }
+
+  /** The last known boundary after `position` that is at most about `bytesMax` bytes away, or the next one. */
+  reach(position: Position, bytesMax: number): Position {
+    const segment = this.segments.find(({ end }) => isBefore(position, end));
+    if (segment === undefined) return this.end;
+    return segment.reach(position, segment.floor(position).filePosition, bytesMax).position;
+  }
+
+  /** The one that is written. */
+  get open(): Segment | undefined {
+    return this.isRolled ? undefined : this.segments.at(-1);
+  }
+
+  get bytes(): number {
+    let bytes = 0;
+    for (const segment of this.segments) bytes += segment.bytes;
+    return bytes;
+  }
+
+  get end(): Position {
+    return this.segments.at(-1)?.end ?? this.base;
+  }
+
+  /** No record before it has this timestamp or a later one. */
+  offsetBefore(timestampMs: number): number {
+    const segment = this.segments.find((one) => one.maxTimestampMs >= timestampMs);
+    const hint = segment?.index.offsetBefore(timestampMs) ?? segment?.start.nextOffset;
+    return hint ?? this.end.nextOffset;
+  }
+
+  /** The term at a position, also below the base as far as the files reach. */
+  termAt(position: Position): Term | undefined {
+    return this.outline.termAt(position);
+  }
+
+  pathOf(segment: Segment): string {
+    return logPath(this.options.directory, segment.name);
+  }
+
+  /** Returns how many bytes the next write may add to its segment. Begins a new segment first if it is time. */
+  async prepareWrite(firstEntryBytes: number, settings: LogSettings): Promise<number> {
+    const last = this.segments.at(-1);
+    if (last === undefined || this.isRolled) return settings.segmentBytes;
+    const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > settings.segmentBytes;
+    const isOld = this.modules.clock.now() - last.createdMs >= settings.segmentMs;
+    if (!last.spansAnOffset || !(isFull || isOld)) return settings.segmentBytes - last.bytes;
+    await this.roll();
+    return settings.segmentBytes;
+  }
+
+  /** Closes the last segment for good. It is synced already, and its indexes are only caches, so appends do not wait for them. */
+  async roll(): Promise<void> {
+    const last = this.segments.at(-1);
+    if (last === undefined || !last.spansAnOffset || this.isRolled) return;
+    await this.closeFile();
+    this.isRolled = true;
+    last.isIndexed = false;
+    const index = async (): Promise<void> => {
+      // Another change may have replaced, deleted or reopened the segment meanwhile.
+      if (this.closed.includes(last)) await this.writeIndexFiles(last);
+    };
+    // The lock rejects only after another change has failed, which fails the log.
+    this.lock.run(index).catch(() => undefined);
+  }
+
+  /**
+   * Adds one or more runs at the end, in one write. When it resolves, they are durable, with the name of the file. The
+   * journal has what comes before `journaledTo`.
+   */
+  async write(entries: readonly LogEntry[], journaledTo?: Position): Promise<void> {
+    const segment = this.segmentToWrite();
+    const file = await this.fileToWrite(segment);
+    const writtenMs = this.modules.clock.now();
+    const encoded = encodeRuns(entries, {
+      identity: this.options.identity,
+      filePosition: segment.bytes,
+      prevTerm: this.outline.lastTerm,
+      synced: segment.end,
+      journaledTo: this.newest && journaledTo,
+      writtenMs,
+    });
+    invariant(isSamePosition(entries[0]!.prev, segment.end), 'a write goes on where the disk ends');
+    await file.write(segment.bytes, encoded.chunks);
+    if (this.isNameNew) await this.modules.disk.syncDirectory(this.options.directory);
+    this.isNameNew = false;
+    if (this.newest?.isNamed(segment.name) === false) {
+      await this.newest.nameIfPossible(segment.name, this.modules.logger);
+    }
+    if (segment.bytes === 0) segment.createdMs = Math.floor(writtenMs);
+    for (const run of encoded.runs) segment.addRun(run);
+    for (const entry of entries) this.outline.add(entry);
+    segment.bytes += encoded.bytes;
+    segment.end = entries.at(-1)!.end;
+  }
+
+  /**
+   * After a write that found no room. This frees the space that the write took, and drops its pages, which the kernel would
+   * not write again.
+   */
+  async takeBack(): Promise<void> {
+    await this.file?.truncate(this.segments.at(-1)?.bytes ?? 0);
+  }
+
+  /**
+   * When this resolves, the cut is durable. Whole segments are deleted first, the newest before the others, and each
+   * deletion is durable before the next one. So a crash leaves the start of the log, with everything up to `to`.
+   */
+  cut(to: Position): Promise<void> {
+    return this.lock.run(() => this.gate.interrupt(() => this.cutNow(to)));
+  }
+
+  private async cutNow(to: Position): Promise<void> {
+    for (;;) {
+      const last = this.segments.at(-1);
+      if (last === undefined || isBefore(last.start, to)) break;
+      this.segments.pop();
+      if (this.newest?.mayName(last.name) === true) {
+        await this.newest.replace(this.segments.at(-1)?.name);
+      }
+      await this.removeSegment(last);
+      await this.modules.disk.syncDirectory(this.options.directory);
+      // The segment before it has index files, so it is not written again unless it is cut.
+      this.isRolled = this.segments.length > 0;
+    }
+    this.outline.truncate(to);
+    const last = this.segments.at(-1);
+    if (last !== undefined && isBefore(to, last.end)) await this.cutSegment(last, to);
+  }
+
+  /** Stores the new base. It must be durable before anything below it is deleted. */
+  async storeBase(start: LogStart): Promise<void> {
+    const { directory, identity } = this.options;
+    await replaceFile(this.modules.remedies, directory, LOG_START, encodeLogStart(identity, start));
+    this.base = start.base.position;
+  }
+
+  /** Without this file the next start derives the state from the log, so a failure is only logged. */
+  async storeCheckpoint(state: Uint8Array): Promise<boolean> {
+    const { disk, logger } = this.modules;
+    const { directory, identity } = this.options;
+    try {
+      await replaceFile(disk, directory, PRODUCER_STATE, encodeProducerState(identity, state));
+      return true;
+    } catch (error) {
+      logger.warn('log-checkpoint-not-written', { directory, reason: String(error) });
+      return false;
+    }
+  }
+
+  /** Deletes whole segments at or below the base, oldest first. After a crash, recovery finishes this. */
+  async dropBelowBase(): Promise<void> {
+    while (this.segments.length > 0) {
+      const first = this.segments[0]!;
+      if (!first.spansAnOffset || !isAtOrBefore(first.end, this.base)) break;
+      this.segments.shift();
+      if (this.newest?.mayName(first.name) === true) await this.newest.replace(undefined);
+      await this.removeSegment(first);
+    }
+    const from = this.segments[0]?.start ?? this.base;
+    this.outline.moveBase({
+      position: from,
+      term: this.outline.termAt(from)!,
+      configuration: this.outline.configurationAt(from),
+    });
+    if (this.segments.length === 0) this.isRolled = false;
+  }
+
+  /** Stores the intent first. */
+  startOver(start: LogStart): Promise<void> {
+    return this.lock.run(() => this.gate.interrupt(() => this.startOverNow(start)));
+  }
+
+  private async startOverNow(start: LogStart): Promise<void> {
+    const { remedies: disk, handles, room, journaled } = this.modules;
+    const { directory, identity } = this.options;
+    await this.closeFile();
+    const intent = encodeLogStart(identity, start);
+    await room.find(() => replaceFile(disk, directory, RESET, intent), { isRemedy: true });
+    if (journaled !== undefined) await room.find(() => journaled.forget(), { isRemedy: true });
+    await finishReset(disk, directory);
+    // Not before: a read under way could open an old file again, and a new one may get its name.
+    await handles.forgetDirectory(directory);
+    this.newest?.forget();
+    this.segments = [];
+    this.outline = new LogOutline(start.base);
+    this.base = start.base.position;
+    this.isRolled = false;
+  }
+
+  async storeCompacted(compacted: Compacted): Promise<void> {
+    const { directory, identity } = this.options;
+    await replaceFile(
+      this.modules.disk,
+      directory,
+      COMPACTED,
+      encodeCompacted(identity, compacted),
+    );
+  }
+
+  /** Everything is synced. The next start reads no segment, also none whose index a crash has cost. */
+  async stopCleanly(): Promise<void> {
+    const { disk } = this.modules;
+    const { directory, identity } = this.options;
+    const last = this.segments.at(-1);
+    for (const segment of this.closed) {
+      if (!segment.isIndexed && segment !== last) await this.writeIndexFiles(segment);
+    }
+    if (last !== undefined) await this.writeIndexFiles(last);
+    const lastSegment = last && { name: last.name, bytes: last.bytes };
+    const stop = encodeCleanStop(identity, { end: this.end, lastSegment });
+    await replaceFile(disk, directory, CLEAN_STOP, stop);
+  }
+
+  /**
+   * Writes a part in the middle again. A crash may leave it torn. So until it is done, the mark of a clean stop says what the
+   * log has, or the next start could take everything behind it for a torn write. Returns the fault if the disk does not take it.
+   */
+  async writeAgain({ segment, filePosition }: StretchPlace, bytes: Uint8Array): Promise<unknown> {
+    const { disk, handles, room } = this.modules;
+    let fault: unknown;
+    await this.gate.interrupt(async () => {
+      try {
+        await this.stopCleanly();
+        fault = await overwrite(disk, this.pathOf(segment), filePosition, bytes);
+      } catch (error) {
+        if (!lacksRoom(error)) throw error;
+        fault = error;
+      }
+      await handles.forgetFile(this.pathOf(segment));
+      // With the mark there, the next start would take later entries for damage. So the log waits until it is gone.
+      await room.find(() => this.withdrawCleanStop(), { isRemedy: true });
+    });
+    return fault;
+  }
+
+  /** Whether an append may use one of these segments: it continues after the last one, and renames the marker of the newest. */
+  concernsAppends(sources: readonly SwapSource[]): boolean {
+    return sources.some(
+      ({ segment }) => segment === this.segments.at(-1) || this.newest?.mayName(segment.name),
+    );
+  }
+
+  /** Returns false if other segments are there by now. If the disk is full, rejects and has changed nothing. */
+  async swap({ segment, crc, sources }: NewSegment): Promise<boolean> {
+    const { clock, disk, remedies, handles, room, flush } = this.modules;
+    const { directory, identity } = this.options;
+    const holdsAppends = this.concernsAppends(sources);
+    const at = this.segments.indexOf(sources[0]!.segment);
+    const isAsBefore = sources.every(({ segment: source, end, bytes }, i) => {
+      return this.segments[at + i] === source && source.end === end && source.bytes === bytes;
+    });
+    if (at < 0 || !isAsBefore) return false;
+    const { name, bytes } = segment;
+    const others = sources.slice(1).map((source) => source.segment.name);
+    if (others.some((other) => this.newest?.mayName(other))) await this.newest?.replace(name);
+    const swap = { name, bytes, crc, others };
+    try {
+      await replaceFile(disk, directory, SWAP, encodeSwap(identity, swap));
+    } catch (error) {
+      // Its name may be there all the same.
+      if (lacksRoom(error)) {
+        await room.find(() => dropSwap(remedies, directory), { isRemedy: true });
+      }
+      throw error;
+    }
+    const asRemedy = { isRemedy: true };
+    await this.gate.afterReads(async () => {
+      for (const source of sources) await handles.forgetFile(this.pathOf(source.segment));
+      await room.find(() => installNewSegment(remedies, directory, swap), asRemedy);
+      this.segments.splice(at, sources.length, segment);
+    });
+    const rest = holdsAppends
+      ? undefined
+      : restBetweenDeletions(clock, () => flush.hasClientWrites);
+    await room.find(() => removeReplacedSegments(remedies, directory, swap, rest), asRemedy);
+    await this.writeIndexFiles(segment);
+    return true;
+  }
+
+  private async withdrawCleanStop(): Promise<void> {
+    const { remedies: disk } = this.modules;
+    const { directory } = this.options;
+    await removeIfThere(disk, `${directory}/${CLEAN_STOP}`);
+    const last = this.segments.at(-1);
+    if (last !== undefined && !this.isRolled) await removeIndexFiles(disk, directory, last.name);
+    await disk.syncDirectory(directory);
+  }
+
+  async closeFile(): Promise<void> {
+    const file = this.file;
+    this.file = undefined;
+    this.isNameNew = false;
+    await file?.close();
+  }
+
+  private segmentToWrite(): Segment {
+    const last = this.segments.at(-1);
+    if (last !== undefined && !this.isRolled) return last;
+    const segment = new Segment(this.end, this.options.indexIntervalBytes);
+    this.segments.push(segment);
+    this.isRolled = false;
+    this.isNameNew = true;
+    return segment;
+  }
+
+  private async fileToWrite(segment: Segment): Promise<DiskFile> {
+    if (this.file !== undefined) return this.file;
+    const file = await this.modules.disk.open(this.pathOf(segment), 'write-through');
+    // If a file with this name exists, recovery has found that it has no valid data.
+    if (segment.bytes === 0) await file.truncate(0);
+    this.file = file;
+    return file;
+  }
+
+  private async cutSegment(segment: Segment, to: Position): Promise<void> {
+    const { remedies: disk, handles, room } = this.modules;
+    const { directory, identity } = this.options;
+    const path = this.pathOf(segment);
+    const { filePosition, kept } = await handles.use(path, (file) => {
+      const source = { file, fileBytes: segment.bytes, identity };
+      return partOfRun(path, source, { from: segment.floor(to).filePosition, to });
+    });
+    await this.closeFile();
+    await removeIndexFiles(disk, directory, segment.name);
+    if (kept.length === 0) {
+      const file = await disk.open(path, 'write-through');
+      await file.truncate(filePosition);
+      await file.sync();
+      this.file = file;
+      if (this.isRolled) await disk.syncDirectory(directory);
+      segment.cut(to, filePosition);
+    } else {
+      // The kept entries may be acknowledged, so they must be on the disk at every moment.
+      const encoded = encodeRuns(kept, {
+        identity,
+        filePosition,
+        prevTerm: this.outline.termAt(kept[0]!.prev)!,
+        synced: kept[0]!.prev,
+        writtenMs: filePosition === 0 ? segment.createdMs : this.modules.clock.now(),
+      });
+      const bytes = new Uint8Array(encoded.bytes);
+      let at = 0;
+      for (const chunk of encoded.chunks) {
+        bytes.set(chunk, at);
+        at += chunk.length;
+      }
+      const rewrite = { segmentName: segment.name, filePosition, bytes };
+      const intent = encodeTailRewrite(identity, rewrite);
+      await room.find(() => replaceFile(disk, directory, REWRITE, intent), { isRemedy: true });
+      await room.find(() => finishRewrite(disk, directory, rewrite), { isRemedy: true });
+      segment.cut(to, filePosition + bytes.length);
+    }
+    this.isRolled = false;
+    await handles.forgetFile(path);
+  }
+
+  /** The segment is off the list already, so no new read finds it. */
+  private async removeSegment(segment: Segment): Promise<void> {
+    const { disk, handles } = this.modules;
+    this.gate.generation += 1;
+    // The open file belongs to the last segment: to this one, if no later segment is left.
+    if (this.segments.every((other) => isBefore(other.start, segment.start)))
+      await this.closeFile();
+    await handles.forgetFile(this.pathOf(segment));
+    await removeIndexFiles(disk, this.options.directory, segment.name);
+    await disk.remove(this.pathOf(segment));
+  }
+
+  /** Without these files the next start reads the segment instead, so a failure is only logged. */
+  private async writeIndexFiles(segment: Segment): Promise<void> {
+    const { disk, logger } = this.modules;
+    const { directory, identity } = this.options;
+    const { runs, configurations } = this.outline.within(segment.start, segment.end);
+    const prevTerm = this.outline.termAt(segment.start)!;
+    const stem = `${directory}/${segment.name}`;
+    segment.isIndexed = false;
+    try {
+      const summary = { segment, prevTerm, runs, configurations };
+      await writeWholeFile(disk, `${stem}${INDEX_SUFFIX}`, encodeIndex(identity, summary));
+      await writeWholeFile(disk, `${stem}${TIME_INDEX_SUFFIX}`, encodeTimeIndex(identity, segment));
+      segment.isIndexed = true;
+    } catch (error) {
+      logger.warn('log-index-not-written', { path: stem, reason: String(error) });
+    }
+  }
+}
+
+async function overwrite(
+  disk: Disk,
+  path: string,
+  filePosition: number,
+  bytes: Uint8Array,
+): Promise<unknown> {
+  try {
+    const file = await disk.open(path, 'write-through');
+    try {
+      await file.write(filePosition, [bytes]);
+    } finally {
+      await file.close();
+    }
+    return undefined;
+  } catch (error) {
+    return error;
+  }
+}

@@ -1,0 +1,302 @@
+/**
+ * Rewrites closed segments without the batches that the caller does not want. Gaps take their place, and segments whose
+ * remains fit together are merged. The copy is written beside the log, and then swapped in (segment-swap.ts). Appends
+ * continue throughout.
+ */
+import { invariant } from '../../base/invariant.ts';
+import type { Offset } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { earlier, isAtOrBefore, isBefore, position, type Position } from '../../model/position.ts';
+import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
+import { entryBytesOf } from '../change-queue.ts';
+import type { LogReader } from '../reading/log-reader.ts';
+import {
+  LogDamage,
+  NOT_COMPACTED,
+  type Compacted,
+  type CopyPace,
+  type KeptOf,
+  type LogSettings,
+  type Rewriter,
+  type SegmentView,
+  type Stretch,
+} from '../log.ts';
+import { SegmentCopy, type SegmentCopyModules } from './segment-copy.ts';
+import { mayMerge } from './segment-merging.ts';
+import type { NewSegment, SwapSource } from './segment-swap.ts';
+import type { Segment } from './segment.ts';
+
+type Step = () => Promise<void>;
+
+export interface RewritingModules extends SegmentCopyModules {
+  readonly reader: LogReader;
+  /** Then it has snapshots, and its log no gaps. */
+  readonly hasStateMachine?: boolean;
+  readonly settings: () => LogSettings;
+  /** Everything up to there is durable. */
+  readonly synced: () => Position;
+  /** Runs a step when nothing else changes the files. */
+  readonly inTurn: (step: Step) => Promise<void>;
+  /** Runs a step when nothing but appends changes the files. */
+  readonly besideAppends: (step: Step) => Promise<void>;
+  /** Runs a step when everything before it is in the files. */
+  readonly inOrder: (step: Step) => Promise<void>;
+  /** The files have lost entries up to there that the log may still have in memory. */
+  readonly swapped: (end: Position) => void;
+  readonly compacted: Compacted;
+}
+
+/** Returns at least one entry, beginning at `from`. */
+export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
+
+/** Verifying this much does not block the thread for long, however small the entries are. */
+export const COPY_BYTES = 64 * 1024;
+/** Verifying costs mostly per entry, so larger entries are read in larger pieces. */
+const ENTRIES_PER_READ = 200;
+const READ_BYTES_MAX = 512 * 1024;
+/** A truncation or retention waits while a swap deletes its sources. */
+const SOURCES_MAX = 32;
+
+/** Ends a copy because the log is closing, or because the caller wants it to. */
+class Cancelled extends Error {}
+
+export class SegmentRewriter implements Rewriter {
+  private running: Promise<unknown> | undefined;
+  private isStopped = false;
+  private progress: Compacted;
+  private readBytes = COPY_BYTES;
+  private readonly modules: RewritingModules;
+
+  constructor(modules: RewritingModules) {
+    this.modules = modules;
+    this.progress = modules.compacted;
+  }
+
+  get closed(): readonly SegmentView[] {
+    return this.modules.files.closed.map(viewOf);
+  }
+
+  get open(): SegmentView | undefined {
+    const { open } = this.modules.files;
+    return open?.spansAnOffset === true ? viewOf(open) : undefined;
+  }
+
+  closeOpen(): Promise<void> {
+    const { inOrder, files } = this.modules;
+    return inOrder(() => files.roll());
+  }
+
+  get hasClientWrites(): boolean {
+    return this.modules.flush.hasClientWrites;
+  }
+
+  get compacted(): Compacted {
+    return this.progress;
+  }
+
+  async setCompacted(compacted: Compacted): Promise<void> {
+    const { besideAppends, files } = this.modules;
+    const before = this.progress;
+    this.progress = compacted;
+    try {
+      // The latest value, in case a reset or another call has come while this one waited.
+      await besideAppends(() => files.storeCompacted(this.progress));
+    } catch (error) {
+      if (this.progress === compacted) this.progress = before;
+      throw error;
+    }
+  }
+
+  /** The log begins anew, with what another replica had. */
+  reset(): void {
+    this.progress = NOT_COMPACTED;
+  }
+
+  next(from: Position, committed: Position): Stretch | undefined {
+    const { files, hasStateMachine, synced } = this.modules;
+    if (hasStateMachine === true) return undefined;
+    const limit = earlier(committed, synced());
+    const found = files.closed.filter(({ end }) => isBefore(from, end) && isAtOrBefore(end, limit));
+    const last = found.at(-1);
+    return last && { from: found[0]!.start, to: last.end };
+  }
+
+  async scan(from: Offset, to: Position): Promise<{ batches: Uint8Array[]; next: Offset }> {
+    const segment = this.modules.files.segments.find(({ end }) => from < end.nextOffset);
+    if (segment === undefined || from < segment.start.nextOffset) {
+      throw new LogDamage(`offset ${from} is no longer in the log`, 'gone');
+    }
+    const entries = await this.read(segment.floor(position(from, 0)).position, to);
+    const batches = entries.flatMap((entry) =>
+      entry.kind === 'batch' && from < entry.end.nextOffset ? [entry.bytes] : [],
+    );
+    return { batches, next: entries.at(-1)!.end.nextOffset };
+  }
+
+  rewrite({ from, to }: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<Position | undefined> {
+    return this.alone(() => {
+      const candidates = this.modules.files.closed
+        .filter(({ start, end }) => isAtOrBefore(from, start) && isAtOrBefore(end, to))
+        .slice(0, SOURCES_MAX)
+        .map(sourceOf);
+      return this.replaceWith(candidates[0], (copy) =>
+        this.compact(copy, candidates, keptOf, pace),
+      );
+    });
+  }
+
+  /** Rewrites the closed segment that has the entry after `at`, with the entries that `entriesFrom` returns. */
+  async replace(at: Position, entriesFrom: EntriesFrom): Promise<void> {
+    await this.alone(async () => {
+      const segment = this.modules.files.closed.find(({ end }) => isBefore(at, end));
+      if (segment === undefined) return;
+      const source = sourceOf(segment);
+      await this.replaceWith(source, async (copy) => {
+        const whole = { from: segment.start, to: source.end };
+        await this.forEach(whole, (entry) => copy.add(entry), entriesFrom);
+        return [source];
+      });
+    });
+  }
+
+  /** Resolves when nothing is written any more. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.running?.catch(() => undefined);
+  }
+
+  private async alone<T>(step: () => Promise<T>): Promise<T> {
+    while (this.running !== undefined) await this.running.catch(() => undefined);
+    const running = step();
+    this.running = running;
+    try {
+      return await running;
+    } finally {
+      this.running = undefined;
+    }
+  }
+
+  /** `fill` returns the segments that it has covered. If it leaves the copy empty, they stay as they are. */
+  private async replaceWith(
+    first: SwapSource | undefined,
+    fill: (copy: SegmentCopy) => Promise<readonly SwapSource[]>,
+  ): Promise<Position | undefined> {
+    if (this.isStopped || first === undefined) return undefined;
+    const copy = new SegmentCopy(first.segment, this.modules);
+    let isSwapped = false;
+    try {
+      const sources = await fill(copy);
+      const isUnchanged = copy.bytes === 0;
+      if (!isUnchanged) isSwapped = await this.swap(await copy.finish(sources));
+      return isUnchanged || isSwapped ? sources.at(-1)!.end : undefined;
+    } catch (error) {
+      // Retention or a reset may have deleted the sources while they were being read.
+      const isGone = error instanceof LogDamage && error.kind === 'gone';
+      if (isGone || error instanceof Cancelled) return undefined;
+      throw error;
+    } finally {
+      if (!isSwapped) await copy.discard();
+    }
+  }
+
+  /** Writes nothing until a batch changes or a second segment joins: most segments of a large log stay as they are. */
+  private async compact(
+    copy: SegmentCopy,
+    candidates: readonly SwapSource[],
+    keptOf: KeptOf,
+    pace: CopyPace = () => Promise.resolve(true),
+  ): Promise<readonly SwapSource[]> {
+    const first = candidates[0]!.segment;
+    let isCopying = false as boolean;
+    const spend = async (bytes: number): Promise<void> => {
+      if (!(await pace(bytes))) throw new Cancelled();
+    };
+    const startCopying = async (unchangedTo: Position): Promise<void> => {
+      isCopying = true;
+      await this.forEach({ from: first.start, to: unchangedTo }, async (entry) => {
+        await copy.add(entry);
+        await spend(2 * entryBytesOf(entry));
+      });
+    };
+    const sources: SwapSource[] = [];
+    for (const source of candidates) {
+      const { segment: next, end } = source;
+      if (next !== first) {
+        const pendingBytes = isCopying ? 0 : first.bytes;
+        const merge = { first, next, copyBytes: copy.bytes + pendingBytes };
+        if (!mayMerge(merge, this.modules.settings())) break;
+        // If the next segment might not fit on the disk, free the space of the earlier ones first.
+        if (!(await copy.hasRoomFor(pendingBytes + next.bytes))) break;
+        if (!isCopying) await startCopying(next.start);
+      }
+      await this.forEach({ from: next.start, to: end }, async (entry) => {
+        const left = entry.kind === 'batch' ? leftOf(entry, await keptOf(entry.bytes)) : entry;
+        if (left !== entry && !isCopying) await startCopying(entry.prev);
+        if (isCopying) await copy.add(left);
+        await spend(entryBytesOf(entry) + (isCopying ? entryBytesOf(left) : 0));
+      });
+      sources.push(source);
+    }
+    return sources;
+  }
+
+  private async forEach(
+    { from, to }: Stretch,
+    visit: (entry: LogEntry) => Promise<void>,
+    entriesFrom: EntriesFrom = (at) => this.read(at, to),
+  ): Promise<void> {
+    for (let at = from; isBefore(at, to);) {
+      if (this.isStopped) throw new Cancelled();
+      for (const entry of await entriesFrom(at)) {
+        await visit(entry);
+        at = entry.end;
+      }
+    }
+  }
+
+  private async read(from: Position, to: Position): Promise<readonly LogEntry[]> {
+    const { files, reader } = this.modules;
+    const upTo = earlier(files.reach(from, this.readBytes), to);
+    if (isAtOrBefore(upTo, from)) throw new LogDamage('the log was reset during a copy', 'gone');
+    const entries = await reader.entries(from, upTo);
+    const bytesEach = entries.reduce((sum, entry) => sum + entryBytesOf(entry), 0) / entries.length;
+    this.readBytes = Math.min(Math.max(ENTRIES_PER_READ * bytesEach, COPY_BYTES), READ_BYTES_MAX);
+    return entries;
+  }
+
+  private async swap(copy: NewSegment): Promise<boolean> {
+    const { files, inTurn, besideAppends, swapped } = this.modules;
+    const holdsAppends = files.concernsAppends(copy.sources);
+    let isSwapped = false;
+    await (holdsAppends ? inTurn : besideAppends)(async () => {
+      // A truncation may have made one of the sources the last segment while this step waited.
+      if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
+      isSwapped = await files.swap(copy);
+      if (isSwapped) swapped(copy.segment.end);
+    });
+    return isSwapped;
+  }
+}
+
+function sourceOf(segment: Segment): SwapSource {
+  return { segment, end: segment.end, bytes: segment.bytes };
+}
+
+function viewOf({ start, end, bytes, createdMs, maxTimestampMs }: Segment): SegmentView {
+  return { from: start, to: end, bytes, createdMs, maxTimestampMs };
+}
+
+function leftOf(
+  entry: Extract<LogEntry, { kind: 'batch' }>,
+  bytes: Uint8Array | undefined,
+): LogEntry {
+  if (bytes === entry.bytes) return entry;
+  const { prev, end, term } = entry;
+  if (bytes === undefined) return { kind: 'gap', prev, end, term };
+  const isInPlace =
+    baseOffsetAt(bytes) === baseOffsetAt(entry.bytes) &&
+    lastOffsetDeltaAt(bytes) === lastOffsetDeltaAt(entry.bytes) &&
+    leaderEpochAt(bytes) === leaderEpochAt(entry.bytes);
+  invariant(isInPlace, 'what is left of a batch keeps its offsets and its epoch');
+  return { ...entry, bytes };
+}

@@ -1,0 +1,186 @@
+/**
+ * The intent `swap` (byte table in docs/formats/files.md): one new segment takes the place of several that follow each other.
+ * The new file is durable beside them before the intent is. So after a crash at any point, recovery can finish the change;
+ * the log takes the same steps.
+ */
+import { ByteWriter } from '../../base/byte-writer.ts';
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { crc32c } from '../../base/crc32c.ts';
+import type { Position } from '../../model/position.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { DiskFault, type Disk } from '../../platform/disk.ts';
+import { logPath, removeIndexFiles } from '../recovery/directory-repair.ts';
+import {
+  checkIdentity,
+  decodeBody,
+  encodeFrame,
+  removeIfThere,
+  TEMPORARY_SUFFIX,
+  type FrameKind,
+} from '../disk/framed-file.ts';
+import { SWAP } from '../log-files.ts';
+import { LogDamage } from '../log.ts';
+import type { Segment } from './segment.ts';
+
+const SWAP_FILE: FrameKind = { magic: 'FLSW', version: 1, name: 'the swap intent' };
+const READ_BYTES = 1 << 20;
+/** Compaction has to keep up on a slow disk too. */
+const REST_MS_MAX = 5;
+
+export interface SegmentSwap {
+  /** Of the new segment, and of the first one that it replaces. */
+  readonly name: string;
+  readonly bytes: number;
+  /** CRC-32C of the whole new file. */
+  readonly crc: number;
+  /** The others that go. */
+  readonly others: readonly string[];
+}
+
+/** The state of a segment when the copy began. */
+export interface SwapSource {
+  readonly segment: Segment;
+  readonly end: Position;
+  readonly bytes: number;
+}
+
+export interface NewSegment {
+  readonly segment: Segment;
+  readonly crc: number;
+  readonly sources: readonly SwapSource[];
+}
+
+export function newSegmentPath(directory: string, name: string): string {
+  return `${logPath(directory, name)}${TEMPORARY_SUFFIX}`;
+}
+
+export function encodeSwap(identity: Uint8Array, swap: SegmentSwap): Uint8Array {
+  const body = new ByteWriter(128).bytes(identity).string(swap.name);
+  body.int64(swap.bytes).uint32(swap.crc).uint32(swap.others.length);
+  for (const name of swap.others) body.string(name);
+  return encodeFrame(SWAP_FILE, body);
+}
+
+export function decodeSwap(identity: Uint8Array, bytes: Uint8Array): SegmentSwap {
+  return decodeBody(SWAP_FILE, bytes, (body) => {
+    checkIdentity(body, identity);
+    const name = nameIn(body.string(), '');
+    const size = body.int64();
+    const crc = body.uint32();
+    const others: string[] = [];
+    for (let count = body.uint32(); count > 0; count -= 1)
+      others.push(nameIn(body.string(), others.at(-1) ?? name));
+    return { name, bytes: size, crc, others };
+  });
+}
+
+function nameIn(text: string, before: string): string {
+  if (!/^\d{20}$/.test(text)) throw new MalformedBytes('it names no segment');
+  if (text <= before) throw new MalformedBytes('its segments do not follow each other');
+  return text;
+}
+
+/**
+ * Runs when the intent is durable; may run again. The intent goes last, and for good before anything else changes: an old one
+ * that came back would delete later segments.
+ */
+async function finishSwap(disk: Disk, directory: string, swap: SegmentSwap): Promise<void> {
+  await installNewSegment(disk, directory, swap);
+  await removeReplacedSegments(disk, directory, swap);
+}
+
+/** The first half of `finishSwap`. The file that it replaces must be closed, or Windows rejects the rename. */
+export async function installNewSegment(
+  disk: Disk,
+  directory: string,
+  { name }: SegmentSwap,
+): Promise<void> {
+  // An old index must not be taken for one of a new file that happens to be as long.
+  await removeIndexFiles(disk, directory, name);
+  await renameIfThere(disk, newSegmentPath(directory, name), logPath(directory, name));
+}
+
+/** The second half of `finishSwap`. `afterEach` runs after each deleted segment. */
+export async function removeReplacedSegments(
+  disk: Disk,
+  directory: string,
+  { others }: SegmentSwap,
+  afterEach?: () => Promise<void>,
+): Promise<void> {
+  for (const old of others) {
+    await removeIndexFiles(disk, directory, old);
+    await removeIfThere(disk, logPath(directory, old));
+    await afterEach?.();
+  }
+  await disk.syncDirectory(directory);
+  await dropSwap(disk, directory);
+}
+
+/**
+ * Freeing the blocks of a file can stall the whole device, for example on a file system that is mounted with `discard`. So
+ * each deletion is followed by a short rest, in which the syncs of producers have the device. The rest is extended a little
+ * while such a sync is in flight.
+ */
+export function restBetweenDeletions(clock: Clock, hasAppends: () => boolean): () => Promise<void> {
+  const sleep = (ms: number): Promise<void> =>
+    new Promise((resolve) => clock.setTimer(ms, resolve));
+  let restedMs = clock.monotonic();
+  return async () => {
+    const restMs = Math.min(2 * (clock.monotonic() - restedMs), REST_MS_MAX);
+    if (restMs < 1) return;
+    await sleep(restMs);
+    for (let ms = 0; ms < REST_MS_MAX && hasAppends(); ms += 1) await sleep(1);
+    restedMs = clock.monotonic();
+  };
+}
+
+/** It has its new name already if an earlier attempt came so far. */
+async function renameIfThere(disk: Disk, from: string, to: string): Promise<void> {
+  try {
+    await disk.rename(from, to);
+  } catch (error) {
+    if (!(error instanceof DiskFault && error.kind === 'not-found')) throw error;
+  }
+}
+
+/** Durable when it resolves. */
+export async function dropSwap(disk: Disk, directory: string): Promise<void> {
+  await removeIfThere(disk, `${directory}/${SWAP}`);
+  await disk.syncDirectory(directory);
+}
+
+/**
+ * After a crash or a fault. `names` are those in the directory. The old segments go only if the new one is whole, in its place
+ * or beside it. After a fault, the log may have removed it.
+ */
+export async function recoverSwap(
+  disk: Disk,
+  directory: string,
+  { names, swap }: { readonly names: readonly string[]; readonly swap: SegmentSwap },
+): Promise<void> {
+  const { name, others } = swap;
+  const isThere = (path: string): boolean => names.includes(path.slice(directory.length + 1));
+  const path = [newSegmentPath(directory, name), logPath(directory, name)].find(isThere);
+  if (path !== undefined && (await isWhole(disk, path, swap))) {
+    return finishSwap(disk, directory, swap);
+  }
+  const areAllThere = [name, ...others].every((old) => isThere(logPath(directory, old)));
+  if (!areAllThere) {
+    throw new LogDamage(`${logPath(directory, name)} is damaged, and what it replaces is gone`);
+  }
+  await dropSwap(disk, directory);
+}
+
+async function isWhole(disk: Disk, path: string, { bytes, crc }: SegmentSwap): Promise<boolean> {
+  const file = await disk.open(path, 'read');
+  try {
+    if ((await file.size()) !== bytes) return false;
+    let found = 0;
+    for (let at = 0; at < bytes; at += READ_BYTES) {
+      found = crc32c(await file.read(at, Math.min(READ_BYTES, bytes - at)), found);
+    }
+    return found === crc;
+  } finally {
+    await file.close();
+  }
+}

@@ -1,0 +1,95 @@
+/** What the log remembers of one segment file. The file has more only while a write is under way. */
+import type { Offset } from '../../model/ids.ts';
+import { isAtOrBefore, type Position } from '../../model/position.ts';
+import type { RunPlace } from './run-writer.ts';
+import { SparseIndex } from './sparse-index.ts';
+
+const NAME_DIGITS = 20;
+
+/** The name that Kafka uses: the first offset, with 20 digits. */
+export function segmentName(firstOffset: Offset): string {
+  return String(firstOffset).padStart(NAME_DIGITS, '0');
+}
+
+export class Segment {
+  /** Where its first entry begins. Equals `end` while the segment is empty. */
+  readonly start: Position;
+  readonly name: string;
+  end: Position;
+  bytes = 0;
+  /** The wall clock at the first write. */
+  createdMs = 0;
+  /** Exact, or an upper bound after a truncation. -1 if no batch has a timestamp. */
+  maxTimestampMs = -1;
+  index: SparseIndex;
+  /** It had its index files when it was last closed. */
+  isIndexed = false;
+
+  constructor(start: Position, indexIntervalBytes: number) {
+    this.start = start;
+    this.name = segmentName(start.nextOffset);
+    this.end = start;
+    this.index = new SparseIndex(indexIntervalBytes);
+  }
+
+  /** Only then may the next segment begin, because it needs another name. */
+  get spansAnOffset(): boolean {
+    return this.start.nextOffset < this.end.nextOffset;
+  }
+
+  addRun(run: RunPlace): void {
+    this.index.add(run.prev, run.filePosition, this.maxTimestampMs);
+    this.maxTimestampMs = Math.max(this.maxTimestampMs, run.maxTimestampMs);
+  }
+
+  cut(end: Position, bytes: number): void {
+    this.index.truncate(bytes);
+    this.end = end;
+    this.bytes = bytes;
+  }
+
+  /** Returns a known boundary at or before `position`, with the place of its run. */
+  floor(position: Position): KnownBoundary {
+    const found = this.index.floor(position.nextOffset);
+    if (found < 0) return { position: this.start, filePosition: 0 };
+    return this.known(found);
+  }
+
+  /**
+   * Returns the last known boundary after `position` that is at most `bytesMax` bytes from `filePosition`. If there is
+   * none, returns the next one.
+   */
+  reach(position: Position, filePosition: number, bytesMax: number): KnownBoundary {
+    if (this.bytes - filePosition <= bytesMax)
+      return { position: this.end, filePosition: this.bytes };
+    const next = this.index.floor(position.nextOffset) + 1;
+    const furthest = this.index.floorOfFilePosition(filePosition + bytesMax);
+    const chosen = Math.max(next, furthest);
+    if (
+      chosen < this.index.offsets.length &&
+      !isAtOrBefore(this.known(chosen).position, position)
+    ) {
+      return this.known(chosen);
+    }
+    return { position: this.end, filePosition: this.bytes };
+  }
+
+  /** The place in the file of the first known boundary at or after `position`. No entry before it extends beyond that. */
+  ceiling(position: Position): number {
+    const found = this.index.floor(position.nextOffset);
+    const isExact = found >= 0 && isAtOrBefore(position, this.known(found).position);
+    return this.index.filePositions[isExact ? found : found + 1] ?? this.bytes;
+  }
+
+  private known(i: number): KnownBoundary {
+    return {
+      position: { nextOffset: this.index.offsets[i] as Offset, ordinal: 0 },
+      filePosition: this.index.filePositions[i]!,
+    };
+  }
+}
+
+export interface KnownBoundary {
+  readonly position: Position;
+  readonly filePosition: number;
+}

@@ -1,0 +1,71 @@
+/**
+ * The sparse index of one segment, in memory. It has the first offset of some runs, their places in the file, and the
+ * highest timestamp before them. It leaves out runs that do not begin at ordinal 0, so an offset is enough to name a
+ * boundary. index-files.ts writes it to the disk.
+ */
+import type { Position } from '../../model/position.ts';
+
+export class SparseIndex {
+  /** These rise. `filePositions` has the place of each. */
+  readonly offsets: number[] = [];
+  readonly filePositions: number[] = [];
+  /** Every record below `timeOffsets[i]` has a timestamp of at most `timestamps[i]`. Both lists rise. */
+  readonly timestamps: number[] = [];
+  readonly timeOffsets: number[] = [];
+
+  private readonly intervalBytes: number;
+
+  constructor(intervalBytes: number) {
+    this.intervalBytes = intervalBytes;
+  }
+
+  /** `maxTimestampMs` is the highest timestamp of the segment before this run. */
+  add(prev: Position, filePosition: number, maxTimestampMs: number): void {
+    if (prev.ordinal !== 0) return;
+    const last = this.filePositions.at(-1);
+    if (last !== undefined && filePosition - last < this.intervalBytes) return;
+    this.offsets.push(prev.nextOffset);
+    this.filePositions.push(filePosition);
+    if (maxTimestampMs > (this.timestamps.at(-1) ?? -1)) {
+      this.timestamps.push(maxTimestampMs);
+      this.timeOffsets.push(prev.nextOffset);
+    }
+  }
+
+  /** The index of the last entry whose offset is at or below `offset`, or -1. */
+  floor(offset: number): number {
+    return floorOf(this.offsets, offset);
+  }
+
+  /** The index of the last entry whose place is at or below `filePosition`, or -1. */
+  floorOfFilePosition(filePosition: number): number {
+    return floorOf(this.filePositions, filePosition);
+  }
+
+  /** Returns an offset below which all records are older than `timestampMs`, or undefined if the index knows none. */
+  offsetBefore(timestampMs: number): number | undefined {
+    return this.timeOffsets[floorOf(this.timestamps, timestampMs - 1)];
+  }
+
+  /** Forgets the runs from `filePosition` on. */
+  truncate(filePosition: number): void {
+    const kept = floorOf(this.filePositions, filePosition - 1) + 1;
+    this.offsets.length = kept;
+    this.filePositions.length = kept;
+    const keptTimes = floorOf(this.timeOffsets, this.offsets[kept - 1] ?? -1) + 1;
+    this.timeOffsets.length = keptTimes;
+    this.timestamps.length = keptTimes;
+  }
+}
+
+/** The index of the last number at or below `wanted` in a rising list, or -1. */
+function floorOf(rising: readonly number[], wanted: number): number {
+  let low = 0;
+  let high = rising.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (rising[middle]! <= wanted) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
+}

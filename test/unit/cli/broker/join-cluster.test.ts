@@ -1,0 +1,82 @@
+// Goal: brokers that join at the same time all get in, each under an id of its own. Method: the command's own function
+// against a test cluster, with directories as the loser of such a race left them.
+import { removeSync } from 'fs-extra/esm';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { listBrokers } from '../../../../src/broker/operations.ts';
+import { joinCluster } from '../../../../src/cli/broker/join-cluster.ts';
+import { resolveBrokerConfig } from '../../../../src/config/broker-config.ts';
+import { METADATA_LEVEL } from '../../../../src/metadata/level.ts';
+import { nodeId, uuid } from '../../../../src/model/ids.ts';
+import { NodeDisk } from '../../../../src/nodejs/disk.ts';
+import {
+  formatDirectory,
+  FORMAT_VERSION,
+  readMetaProperties,
+} from '../../../../src/storage/meta-properties.ts';
+import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'flotilla-join-'));
+const disk = new NodeDisk();
+let cluster: TestCluster;
+
+beforeAll(async () => {
+  cluster = await startCluster({ brokers: 1 });
+});
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+  removeSync(root);
+});
+
+/** Gives the id of the broker in this directory. */
+async function joined(name: string, id?: number): Promise<number> {
+  const settings = { 'data.dir': join(root, name) };
+  const config = resolveBrokerConfig([{ origin: 'test', settings }]);
+  await joinCluster(config, { urls: cluster.urls, nodeId: id });
+  return (await readMetaProperties(disk, config.dataDir)).nodeId;
+}
+
+/** A broker that got this id, but whose registration came too late. */
+async function formatFor(name: string, id: number): Promise<void> {
+  await formatDirectory(disk, join(root, name), {
+    formatVersion: FORMAT_VERSION,
+    clusterId: uuid(cluster.clusterId),
+    nodeId: nodeId(id),
+    directoryId: uuid('AAAAAAAAAAAAAAAAAAAABA'),
+    formatId: uuid('AAAAAAAAAAAAAAAAAAAADA'),
+    voters: [],
+    metadataLevel: METADATA_LEVEL,
+  });
+}
+
+it('gives each of several that join at once its own id, and keeps it', async () => {
+  const names = ['a', 'b', 'c'];
+  const ids = await Promise.all(names.map((name) => joined(name)));
+  expect(new Set(ids)).toEqual(new Set([2, 3, 4]));
+  expect(await Promise.all(names.map((name) => joined(name)))).toEqual(ids);
+  const client = await cluster.client();
+  const { brokers } = await client.ask(listBrokers, {});
+  expect(brokers.map((one) => one.nodeId)).toEqual([1, 2, 3, 4]);
+});
+
+it('gives the next id to a directory that nobody has used yet, if its own went to another', async () => {
+  const taken = await joined('first');
+  await formatFor('late', taken);
+  expect(await joined('late')).toBe(taken + 1);
+});
+
+it('leaves a directory alone with which a broker has worked', async () => {
+  const taken = await joined('second');
+  await formatFor('used', taken);
+  writeFileSync(join(root, 'used', 'starts'), '');
+  await expect(joined('used')).rejects.toThrow('a wiped disk must not vote again');
+  expect((await readMetaProperties(disk, join(root, 'used'))).nodeId).toBe(taken);
+});
+
+it('gives no other id than the one that was asked for', async () => {
+  const taken = await joined('third');
+  await formatFor('named', taken);
+  await expect(joined('named', taken)).rejects.toThrow(`Node id ${taken} is taken`);
+});

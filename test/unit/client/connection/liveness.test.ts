@@ -1,0 +1,154 @@
+// A client notices a broker that is gone without a word, and takes no live one for dead. Method: a connection that the test
+// answers or not, and driven time.
+import { beforeEach, describe, expect, it } from 'vitest';
+import { BrokerClient } from '../../../../src/client/connection/broker-client.ts';
+import type { BrokerError } from '../../../../src/model/errors.ts';
+import type { Connection, ConnectionHandlers } from '../../../../src/platform/network.ts';
+import {
+  decodeClientFrame,
+  encodeResponse,
+  type ClientFrame,
+} from '../../../../src/protocol/client-frame.ts';
+import { CLUSTER_ID } from '../../gateway/broker.ts';
+import { ManualClock, settle } from '../../gateway/recording-connection.ts';
+
+/** The broker's side, which answers `describeCluster` while `isAlive`. */
+class FarSide implements Connection {
+  readonly remote = { host: 'broker', port: 1 };
+  readonly bufferedBytes = 0;
+  readonly showsOnlyFrames = true;
+  isAlive = true;
+  /** Parts of messages come or go. */
+  isMoving = false;
+  asked = 0;
+  lastRequest: ClientFrame | undefined;
+  closeReason: string | undefined;
+  handlers: ConnectionHandlers | undefined;
+
+  handle(handlers: ConnectionHandlers): void {
+    this.handlers = handlers;
+  }
+
+  send(chunks: readonly Uint8Array[]): boolean {
+    this.lastRequest = decodeClientFrame(Buffer.concat(chunks));
+    const { correlationId } = this.lastRequest;
+    this.asked += 1;
+    const answer = { describeCluster: { clusterId: CLUSTER_ID, nodeId: 1 } };
+    if (this.isAlive) this.say(encodeResponse(correlationId, answer));
+    return true;
+  }
+
+  hasMoved(): boolean {
+    return this.isMoving;
+  }
+
+  say(chunks: readonly Uint8Array[]): void {
+    this.handlers!.frame(Buffer.concat(chunks));
+  }
+
+  pause(): void {}
+  resume(): void {}
+
+  close(reason: string): void {
+    this.closeReason = reason;
+  }
+}
+
+let clock: ManualClock;
+let broker: FarSide;
+let client: BrokerClient;
+
+beforeEach(() => {
+  clock = new ManualClock();
+  broker = new FarSide();
+  client = new BrokerClient(broker, clock, {
+    clientName: 'test',
+    requestTimeoutMs: 30_000,
+    silenceMsMax: 20_000,
+  });
+});
+
+async function pass(ms: number): Promise<void> {
+  for (let passed = 0; passed < ms; passed += 1000) {
+    clock.pass(1000);
+    await settle();
+  }
+}
+
+describe('a silent broker', () => {
+  it('is asked, and kept when it answers', async () => {
+    await pass(300_000);
+    expect(broker.asked).toBeGreaterThan(10);
+    expect(broker.asked).toBeLessThan(16);
+    expect(broker.closeReason).toBeUndefined();
+  });
+
+  it('is given up when it does not: the connection ends and so does everything on it', async () => {
+    broker.isAlive = false;
+    const place = { topic: 'demo', partition: 0, offset: 0 };
+    const pending = client.fetch({ ...place, bytesMin: 1, bytesMax: 1, waitMsMax: 60_000 });
+    const failure = pending.catch((error: BrokerError) => error.errorName);
+    await pass(29_000);
+    expect(broker.closeReason).toBeUndefined();
+    await pass(1000);
+    expect(broker.closeReason).toBe('no response for 30000 ms');
+    expect(await failure).toBe('NETWORK_EXCEPTION');
+    expect(await client.closed).toBe('no response for 30000 ms');
+    expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('that only pings is alive, and is not asked', async () => {
+    broker.isAlive = false;
+    for (let i = 0; i < 20; i += 1) {
+      await pass(15_000);
+      broker.handlers!.alive!();
+    }
+    expect(broker.asked).toBe(0);
+    expect(broker.closeReason).toBeUndefined();
+  });
+
+  it('is alive while parts of a message come in, and given up when they stop', async () => {
+    broker.isAlive = false;
+    broker.isMoving = true;
+    await pass(600_000);
+    expect(broker.closeReason).toBeUndefined();
+    broker.isMoving = false;
+    await pass(50_000);
+    expect(broker.closeReason).toBe('no response for 30000 ms');
+  });
+
+  it('has time for a large message that it has announced, as much as the slowest line takes', async () => {
+    broker.isAlive = false;
+    broker.say(encodeResponse(0, { onTheWay: { bytes: 1_000_000 } }));
+    await pass(125_000 + 29_000);
+    expect(broker.closeReason).toBeUndefined();
+    await pass(1000);
+    expect(broker.closeReason).toBe('no response for 30000 ms');
+  });
+
+  it('is asked for such signs by a client that sees only whole messages', () => {
+    void client.greet('0').catch(() => undefined);
+    expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
+  });
+
+  it('is asked first after a sleep of this machine, whose clock went on', async () => {
+    clock.pass(3_600_000);
+    await settle();
+    expect(broker.asked).toBe(1);
+    await pass(10_000);
+    expect(broker.closeReason).toBeUndefined();
+  });
+});
+
+describe('a drain notice', () => {
+  it('reaches every listener once, also one that comes later, but none that was taken away', () => {
+    const heard: string[] = [];
+    client.onDraining((ms) => heard.push(`first ${ms}`));
+    const forget = client.onDraining(() => heard.push('second'));
+    forget();
+    broker.say(encodeResponse(0, { draining: { withinMs: 700 } }));
+    broker.say(encodeResponse(0, { draining: { withinMs: 700 } }));
+    client.onDraining((ms) => heard.push(`late ${ms}`));
+    expect(heard).toEqual(['first 700', 'late 700']);
+  });
+});

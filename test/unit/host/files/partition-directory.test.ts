@@ -1,0 +1,240 @@
+// Goal: a directory is only ever used by the topic that it belongs to, and a deletion that a crash cuts short is finished,
+// never half believed. Method: the simulated disk; a crash image at every operation of a deletion and of a preparation.
+import { describe, expect, test } from 'vitest';
+import {
+  deletePartitionDirectory,
+  PartitionDirectories,
+  partitionDirectory,
+  preparePartitionDirectory,
+  removeDeletedDirectories,
+} from '../../../../src/host/files/partition-directory.ts';
+import { uuid } from '../../../../src/model/ids.ts';
+import type { PartitionId } from '../../../../src/model/topic-partition.ts';
+import type { Disk } from '../../../../src/platform/disk.ts';
+import { SimDisk } from '../../../../src/sim/disk.ts';
+import { CaseBlindDisk } from '../../../support/case-blind-disk.ts';
+
+const DATA = '/data';
+const OLD: PartitionId = { topicId: uuid('AAAAAAAAAAAAAAAAAAAAAg'), partition: 0 };
+const NEW: PartitionId = { topicId: uuid('AAAAAAAAAAAAAAAAAAAAAw'), partition: 0 };
+const DIRECTORY = partitionDirectory(DATA, 'orders', 0);
+
+async function diskWithPartition(): Promise<SimDisk> {
+  const disk = new SimDisk();
+  await disk.makeDirectory(DATA);
+  await disk.syncDirectory('/');
+  await preparePartitionDirectory(disk, DIRECTORY, OLD);
+  await writeLog(disk, 'old records');
+  return disk;
+}
+
+async function writeLog(disk: SimDisk, text: string): Promise<void> {
+  const file = await disk.open(`${DIRECTORY}/00000000000000000000.log`, 'write');
+  await file.write(0, [new TextEncoder().encode(text)]);
+  await file.sync();
+  await file.close();
+  await disk.syncDirectory(DIRECTORY);
+}
+
+async function namesIn(disk: SimDisk, path: string): Promise<string[]> {
+  return (await disk.list(path)).map(({ name }) => name);
+}
+
+/** What a power cut leaves at each change that `work` makes, in both extremes and one mixture. */
+async function imagesOf(disk: SimDisk, work: () => Promise<unknown>): Promise<SimDisk[]> {
+  const images: SimDisk[] = [];
+  disk.onOperation(() => {
+    images.push(disk.clone('process'));
+    images.push(disk.clone('power', { data: 'synced', entries: 'synced' }));
+    images.push(disk.clone('power', { data: 'written', entries: 'made' }));
+    images.push(disk.clone('power', { seed: images.length }));
+  });
+  await work();
+  return images;
+}
+
+describe('the directory of a partition', () => {
+  test('is kept for its own topic, however often it is prepared, also over a power cut', async () => {
+    const disk = await diskWithPartition();
+    await preparePartitionDirectory(disk, DIRECTORY, OLD);
+    disk.crash('power', { data: 'synced', entries: 'synced' });
+    await preparePartitionDirectory(disk, DIRECTORY, OLD);
+    expect(await namesIn(disk, DIRECTORY)).toEqual([
+      '00000000000000000000.log',
+      'partition.metadata',
+    ]);
+  });
+
+  test('of another topic with the same name is put aside, never opened and never deleted', async () => {
+    const disk = await diskWithPartition();
+    await preparePartitionDirectory(disk, DIRECTORY, NEW);
+    expect(await namesIn(disk, DIRECTORY)).toEqual(['partition.metadata']);
+    const stray = `${OLD.topicId}-0.stray`;
+    expect(await namesIn(disk, DATA)).toEqual([stray, 'orders-0']);
+    expect(await namesIn(disk, `${DATA}/${stray}`)).toContain('00000000000000000000.log');
+    await removeDeletedDirectories(disk, DATA);
+    expect(await namesIn(disk, DATA)).toContain(stray);
+  });
+
+  test('is deleted with all that is in it, but not on behalf of another topic', async () => {
+    const disk = await diskWithPartition();
+    await deletePartitionDirectory(disk, DIRECTORY, NEW);
+    expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
+    await deletePartitionDirectory(disk, DIRECTORY, OLD);
+    expect(await namesIn(disk, DATA)).toEqual([]);
+    await deletePartitionDirectory(disk, DIRECTORY, OLD);
+  });
+
+  test('is whole or gone after a crash at any moment of its deletion, and the next start finishes it', async () => {
+    const disk = await diskWithPartition();
+    const images = await imagesOf(disk, () => deletePartitionDirectory(disk, DIRECTORY, OLD));
+    expect(images.length).toBeGreaterThan(12);
+    for (const image of images) {
+      await removeDeletedDirectories(image, DATA);
+      const left = await namesIn(image, DATA);
+      expect(left.filter((name) => name.endsWith('.deleted'))).toEqual([]);
+      if (!left.includes('orders-0')) continue;
+      expect(await namesIn(image, DIRECTORY)).toContain('00000000000000000000.log');
+      expect(await namesIn(image, DIRECTORY)).toContain('partition.metadata');
+    }
+  });
+
+  test('never shows an old log to a new topic after a crash at any moment of its preparation', async () => {
+    const disk = await diskWithPartition();
+    const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
+    for (const image of images) {
+      await removeDeletedDirectories(image, DATA);
+      await preparePartitionDirectory(image, DIRECTORY, NEW);
+      expect(await namesIn(image, DIRECTORY)).toEqual(['partition.metadata']);
+    }
+  });
+
+  test('that was put aside comes back when its topic is wanted again, as when metadata is replayed', async () => {
+    const disk = await diskWithPartition();
+    await preparePartitionDirectory(disk, DIRECTORY, NEW);
+    await deletePartitionDirectory(disk, DIRECTORY, NEW);
+    await preparePartitionDirectory(disk, DIRECTORY, OLD);
+    expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
+    expect(await namesIn(disk, DIRECTORY)).toContain('00000000000000000000.log');
+  });
+
+  test('comes back after a crash at any moment of being put aside', async () => {
+    const disk = await diskWithPartition();
+    const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
+    for (const image of images) {
+      await removeDeletedDirectories(image, DATA);
+      await preparePartitionDirectory(image, DIRECTORY, OLD);
+      expect(await namesIn(image, DIRECTORY)).toContain('00000000000000000000.log');
+    }
+  });
+
+  test('is deleted also while it is put aside', async () => {
+    const disk = await diskWithPartition();
+    await preparePartitionDirectory(disk, DIRECTORY, NEW);
+    await deletePartitionDirectory(disk, DIRECTORY, OLD);
+    expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
+  });
+
+  test('of a topic with the longest legal name can be put aside and deleted: no file name is longer than 255 bytes', async () => {
+    const disk = new SimDisk();
+    await disk.makeDirectory(DATA);
+    const longest = partitionDirectory(DATA, 'x'.repeat(249), 0);
+    const renamed: string[] = [];
+    const rename = disk.rename.bind(disk);
+    disk.rename = (from, to) => {
+      renamed.push(to.slice(DATA.length + 1));
+      return rename(from, to);
+    };
+    await preparePartitionDirectory(disk, longest, OLD);
+    await preparePartitionDirectory(disk, longest, NEW);
+    await deletePartitionDirectory(disk, longest, NEW);
+    expect(renamed).toHaveLength(2);
+    for (const name of renamed) expect(name.length).toBeLessThanOrEqual(255);
+  });
+});
+
+describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', () => {
+  const ORDERS = { topic: 'Orders', id: OLD };
+  const orders = { topic: 'orders', id: NEW };
+
+  async function whoseIs(disk: Disk, directory: string): Promise<string> {
+    const file = await disk.open(`${directory}/partition.metadata`, 'read');
+    const text = new TextDecoder().decode(await file.read(0, 100));
+    await file.close();
+    return text.includes(OLD.topicId) ? 'Orders' : 'orders';
+  }
+
+  async function emptyDisk(): Promise<{ disk: SimDisk; blind: Disk }> {
+    const disk = new SimDisk();
+    await disk.makeDirectory(DATA);
+    await disk.syncDirectory('/');
+    return { disk, blind: new CaseBlindDisk(disk) };
+  }
+
+  test('each topic has a directory of its own and finds it again, whichever is opened first', async () => {
+    for (const both of [
+      [ORDERS, orders],
+      [orders, ORDERS],
+    ]) {
+      const { blind } = await emptyDisk();
+      const directories = new PartitionDirectories(blind, DATA);
+      const prepare = () =>
+        Promise.all(both.map(async ({ topic, id }) => (await directories.prepare(topic, id)).path));
+      const places = await prepare();
+      expect(await Promise.all(places.map((place) => whoseIs(blind, place)))).toEqual(
+        both.map(({ topic }) => topic),
+      );
+      expect(await prepare()).toEqual(places);
+      const later = new PartitionDirectories(blind, DATA);
+      expect((await later.prepare(both[1]!.topic, both[1]!.id)).path).toBe(places[1]);
+    }
+  });
+
+  test('the deletion of one leaves the other, which stays where it is', async () => {
+    const { disk, blind } = await emptyDisk();
+    const directories = new PartitionDirectories(blind, DATA);
+    await directories.prepare(ORDERS.topic, ORDERS.id);
+    const { path: place } = await directories.prepare(orders.topic, orders.id);
+    await directories.delete(ORDERS.topic, ORDERS.id);
+    expect(await namesIn(disk, DATA)).toEqual([place.slice(DATA.length + 1)]);
+    expect((await directories.prepare(orders.topic, orders.id)).path).toBe(place);
+    await directories.delete(orders.topic, orders.id);
+    expect(await namesIn(disk, DATA)).toEqual([]);
+  });
+
+  test('no crash at any moment gives one the directory of the other', async () => {
+    const { disk, blind } = await emptyDisk();
+    const directories = new PartitionDirectories(blind, DATA);
+    const images = await imagesOf(disk, async () => {
+      await directories.prepare(ORDERS.topic, ORDERS.id);
+      await directories.prepare(orders.topic, orders.id);
+    });
+    for (const image of images) {
+      const blindImage = new CaseBlindDisk(image);
+      const after = new PartitionDirectories(blindImage, DATA);
+      const { path: place } = await after.prepare(orders.topic, orders.id);
+      const { path: other } = await after.prepare(ORDERS.topic, ORDERS.id);
+      expect(await whoseIs(blindImage, place)).toBe('orders');
+      expect(await whoseIs(blindImage, other)).toBe('Orders');
+      expect((await namesIn(image, DATA)).filter((name) => name.endsWith('.stray'))).toEqual([]);
+    }
+  });
+
+  test('a directory of the first release, which does not say the name of its topic, stays with it', async () => {
+    const { blind } = await emptyDisk();
+    await blind.makeDirectory(`${DATA}/Orders-0`);
+    const file = await blind.open(`${DATA}/Orders-0/partition.metadata`, 'write');
+    await file.write(0, [new TextEncoder().encode(`version: 0\ntopic_id: ${OLD.topicId}\n`)]);
+    await file.close();
+    const directories = new PartitionDirectories(blind, DATA);
+    expect((await directories.prepare('orders', NEW)).path).toBe(`${DATA}/~${NEW.topicId}-0`);
+    expect((await directories.prepare('Orders', OLD)).path).toBe(`${DATA}/Orders-0`);
+  });
+
+  test('a topic that is made again under the very same name has its usual directory', async () => {
+    const { blind } = await emptyDisk();
+    const directories = new PartitionDirectories(blind, DATA);
+    await directories.prepare('Orders', OLD);
+    expect((await directories.prepare('Orders', NEW)).path).toBe(`${DATA}/Orders-0`);
+  });
+});

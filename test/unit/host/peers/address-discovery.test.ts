@@ -1,0 +1,50 @@
+// Goal: an operator hears of an address at which nobody reaches a broker, and of no other. Method: hosts that are connected, and
+// what they have been told of each other's addresses; virtual minutes pass.
+import { expect, test } from 'vitest';
+import type { Host } from '../../../../src/host/host.ts';
+import { introduce, replicaIdOf, startHost } from '../../../support/host-rig.ts';
+import { hostOf, PEER_PORT } from '../../../support/peer-rig.ts';
+import { simulatedWorld, sleep, until } from '../../../support/worlds.ts';
+
+const IDS = [1, 2, 3];
+/** Nobody listens there. */
+const WRONG_PORT = 9999;
+
+/** Gives what each host says after some minutes, as `NODE@HOST:PORT`. */
+async function unansweredWith(portOf: (id: number) => number): Promise<string[][]> {
+  const { simulation, clock } = simulatedWorld();
+  const work = async (): Promise<string[][]> => {
+    const hosts: Host[] = [];
+    for (const id of IDS) hosts.push(await startHost(simulation, id));
+    for (const host of hosts) introduce(host, IDS);
+    await until(clock, () => hosts.every((host) => IDS.every((id) => isConnected(host, id))));
+    for (const [at, host] of hosts.entries()) {
+      const address = { host: hostOf(at + 1), port: portOf(at + 1) };
+      host.peers.announce(address, host.peers.address);
+      for (const other of hosts) other.peers.set([{ ...replicaIdOf(at + 1), address }]);
+    }
+    for (let minutes = 0; minutes < 4; minutes += 1) await sleep(clock, 60_000);
+    const shown = hosts.map(({ peers }) =>
+      [...peers.unanswered].map(([id, { host, port }]) => `${id}@${host}:${port}`).toSorted(),
+    );
+    for (const host of hosts) await host.stop();
+    return shown;
+  };
+  return simulation.run(work(), 600_000);
+}
+
+function isConnected(host: Host, id: number): boolean {
+  return host.peers.isConnected(replicaIdOf(id).nodeId);
+}
+
+test('right addresses are no reason to worry, whoever has called whom', async () => {
+  expect(await unansweredWith(() => PEER_PORT)).toEqual([[], [], []]);
+});
+
+test('an address at which nobody reaches a broker is known to all, also to that broker', async () => {
+  const wrong = ['1@broker-1:9999'];
+  const isFirst = (id: number): number => (id === 1 ? WRONG_PORT : PEER_PORT);
+  expect(await unansweredWith(isFirst)).toEqual([wrong, wrong, wrong]);
+  const all = IDS.map((id) => `${id}@broker-${id}:9999`);
+  expect(await unansweredWith(() => WRONG_PORT)).toEqual([all, all, all]);
+});

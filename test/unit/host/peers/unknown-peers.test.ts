@@ -1,0 +1,113 @@
+// Goal: a guest can bring news of the cluster, and nothing else: no vote, no requests, no place for ever.
+// Method: the book of guests alone, with links that only count; then the greeting of whole hosts.
+import { describe, expect, test } from 'vitest';
+import { encodeBeat } from '../../../../src/host/wire/beats-wire.ts';
+import { UnknownPeers, type Guide } from '../../../../src/host/peers/unknown-peers.ts';
+import type { PeerItem } from '../../../../src/host/wire/peer-item.ts';
+import type { PeerLink } from '../../../../src/host/peers/peer-link.ts';
+import { nodeId, term, type NodeId } from '../../../../src/model/ids.ts';
+import { ORIGIN } from '../../../../src/model/position.ts';
+import type { Message } from '../../../../src/raft/messages.ts';
+import { specOf, startHost, introduce } from '../../../support/host-rig.ts';
+import { simulatedWorld, sleep } from '../../../support/worlds.ts';
+
+const { id: GUIDE } = specOf('metadata', 0);
+const { id: OTHER } = specOf('orders', 0);
+
+function guestsOf(guide: () => Guide | undefined): {
+  readonly unknownPeers: UnknownPeers;
+  readonly clock: ReturnType<typeof simulatedWorld>['clock'];
+  readonly simulation: ReturnType<typeof simulatedWorld>['simulation'];
+  readonly stopped: NodeId[];
+} {
+  const { simulation, clock } = simulatedWorld();
+  const stopped: NodeId[] = [];
+  const makeLink = (unknownPeer: NodeId): PeerLink =>
+    ({ stop: () => stopped.push(unknownPeer) }) as unknown as PeerLink;
+  return { unknownPeers: new UnknownPeers({ clock, guide, makeLink }), clock, simulation, stopped };
+}
+
+describe('a guest', () => {
+  test('is let in while this broker follows nobody, and not by a broker without that partition', () => {
+    let guide: Guide | undefined;
+    const { unknownPeers } = guestsOf(() => guide);
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
+    guide = { id: GUIDE, leader: undefined };
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(true);
+    guide = { id: GUIDE, leader: nodeId(2) };
+    expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
+    expect(unknownPeers.mayCome(nodeId(2))).toBe(true);
+  });
+
+  test('finds no place beside eight others', () => {
+    const { unknownPeers, stopped } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
+    for (let id = 11; id <= 18; id += 1) unknownPeers.welcome(nodeId(id));
+    expect(unknownPeers.mayCome(nodeId(19))).toBe(false);
+    expect(unknownPeers.mayCome(nodeId(18))).toBe(true);
+    unknownPeers.end(nodeId(11));
+    expect(unknownPeers.mayCome(nodeId(19))).toBe(true);
+    unknownPeers.stop();
+    expect(stopped).toHaveLength(8);
+  });
+
+  test('stays for some seconds, and longer only as the leader', async () => {
+    const { unknownPeers, clock, simulation, stopped } = guestsOf(() => ({
+      id: GUIDE,
+      leader: nodeId(11),
+    }));
+    const work = async (): Promise<void> => {
+      for (const id of [11, 12]) unknownPeers.welcome(nodeId(id));
+      await sleep(clock, 30_000);
+      expect(stopped).toEqual([12]);
+      unknownPeers.stop();
+    };
+    await simulation.run(work());
+  });
+
+  test('brings what a leader or a candidate says in that partition, and never an answer', () => {
+    const { unknownPeers } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
+    const say = (kind: Message['kind'], id = GUIDE): boolean =>
+      unknownPeers.mayBring({ kind: 'raft', id, message: { kind } as Message });
+    for (const kind of ['append-entries', 'install-snapshot', 'request-vote'] as const) {
+      expect(say(kind)).toBe(true);
+      expect(say(kind, OTHER)).toBe(false);
+    }
+    for (const kind of [
+      'append-entries-response',
+      'request-vote-response',
+      'timeout-now',
+    ] as const) {
+      expect(say(kind)).toBe(false);
+    }
+    const others: PeerItem[] = [
+      { kind: 'leadership', rows: [] },
+      { kind: 'request', id: 1, body: new Uint8Array(), payloads: [] },
+      { kind: 'beat-answer', sequence: 1, refused: [] },
+    ];
+    for (const item of others) expect(unknownPeers.mayBring(item)).toBe(false);
+    const beats = encodeBeat({ id: GUIDE, term: term(1), commitIndex: ORIGIN });
+    expect(unknownPeers.mayBring({ kind: 'beats', sequence: 1, beats })).toBe(true);
+  });
+});
+
+test('a stranger wins no vote for a broker without a majority, and a broker that leads refuses it', async () => {
+  const { simulation, clock } = simulatedWorld();
+  const work = async (): Promise<void> => {
+    const lonely = await startHost(simulation, 1, {}, GUIDE);
+    const leading = await startHost(simulation, 2, {}, GUIDE);
+    const stranger = await startHost(simulation, 9, {}, GUIDE);
+    await lonely.addReplica(specOf('metadata', 0, [1, 3, 4]));
+    await leading.addReplica(specOf('metadata', 0, [2]));
+    await stranger.addReplica(specOf('metadata', 0, [1, 9]));
+    introduce(stranger, [1, 2]);
+    await sleep(clock, 8000);
+    expect(stranger.peers.isConnected(nodeId(1))).toBe(true);
+    expect(stranger.peers.isConnected(nodeId(2))).toBe(false);
+    expect(stranger.peers.refusal).toBe('broker 9 is not a member of this cluster');
+    const [key] = [...lonely.allReplicas()].map((replica) => replica.key);
+    expect(lonely.replica(key!)!.isLeader).toBe(false);
+    expect(leading.replica(key!)!.isLeader).toBe(true);
+    for (const host of [lonely, leading, stranger]) await host.stop();
+  };
+  await simulation.run(work());
+});

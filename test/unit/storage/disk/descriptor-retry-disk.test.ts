@@ -1,0 +1,39 @@
+// Goal: what could not be opened for lack of a file descriptor is tried again, and nothing else is.
+// Method: a simulated disk with faults; timers fire as soon as nothing else is left to do.
+import { expect, test } from 'vitest';
+import { SimDisk } from '../../../../src/sim/disk.ts';
+import { DescriptorRetryDisk } from '../../../../src/storage/disk/descriptor-retry-disk.ts';
+import { SILENT } from '../../../support/log-entries.ts';
+import { FAKE_CLOCK, turnsOfTimers } from '../../../support/log-rig.ts';
+
+function rig(): { readonly under: SimDisk; readonly disk: DescriptorRetryDisk } {
+  const under = new SimDisk();
+  return { under, disk: new DescriptorRetryDisk(under, { clock: FAKE_CLOCK, logger: SILENT }) };
+}
+
+test('a file opens as soon as there is a descriptor for it', async () => {
+  const { under, disk } = rig();
+  under.failAll('open', '/file', 'too-many-files');
+  const opened = disk.open('/file', 'write');
+  await turnsOfTimers(5);
+  expect(disk.obstacle).toContain('no file can be opened');
+  under.clearFaults();
+  await (await opened).close();
+  expect(disk.obstacle).toBeUndefined();
+});
+
+test('other faults are told at once', async () => {
+  const { under, disk } = rig();
+  under.failNext('open', '/file', 'not-permitted');
+  await expect(disk.open('/file', 'write')).rejects.toThrow('not-permitted');
+});
+
+test('nothing waits once the broker stops', async () => {
+  const { under, disk } = rig();
+  under.failAll('syncDirectory', '/', 'too-many-files');
+  const synced = disk.syncDirectory('/');
+  const told = expect(synced).rejects.toThrow('too-many-files');
+  await turnsOfTimers(2);
+  disk.giveUp();
+  await told;
+});

@@ -1,0 +1,27 @@
+// Goal: the syncs of producers go before those of compaction, which still makes progress.
+import { expect, it } from 'vitest';
+import { FlushScheduler } from '../../../../src/storage/disk/flush-scheduler.ts';
+
+it.each([
+  [3, 3],
+  [100, 17],
+])('of %i syncs that clients wait for, %i go before a background sync', async (count, before) => {
+  const flush = new FlushScheduler(1);
+  const order: string[] = [];
+  const sync = (): Promise<number> => flush.run(async () => order.push('client'));
+  const first = sync();
+  const background = flush.runInBackground(async () => order.push('background'));
+  await Promise.all([first, background, ...Array.from({ length: count - 1 }, sync)]);
+  expect(order.indexOf('background')).toBe(before);
+});
+
+it('reports client writes while they are in flight, but not background syncs', async () => {
+  const scheduler = new FlushScheduler(2);
+  const seen: boolean[] = [];
+  const observe = (): Promise<void> => Promise.resolve(void seen.push(scheduler.hasClientWrites));
+  await scheduler.run(observe);
+  await scheduler.runAtOnce(observe);
+  await expect(scheduler.run(() => Promise.reject(new Error('I/O error')))).rejects.toThrow('I/O');
+  await scheduler.runInBackground(observe);
+  expect(seen).toEqual([true, true, false]);
+});

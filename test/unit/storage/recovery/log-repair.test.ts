@@ -1,0 +1,217 @@
+// Goal: what cannot be read in the middle of a log is written again from another replica, whatever is there and whenever
+// the power fails. Method: two logs with the same entries, of which one is damaged byte by byte.
+import { describe, expect, test } from 'vitest';
+import type { LogEntry } from '../../../../src/model/log-entry.ts';
+import { ORIGIN } from '../../../../src/model/position.ts';
+import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
+import { SimDisk } from '../../../../src/sim/disk.ts';
+import { LogDamage, type FetchEntries } from '../../../../src/storage/log.ts';
+import type { SegmentedLog } from '../../../../src/storage/segmented-log.ts';
+import { LogRecorder } from '../../../support/log-recorder.ts';
+import { DIRECTORY, LogRig, openLog, turnsOfTimers } from '../../../support/log-rig.ts';
+
+const FIRST = `${DIRECTORY}/00000000000000000000.log`;
+const noOtherPart: FetchEntries = () => Promise.reject(new Error('only one part is damaged'));
+
+/** Markers and batches of several sizes and terms, in writes of several entries, in more than one segment. */
+async function writtenLog(): Promise<LogRig> {
+  const rig = await new LogRig(new SimDisk()).open();
+  for (let write = 0; write < 12; write += 1) {
+    if (write % 5 === 0) rig.maker.term = (1 + write / 5) as typeof rig.maker.term;
+    const markers = write % 5 === 0 ? [rig.maker.termStart()] : [];
+    const shape = { records: 1 + (write % 3), valueBytes: 20 + write * 7 };
+    rig.append([...markers, ...rig.maker.batches(1 + (write % 4), shape)]);
+    await rig.recorder.synced();
+  }
+  return rig;
+}
+
+async function readAll(log: SegmentedLog): Promise<readonly LogEntry[]> {
+  return log.readEntries(ORIGIN, log.lastPosition);
+}
+
+/** Returns how many parts were written again. */
+async function repairAll(log: SegmentedLog, other: SegmentedLog): Promise<number> {
+  for (let count = 0; ; count += 1) {
+    const stretch = await log.repairer.firstUnreadable(ORIGIN);
+    if (stretch === undefined) return count;
+    const fetch: FetchEntries = async ({ from, to }) => other.readEntries(from, to);
+    await log.repairer.repair(await fetch(stretch), fetch);
+  }
+}
+
+describe('a part that cannot be read', () => {
+  test('is found and written again, wherever the bad byte is', async () => {
+    const rig = await writtenLog();
+    const { log: other } = rig;
+    const all = await other.readEntries(ORIGIN, other.lastPosition);
+    const size = rig.disk.fileAt(FIRST)!.size;
+    for (let at = 0; at < size; at += 97) {
+      const disk = rig.disk.clone('process');
+      const log = await openLog(disk, { tailCacheBytes: 0 });
+      disk.corrupt(FIRST, at, 0xff);
+      await expect(readAll(log)).rejects.toThrow(LogDamage);
+      expect(await repairAll(log, other)).toBe(1);
+      expect(await readAll(log)).toEqual(all);
+      await log.close();
+    }
+  });
+
+  test('is repaired from a replica with other gaps, also if its segment has a second bad part', async () => {
+    const rig = await writtenLog();
+    const other = await openLog(rig.disk.clone('process'), { tailCacheBytes: 0 });
+    const { lastPosition: end } = other;
+    for (let from = ORIGIN; ;) {
+      const stretch = other.rewriter.next(from, end);
+      if (stretch === undefined) break;
+      from = (await other.rewriter.rewrite(stretch, (batch) =>
+        baseOffsetAt(batch) % 2 ? batch : undefined,
+      ))!;
+    }
+    const left = (await readAll(other)).filter(({ kind }) => kind !== 'gap');
+    const { size } = rig.disk.fileAt(FIRST)!;
+    let gaps = 0;
+    for (let at = 0; at < size; at += 150) {
+      const disk = rig.disk.clone('process');
+      const log = await openLog(disk, { tailCacheBytes: 0 });
+      const recorder = new LogRecorder(log);
+      disk.corrupt(FIRST, at, 0xff);
+      disk.corrupt(FIRST, (at + 500) % size, 0xff);
+      expect(await repairAll(log, other)).toBeGreaterThan(0);
+      expect(recorder.failures).toEqual([]);
+      const repaired = await readAll(log);
+      expect(repaired).toEqual(expect.arrayContaining(left));
+      gaps += repaired.filter(({ kind }) => kind === 'gap').length;
+      const again = await openLog(disk.clone('power'), { tailCacheBytes: 0 });
+      expect(await readAll(again)).toEqual(repaired);
+      await log.close();
+    }
+    expect(gaps).toBeGreaterThan(3);
+  });
+
+  test('is one that a sector makes unreadable, too', async () => {
+    const rig = await writtenLog();
+    const disk = rig.disk.clone('process');
+    const log = await openLog(disk, { tailCacheBytes: 0 });
+    disk.failNext('read', FIRST, 'io');
+    disk.failNext('read', FIRST, 'io');
+    await expect(readAll(log)).rejects.toThrow(LogDamage);
+    expect(await repairAll(log, rig.log)).toBe(1);
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
+  });
+
+  test('never costs what was durable when the power fails meanwhile', async () => {
+    const rig = await writtenLog();
+    // Small writes, of which two share a part: if it is torn, nothing in the file says any more that the first was durable.
+    for (let write = 0; write < 6; write += 1) {
+      rig.append(rig.maker.batches(1));
+      await rig.recorder.synced();
+    }
+    const all = await readAll(rig.log);
+    const disk = rig.disk.clone('process');
+    const log = await openLog(disk, { tailCacheBytes: 0 });
+    const last = (await disk.list(DIRECTORY)).findLast(({ name }) => name.endsWith('.log'))!;
+    const path = `${DIRECTORY}/${last.name}`;
+    disk.corrupt(path, disk.fileAt(path)!.size - 200, 0xff);
+    const images: SimDisk[] = [];
+    disk.onOperation((record) => {
+      const isTheWrite = record.operation === 'write' && record.path === path;
+      for (let seed = 0; seed < (isTheWrite ? 120 : 1); seed += 1) {
+        images.push(disk.clone('power', { data: 'torn', seed }));
+      }
+    });
+    await repairAll(log, rig.log);
+    expect(images.length).toBeGreaterThan(10);
+    let opened = 0;
+    for (const image of images) {
+      // Without its index, which is not synced, a segment is read when the log opens. Then its damage is found there.
+      const after = await openLog(image, { tailCacheBytes: 0 }).catch((error: unknown) => {
+        expect(error).toBeInstanceOf(LogDamage);
+      });
+      if (after === undefined) continue;
+      opened += 1;
+      expect(after.lastPosition).toEqual(log.lastPosition);
+      await repairAll(after, rig.log);
+      expect(await readAll(after)).toEqual(all);
+    }
+    expect(opened).toBeGreaterThan(0);
+  });
+
+  test.each([
+    ['remove', 1, 'process'],
+    ['syncDirectory', 1, 'process'],
+    ['syncDirectory', 2, 'power'],
+  ] as const)(
+    'leaves no mark of a clean stop behind when there is no room for %s number %i',
+    async (operation, nth, crash) => {
+      const rig = await writtenLog();
+      const disk = rig.disk.clone('process');
+      const log = await openLog(disk, { tailCacheBytes: 0 });
+      const recorder = new LogRecorder(log);
+      disk.corrupt(FIRST, 700, 0xff);
+      const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
+      const entries = await rig.log.readEntries(from, to);
+      disk.failNext(operation, DIRECTORY, 'no-space', nth);
+      await log.repairer.repair(entries, noOtherPart).catch(() => undefined);
+      log.append(rig.maker.batches(1));
+      await recorder.synced();
+      const after = await openLog(disk.clone(crash));
+      expect(after.lastPosition).toEqual(rig.maker.position);
+    },
+  );
+
+  test('keeps nobody waiting while a write finds no room', async () => {
+    const rig = await writtenLog();
+    const disk = rig.disk.clone('process');
+    const log = await openLog(disk, { tailCacheBytes: 0 });
+    const recorder = new LogRecorder(log);
+    disk.corrupt(FIRST, 700, 0xff);
+    const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
+    const entries = await rig.log.readEntries(from, to);
+    disk.isFull = true;
+    log.append(rig.maker.batches(1));
+    await turnsOfTimers(2);
+    await expect(log.repairer.repair(entries, noOtherPart)).rejects.toThrow('a write waits for room');
+    disk.isFull = false;
+    await recorder.synced();
+    await log.repairer.repair(entries, noOtherPart);
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
+  });
+
+  test('gives nothing away of an earlier log, which a lost write may bring back', async () => {
+    const rig = await new LogRig(new SimDisk()).open();
+    const write = async (): Promise<void> => {
+      rig.append(rig.maker.batches(6));
+      await rig.recorder.synced();
+    };
+    await write();
+    const earlier = rig.disk.clone('process');
+    rig.truncate(ORIGIN);
+    rig.maker.term = 2 as typeof rig.maker.term;
+    await write();
+    await rig.log.close();
+    const log = await openLog(rig.disk, { tailCacheBytes: 0 });
+    const before = await earlier.open(FIRST, 'read');
+    const file = await rig.disk.open(FIRST, 'write');
+    await file.write(0, [await before.read(0, await file.size())]);
+    const stretch = (await log.repairer.firstUnreadable(ORIGIN))!;
+    expect(await log.repairer.readableOf(stretch)).toEqual([]);
+  });
+
+  test('is left as it is when another replica says that other entries were there', async () => {
+    const rig = await writtenLog();
+    const disk = rig.disk.clone('process');
+    const log = await openLog(disk, { tailCacheBytes: 0 });
+    disk.corrupt(FIRST, 700, 0xff);
+    const { from, to } = (await log.repairer.firstUnreadable(ORIGIN))!;
+    const entries = await rig.log.readEntries(from, to);
+    const strange = entries.map((entry) => ({ ...entry, term: (entry.term + 1) as never }));
+    await expect(log.repairer.repair(strange, noOtherPart)).rejects.toThrow('other entries');
+    await expect(log.repairer.repair(entries.slice(1), noOtherPart)).resolves.toBeUndefined();
+    expect(await log.repairer.firstUnreadable(ORIGIN)).toEqual({ from, to });
+    await log.repairer.repair(entries, noOtherPart);
+    log.append(rig.maker.batches(1));
+    await log.close();
+    expect((await openLog(disk)).lastPosition).toEqual(rig.maker.position);
+  });
+});

@@ -1,0 +1,323 @@
+// Goal: compaction replaces closed segments, and nothing else of the log notices: not its readers, not its end, not a crash.
+// Method: logs on a simulated disk, with a crash at every operation of a rewrite; random ones are in log-model.test.ts.
+import { describe, expect, it } from 'vitest';
+import { offset } from '../../../../src/model/ids.ts';
+import type { LogEntry } from '../../../../src/model/log-entry.ts';
+import { ORIGIN, position, type Position } from '../../../../src/model/position.ts';
+import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
+import { SimDisk } from '../../../../src/sim/disk.ts';
+import type { Stretch } from '../../../../src/storage/log.ts';
+import {
+  checkRecovered,
+  DIRECTORY,
+  LogRig,
+  openLog,
+  SMALL,
+  type KeptAtOnce,
+} from '../../../support/log-rig.ts';
+import { keepSome } from '../../../support/log-steps.ts';
+
+const nothing: KeptAtOnce = () => undefined;
+const everything: KeptAtOnce = (batch) => batch;
+/** Room for all closed segments in one. */
+const LARGE = { ...SMALL, segmentBytes: 100_000 };
+
+/** Some small segments, in two terms, with markers between the batches. */
+async function filled({
+  tailCacheBytes = 0,
+  disk = new SimDisk({ seed: 3 }),
+} = {}): Promise<LogRig> {
+  const rig = await new LogRig(disk).open();
+  await rig.log.close();
+  await rig.reopen({ tailCacheBytes });
+  for (let i = 0; i < 12; i += 1) {
+    if (i === 4) rig.append([rig.maker.configuration(1, 2, 3)]);
+    if (i === 7) rig.append([rig.maker.backTo(rig.log.lastPosition).termStart()]);
+    rig.append(rig.maker.batches(2, { records: 2, valueBytes: 100 }));
+    await rig.recorder.synced();
+  }
+  return rig;
+}
+
+/** All closed segments. */
+function stretchOf(rig: LogRig, from: Position = ORIGIN): Stretch {
+  rig.log.configure(LARGE);
+  return rig.log.rewriter.next(from, rig.log.lastPosition)!;
+}
+
+async function files(rig: LogRig): Promise<string[]> {
+  return (await rig.disk.list(DIRECTORY)).map(({ name }) => name);
+}
+
+async function allOf({ log }: LogRig): Promise<readonly LogEntry[]> {
+  return log.readEntries(log.base.position, log.lastPosition);
+}
+
+describe('a rewrite of closed segments', () => {
+  it('leaves one segment with what is kept and gaps, and the markers', async () => {
+    const rig = await filled();
+    const before = await files(rig);
+    expect(before.filter((name) => name.endsWith('.log')).length).toBeGreaterThan(4);
+    const stretch = stretchOf(rig);
+    await rig.rewrite(stretch, (batch) => (baseOffsetAt(batch) % 8 === 0 ? batch : undefined));
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+    expect(rig.now.entries.filter(({ kind }) => kind === 'gap').length).toBeGreaterThan(3);
+    expect((await files(rig)).filter((name) => /\.log|swap/.test(name))).toEqual([
+      '00000000000000000000.log',
+      `${String(stretch.to.nextOffset).padStart(20, '0')}.log`,
+    ]);
+    expect(rig.log.rewriter.next(stretch.to, rig.log.lastPosition)).toBeUndefined();
+    rig.append(rig.maker.batches(3));
+    await rig.log.close();
+    await rig.reopen();
+  });
+
+  it('crosses many segments with one gap, and keeps the end of every epoch', async () => {
+    const rig = await filled();
+    const epochs = [1, 2].map((epoch) => rig.log.endOfEpoch(epoch as never));
+    const stretch = stretchOf(rig);
+    await rig.rewrite(stretch, nothing);
+    expect(rig.now.entries.slice(0, 4).map(({ kind }) => kind)).toEqual([
+      ...['gap', 'configuration', 'gap', 'term-start'],
+    ]);
+    expect([1, 2].map((epoch) => rig.log.endOfEpoch(epoch as never))).toEqual(epochs);
+    const { nextOffset } = rig.log.lastPosition;
+    const [first] = await rig.log.readBatches(offset(0), nextOffset, 1);
+    expect(baseOffsetAt(first!)).toBe(stretch.to.nextOffset);
+    expect(await rig.log.findTimestamp(1, nextOffset)).toMatchObject({
+      offset: stretch.to.nextOffset,
+    });
+  });
+
+  it('survives a crash at every moment, and leaves the old segments or the new one', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    const images: { disk: SimDisk; after: string }[] = [];
+    const stop = rig.disk.onOperation(({ operation, path }) => {
+      const after = `${operation} ${path}`;
+      images.push({ disk: rig.disk.clone('process'), after });
+      for (const data of ['synced', 'written'] as const) {
+        for (const entries of ['synced', 'made'] as const) {
+          images.push({ disk: rig.disk.clone('power', { data, entries }), after });
+        }
+      }
+      for (let seed = 0; seed < 2; seed += 1) {
+        images.push({
+          disk: rig.disk.clone('power', { seed: images.length * 10 + seed }),
+          after,
+        });
+      }
+    });
+    await rig.rewrite(stretch, keepSome(1));
+    stop();
+    expect(images.length).toBeGreaterThan(100);
+    for (const { disk, after } of images) {
+      const log = await openLog(disk);
+      await checkRecovered(log, rig.expectation()).catch((error: unknown) => {
+        throw new Error(`after ${after}: ${String(error)}`, { cause: error });
+      });
+      await log.close();
+      expect((await disk.list(DIRECTORY)).some(({ name }) => /\.new|swap/.test(name))).toBe(false);
+    }
+  });
+
+  it('forgets what memory has of the removed batches', async () => {
+    const rig = await filled({ tailCacheBytes: 1 << 20 });
+    await rig.rewrite(stretchOf(rig), nothing);
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+  });
+
+  it('gives a read in progress either the old entries or the new ones', async () => {
+    const rig = await filled();
+    const { entries } = rig.now;
+    const reading = allOf(rig);
+    await rig.rewrite(stretchOf(rig), nothing);
+    expect([entries, rig.now.entries]).toContainEqual(await reading);
+  });
+
+  it('changes nothing when retention takes a segment meanwhile', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    const rewriting = rig.log.rewriter.rewrite(stretch, nothing);
+    await rig.log.deleteBefore(offset(9), rig.log.lastPosition, () => new Uint8Array());
+    expect(await rewriting).toBeUndefined();
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+    expect((await files(rig)).some((name) => /\.new|swap/.test(name))).toBe(false);
+  });
+
+  it('changes nothing when a reset takes all segments meanwhile', async () => {
+    for (let turn = 1, isOver = false; !isOver; turn += 1) {
+      const rig = await filled();
+      const { base } = rig.log;
+      let turns = 0;
+      rig.disk.onOperation(() => {
+        turns += 1;
+        if (turns !== turn) return;
+        rig.reset({ ...base, position: position(90, 0) }, offset(90), new Uint8Array());
+      });
+      rig.log.configure(SMALL);
+      const stretch = rig.log.rewriter.next(ORIGIN, rig.log.lastPosition)!;
+      const end = await rig.log.rewriter.rewrite(stretch, everything);
+      isOver = turns < turn;
+      expect(end !== undefined || !isOver).toBe(true);
+      await rig.log.close();
+      expect(rig.recorder.failures).toEqual([]);
+    }
+  });
+
+  it('leaves everything readable if the disk fails at any moment', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    const before = rig.disk.clone('process');
+    await rig.rewrite(stretch, keepSome(1));
+    for (const operation of ['rename', 'remove', 'syncDirectory'] as const) {
+      for (let nth = 1, hasFailed = true; hasFailed; nth += 1) {
+        const disk = before.clone('process');
+        const log = await openLog(disk, { settings: LARGE });
+        disk.failNext(operation, DIRECTORY, 'io', nth);
+        hasFailed = await log.rewriter.rewrite(stretch, keepSome(1)).then(
+          () => false,
+          () => true,
+        );
+        disk.clearFaults();
+        await log.close();
+        const reopened = await openLog(disk);
+        await checkRecovered(reopened, rig.expectation());
+        await reopened.close();
+      }
+    }
+  });
+
+  it('shows the new segment to all later reads, whatever was read meanwhile', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    const before = rig.disk.clone('process');
+    await rig.rewrite(stretch, nothing);
+    for (let turn = 1, isOver = false; !isOver; turn += 1) {
+      const disk = before.clone('process');
+      const log = await openLog(disk, { settings: LARGE });
+      let turns = 0;
+      disk.onOperation(() => {
+        turns += 1;
+        if (turns === turn) void log.repairer.firstUnreadable(ORIGIN);
+      });
+      expect(await log.rewriter.rewrite(stretch, nothing)).toEqual(stretch.to);
+      isOver = turns < turn;
+      expect(await log.readEntries(ORIGIN, log.lastPosition)).toEqual(rig.now.entries);
+      await log.close();
+    }
+  });
+
+  it('ends when the log is closed, and leaves no file behind', async () => {
+    const rig = await filled();
+    const rewriting = rig.log.rewriter.rewrite(stretchOf(rig), nothing);
+    await rig.log.close();
+    expect(await rewriting).toBeUndefined();
+    expect((await files(rig)).some((name) => /\.new|swap/.test(name))).toBe(false);
+    await rig.reopen();
+  });
+
+  it('is refused on a full disk, and the log goes on', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    rig.disk.isFull = true;
+    await expect(rig.log.rewriter.rewrite(stretch, nothing)).rejects.toMatchObject({
+      kind: 'no-space',
+    });
+    rig.disk.isFull = false;
+    rig.append(rig.maker.batches(2));
+    await rig.recorder.synced();
+    expect(rig.recorder.failures).toEqual([]);
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+    await rig.rewrite(stretch, nothing);
+  });
+
+  it('uses at most half of the free space, however large its sources are', async () => {
+    const rig = await filled();
+    const stretch = stretchOf(rig);
+    const [first] = rig.log.rewriter.closed;
+    const butFirst: KeptAtOnce = (batch) => (baseOffsetAt(batch) === 0 ? undefined : batch);
+    rig.disk.limitFreeBytes(first!.bytes);
+    await expect(rig.log.rewriter.rewrite(stretch, butFirst)).rejects.toThrow('too little free');
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+    expect(await rig.log.rewriter.rewrite(stretch, nothing)).toEqual(first!.to);
+  });
+
+  it('refuses a batch that would lie elsewhere', async () => {
+    const rig = await filled();
+    const [first] = rig.now.entries;
+    const other: KeptAtOnce = () => (first?.kind === 'batch' ? first.bytes : undefined);
+    await expect(rig.log.rewriter.rewrite(stretchOf(rig), other)).rejects.toThrow(
+      'keeps its offsets',
+    );
+    expect(await allOf(rig)).toEqual(rig.now.entries);
+  });
+
+  it('takes no segment that is written or not committed', async () => {
+    const { log } = await filled();
+    const { closed, open } = log.rewriter;
+    expect(log.rewriter.next(ORIGIN, log.lastPosition)).toEqual({ from: ORIGIN, to: open!.from });
+    expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
+  });
+
+  it('merges as many segments as their remains allow', async () => {
+    const { log } = await filled();
+    const { rewriter } = log;
+    const stretch = rewriter.next(ORIGIN, log.lastPosition)!;
+    expect(await rewriter.rewrite(stretch, everything)).toEqual(rewriter.closed[0]!.to);
+    expect(rewriter.closed.length).toBeGreaterThan(3);
+    expect(await rewriter.rewrite(stretch, nothing)).toEqual(stretch.to);
+    expect(rewriter.closed).toHaveLength(1);
+  });
+
+  it('writes nothing in place of a single segment that stays as it is', async () => {
+    const rig = await filled();
+    rig.log.configure(SMALL);
+    const first = rig.log.rewriter.next(ORIGIN, rig.log.lastPosition)!;
+    const renames: string[] = [];
+    rig.disk.onOperation(({ operation, path }) => {
+      if (operation === 'rename') renames.push(path);
+    });
+    expect(await rig.log.rewriter.rewrite(first, everything)).toBeDefined();
+    expect(renames).toEqual([]);
+    expect((await files(rig)).some((name) => name.endsWith('.new'))).toBe(false);
+  });
+});
+
+describe('recovery of a swap', () => {
+  const stem = `${DIRECTORY}/00000000000000000000.log`;
+
+  /** A crash right behind the intent. */
+  async function interrupted(): Promise<{ rig: LogRig; disk: SimDisk }> {
+    const rig = await filled();
+    let disk: SimDisk | undefined;
+    rig.disk.onOperation(({ operation, path }) => {
+      const isNamed = operation === 'rename' && path.endsWith('swap.new');
+      if (isNamed) disk = rig.disk.clone('process');
+    });
+    await rig.rewrite(stretchOf(rig), nothing);
+    return { rig, disk: disk! };
+  }
+
+  async function spoil(disk: SimDisk): Promise<void> {
+    const file = await disk.open(`${stem}.new`, 'write');
+    await file.write(30, [Uint8Array.of(1, 2, 3)]);
+    await file.sync();
+    await file.close();
+  }
+
+  it('goes back to the old segments if the new one is damaged', async () => {
+    const { rig, disk } = await interrupted();
+    await spoil(disk);
+    const log = await openLog(disk);
+    const content = await checkRecovered(log, rig.expectation());
+    expect(content.entries.every(({ kind }) => kind !== 'gap')).toBe(true);
+  });
+
+  it('reports damage if the old ones are gone by then', async () => {
+    const { disk } = await interrupted();
+    await spoil(disk);
+    await disk.remove(stem);
+    await expect(openLog(disk)).rejects.toThrow('what it replaces is gone');
+  });
+});
