@@ -273,8 +273,12 @@ async function openGateways(
       drainMs: config.websocketDrainMs,
     },
     {
-      ...{ clock, logger, meter },
-      ...{ broker: node.broker, authorizer: node.authorizer, quotas: node.quotas },
+      clock,
+      logger,
+      meter,
+      broker: node.broker,
+      authorizer: node.authorizer,
+      quotas: node.quotas,
     },
   );
   const authentication = createAuthentication(

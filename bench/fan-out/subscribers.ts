@@ -10,7 +10,9 @@ const CONNECTED_AT_ONCE = 100;
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
 const { connect } =
-  await fromBuild<typeof import('../../src/client/connection/connection.ts')>('client/connection.js');
+  await fromBuild<typeof import('../../src/client/connection/connection.ts')>(
+    'client/connection.js',
+  );
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

@@ -31,7 +31,10 @@ export async function produceBatches(
   { warmupMs, measureMs }: Pace,
 ): Promise<Figures> {
   const options: BenchOptions = {
-    ...{ ...to, recordBytes, batchBytes, warmupMs },
+    ...to,
+    recordBytes,
+    batchBytes,
+    warmupMs,
     acks: -1,
     connections: 1,
     partitionCount: partitions,

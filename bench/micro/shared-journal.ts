@@ -61,7 +61,12 @@ async function measure(load: Load): Promise<{ readonly commits: number; readonly
   await disk.makeDirectory(data);
   const random = new NodeRandom();
   const journal = await Journal.open({
-    ...{ disk, clock, logger, flush, random, directory: join(data, 'journal') },
+    disk,
+    clock,
+    logger,
+    flush,
+    random,
+    directory: join(data, 'journal'),
     fileBytes: 32 * 1024 * 1024,
   });
   if (load.hasJournal) journal.allow();
@@ -74,7 +79,12 @@ async function measure(load: Load): Promise<{ readonly commits: number; readonly
   const opened = await Promise.all(
     Array.from({ length: load.logs }, async (_, partition) => {
       const log = await SegmentedLog.open({
-        ...{ disk, clock, logger, flush, journal, directory: join(data, String(partition)) },
+        disk,
+        clock,
+        logger,
+        flush,
+        journal,
+        directory: join(data, String(partition)),
         id: { topicId: uuid('AAAAAAAAAAAAAAAAAAAAAA'), partition },
         bootstrap: { voters: [], learners: [] },
         settings: { segmentBytes: 2 ** 30, segmentMs: 1e9, retentionMs: -1, retentionBytes: -1 },
@@ -86,7 +96,11 @@ async function measure(load: Load): Promise<{ readonly commits: number; readonly
         stampBatch(bytes, log.lastPosition.nextOffset, 1);
         const prev = log.lastPosition;
         const entry: LogEntry = {
-          ...{ kind: 'batch', prev, end: afterBatch(prev, recordsPerBatch), term: term(1), bytes },
+          kind: 'batch',
+          prev,
+          end: afterBatch(prev, recordsPerBatch),
+          term: term(1),
+          bytes,
         };
         log.append([entry]);
       };

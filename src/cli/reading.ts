@@ -2,7 +2,12 @@
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../broker/api.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
-import { mayReadAgain, mayWriteAgain, retrying, retryingAtStart } from './connect/cluster-client.ts';
+import {
+  mayReadAgain,
+  mayWriteAgain,
+  retrying,
+  retryingAtStart,
+} from './connect/cluster-client.ts';
 import { writeOutput } from './output/stdout.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
 

@@ -29,7 +29,11 @@ export const connect: typeof plain.connect = (url, options) =>
   plain.connect(url, { transactionCodec, askShare, ...options });
 export const connectAny: typeof plain.connectAny = (urls, options) =>
   plain.connectAny(urls, { transactionCodec, askShare, ...options });
-export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection/open-connection.ts';
+export type {
+  ConnectOptions,
+  CreateSocket,
+  FlotillaConnection,
+} from './connection/open-connection.ts';
 export type { ServerHello, ServerLimits } from './connection/hello.ts';
 export type * from '../broker/api.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';

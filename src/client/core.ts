@@ -46,5 +46,9 @@ function toBytes(value: Uint8Array | string | null): Uint8Array | null {
 
 export { connect, connectAny } from './browser/browser-connect.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';
-export type { ConnectOptions, CreateSocket, FlotillaConnection } from './connection/open-connection.ts';
+export type {
+  ConnectOptions,
+  CreateSocket,
+  FlotillaConnection,
+} from './connection/open-connection.ts';
 export type { RecordHeader, RecordView } from '../record/records.ts';

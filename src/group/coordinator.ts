@@ -114,9 +114,19 @@ export class GroupCoordinator {
     const groups = restoreGroups(image, tally, nowMs, options.consumers);
     const ahead = image.copy();
     this.state = {
-      ...{ settings, randomId, addedAtMs, clockAheadMs, skippedSince },
-      ...{ ahead, repeatedAtMs: new WeakMap(), groups, waiting: new Map(), tally },
-      ...{ held: new Map(), cluster: options.consumers, isMetadataCurrent: !options.mayLagBehind },
+      settings,
+      randomId,
+      addedAtMs,
+      clockAheadMs,
+      skippedSince,
+      ahead,
+      repeatedAtMs: new WeakMap(),
+      groups,
+      waiting: new Map(),
+      tally,
+      held: new Map(),
+      cluster: options.consumers,
+      isMetadataCurrent: !options.mayLagBehind,
       shares: new ShareGroups(ahead.shares, nowMs, options.shares),
     };
     this.retentionCheckAtMs = nowMs + settings.offsetsRetentionCheckMs;

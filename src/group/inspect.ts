@@ -15,7 +15,9 @@ export function signsOf(group: Group): MemberSigns[] {
     return {
       memberId,
       ...(joinedAtMs === undefined ? {} : { joinedAtMs }),
-      ...{ heardAtMs, sessionTimeoutMs, rebalanceTimeoutMs },
+      heardAtMs,
+      sessionTimeoutMs,
+      rebalanceTimeoutMs,
       isAwaited: isPreparing && !member.isJoining,
       ...(connection && { connection }),
       topics: subscribedTo(member),

@@ -172,8 +172,13 @@ export function removeMember(
   turn.settle(member, new BrokerError('UNKNOWN_MEMBER_ID'));
   const { memberId, clientId, clientHost, heardAtMs, connection } = member;
   turn.note({
-    ...{ kind: 'member-removed', groupId: group.id, memberId, clientId, clientHost },
-    ...{ ...reason, heardAtMs },
+    kind: 'member-removed',
+    groupId: group.id,
+    memberId,
+    clientId,
+    clientHost,
+    ...reason,
+    heardAtMs,
     ...(connection && { connection: connection.how, connectionEndedAtMs: connection.atMs }),
   });
 }

@@ -32,7 +32,8 @@ type Entries = (kind: string) => ReadonlyMap<string, Uint8Array>;
 /** What a change would replace or remove. */
 export function entriesBefore(entries: Entries, { set, removed }: EntriesChange): EntryBefore[] {
   return [...set, ...removed].map(({ kind, key }) => ({
-    ...{ kind, key },
+    kind,
+    key,
     value: entries(kind).get(key),
   }));
 }

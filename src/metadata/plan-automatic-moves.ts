@@ -75,7 +75,10 @@ export function placesOf({ topics }: MetadataImage): Place[] {
   );
 }
 
-export function eligibleBrokersOf(image: MetadataImage, unreachable: ReadonlySet<NodeId>): EligibleBrokers {
+export function eligibleBrokersOf(
+  image: MetadataImage,
+  unreachable: ReadonlySet<NodeId>,
+): EligibleBrokers {
   const ids = image.brokers.map(({ nodeId }) => nodeId);
   return {
     ids: ids.filter((id) => image.brokerState(id) === 'active' && !unreachable.has(id)),

@@ -15,7 +15,10 @@ export interface PlannedMove extends TopicPartition {
  * As few copies as possible until no two replicas of a partition share a rack without need, no two brokers differ by more
  * than one replica as far as racks allow that, and then by one preferred leader.
  */
-export function planBalance(places: readonly Place[], eligibleBrokers: EligibleBrokers): PlannedMove[] {
+export function planBalance(
+  places: readonly Place[],
+  eligibleBrokers: EligibleBrokers,
+): PlannedMove[] {
   const replicas = places.map((place) => [...place.replicas]);
   const loads = new BrokerLoads(places, eligibleBrokers);
   for (const partition of replicas) {

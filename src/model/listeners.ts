@@ -52,7 +52,10 @@ export function addressThrough(
 }
 
 /** Whatever version the broker has. */
-export function listenersOf(broker: BrokerAddresses, door: ListenerKind): readonly AdvertisedListener[] {
+export function listenersOf(
+  broker: BrokerAddresses,
+  door: ListenerKind,
+): readonly AdvertisedListener[] {
   const { host, httpPort, kafkaPort, listeners } = broker;
   if (listeners !== undefined) return listeners.filter((listener) => listener.door === door);
   const port = door === 'http' ? httpPort : kafkaPort;

@@ -130,7 +130,9 @@ export class Replica {
     if (stateMachine === undefined) return undefined;
     return new Applier(
       {
-        ...{ log, stateMachine, before },
+        log,
+        stateMachine,
+        before,
         baseAt: (position) => this.baseAt(position),
         applied: (upTo) => this.appliedWaiters.applied(upTo),
         damaged: (damage) => void this.repairs.found(damage),

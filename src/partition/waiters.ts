@@ -38,7 +38,8 @@ export class HighWatermarkWaiters {
   wait(after: Offset, waitMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const waiter = {
-        ...{ after, isReader: false },
+        after,
+        isReader: false,
         wake: () => {
           timer.cancel();
           resolve();

@@ -96,7 +96,10 @@ function checkRole(now: RaftDescription): void {
   invariant(now.lastTerm === now.currentTerm, "a leader's log ends with an entry of its term");
 }
 
-function checkLeaderState(now: RaftDescription, office: NonNullable<RaftDescription['office']>): void {
+function checkLeaderState(
+  now: RaftDescription,
+  office: NonNullable<RaftDescription['office']>,
+): void {
   invariant(isAtOrBefore(office.termStart, now.lastPosition), 'the term was opened in the log');
   invariant(office.committable === undefined, 'advanceCommitIndex is called wherever it is needed');
   for (const follower of office.followers) checkFollower(now, follower);

@@ -42,9 +42,14 @@ function lastOffsetOf(batch: Uint8Array): number {
 export function emptyBatchBefore(end: number, leaderEpoch: number): Uint8Array {
   const batch = new Uint8Array(BATCH_HEADER_BYTES);
   writeBatchHeader(batch, {
-    ...{ attributes: 0, lastOffsetDelta: 0, recordsCount: 0 },
-    ...{ baseTimestamp: NONE, maxTimestamp: NONE },
-    ...{ producerId: NONE, producerEpoch: NONE, baseSequence: NONE },
+    attributes: 0,
+    lastOffsetDelta: 0,
+    recordsCount: 0,
+    baseTimestamp: NONE,
+    maxTimestamp: NONE,
+    producerId: NONE,
+    producerEpoch: NONE,
+    baseSequence: NONE,
   });
   stampBatch(batch, end - 1, leaderEpoch);
   return batch;

@@ -101,12 +101,16 @@ function requestFromWire(wire: WireRequest): ShareRequest {
   const { heartbeat, offsets, setOffsets, deleteOffsets, fetch, acknowledge, release } = wire;
   if (heartbeat) {
     return {
-      ...{ kind: 'heartbeat', ...member, memberEpoch: heartbeat.memberEpoch ?? 0 },
+      kind: 'heartbeat',
+      ...member,
+      memberEpoch: heartbeat.memberEpoch ?? 0,
       topics: heartbeat.subscription ? (heartbeat.subscription.topics ?? []) : undefined,
       rackId: heartbeat.rackId ?? undefined,
       permits: heartbeat.permits ? permitsWantedOf(heartbeat.permits) : undefined,
-      ...{ clientId: heartbeat.clientId ?? '', clientHost: heartbeat.clientHost ?? '' },
-      ...{ fromBeginning: heartbeat.fromBeginning ?? false, takesAll: heartbeat.takesAll ?? false },
+      clientId: heartbeat.clientId ?? '',
+      clientHost: heartbeat.clientHost ?? '',
+      fromBeginning: heartbeat.fromBeginning ?? false,
+      takesAll: heartbeat.takesAll ?? false,
     };
   }
   if (wire.describe) return { kind: 'describe', groupId };
@@ -121,12 +125,16 @@ function requestFromWire(wire: WireRequest): ShareRequest {
   if (deleteOffsets) return { kind: 'delete-offsets', groupId, topics: deleteOffsets.topics ?? [] };
   if (fetch) {
     return {
-      ...{ kind: 'fetch', ...member, lockMs: fetch.lockMs ?? undefined },
+      kind: 'fetch',
+      ...member,
+      lockMs: fetch.lockMs ?? undefined,
       ...(fetch.subscription
         ? { topics: fetch.subscription.topics ?? [] }
         : { partitions: listOf(fetch.partitions, partitionOf) }),
-      ...{ recordsMax: fetch.recordsMax ?? 0, takesWholeBatches: fetch.takesWholeBatches ?? false },
-      ...{ bytesMax: fetch.bytesMax ?? 0, waitMsMax: fetch.waitMsMax ?? 0 },
+      recordsMax: fetch.recordsMax ?? 0,
+      takesWholeBatches: fetch.takesWholeBatches ?? false,
+      bytesMax: fetch.bytesMax ?? 0,
+      waitMsMax: fetch.waitMsMax ?? 0,
       aheadMax: fetch.aheadMax || undefined,
       fetchNumber: fetch.fetchNumber || undefined,
       prefersCommitted: fetch.prefersCommitted || undefined,
@@ -156,7 +164,9 @@ function responseToWire(response: ShareResponse): WireResponse {
     }
     case 'describe': {
       const members = response.members.map((member) => ({
-        ...{ ...member, rackId: member.rackId ?? null, topics: [...member.topics] },
+        ...member,
+        rackId: member.rackId ?? null,
+        topics: [...member.topics],
         assignment: sharesToWire(member.assignment),
       }));
       return { describe: { groupEpoch: response.groupEpoch, members } };
@@ -184,7 +194,8 @@ function responseFromWire(wire: WireResponse): ShareResponse {
   const { heartbeat, describe, offsets, setOffsets, deleteOffsets, fetch, acknowledge } = wire;
   if (heartbeat) {
     return {
-      ...{ kind: 'heartbeat', memberEpoch: heartbeat.memberEpoch ?? 0 },
+      kind: 'heartbeat',
+      memberEpoch: heartbeat.memberEpoch ?? 0,
       heartbeatIntervalMs: heartbeat.heartbeatIntervalMs ?? 0,
       permits: heartbeat.permits ? permitsOf(heartbeat.permits) : undefined,
       assignment: heartbeat.hasAssignment ? listOf(heartbeat.assignment, shareOf) : undefined,
@@ -192,9 +203,12 @@ function responseFromWire(wire: WireResponse): ShareResponse {
   }
   if (describe) {
     const members = listOf(describe.members, (one) => ({
-      ...{ memberId: one.memberId ?? '', memberEpoch: one.memberEpoch ?? 0 },
-      ...{ clientId: one.clientId ?? '', clientHost: one.clientHost ?? '' },
-      ...{ rackId: one.rackId ?? undefined, topics: one.topics ?? [] },
+      memberId: one.memberId ?? '',
+      memberEpoch: one.memberEpoch ?? 0,
+      clientId: one.clientId ?? '',
+      clientHost: one.clientHost ?? '',
+      rackId: one.rackId ?? undefined,
+      topics: one.topics ?? [],
       assignment: listOf(one.assignment, shareOf),
     }));
     const state = members.length === 0 ? 'Empty' : 'Stable';
@@ -332,17 +346,24 @@ function progressToWire(one: PartitionProgress): WireProgress {
 
 function progressOf(wire: WireProgress): PartitionProgress {
   const records = listOf(wire.records, (one) => ({
-    ...{ ...rangeOf(one), state: nameOf(RECORD_STATES, one.state ?? 0) },
-    ...{ attempts: one.attempts ?? 0, memberId: one.memberId ?? undefined },
-    ...{ leftMs: one.leftMs ?? undefined, reason: one.reason ?? undefined },
+    ...rangeOf(one),
+    state: nameOf(RECORD_STATES, one.state ?? 0),
+    attempts: one.attempts ?? 0,
+    memberId: one.memberId ?? undefined,
+    leftMs: one.leftMs ?? undefined,
+    reason: one.reason ?? undefined,
     heldMs: one.heldMs ?? undefined,
   }));
   return {
     removed: wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined,
     isCompacted: wire.isCompacted || undefined,
-    ...{ ...placeOf(wire), topicId: idOf(wire.topicId), unfinished: wire.unfinished ?? 0 },
-    ...{ startOffset: wire.startOffset ?? undefined, nextOffset: wire.nextOffset ?? undefined },
-    ...{ lag: wire.lag ?? undefined, obstacle: wire.obstacle ?? undefined },
+    ...placeOf(wire),
+    topicId: idOf(wire.topicId),
+    unfinished: wire.unfinished ?? 0,
+    startOffset: wire.startOffset ?? undefined,
+    nextOffset: wire.nextOffset ?? undefined,
+    lag: wire.lag ?? undefined,
+    obstacle: wire.obstacle ?? undefined,
     records: wire.hasRecords ? records : undefined,
   };
 }

@@ -66,7 +66,9 @@ export function decodeCall(bytes: Uint8Array): CoordinatorCall {
   if (open) return { kind: 'open', ...idOf(open) };
   if (!write) return decodeShareRequest(request ?? new Uint8Array());
   const writes = (write.writes ?? []).map((one) => ({
-    ...{ ...idOf(one), token: one.token ?? '', version: one.version ?? 0 },
+    ...idOf(one),
+    token: one.token ?? '',
+    version: one.version ?? 0,
     state: one.state ?? undefined,
   }));
   return { kind: 'write', writes };

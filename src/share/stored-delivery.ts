@@ -92,8 +92,11 @@ export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
     const firstOffset = end + (range.skipped ?? 0);
     end = firstOffset + range.length;
     return {
-      ...{ firstOffset, lastOffset: end - 1, isArchiving: range.isArchiving ?? false },
-      ...{ attempts: range.attempts ?? 0, silence: SILENCES[range.silence ?? 0] },
+      firstOffset,
+      lastOffset: end - 1,
+      isArchiving: range.isArchiving ?? false,
+      attempts: range.attempts ?? 0,
+      silence: SILENCES[range.silence ?? 0],
       reason: wire.reasons?.[(range.reason ?? 0) - 1],
       memberId: wire.members?.[(range.member ?? 0) - 1],
       dueInMs: range.dueInMs || undefined,

@@ -177,12 +177,16 @@ export class SimCluster {
     const { nodeId, directoryId } = await this.formatted(id);
     const { advertisedHost: host = hostOf(id), peerPort, advertisedPeerPort } = this.configOf(id);
     const ports = {
-      ...{ httpPort: WEB_SOCKET_PORT, kafkaPort: KAFKA_PORT },
+      httpPort: WEB_SOCKET_PORT,
+      kafkaPort: KAFKA_PORT,
       peerPort: advertisedPeerPort ?? peerPort,
     };
     await contact.ask(registerBroker, {
       broker: {
-        ...{ nodeId, directoryId, host, ...ports },
+        nodeId,
+        directoryId,
+        host,
+        ...ports,
         level: METADATA_LEVEL,
       },
     });

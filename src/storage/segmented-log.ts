@@ -116,7 +116,8 @@ export class SegmentedLog implements Log {
       this.changeLayout(() => this.room.unlessLacking(step), BEFORE_OTHERS);
     const modules = { ...options, files: this.files, handles, identity, inTurn, reader };
     this.rewriter = new SegmentRewriter({
-      ...{ ...modules, indexIntervalBytes },
+      ...modules,
+      indexIntervalBytes,
       settings: () => this.settings,
       synced: () => this.synced,
       swapped: (end) => this.recent.dropThrough(end),
@@ -137,7 +138,11 @@ export class SegmentedLog implements Log {
   private makeWriter(): LogWriter {
     const { room, files, queue, journal, options } = this;
     return new LogWriter(this.last, {
-      ...{ flush: options.flush, room, files, queue, journal },
+      flush: options.flush,
+      room,
+      files,
+      queue,
+      journal,
       settings: () => this.settings,
       termAt: (position) => this.outline.termAt(position)!,
       writing: (end) => {

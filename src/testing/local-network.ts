@@ -61,7 +61,8 @@ export class LocalNetwork {
 
   /** Closes everything that a dead broker had open, as the kernel does. */
   kill(node: number): void {
-    for (const place of this.places.values()) if (place.incarnation.isOver) place.accept = undefined;
+    for (const place of this.places.values())
+      if (place.incarnation.isOver) place.accept = undefined;
     for (const connection of this.connections) if (connection.node === node) connection.die();
     this.tryWaiting();
   }

@@ -186,8 +186,10 @@ function responseFromWire(wire: WireResponse): TransactionResponse {
   if (describe) {
     const { listing, producerEpoch, timeoutMs, startedMs, partitions } = describe;
     return {
-      ...{ kind: 'describe', ...listingOf(listing) },
-      ...{ producerEpoch: producerEpoch ?? 0, timeoutMs: timeoutMs ?? 0 },
+      kind: 'describe',
+      ...listingOf(listing),
+      producerEpoch: producerEpoch ?? 0,
+      timeoutMs: timeoutMs ?? 0,
       ...(typeof startedMs === 'number' ? { startedMs } : {}),
       partitions: (partitions ?? []).map(partitionOf),
     };
@@ -241,7 +243,9 @@ function phaseOf(name: Maybe<string>): TransactionPhase {
 function listingOf(wire: Maybe<WireListing>): TransactionListing {
   const openMs = wire?.openMs;
   return {
-    ...{ ...nameOf(wire), producerId: wire?.producerId ?? 0, phase: phaseOf(wire?.phase) },
+    ...nameOf(wire),
+    producerId: wire?.producerId ?? 0,
+    phase: phaseOf(wire?.phase),
     ...(typeof openMs === 'number' ? { openMs } : {}),
   };
 }

@@ -47,8 +47,13 @@ export function init(
   if (state === undefined) {
     if (freshProducerId === undefined) return NEEDS_ID;
     return answered({
-      ...{ ...idle, producerId: freshProducerId, producerEpoch: 0, previous: named },
-      ...{ transactionNumber: 0, partitions: [], startedMs: undefined },
+      ...idle,
+      producerId: freshProducerId,
+      producerEpoch: 0,
+      previous: named,
+      transactionNumber: 0,
+      partitions: [],
+      startedMs: undefined,
     });
   }
   const isRetry = named !== undefined && isSame(named, state.previous);

@@ -54,13 +54,12 @@ export function encodeTransactionValue(state: TransactionState): Uint8Array {
   const { phase, partitions, previous, startedMs = -1, ...same } = state;
   const writer = new WireWriter().int16(VALUE_VERSION);
   VALUE.write(writer, VALUE_VERSION, {
-    ...{
-      ...same,
-      startedMs,
-      status: TRANSACTION_PHASES.indexOf(phase),
-      topics: byTopic(partitions),
-    },
-    ...{ previousId: previous?.producerId ?? -1, previousEpoch: previous?.producerEpoch ?? -1 },
+    ...same,
+    startedMs,
+    status: TRANSACTION_PHASES.indexOf(phase),
+    topics: byTopic(partitions),
+    previousId: previous?.producerId ?? -1,
+    previousEpoch: previous?.producerEpoch ?? -1,
   });
   return writer.finish();
 }
@@ -78,7 +77,9 @@ export function decodeTransactionValue(bytes: Uint8Array): TransactionState {
   if (phase === undefined)
     throw new MalformedBytes(`a transaction has the unknown state ${status}`);
   return {
-    ...{ ...same, phase, startedMs: startedMs === -1 ? undefined : startedMs },
+    ...same,
+    phase,
+    startedMs: startedMs === -1 ? undefined : startedMs,
     previous: previousId < 0 ? undefined : { producerId: previousId, producerEpoch: previousEpoch },
     partitions: topics.flatMap(({ topic, topicId, partitions }) =>
       partitions.map((partition) => ({ topic, topicId, partition })),

@@ -108,7 +108,9 @@ export class PeerNetwork implements Network {
       const socket = connectTls({
         ...SOCKET_OPTIONS,
         ...files.material,
-        ...{ host, port, minVersion: 'TLSv1.2' },
+        host,
+        port,
+        minVersion: 'TLSv1.2',
         ...(isIP(host) === 0 ? { servername: host } : {}),
       });
       let progress: Progress = 'calling';

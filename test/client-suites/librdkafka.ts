@@ -56,12 +56,15 @@ export const librdkafka: Suite = {
       `bootstrap.servers=${kafkaAddresses.join(',')}\ntest.timeout.multiplier=3\n`,
     );
     const common = {
-      ...{ RDKAFKA_TEST_CONF: config, TEST_KAFKA_VERSION: '4.2.0' },
+      RDKAFKA_TEST_CONF: config,
+      TEST_KAFKA_VERSION: '4.2.0',
       TEST_CONSUMER_GROUP_PROTOCOL: 'consumer',
       LD_LIBRARY_PATH: `${SOURCE}/src:${SOURCE}/src-cpp`,
     };
     return `${OF_SHARE_GROUPS} ${OF_CONSUMERS}`.split(' ').map((name) => ({
-      ...{ name, cwd: TESTS, env: { ...common, TESTS: name } },
+      name,
+      cwd: TESTS,
+      env: { ...common, TESTS: name },
       // Only the tests that need brokers.
       command: [join(TESTS, 'test-runner'), '-L'],
     }));

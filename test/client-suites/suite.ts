@@ -36,8 +36,11 @@ export async function runTest(suite: Suite, test: SuiteTest, logPath: string): P
   const [command, ...args] = test.command;
   const log = openSync(logPath, 'w');
   const child = spawn(command, args, {
-    ...{ cwd: test.cwd, env: { ...process.env, ...test.env } },
-    ...{ stdio: ['ignore', log, log], timeout: TEST_MS_MAX, killSignal: 'SIGKILL' },
+    cwd: test.cwd,
+    env: { ...process.env, ...test.env },
+    stdio: ['ignore', log, log],
+    timeout: TEST_MS_MAX,
+    killSignal: 'SIGKILL',
   });
   closeSync(log);
   const kill = (): void => void child.kill('SIGKILL');

@@ -73,16 +73,25 @@ describe('flotilla acl', () => {
 
   it('prints JSON', async () => {
     const rule = {
-      ...{ operation: 'alter', resource: 'cluster', name: 'kafka-cluster' },
-      ...{ principal: 'User:carol', pattern: 'literal', host: '*', permission: 'allow' },
+      operation: 'alter',
+      resource: 'cluster',
+      name: 'kafka-cluster',
+      principal: 'User:carol',
+      pattern: 'literal',
+      host: '*',
+      permission: 'allow',
     };
     const json = async (line: string): Promise<unknown> =>
       JSON.parse(await acl(`${line} --format json`));
     expect(await json('add carol alter cluster')).toEqual([rule]);
     expect(await json('list carol')).toEqual([rule]);
     expect(await json('why carol describe cluster')).toEqual({
-      ...{ principal: 'User:carol', operation: 'describe' },
-      ...{ resource: 'cluster', name: 'kafka-cluster', isAllowed: true, acl: rule },
+      principal: 'User:carol',
+      operation: 'describe',
+      resource: 'cluster',
+      name: 'kafka-cluster',
+      isAllowed: true,
+      acl: rule,
     });
     expect(await json('remove carol alter cluster')).toEqual([rule]);
     expect(await json('remove carol alter cluster')).toEqual([]);

@@ -17,8 +17,13 @@ import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 
 const RULE: Acl = {
-  ...{ resource: 'topic', name: 'ord', pattern: 'prefixed', permission: 'allow' },
-  ...{ principal: 'User:alice', host: '*', operation: 'read' },
+  resource: 'topic',
+  name: 'ord',
+  pattern: 'prefixed',
+  permission: 'allow',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'read',
 };
 
 let cluster: TestCluster;

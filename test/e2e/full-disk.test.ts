@@ -78,7 +78,8 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
         () => false,
         (error: unknown) => /the disk of \S+ is full/.test(String(error)),
       );
-    const shouldContinue = (topic: string) => async () => (await produce(topic, 500_000)).baseOffset > 0;
+    const shouldContinue = (topic: string) => async () =>
+      (await produce(topic, 500_000)).baseOffset > 0;
     const fillAll = async (): Promise<void> => {
       await cluster.until('the reserves are there', async () =>
         cluster.places.every(

@@ -39,9 +39,12 @@ it('Metadata has no name for an unknown id', async () => {
 it('DescribeConfigs takes an empty list of names for all, and has the types of Kafka', async () => {
   const { results } = await client.ask('DescribeConfigs', 4, {
     resources: [null, []].map((configurationKeys) => ({
-      ...{ resourceType: TOPIC, resourceName: 'a', configurationKeys },
+      resourceType: TOPIC,
+      resourceName: 'a',
+      configurationKeys,
     })),
-    ...{ includeSynonyms: false, includeDocumentation: false },
+    includeSynonyms: false,
+    includeDocumentation: false,
   });
   expect(results[0]!.configs.length).toBeGreaterThan(30);
   expect(results[1]!.configs).toEqual(results[0]!.configs);
@@ -53,7 +56,8 @@ it('DescribeConfigs takes an empty list of names for all, and has the types of K
 it.each([8, 16])('DescribeConfigs of type %d, which has none here, is empty', async (type) => {
   const { results } = await client.ask('DescribeConfigs', 4, {
     resources: [{ resourceType: type, resourceName: '1', configurationKeys: null }],
-    ...{ includeSynonyms: false, includeDocumentation: false },
+    includeSynonyms: false,
+    includeDocumentation: false,
   });
   expect(results).toMatchObject([{ errorCode: NONE, configs: [] }]);
 });
@@ -66,8 +70,11 @@ it('CreateTopics shows the configs of a topic that it only checks', async () => 
   };
   const checked = await create(true);
   expect(checked.configs).toContainEqual({
-    ...{ name: 'retention.ms', value: '5000', configSource: 1 },
-    ...{ readOnly: false, isSensitive: false },
+    name: 'retention.ms',
+    value: '5000',
+    configSource: 1,
+    readOnly: false,
+    isSensitive: false,
   });
   expect((await create(false)).configs).toEqual(checked.configs);
 });
@@ -150,7 +157,8 @@ it('addresses have no quotas, and rates of bytes no fractions', async () => {
 it('a consumer without a group id keeps its offsets, and nobody deletes those of no topic', async () => {
   const partition = { partitionIndex: 0, committedOffset: 7, committedMetadata: '' };
   const commit: RequestDraft<'OffsetCommit'> = {
-    ...{ groupId: '', memberId: '' },
+    groupId: '',
+    memberId: '',
     topics: [{ name: 'b', partitions: [partition] }],
   };
   await client.ask('FindCoordinator', 0, { key: '' });
@@ -160,7 +168,8 @@ it('a consumer without a group id keeps its offsets, and nobody deletes those of
   const { topics } = await client.ask('OffsetFetch', 1, asked);
   expect(topics[0]!.partitions[0]!.committedOffset).toBe(7);
   const deleted = await client.ask('OffsetDelete', 0, {
-    ...{ groupId: 'g', topics: [{ name: 'nothing', partitions: [{ partitionIndex: 0 }] }] },
+    groupId: 'g',
+    topics: [{ name: 'nothing', partitions: [{ partitionIndex: 0 }] }],
   });
   expect(deleted.errorCode).toBe(NONE);
   expect(deleted.topics[0]!.partitions[0]!.errorCode).toBe(UNKNOWN_TOPIC);

@@ -73,8 +73,14 @@ function deliveryCases(client: () => KafkaClient): Cases {
     await client().ask('ShareGroupHeartbeat', 1, { ...JOIN, groupId });
     const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }];
     return {
-      ...{ groupId, memberId: 'm', shareSessionEpoch: 0, maxWaitMs: 20_000, minBytes: 1 },
-      ...{ maxRecords: 1, batchSize: 1, forgottenTopicsData: [] },
+      groupId,
+      memberId: 'm',
+      shareSessionEpoch: 0,
+      maxWaitMs: 20_000,
+      minBytes: 1,
+      maxRecords: 1,
+      batchSize: 1,
+      forgottenTopicsData: [],
       topics: [{ topicId: responses[0]!.topicId, partitions }],
     };
   };

@@ -262,7 +262,9 @@ describe('what a topic takes', () => {
       return (await gateway.change(topic, configs)).message;
     };
     expect(await change('cleanup.policy', APPEND, 'delete')).toBe(null);
-    const [policy] = (await gateway.describe(topic)).filter(({ name }) => name === 'cleanup.policy');
+    const [policy] = (await gateway.describe(topic)).filter(
+      ({ name }) => name === 'cleanup.policy',
+    );
     expect([policy!.value, policy!.configType]).toEqual(['delete', LIST_TYPE]);
     const policyNow = async () =>
       (await gateway.describe(topic)).find(({ name }) => name === 'cleanup.policy')!.value;

@@ -26,8 +26,10 @@ export function transactionCases(client: () => KafkaClient, topic: string): Case
         const producer = await started(`add-${version}`);
         if (version >= 4) return { transactions: [{ ...producer, topics }] };
         return {
-          ...{ v3AndBelowTransactionalId: producer.transactionalId, v3AndBelowTopics: topics },
-          ...{ v3AndBelowProducerId: producer.producerId, v3AndBelowProducerEpoch: 0 },
+          v3AndBelowTransactionalId: producer.transactionalId,
+          v3AndBelowTopics: topics,
+          v3AndBelowProducerId: producer.producerId,
+          v3AndBelowProducerEpoch: 0,
         };
       },
       check: (body, version) => {

@@ -3,8 +3,11 @@ import { expect } from 'vitest';
 import type { Cases } from './kafka-membership.ts';
 
 const CREDENTIAL = {
-  ...{ name: 'ada', mechanism: 1, iterations: 8192 },
-  ...{ salt: new Uint8Array(16), saltedPassword: new Uint8Array(32) },
+  name: 'ada',
+  mechanism: 1,
+  iterations: 8192,
+  salt: new Uint8Array(16),
+  saltedPassword: new Uint8Array(32),
 };
 
 const ADA = { entityType: 'user', entityName: 'ada' };

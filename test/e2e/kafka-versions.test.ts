@@ -367,7 +367,8 @@ const CASES: Cases = {
       resources: [
         { ...THE_TOPIC, configs: [{ name: 'segment.ms', configOperation: 1, value: null }] },
         {
-          ...{ ...THE_TOPIC, resourceName: OTHER },
+          ...THE_TOPIC,
+          resourceName: OTHER,
           configs: [{ name: 'retention.ms', configOperation: 2, value: '1' }],
         },
       ],

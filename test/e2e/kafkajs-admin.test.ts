@@ -231,8 +231,11 @@ const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unk
       const ofPrefix = { ...ACL, resourceName: 'th', resourcePatternType: 4, operation: 4 };
       const made = await at.createAcls({ acl: [ACL, ofPrefix, { ...ACL, resourceName: 'x' }] });
       const { resources } = await at.describeAcls({
-        ...{ resourceType: TOPIC_RESOURCE, resourceName: TOPIC, resourcePatternType: MATCH },
-        ...{ operation: ANY, permissionType: ANY },
+        resourceType: TOPIC_RESOURCE,
+        resourceName: TOPIC,
+        resourcePatternType: MATCH,
+        operation: ANY,
+        permissionType: ANY,
       });
       const found = resources.map(({ resourceName, resourcePatternType, acls }) => [
         ...[resourceName, resourcePatternType],

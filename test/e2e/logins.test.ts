@@ -43,7 +43,8 @@ beforeAll(async () => {
       'connections.max.reauth.ms': LOGIN_MS,
     },
     settingsOf: ({ kafkaPort }) => ({
-      ...{ 'kafka.host': null, 'kafka.port': null },
+      'kafka.host': null,
+      'kafka.port': null,
       listeners: `LOCAL://${HOST}:${kafkaPort},SASL_PLAINTEXT://${HOST}:${open},SASL_SSL://${HOST}:${encrypted}`,
     }),
   });
@@ -162,7 +163,8 @@ it('a user whom a tool of Kafka has made can log in', { timeout: TEST_MS_MAX }, 
   await using tool = await KafkaClient.connect(cluster.kafkaAddresses[0]!);
   const upsertion = { name: 'bob', mechanism: 1, iterations: 8192, salt, saltedPassword };
   const { results } = await tool.ask('AlterUserScramCredentials', 0, {
-    ...{ deletions: [], upsertions: [upsertion] },
+    deletions: [],
+    upsertions: [upsertion],
   });
   expect(results).toMatchObject([{ user: 'bob', errorCode: 0 }]);
   const bob = { mechanism: 'scram-sha-256', username: 'bob', password: 'pencil' } as const;
@@ -171,7 +173,9 @@ it('a user whom a tool of Kafka has made can log in', { timeout: TEST_MS_MAX }, 
 
 it('a new password breaks nobody who is connected', { timeout: TEST_MS_MAX }, async () => {
   const eve = (password: string) => ({
-    ...{ mechanism: 'scram-sha-512' as const, username: 'eve', password },
+    mechanism: 'scram-sha-512' as const,
+    username: 'eve',
+    password,
   });
   await withAdmin(eve("eve's secret"), async (admin) => {
     await setPassword('eve', 'another one');

@@ -211,7 +211,9 @@ const TRIES: Tries = {
     draft: ({ topic }) => {
       const topics = [{ name: topic, partitions: [0] }];
       return {
-        ...{ v3AndBelowTransactionalId: 'pay', v3AndBelowProducerId: 1, v3AndBelowTopics: topics },
+        v3AndBelowTransactionalId: 'pay',
+        v3AndBelowProducerId: 1,
+        v3AndBelowTopics: topics,
         transactions: [{ ...PRODUCER, topics }],
       };
     },
@@ -300,8 +302,11 @@ const TRIES: Tries = {
   UnregisterBroker: { draft: () => ({ brokerId: 1 }), outcome: ON_CLUSTER },
   AddRaftVoter: {
     draft: () => ({
-      ...{ clusterId: null, timeoutMs: 1000, voterId: 1 },
-      ...{ voterDirectoryId: NO_ID, listeners: [] },
+      clusterId: null,
+      timeoutMs: 1000,
+      voterId: 1,
+      voterDirectoryId: NO_ID,
+      listeners: [],
     }),
     outcome: ON_CLUSTER,
   },
@@ -311,8 +316,12 @@ const TRIES: Tries = {
   },
   ConsumerGroupHeartbeat: {
     draft: ({ group: groupId, topic }) => ({
-      ...{ groupId, memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000 },
-      ...{ subscribedTopicNames: [topic], topicPartitions: [] },
+      groupId,
+      memberId: 'm',
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 1000,
+      subscribedTopicNames: [topic],
+      topicPartitions: [],
     }),
     outcome: ON_GROUP,
   },
@@ -335,8 +344,15 @@ const TRIES: Tries = {
   },
   ShareFetch: {
     draft: ({ group: groupId }) => ({
-      ...{ groupId, memberId: 'm', shareSessionEpoch: 0, maxWaitMs: 60_000, minBytes: 1 },
-      ...{ maxRecords: 1, batchSize: 1, topics: [], forgottenTopicsData: [] },
+      groupId,
+      memberId: 'm',
+      shareSessionEpoch: 0,
+      maxWaitMs: 60_000,
+      minBytes: 1,
+      maxRecords: 1,
+      batchSize: 1,
+      topics: [],
+      forgottenTopicsData: [],
     }),
     outcome: ON_GROUP,
   },
@@ -418,7 +434,8 @@ describe('a client that knows the id of a topic', () => {
       'Produce',
       13,
       (topicId) => ({
-        ...{ acks: -1, timeoutMs: 1000 },
+        acks: -1,
+        timeoutMs: 1000,
         topicData: [{ topicId, partitionData: [{ index: 0, records: oneRecord('x', 1) }] }],
       }),
     ],
@@ -426,7 +443,9 @@ describe('a client that knows the id of a topic', () => {
       'Fetch',
       13,
       (topicId) => ({
-        ...{ maxWaitMs: 60_000, minBytes: 1, isolationLevel: 0 },
+        maxWaitMs: 60_000,
+        minBytes: 1,
+        isolationLevel: 0,
         topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }],
       }),
     ],

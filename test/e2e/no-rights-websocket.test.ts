@@ -58,9 +58,14 @@ const ON_CLUSTER = 'CLUSTER_AUTHORIZATION_FAILED';
 
 const MEMBER = { generationId: 1, memberId: 'm' };
 const JOIN = {
-  ...{ clientId: '', clientHost: '', memberId: '', requiresKnownMemberId: true },
-  ...{ protocolType: 'consumer', protocols: [{ name: 'range', metadata: new Uint8Array(4) }] },
-  ...{ sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 1000 },
+  clientId: '',
+  clientHost: '',
+  memberId: '',
+  requiresKnownMemberId: true,
+  protocolType: 'consumer',
+  protocols: [{ name: 'range', metadata: new Uint8Array(4) }],
+  sessionTimeoutMs: 10_000,
+  rebalanceTimeoutMs: 1000,
 };
 const partitionOf = ({ topic }: Names) => ({ topic, partition: 0 });
 const offsetOf = (names: Names) => ({ ...partitionOf(names), offset: 0, metadata: '' });
@@ -75,22 +80,30 @@ const GROUP: Readonly<Record<GroupRequestKind, Ask>> = {
     client.group({ kind: 'leave', groupId, members: [MEMBER] }),
   'consumer-heartbeat': (client, { group: groupId }) =>
     client.group({
-      ...{ kind: 'consumer-heartbeat', groupId, memberId: 'm', memberEpoch: 1 },
-      ...{ clientId: 'c', clientHost: '' },
+      kind: 'consumer-heartbeat',
+      groupId,
+      memberId: 'm',
+      memberEpoch: 1,
+      clientId: 'c',
+      clientHost: '',
     }),
   'commit-offsets': (client, names) =>
     client.group({
-      ...{ kind: 'commit-offsets', groupId: names.group, ...MEMBER },
+      kind: 'commit-offsets',
+      groupId: names.group,
+      ...MEMBER,
       offsets: [offsetOf(names)],
     }),
   'fetch-offsets': (client, names) =>
     client.group({
-      ...{ kind: 'fetch-offsets', groupId: names.group },
+      kind: 'fetch-offsets',
+      groupId: names.group,
       partitions: [partitionOf(names)],
     }),
   'delete-offsets': (client, names) =>
     client.group({
-      ...{ kind: 'delete-offsets', groupId: names.group },
+      kind: 'delete-offsets',
+      groupId: names.group,
       partitions: [partitionOf(names)],
     }),
   describe: (client, { group }) => client.group({ kind: 'describe', groupIds: [group] }),
@@ -104,12 +117,20 @@ const GROUP: Readonly<Record<GroupRequestKind, Ask>> = {
 };
 
 const aclOn = ({ topic: name }: Names): Acl => ({
-  ...{ resource: 'topic', name, pattern: 'literal', permission: 'allow' },
-  ...{ principal: 'User:ANONYMOUS', host: '*', operation: 'all' },
+  resource: 'topic',
+  name,
+  pattern: 'literal',
+  permission: 'allow',
+  principal: 'User:ANONYMOUS',
+  host: '*',
+  operation: 'all',
 });
 const BROKER = {
-  ...{ nodeId: nodeId(9), directoryId: uuid('AAAAAAAAAAAAAAAAAAAAAA') },
-  ...{ host: '127.0.0.1', httpPort: 1, peerPort: 2 },
+  nodeId: nodeId(9),
+  directoryId: uuid('AAAAAAAAAAAAAAAAAAAAAA'),
+  host: '127.0.0.1',
+  httpPort: 1,
+  peerPort: 2,
 };
 
 const ADA = { user: 'ada', mechanism: 'SCRAM-SHA-256' } as const;
@@ -162,26 +183,39 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
 const SHARE: Readonly<Record<Exclude<ShareRequestKind, 'release'>, Ask>> = {
   heartbeat: (client, { group: groupId, topic }) =>
     client.share({
-      ...{ kind: 'heartbeat' as const, groupId, memberId: 'm', memberEpoch: 0, topics: [topic] },
-      ...{ clientId: 'c', clientHost: '' },
+      kind: 'heartbeat' as const,
+      groupId,
+      memberId: 'm',
+      memberEpoch: 0,
+      topics: [topic],
+      clientId: 'c',
+      clientHost: '',
     }),
   describe: (client, { group: groupId }) => client.share({ kind: 'describe', groupId }),
   offsets: (client, { group: groupId }) => client.share({ kind: 'offsets', groupId }),
   'set-offsets': (client, names) =>
     client.share({
-      ...{ kind: 'set-offsets' as const, groupId: names.group },
+      kind: 'set-offsets' as const,
+      groupId: names.group,
       partitions: [{ ...partitionOf(names), offset: 0 }],
     }),
   'delete-offsets': (client, { group: groupId, topic }) =>
     client.share({ kind: 'delete-offsets', groupId, topics: [topic] }),
   fetch: (client, { group: groupId, topic }) =>
     client.share({
-      ...{ kind: 'fetch' as const, groupId, memberId: 'm', topics: [topic] },
-      ...{ recordsMax: 1, bytesMax: 1, waitMsMax: 30_000 },
+      kind: 'fetch' as const,
+      groupId,
+      memberId: 'm',
+      topics: [topic],
+      recordsMax: 1,
+      bytesMax: 1,
+      waitMsMax: 30_000,
     }),
   acknowledge: (client, names) =>
     client.share({
-      ...{ kind: 'acknowledge' as const, groupId: names.group, memberId: 'm' },
+      kind: 'acknowledge' as const,
+      groupId: names.group,
+      memberId: 'm',
       partitions: [{ ...partitionOf(names), acknowledgements: [] }],
     }),
 };
@@ -232,7 +266,9 @@ const FRAMES: Readonly<
       (client, names) =>
         client.produce({
           ...partitionOf(names),
-          ...{ acks: -1, timeoutMs: 1000, records: oneRecord('x', 1) },
+          acks: -1,
+          timeoutMs: 1000,
+          records: oneRecord('x', 1),
         }),
     ],
     outcome: ON_TOPIC,
@@ -242,7 +278,10 @@ const FRAMES: Readonly<
       (client, names) =>
         client.fetch({
           ...partitionOf(names),
-          ...{ offset: 0, bytesMin: 1, bytesMax: 1, waitMsMax: 30_000 },
+          offset: 0,
+          bytesMin: 1,
+          bytesMax: 1,
+          waitMsMax: 30_000,
         }),
     ],
     outcome: ON_TOPIC,
@@ -279,7 +318,9 @@ const FRAMES: Readonly<
       (client, names) =>
         client.subscribe({
           ...partitionOf(names),
-          ...{ start: 'earliest', creditBytes: 1000, creditRecords: 10 },
+          start: 'earliest',
+          creditBytes: 1000,
+          creditRecords: 10,
           onRecords: () => undefined,
           onEnded: () => undefined,
         }).started,

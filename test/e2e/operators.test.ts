@@ -36,7 +36,10 @@ test('no secret and no record is in the archive', { timeout: TEST_MS_MAX }, asyn
   await client.produce({ topic: 'orders', partition: 0, acks: -1, timeoutMs: 30_000, records });
   const offset = { topic: 'orders', partition: 0, offset: 1, leaderEpoch: -1 };
   await client.group({
-    ...{ kind: 'commit-offsets', groupId: 'readers', memberId: '', generationId: -1 },
+    kind: 'commit-offsets',
+    groupId: 'readers',
+    memberId: '',
+    generationId: -1,
     offsets: [{ ...offset, metadata: 'planted-4' }],
   });
   writeFileSync(at('new-password'), 'planted-5\n');

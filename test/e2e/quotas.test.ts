@@ -36,14 +36,17 @@ async function limit(clientId: string, key: string, value?: number): Promise<voi
 describe('a Kafka client', () => {
   const produce = () =>
     kafka.ask('Produce', 9, {
-      ...{ acks: -1, timeoutMs: 30_000 },
+      acks: -1,
+      timeoutMs: 30_000,
       topicData: [
         { name: 't', partitionData: [{ index: 0, records: oneRecord('x'.repeat(BYTES), 1) }] },
       ],
     });
   const fetch = () =>
     kafka.ask('Fetch', 12, {
-      ...{ maxWaitMs: 30_000, minBytes: 1, isolationLevel: 0 },
+      maxWaitMs: 30_000,
+      minBytes: 1,
+      isolationLevel: 0,
       topics: [
         { topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] },
       ],
@@ -82,7 +85,9 @@ describe('a WebSocket client', () => {
     await new Promise<void>((resolve, reject) => {
       const subscription = client.subscribe({
         ...tp,
-        ...{ start: 'earliest', creditBytes: 1e6, creditRecords: 100 },
+        start: 'earliest',
+        creditBytes: 1e6,
+        creditRecords: 100,
         onRecords: (batches) => {
           count += batches.length;
           if (count >= 3) resolve();

@@ -144,7 +144,10 @@ it(
   'nothing is wrong with a group that has read everything, and there is none of another name',
   async () => {
     await client.group({
-      ...{ kind: 'commit-offsets', groupId: 'done', generationId: -1, memberId: '' },
+      kind: 'commit-offsets',
+      groupId: 'done',
+      generationId: -1,
+      memberId: '',
       offsets: [{ topic: 'orders', partition: 0, offset: 3, metadata: '' }],
     });
     const { code, text } = await explain('done');

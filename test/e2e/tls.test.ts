@@ -98,7 +98,9 @@ describe('Kafka clients', { timeout: TEST_MS_MAX }, () => {
   it('are anonymous without one, if it is not required, and have the permissions of that user', async () => {
     await write({ ca });
     const admin = new Kafka({
-      ...{ brokers: cluster.kafkaAddresses, ssl: { ca }, retry: { retries: 0 } },
+      brokers: cluster.kafkaAddresses,
+      ssl: { ca },
+      retry: { retries: 0 },
       logLevel: logLevel.NOTHING,
     }).admin();
     await admin.connect();

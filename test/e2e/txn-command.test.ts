@@ -50,7 +50,9 @@ it('txn shows them, and the printed lines end them', { timeout: TEST_MS_MAX }, a
     expect.stringMatching(/^-pay's \$HOME +Ongoing +\d+ +2 +.* 15 min +2 +orders\/0$/),
   ]);
   expect(JSON.parse((await run('txn describe --format json --', ID)).out)).toMatchObject({
-    ...{ transactionalId: ID, state: 'Ongoing', timeoutMs: 900_000 },
+    transactionalId: ID,
+    state: 'Ongoing',
+    timeoutMs: 900_000,
     holds: [{ topic: 'orders', partition: 0, firstOffset: 4, waiting: 2 }],
   });
   expect((await run('txn abort --hanging orders/0')).err).toMatch(

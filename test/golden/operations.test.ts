@@ -60,12 +60,19 @@ interface Case<Asked, Answered> {
 }
 
 const ACL: Acl = {
-  ...{ resource: 'topic', name: 'orders', pattern: 'prefixed', permission: 'deny' },
-  ...{ principal: 'User:alice', host: '10.0.0.1', operation: 'alter-configs' },
+  resource: 'topic',
+  name: 'orders',
+  pattern: 'prefixed',
+  permission: 'deny',
+  principal: 'User:alice',
+  host: '10.0.0.1',
+  operation: 'alter-configs',
 };
 const CREDENTIAL = {
-  ...{ salt: new Uint8Array(8).fill(1), iterations: 4096 },
-  ...{ storedKey: new Uint8Array(32).fill(2), serverKey: new Uint8Array(32).fill(3) },
+  salt: new Uint8Array(8).fill(1),
+  iterations: 4096,
+  storedKey: new Uint8Array(32).fill(2),
+  serverKey: new Uint8Array(32).fill(3),
 };
 const ADA = { user: 'ada', mechanism: 'SCRAM-SHA-256' } as const;
 const EVE = { user: 'eve', mechanism: 'SCRAM-SHA-512' } as const;
@@ -87,8 +94,14 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       ask: (broker) =>
         broker.ask(registerBroker, {
           broker: {
-            ...{ nodeId: nodeId(4), directoryId: DIRECTORY, host: 'four', level: 3, rack: 'a' },
-            ...{ httpPort: 8084, kafkaPort: 9092, peerPort: 9084 },
+            nodeId: nodeId(4),
+            directoryId: DIRECTORY,
+            host: 'four',
+            level: 3,
+            rack: 'a',
+            httpPort: 8084,
+            kafkaPort: 9092,
+            peerPort: 9084,
             listeners: [{ door: 'kafka', name: 'OUT', host: 'out.example', port: 19_092 }],
           },
         }),
@@ -131,8 +144,13 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
         moves: {
           moves: [
             {
-              ...{ ...ORDERS, replicas: [4, 1, 2], target: [4, 1], before: [1, 2] },
-              ...{ reason: 'by hand', startedAtMs: 1_700_000_000_000, rate: 0 },
+              ...ORDERS,
+              replicas: [4, 1, 2],
+              target: [4, 1],
+              before: [1, 2],
+              reason: 'by hand',
+              startedAtMs: 1_700_000_000_000,
+              rate: 0,
             },
           ],
         },
@@ -148,8 +166,14 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
           level: 3,
           brokers: [
             {
-              ...{ nodeId: 4, state: 'draining', level: 3, replicas: 12, rack: 'a' },
-              ...{ directoryId: new Uint8Array(16).fill(9), host: 'four', peerPort: 9084 },
+              nodeId: 4,
+              state: 'draining',
+              level: 3,
+              replicas: 12,
+              rack: 'a',
+              directoryId: new Uint8Array(16).fill(9),
+              host: 'four',
+              peerPort: 9084,
             },
           ],
         },
@@ -179,15 +203,21 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     {
       ask: (broker) =>
         broker.ask(explainAccess, {
-          ...{ principal: 'User:alice', host: '10.0.0.1' },
-          ...{ operation: 'read', resource: 'topic', name: 'orders' },
+          principal: 'User:alice',
+          host: '10.0.0.1',
+          operation: 'read',
+          resource: 'topic',
+          name: 'orders',
         }),
       answer: { access: { isAllowed: false, acl: ACL } },
     },
     {
       ask: (broker) =>
         broker.ask(explainAccess, {
-          ...{ principal: 'User:alice', operation: 'read', resource: 'topic', name: 'orders' },
+          principal: 'User:alice',
+          operation: 'read',
+          resource: 'topic',
+          name: 'orders',
         }),
       answer: { access: { isAllowed: true, trustedAs: 'super-user' } },
     },
@@ -225,7 +255,8 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
         quotas: {
           quotas: [
             {
-              ...{ user: { name: 'ada' }, clientId: { name: null } },
+              user: { name: 'ada' },
+              clientId: { name: null },
               limits: [{ name: 'producer_byte_rate', value: 1000.5 }],
             },
           ],
@@ -239,7 +270,8 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       ask: (broker) =>
         broker.ask(changeQuotas, [
           {
-            ...{ user: 'ada', clientId: null },
+            user: 'ada',
+            clientId: null,
             limits: { producer_byte_rate: 1000.5, consumer_byte_rate: null },
           },
         ]),
@@ -351,7 +383,8 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     {
       ask: (broker) =>
         broker.ask(deleteRecords, {
-          ...{ topic: 'orders', topicId: DIRECTORY },
+          topic: 'orders',
+          topicId: DIRECTORY,
           partitions: [{ partition: 3, beforeOffset: 900 }],
         }),
       answer: { recordsDeleted: { kept: [{ partition: 3, reason: 'It has no leader.' }] } },
@@ -427,13 +460,20 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       ask: (broker) => broker.ask(describeSelf, { metrics: ['flotilla_', 'process_'] }),
       answer: {
         self: {
-          ...{ nodeId: 4, version: '0.1.0', runtime: 'Node.js v24.1.0, linux x64' },
-          ...{ timeMs: 1_700_000_000_000, notReady: ['It has no leader.'] },
+          nodeId: 4,
+          version: '0.1.0',
+          runtime: 'Node.js v24.1.0, linux x64',
+          timeMs: 1_700_000_000_000,
+          notReady: ['It has no leader.'],
           settings: [{ name: 'broker.id', value: '4', source: 'broker' }],
           addresses: [
             {
-              ...{ nodeId: 4, door: 'kafka', listener: 'OUT' },
-              ...{ host: 'out.example', port: 19_092, isEncrypted: true },
+              nodeId: 4,
+              door: 'kafka',
+              listener: 'OUT',
+              host: 'out.example',
+              port: 19_092,
+              isEncrypted: true,
             },
           ],
           metrics: 'flotilla_records_total 3\n',
@@ -444,8 +484,14 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       ask: (broker) => broker.ask(describeSelf, { metrics: [] }),
       answer: {
         self: {
-          ...{ nodeId: 1, version: '', runtime: '', metrics: '' },
-          ...{ settings: [], notReady: [], addresses: [], timeMs: 0 },
+          nodeId: 1,
+          version: '',
+          runtime: '',
+          metrics: '',
+          settings: [],
+          notReady: [],
+          addresses: [],
+          timeMs: 0,
         },
       },
     },

@@ -25,7 +25,9 @@ const APART = 2500;
 const KEPT_EACH = 5;
 const CONFIGS = {
   'cleanup.policy': 'compact',
-  ...{ 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0', 'delete.retention.ms': '0' },
+  'segment.ms': '1000',
+  'min.cleanable.dirty.ratio': '0',
+  'delete.retention.ms': '0',
 };
 /** The brokers look for something to compact so often. */
 export const COMPACTS_OFTEN = { 'log.cleaner.backoff.ms': 200 };
@@ -76,8 +78,12 @@ async function offsetsAt(address: string, topic: string): Promise<number[]> {
   for (let at = 0; at < RECORDS;) {
     const partition = { partition: 0, fetchOffset: at, partitionMaxBytes: 1 << 20 };
     const { responses } = await client.ask('Fetch', 11, {
-      ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 0 },
-      ...{ sessionId: 0, sessionEpoch: -1 },
+      maxWaitMs: 500,
+      minBytes: 1,
+      maxBytes: 1 << 20,
+      isolationLevel: 0,
+      sessionId: 0,
+      sessionEpoch: -1,
       topics: [{ topic, partitions: [{ ...partition, currentLeaderEpoch: -1 }] }],
     });
     const { records } = responses[0]!.partitions[0]!;

@@ -343,8 +343,10 @@ export function kafkajsClient(brokers: string[]): InteropClient {
   const logIn = topicsOf(({ kafka: address, ...login }) => {
     const { ssl, sasl } = secured(login);
     return new TheirKafka({
-      ...{ brokers: [address], logLevel: logLevel.NOTHING },
-      ...{ ssl, sasl: sasl as SASLOptions },
+      brokers: [address],
+      logLevel: logLevel.NOTHING,
+      ssl,
+      sasl: sasl as SASLOptions,
     });
   });
   return localClient(traits, { ...handlersOf(kafka), logIn });

@@ -89,7 +89,10 @@ async function startCluster(
       'sasl.oauthbearer.expected.audience': AUDIENCE,
     },
     settingsOf: ({ httpPort }) => ({
-      ...{ 'kafka.host': null, 'kafka.port': null, 'http.host': null, 'http.port': null },
+      'kafka.host': null,
+      'kafka.port': null,
+      'http.host': null,
+      'http.port': null,
       listeners: `SASL_SSL://${HOST}:${kafkaPort}`,
       'http.listeners': `LOCAL://${HOST}:${httpPort},SASL_SSL://${HOST}:${webPort}`,
     }),

@@ -79,7 +79,8 @@ async function worksOffQueue({ client, cluster, topic, produce }: Stage): Promis
   const letters = `dlq.${topic}`;
   await cluster.createTopic(letters, 1, { 'errors.deadletterqueue.group.enable': 'true' });
   const changes = {
-    ...{ 'share.auto.offset.reset': 'earliest', 'share.delivery.count.limit': '3' },
+    'share.auto.offset.reset': 'earliest',
+    'share.delivery.count.limit': '3',
     'errors.deadletterqueue.topic.name': letters,
     'errors.deadletterqueue.copy.record.enable': 'true',
   };

@@ -99,8 +99,11 @@ class Platformatic {
       const shown =
         mechanism === 'OAUTHBEARER' ? { token: secret } : { username, password: secret };
       const admin = new this.library.Admin({
-        ...{ clientId: 'interop', bootstrapBrokers: [kafka], retries: 0 },
-        ...{ tls: { ca: readFileSync(caFile) }, sasl: { mechanism, ...shown } },
+        clientId: 'interop',
+        bootstrapBrokers: [kafka],
+        retries: 0,
+        tls: { ca: readFileSync(caFile) },
+        sasl: { mechanism, ...shown },
       });
       try {
         return await admin.listTopics();

@@ -26,11 +26,14 @@ class Worker extends JavaProcess {
       'exactly.once.source.support': 'enabled',
       'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
       'value.converter': 'org.apache.kafka.connect.storage.StringConverter',
-      ...{ 'config.storage.topic': TOPICS[0], 'offset.storage.topic': TOPICS[1] },
-      ...{ 'status.storage.topic': TOPICS[2], 'offset.flush.interval.ms': 1000 },
+      'config.storage.topic': TOPICS[0],
+      'offset.storage.topic': TOPICS[1],
+      'status.storage.topic': TOPICS[2],
+      'offset.flush.interval.ms': 1000,
       // How long the tasks of a worker that is gone wait for it.
       'scheduled.rebalance.max.delay.ms': 2000,
-      ...{ listeners: `http://${HOST}:${port}`, 'rest.advertised.host.name': HOST },
+      listeners: `http://${HOST}:${port}`,
+      'rest.advertised.host.name': HOST,
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
     writeFileSync(path, lines.join(''));

@@ -318,7 +318,11 @@ export const STORAGE_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      { kind: 'tests', file: 'unit/storage/segments/segment-rewriter.test.ts', title: 'leaves everything' },
+      {
+        kind: 'tests',
+        file: 'unit/storage/segments/segment-rewriter.test.ts',
+        title: 'leaves everything',
+      },
     ],
   },
   'whole-gap-cut': {

@@ -43,8 +43,10 @@ async function readToEnds({ simulation }: World, ends: readonly number[], reader
   let session = { sessionId: 0, sessionEpoch: hasSession ? 0 : -1 };
   const request = (): RequestDraft<'Fetch'> => ({
     ...session,
-    ...{ maxWaitMs: random.integer(0, 300), isolationLevel: 0 },
-    ...{ minBytes: random.integer(1, 3000), maxBytes: random.integer(1, 30_000) },
+    maxWaitMs: random.integer(0, 300),
+    isolationLevel: 0,
+    minBytes: random.integer(1, 3000),
+    maxBytes: random.integer(1, 30_000),
     topics: [
       {
         topic: TOPIC,
@@ -88,7 +90,9 @@ test.each(SEEDS)('seed %i: every record comes, and all memory comes back', async
     const sessions = new KafkaSessions(
       { autoCreatesTopics: false, bytesInFlightOfAllMax: 1e8, drainMs: 1000, limits: LIMITS },
       {
-        ...{ broker, logger: SILENT, clock: simulation.clock(PLACE.host) },
+        broker,
+        logger: SILENT,
+        clock: simulation.clock(PLACE.host),
         meter: {
           ...noMeter,
           gauge: (name, _help, _labels, read) => {

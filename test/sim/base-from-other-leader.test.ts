@@ -17,8 +17,10 @@ const OPTIONS = {
   virtualMsMax: HOUR_MS,
 };
 const CONFIGS = {
-  ...{ 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
-  ...{ 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' },
+  'cleanup.policy': 'compact,delete',
+  'retention.ms': '-1',
+  'segment.ms': '1000',
+  'min.cleanable.dirty.ratio': '0',
 };
 const NEVER = { 'log.cleaner.backoff.ms': 1e9 };
 

@@ -83,7 +83,12 @@ async function fetch(
 ): Promise<Uint8Array[]> {
   const partition = { partition: 0, fetchOffset: offset, partitionMaxBytes: maxBytes };
   const { responses } = await client.ask('Fetch', version, {
-    ...{ maxWaitMs, minBytes: 1, maxBytes: 1e6, isolationLevel: 0, sessionId: 0, sessionEpoch: -1 },
+    maxWaitMs,
+    minBytes: 1,
+    maxBytes: 1e6,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: -1,
     topics: [{ topic: TP.topic, partitions: [{ ...partition, currentLeaderEpoch: -1 }] }],
   });
   const [answer] = responses[0]!.partitions;
@@ -252,7 +257,11 @@ test('consume -e ends behind a gap at the end', async () => {
         write: async (bytes) => void (text += new TextDecoder().decode(bytes)),
       });
       const reader = new PartitionReader(TP, 0, {
-        ...{ output, end: END, fetchBytesMax: 1, waitMsMax: 500, silenceMsMax: 10_000 },
+        output,
+        end: END,
+        fetchBytesMax: 1,
+        waitMsMax: 500,
+        silenceMsMax: 10_000,
         use: (call) => call(cluster.broker(3)),
         signal: new AbortController().signal,
         tell: (line) => (text += line),
@@ -345,12 +354,17 @@ describe('a subscription', () => {
         const network = simulation.network.node('app');
         const socket = await network.connect({ host: hostOf(1), port: WEB_SOCKET_PORT });
         const client = new BrokerClient(socket, simulation.clock('app'), {
-          ...{ clientName: 'app', requestTimeoutMs: 3000, silenceMsMax: 60_000 },
+          clientName: 'app',
+          requestTimeoutMs: 3000,
+          silenceMsMax: 60_000,
         });
         await client.greet('0');
         const pushed: { ends: number[]; continuity: string }[] = [];
         const { started } = client.subscribe({
-          ...{ ...TP, start: 'earliest', creditBytes: 1e6, creditRecords: 1000 },
+          ...TP,
+          start: 'earliest',
+          creditBytes: 1e6,
+          creditRecords: 1000,
           onRecords: (batches, { continuity }) =>
             pushed.push({
               ends: batches.map((batch) => endOf(batch)),

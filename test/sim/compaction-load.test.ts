@@ -60,7 +60,8 @@ test('a disk with little free space does not fill up with old values', () => {
 
 test('compaction frees a disk that is already full of old values', () => {
   const settings = {
-    ...{ 'log.cleaner.backoff.ms': 30_000, 'journal.bytes': 0 },
+    'log.cleaner.backoff.ms': 30_000,
+    'journal.bytes': 0,
     'disk.reserve.bytes': 128 * KIB,
   };
   return inWorld({ ...ONE_BROKER, settings }, async (world) => {
@@ -79,8 +80,10 @@ test('compaction frees a disk that is already full of old values', () => {
 test('with compact,delete an old key expires although other keys are written all the time', () =>
   inWorld(ONE_BROKER, async (world) => {
     const configs = {
-      ...{ 'cleanup.policy': 'compact,delete', 'retention.ms': '30000' },
-      ...{ 'segment.ms': '2000', 'min.cleanable.dirty.ratio': '0' },
+      'cleanup.policy': 'compact,delete',
+      'retention.ms': '30000',
+      'segment.ms': '2000',
+      'min.cleanable.dirty.ratio': '0',
     };
     const replica = (await begin(world, [1], configs))(1);
     const clock = world.simulation.clock(hostOf(1));

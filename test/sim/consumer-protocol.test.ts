@@ -31,15 +31,16 @@ function beat(
     assignment = [],
   } = typeof last === 'string' ? { memberId: last } : last;
   return broker.group<'consumer-heartbeat'>({
-    ...{
-      kind: 'consumer-heartbeat',
-      groupId: GROUP,
-      memberId,
-      memberEpoch,
-      clientId: 'c',
-      clientHost: 'h',
-    },
-    ...{ topics: [TOPIC], rebalanceTimeoutMs: 60_000, owned: assignment, ...more },
+    kind: 'consumer-heartbeat',
+    groupId: GROUP,
+    memberId,
+    memberEpoch,
+    clientId: 'c',
+    clientHost: 'h',
+    topics: [TOPIC],
+    rebalanceTimeoutMs: 60_000,
+    owned: assignment,
+    ...more,
   });
 }
 

@@ -243,7 +243,8 @@ test('an administrator empties the topic that was meant, through any broker', as
     const topicId = described!.topicId!;
     const empty = (beforeOffset: number) =>
       broker.ask(deleteRecords, {
-        ...{ topic: TOPIC, topicId },
+        topic: TOPIC,
+        topicId,
         partitions: [{ partition: 0, beforeOffset }],
       });
     expect(await empty(11)).toEqual([

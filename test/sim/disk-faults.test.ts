@@ -63,8 +63,12 @@ describe('old places that cannot be read', () => {
       await cluster.stopBroker(1);
       await cluster.stopBroker(2);
       const kept = await cluster.node(3).broker.own.fetchKnown({
-        ...{ topic: TOPIC, partition: 0, offset: 0 },
-        ...{ bytesMin: 1, bytesMax: 1 << 20, waitMsMax: 0 },
+        topic: TOPIC,
+        partition: 0,
+        offset: 0,
+        bytesMin: 1,
+        bytesMax: 1 << 20,
+        waitMsMax: 0,
       });
       expect(kept?.batches).toHaveLength(61);
     });

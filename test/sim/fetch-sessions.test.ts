@@ -121,9 +121,13 @@ class Consumer {
     this.told = new Map(this.places);
     return {
       ...limits(maxWaitMs),
-      ...{ sessionId, sessionEpoch, topics: topicsOf(changed.map(([, place]) => place)) },
+      sessionId,
+      sessionEpoch,
+      topics: topicsOf(changed.map(([, place]) => place)),
       forgottenTopicsData: gone.map(([, { topic, topicId, partition }]) => ({
-        ...{ topic, topicId, partitions: [partition] },
+        topic,
+        topicId,
+        partitions: [partition],
       })),
     };
   }
@@ -151,7 +155,8 @@ function limits(maxWaitMs: number) {
 
 function topicsOf(places: readonly Place[]): Topic[] {
   return places.map(({ topic, topicId, ...partition }) => ({
-    ...{ topic, topicId },
+    topic,
+    topicId,
     partitions: [{ ...partition, partitionMaxBytes: 1e6 }],
   }));
 }
@@ -188,7 +193,9 @@ async function live(seed: number): Promise<void> {
         const [topic] = await broker.describeTopics([pick(TOPICS)]);
         const { partition, leaderEpoch } = pick(topic!.partitions);
         const place: Place = {
-          ...{ topic: topic!.name, topicId: topic!.topicId!, partition },
+          topic: topic!.name,
+          topicId: topic!.topicId!,
+          partition,
           fetchOffset: random.integer(0, 2),
           currentLeaderEpoch: random.chance(0.5) ? leaderEpoch : -1,
         };

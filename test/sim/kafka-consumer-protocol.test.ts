@@ -9,8 +9,12 @@ import { pause } from '../support/sim-broker.ts';
 
 const NEW_KEYS = [68, 69, 76, 77, 78, 79, 90, 91, 92];
 const JOIN = {
-  ...{ groupId: 'g', memberId: 'a', memberEpoch: 0, rebalanceTimeoutMs: 10_000 },
-  ...{ subscribedTopicNames: [JOBS], topicPartitions: [] },
+  groupId: 'g',
+  memberId: 'a',
+  memberEpoch: 0,
+  rebalanceTimeoutMs: 10_000,
+  subscribedTopicNames: [JOBS],
+  topicPartitions: [],
 };
 
 type Beat = Partial<RequestDraft<'ConsumerGroupHeartbeat'>>;
@@ -111,7 +115,9 @@ test('a commit needs version 9, and an epoch that the member has had', () =>
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];
     const commit = async (version: number, generationIdOrMemberEpoch: number) => {
       const { topics } = await world.client.ask('OffsetCommit', version, {
-        ...{ groupId: 'g', memberId: 'a', generationIdOrMemberEpoch },
+        groupId: 'g',
+        memberId: 'a',
+        generationIdOrMemberEpoch,
         topics: [{ name: JOBS, topicId: world.topicId, partitions }],
       });
       return nameOf(topics[0]!.partitions[0]!);

@@ -5,8 +5,12 @@ import { atGateway, JOBS } from '../support/kafka-gateway-world.ts';
 test('a group that is named many times is described once', () =>
   atGateway(async ({ client }) => {
     await client.ask('ConsumerGroupHeartbeat', 1, {
-      ...{ groupId: 'g', memberId: 'a', memberEpoch: 0, rebalanceTimeoutMs: 10_000 },
-      ...{ subscribedTopicNames: [JOBS], topicPartitions: [] },
+      groupId: 'g',
+      memberId: 'a',
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 10_000,
+      subscribedTopicNames: [JOBS],
+      topicPartitions: [],
     });
     const { groups } = await client.ask('ConsumerGroupDescribe', 1, {
       groupIds: ['g', 'g', 'other', 'g'],

@@ -32,7 +32,10 @@ async function connect(stage: Stage, broker: number, value: bigint): Promise<Raw
 }
 
 const fetchOf = (partitions: readonly { partition: number; fetchOffset: number }[]) => ({
-  ...{ maxWaitMs: 100, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
+  maxWaitMs: 100,
+  minBytes: 1,
+  maxBytes: 1e6,
+  isolationLevel: 0,
   topics: [
     { topic: A.topic, partitions: partitions.map((one) => ({ ...one, partitionMaxBytes: 1e6 })) },
   ],
@@ -68,7 +71,8 @@ test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is ans
     const offsets = { groupId: GROUP, topics: [{ name, partitions: [offset] }] };
     const acknowledgementBatches = [{ firstOffset: N, lastOffset: N, acknowledgeTypes: [1] }];
     const shared = {
-      ...{ groupId: 'queue', memberId: 'member' },
+      groupId: 'queue',
+      memberId: 'member',
       topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
     };
     const builder = new BatchBuilder();
@@ -98,12 +102,16 @@ test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is ans
         await client.ask('OffsetCommit', 4, { ...offsets, memberId: '', retentionTimeMs: N }),
         await client.ask('OffsetFetch', 5, { groupId: GROUP, topics: null }),
         await client.ask('ListTransactions', 1, {
-          ...{ stateFilters: [], producerIdFilters: [N], durationFilter: N },
+          stateFilters: [],
+          producerIdFilters: [N],
+          durationFilter: N,
         }),
         await client.ask('WriteTxnMarkers', 1, {
           markers: [
             {
-              ...{ ...producer, transactionResult: false, coordinatorEpoch: 0 },
+              ...producer,
+              transactionResult: false,
+              coordinatorEpoch: 0,
               topics: [{ name, partitionIndexes: [0] }],
             },
           ],
@@ -113,8 +121,13 @@ test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is ans
           topics: [{ topicName: name, partitions: [{ partitionIndex: 0, startOffset: N }] }],
         }),
         await client.ask('ShareFetch', 1, {
-          ...{ ...shared, shareSessionEpoch: 0, maxWaitMs: 0, minBytes: 0, maxRecords: 1 },
-          ...{ batchSize: 1, forgottenTopicsData: [] },
+          ...shared,
+          shareSessionEpoch: 0,
+          maxWaitMs: 0,
+          minBytes: 0,
+          maxRecords: 1,
+          batchSize: 1,
+          forgottenTopicsData: [],
           topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
         }),
         await client.ask('ShareAcknowledge', 1, { ...shared, shareSessionEpoch: 1 }),

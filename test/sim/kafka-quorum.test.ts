@@ -68,12 +68,18 @@ describe('AddRaftVoter and RemoveRaftVoter', () => {
         all.find(({ replicaId }) => replicaId === id)?.replicaDirectoryId ?? NO_ID;
       const add = (voterId: number, clusterId: string | null = null) =>
         client.ask('AddRaftVoter', 1, {
-          ...{ clusterId, voterId, voterDirectoryId: voterDirectoryId(voterId) },
-          ...{ timeoutMs: 1000, listeners: [], ackWhenCommitted: true },
+          clusterId,
+          voterId,
+          voterDirectoryId: voterDirectoryId(voterId),
+          timeoutMs: 1000,
+          listeners: [],
+          ackWhenCommitted: true,
         });
       const remove = (voterId: number, directory = voterDirectoryId(voterId)) =>
         client.ask('RemoveRaftVoter', 0, {
-          ...{ clusterId: null, voterId, voterDirectoryId: directory },
+          clusterId: null,
+          voterId,
+          voterDirectoryId: directory,
         });
       expect(await add(3)).toMatchObject({ errorCode: 126 });
       expect(await add(4)).toMatchObject({

@@ -37,15 +37,15 @@ class Member {
   /** The errors, and the acquired ranges with their counts, such as `0-2#1`. */
   async fetch(shareSessionEpoch: number, fields: Fetch = {}): Promise<string> {
     const answer = await this.client.ask('ShareFetch', 2, {
-      ...{
-        ...this.id,
-        shareSessionEpoch,
-        maxWaitMs: 500,
-        minBytes: 1,
-        maxRecords: 10,
-        batchSize: 10,
-      },
-      ...{ topics: this.topics(), forgottenTopicsData: [], ...fields },
+      ...this.id,
+      shareSessionEpoch,
+      maxWaitMs: 500,
+      minBytes: 1,
+      maxRecords: 10,
+      batchSize: 10,
+      topics: this.topics(),
+      forgottenTopicsData: [],
+      ...fields,
     });
     const partitions = answer.responses.flatMap((topic) => topic.partitions);
     const words = partitions.flatMap((one) => [

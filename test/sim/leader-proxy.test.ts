@@ -80,7 +80,10 @@ test('while the disk of the broker hangs that is asked, the records come from th
     // As kafkajs does it.
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }];
     const answer = await client.ask('Fetch', 11, {
-      ...{ maxWaitMs: 5000, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
+      maxWaitMs: 5000,
+      minBytes: 1,
+      maxBytes: 1e6,
+      isolationLevel: 0,
       topics: [{ topic: TP.topic, partitions }],
     });
     expect(answer.responses[0]!.partitions[0]!.records?.length).toBeGreaterThan(0);

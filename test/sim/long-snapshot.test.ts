@@ -25,7 +25,9 @@ test('a snapshot that is longer than a frame travels in pieces, also after a los
     };
     for (const id of [1, 2, 3]) {
       network.link(hostOf(id), hostOf(4)).messageFaults = {
-        ...{ lost: 0, repeated: 0, late: 0 },
+        lost: 0,
+        repeated: 0,
+        late: 0,
         lateUs: [0, 0],
       };
     }

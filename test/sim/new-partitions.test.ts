@@ -120,7 +120,10 @@ test('a group is answered soon, also when many partitions have no leader', async
     const partitionCount = 300;
     await broker.createTopic({ name: 'single', partitionCount, replicationFactor: 1 });
     const partitions = Array.from({ length: partitionCount }, (_, partition) => ({
-      ...{ topic: 'single', partition, offset: 0, metadata: '' },
+      topic: 'single',
+      partition,
+      offset: 0,
+      metadata: '',
     }));
     await broker.group({ ...commitOf(GROUP, 'single', 0), offsets: partitions });
     cluster.kill(

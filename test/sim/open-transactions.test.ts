@@ -98,8 +98,12 @@ describe('the list of open transactions', () => {
       const { transactions } = await viewTransactions(broker);
       expect(transactions).toMatchObject([
         {
-          ...{ transactionalId: 'pay', state: 'Ongoing', ...producer.identity },
-          ...{ timeoutMs: 60_000, partitions: [A, B], isOverdue: false },
+          transactionalId: 'pay',
+          state: 'Ongoing',
+          ...producer.identity,
+          timeoutMs: 60_000,
+          partitions: [A, B],
+          isOverdue: false,
           holds: [
             { ...A, firstOffset: 1, waiting: 3 },
             { ...B, firstOffset: 0, waiting: 1 },
@@ -199,8 +203,10 @@ describe('a group', () => {
       );
       expect((await explanationOf(broker, 'billing'))!.findings).toMatchObject([
         {
-          ...{ kind: 'held-by-transaction', level: 'problem' },
-          ...{ text: named, command: 'npx flotilla txn abort pay' },
+          kind: 'held-by-transaction',
+          level: 'problem',
+          text: named,
+          command: 'npx flotilla txn abort pay',
         },
       ]);
       expect(await kindsOf(without('cluster', broker))).toEqual(['held-by-transaction']);

@@ -41,7 +41,11 @@ test('each server says how it sees itself, and the messages between them pass by
     expect(group.servers.map(({ nodeId }) => nodeId)).toEqual([1, 2, 3]);
     const leader = leaderOf(group);
     expect(leader).toMatchObject({
-      ...{ nodeId: 1, votedFor: 1, electionTimer: null, isVoter: true, highWatermark: 2 },
+      nodeId: 1,
+      votedFor: 1,
+      electionTimer: null,
+      isVoter: true,
+      highWatermark: 2,
       epochs: [{ term: 1, startOffset: 0 }],
       followers: [
         { nodeId: 2, progress: 'replicate', lag: 0 },
@@ -95,7 +99,8 @@ test('a leader that is cut off went silent, and keeps nobody waiting', async () 
       `Broker ${leader.nodeId} heard nothing from broker 1 any more.`,
     );
     expect(group.servers[0]).toEqual({
-      ...{ nodeId: 1, isReachable: false },
+      nodeId: 1,
+      isReachable: false,
       reason: expect.stringMatching(/^Broker 1 (does not answer|cannot be reached)\.$/),
     });
     const { leaderships } = await partitionHistory(world.cluster.broker(2), TP);

@@ -15,7 +15,9 @@ describe('records', () => {
       expect([seen(first), seen(second)]).toEqual([['a#1', 'b#1'], ['c#1']]);
       expect(await other.tell('accept', second)).toBeUndefined();
       expect(await queue.progress()).toMatchObject({
-        ...{ startOffset: 0, unfinished: 2, lag: 2 },
+        startOffset: 0,
+        unfinished: 2,
+        lag: 2,
         records: [{ firstOffset: 0, lastOffset: 1, state: 'acquired', memberId: 'one' }],
       });
       expect(await one.tell('accept', first)).toBeUndefined();

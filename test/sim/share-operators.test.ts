@@ -144,8 +144,12 @@ it('names the member of a consumer group that does not give partitions back', ()
     const beat = (memberId: string, memberEpoch: number) =>
       stage.insist(() =>
         stage.broker.group<'consumer-heartbeat'>({
-          ...{ kind: 'consumer-heartbeat', groupId: 'shop', memberId, memberEpoch },
-          ...{ clientId: 'test', clientHost: '/host' },
+          kind: 'consumer-heartbeat',
+          groupId: 'shop',
+          memberId,
+          memberEpoch,
+          clientId: 'test',
+          clientHost: '/host',
           ...(memberEpoch === 0 && { topics: [A.topic], owned: [], rebalanceTimeoutMs: 60_000 }),
         }),
       );

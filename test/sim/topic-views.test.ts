@@ -25,10 +25,18 @@ test('sizes come from the leaders, together for each topic and for each partitio
     expect(await showTopicSummaries(cluster.broker(3))).toMatchObject({
       topics: [
         {
-          ...{ name: 'orders', isInternal: false, partitions: 2, replicationFactor: 3 },
-          ...{ withoutLeader: 0, underReplicated: 0, records: 3, written: 3 },
+          name: 'orders',
+          isInternal: false,
+          partitions: 2,
+          replicationFactor: 3,
+          withoutLeader: 0,
+          underReplicated: 0,
+          records: 3,
+          written: 3,
           isCompacted: false,
-          ...{ sizeBytes: expect.any(Number), retentionMs: 60_000, retentionBytes: -1 },
+          sizeBytes: expect.any(Number),
+          retentionMs: 60_000,
+          retentionBytes: -1,
         },
       ],
     });

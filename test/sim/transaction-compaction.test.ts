@@ -24,10 +24,13 @@ async function begin(
   segmentMs = 1000,
 ): Promise<(id: number) => Replica> {
   const { topicId } = await cluster.broker(1).createTopic({
-    ...{ name: A.topic, placed: [brokers] },
+    name: A.topic,
+    placed: [brokers],
     configs: {
-      ...{ 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
-      ...{ 'segment.ms': String(segmentMs), 'min.cleanable.dirty.ratio': '0' },
+      'cleanup.policy': 'compact,delete',
+      'retention.ms': '-1',
+      'segment.ms': String(segmentMs),
+      'min.cleanable.dirty.ratio': '0',
     },
   });
   return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;

@@ -57,8 +57,10 @@ export function countBatchCosts(load: BatchLoad): Promise<BatchCosts> {
     }
     const each = (count: number): number => Math.round((100 * count) / receipts.length) / 100;
     return {
-      ...{ messages: each(counts.messages), pumps: each(counts.pumps) },
-      ...{ diskWrites: each(counts.diskWrites), promises: each(counts.promises) },
+      messages: each(counts.messages),
+      pumps: each(counts.pumps),
+      diskWrites: each(counts.diskWrites),
+      promises: each(counts.promises),
     };
   });
 }

@@ -11,7 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TopicDescription } from '../../src/broker/api.ts';
 import { formatBroker } from '../../src/cli/broker/format-broker.ts';
 import { newId } from '../../src/cli/new-id.ts';
-import { connect, connectAny, type FlotillaConnection } from '../../src/client/connection/connection.ts';
+import {
+  connect,
+  connectAny,
+  type FlotillaConnection,
+} from '../../src/client/connection/connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { BrokerChild } from './broker-child.ts';

@@ -19,7 +19,8 @@ export async function begin(
   configs: Readonly<Record<string, string>> = {},
 ): Promise<(id: number) => Replica> {
   const { topicId } = await cluster.broker(1).createTopic({
-    ...{ name: TOPIC, placed: [brokers] },
+    name: TOPIC,
+    placed: [brokers],
     configs: { 'cleanup.policy': 'compact', 'segment.bytes': '4096', ...configs },
   });
   return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;

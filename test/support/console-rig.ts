@@ -72,7 +72,9 @@ export class ConsoleRig {
         };
       });
       expect({ width: viewport.width, violations, overflow }).toEqual({
-        ...{ width: viewport.width, violations: [], overflow: 0 },
+        width: viewport.width,
+        violations: [],
+        overflow: 0,
       });
     }
     expect(this.errorsOf(page)).toEqual([]);

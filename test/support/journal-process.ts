@@ -45,7 +45,14 @@ export class Process {
     const { disk, clock, flush } = this;
     const random = new SimRandom(3, 'journal');
     this.journal = await Journal.open({
-      ...{ disk, clock, flush, random, logger, directory: JOURNAL, fileBytes, hasBounds },
+      disk,
+      clock,
+      flush,
+      random,
+      logger,
+      directory: JOURNAL,
+      fileBytes,
+      hasBounds,
     });
     this.journal.allow();
     for (let n = 0; n < count; n += 1) await this.openNext();
@@ -57,8 +64,16 @@ export class Process {
     const { disk, clock, flush, journal, reserve } = this;
     const n = this.logs.length;
     const log = await SegmentedLog.open({
-      ...{ disk, clock, flush, logger: SILENT, journal, bootstrap: BOOTSTRAP },
-      ...{ directory: `/data/log-${n}`, id: idOf(n), settings: SETTINGS, isClosedToOlder: true },
+      disk,
+      clock,
+      flush,
+      logger: SILENT,
+      journal,
+      bootstrap: BOOTSTRAP,
+      directory: `/data/log-${n}`,
+      id: idOf(n),
+      settings: SETTINGS,
+      isClosedToOlder: true,
       ...(reserve && { reserve }),
       generation,
     });

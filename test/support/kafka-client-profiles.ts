@@ -18,12 +18,23 @@ export interface Profile extends Readonly<Record<Api, number>> {
 }
 
 const KAFKAJS: Profile = {
-  ...{ ApiVersions: 2, Metadata: 6, Produce: 7, Fetch: 11 },
-  ...{ InitProducerId: 1, AddPartitionsToTxn: 1, EndTxn: 1 },
+  ApiVersions: 2,
+  Metadata: 6,
+  Produce: 7,
+  Fetch: 11,
+  InitProducerId: 1,
+  AddPartitionsToTxn: 1,
+  EndTxn: 1,
 };
 const PLATFORMATIC: Profile = {
-  ...{ ApiVersions: 3, softwareName: 'platformatic-kafka', Metadata: 12, Produce: 11, Fetch: 17 },
-  ...{ InitProducerId: 5, AddPartitionsToTxn: 5, EndTxn: 4 },
+  ApiVersions: 3,
+  softwareName: 'platformatic-kafka',
+  Metadata: 12,
+  Produce: 11,
+  Fetch: 17,
+  InitProducerId: 5,
+  AddPartitionsToTxn: 5,
+  EndTxn: 4,
 };
 
 export const PROFILES = {
@@ -32,8 +43,13 @@ export const PROFILES = {
   platformatic: PLATFORMATIC,
   'platformatic on a later connection': { ...PLATFORMATIC, ApiVersions: undefined },
   aiokafka: {
-    ...{ ApiVersions: 0, Metadata: 5, Produce: 8, Fetch: 11 },
-    ...{ InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 },
+    ApiVersions: 0,
+    Metadata: 5,
+    Produce: 8,
+    Fetch: 11,
+    InitProducerId: 0,
+    AddPartitionsToTxn: 0,
+    EndTxn: 0,
   },
   'kafka-go': { ...KAFKAJS, ApiVersions: 0, Fetch: 10 },
   'sarama for Kafka 2.0': { ...KAFKAJS, ApiVersions: undefined, Produce: 6, Fetch: 7 },
@@ -106,7 +122,9 @@ export class ProfiledClient {
     const builder = new BatchBuilder({ kind: 'transactional', producer });
     builder.append({ key: null, value: new TextEncoder().encode(value), timestampMs: 1 });
     const { responses } = await this.raw.ask('Produce', this.profile.Produce, {
-      ...{ transactionalId, acks: -1, timeoutMs: 5000 },
+      transactionalId,
+      acks: -1,
+      timeoutMs: 5000,
       topicData: [
         { name: topic, partitionData: [{ index: partition, records: builder.finish() }] },
       ],
@@ -123,10 +141,16 @@ export class ProfiledClient {
   /** For partitions of one topic. */
   async fetch(from: readonly TopicPartition[], { offset = 0, ...limits }: Fetching = {}) {
     const partitions = from.map(({ partition }) => ({
-      ...{ partition, fetchOffset: offset, partitionMaxBytes: 1 << 20 },
+      partition,
+      fetchOffset: offset,
+      partitionMaxBytes: 1 << 20,
     }));
     const { responses } = await this.raw.ask('Fetch', this.profile.Fetch, {
-      ...{ maxWaitMs: 100, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 0, ...limits },
+      maxWaitMs: 100,
+      minBytes: 1,
+      maxBytes: 1 << 20,
+      isolationLevel: 0,
+      ...limits,
       topics: [{ topic: from[0]!.topic, partitions }],
     });
     return responses[0]!.partitions;

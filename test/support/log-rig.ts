@@ -106,8 +106,13 @@ async function hasDirectory(disk: Disk, path: string): Promise<boolean> {
 
 async function openJournal(disk: Disk, flush: FlushScheduler): Promise<Journal> {
   const journal = await Journal.open({
-    ...{ disk, flush, logger: SILENT, clock: JOURNAL_CLOCK, random: new SimRandom(1, 'journal') },
-    ...{ directory: JOURNAL, fileBytes: JOURNAL_FILE_BYTES },
+    disk,
+    flush,
+    logger: SILENT,
+    clock: JOURNAL_CLOCK,
+    random: new SimRandom(1, 'journal'),
+    directory: JOURNAL,
+    fileBytes: JOURNAL_FILE_BYTES,
   });
   journal.allow();
   return journal;

@@ -24,7 +24,8 @@ export function producerOf(broker: BrokerApi, transactionalId: string): Promise<
  */
 export async function startWithTransactions(transactionalId: string): Promise<TestCluster> {
   const cluster = await startCluster({
-    ...{ brokers: 1, topics: { orders: 1, refunds: 1 } },
+    brokers: 1,
+    topics: { orders: 1, refunds: 1 },
     config: {
       'console.writes': true,
       'transaction.state.log.num.partitions': 1,

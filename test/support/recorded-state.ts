@@ -7,9 +7,20 @@ export function recordedState(
   more: Partial<RecordedState> = {},
 ): RecordedState {
   return {
-    ...{ kind: 'state', atMs, server, role: 'follower', isVoter: true },
-    ...{ term: 1, vote: null, granted: [], needed: 2 },
-    ...{ start: 0, commit: 0, end: 0, epochs: [], followers: [] },
+    kind: 'state',
+    atMs,
+    server,
+    role: 'follower',
+    isVoter: true,
+    term: 1,
+    vote: null,
+    granted: [],
+    needed: 2,
+    start: 0,
+    commit: 0,
+    end: 0,
+    epochs: [],
+    followers: [],
     ...more,
   };
 }

@@ -52,7 +52,11 @@ export class ShareStage {
     );
   }
 
-  async join(memberId: string, gateway = 1, wishes: Partial<HeartbeatRequest> = {}): Promise<Member> {
+  async join(
+    memberId: string,
+    gateway = 1,
+    wishes: Partial<HeartbeatRequest> = {},
+  ): Promise<Member> {
     const member = new Member(this.stage, memberId, gateway);
     const join = { memberEpoch: 0, topics: [A.topic], fromBeginning: true, ...wishes };
     await this.stage.insist(() => member.heartbeat(join));

@@ -9,9 +9,16 @@ import type { TransactionState } from '../../src/transaction/state.ts';
 export const ORDERS = { topic: 'orders', topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 2 };
 
 export const ENDING: TransactionState = {
-  ...{ producerId: 258, producerEpoch: 4, previous: { producerId: 258, producerEpoch: 3 } },
-  ...{ phase: 'PrepareAbort', hasTimedOut: true, transactionNumber: 9, timeoutMs: 60_000 },
-  ...{ partitions: [ORDERS, { ...ORDERS, partition: 5 }], startedMs: 1000, updatedMs: 61_000 },
+  producerId: 258,
+  producerEpoch: 4,
+  previous: { producerId: 258, producerEpoch: 3 },
+  phase: 'PrepareAbort',
+  hasTimedOut: true,
+  transactionNumber: 9,
+  timeoutMs: 60_000,
+  partitions: [ORDERS, { ...ORDERS, partition: 5 }],
+  startedMs: 1000,
+  updatedMs: 61_000,
 };
 
 export const IDENTITY = { producerId: 258, producerEpoch: 3 };

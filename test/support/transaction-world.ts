@@ -77,7 +77,10 @@ export class ScriptedProducer {
     if (!addsPartition)
       await this.broker.transaction({ kind: 'add', ...this.named, partitions: [], groupId });
     const { partitions } = await this.broker.group({
-      ...{ kind: 'commit-offsets', groupId, generationId: -1, memberId: '' },
+      kind: 'commit-offsets',
+      groupId,
+      generationId: -1,
+      memberId: '',
       offsets: [{ ...tp, offset, metadata: '' }],
       transaction: { ...this.named, addsPartition },
     });

@@ -35,7 +35,8 @@ function fault({ from, to }: Import, { layers, side, independent }: Layers): str
   const [source, target] = [topFolder(from), topFolder(to)];
   if (!to.startsWith('src/')) return 'leaves src/';
   if (source === target) return undefined;
-  if (independent.some((pair) => pair.includes(source) && pair.includes(target))) return 'independent';
+  if (independent.some((pair) => pair.includes(source) && pair.includes(target)))
+    return 'independent';
   const sourceSide = side[source];
   const targetLayer = layers[target];
   if (sourceSide !== undefined) {

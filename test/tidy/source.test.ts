@@ -65,6 +65,16 @@ describe('the sources', () => {
     ).toEqual([]);
   });
 
+  it('spread no object literal, which would hide misspelled properties from the compiler', () => {
+    const others = all.filter(({ path }) => path !== 'test/tidy/source.test.ts');
+    expect(
+      hits(
+        others.filter(({ path }) => path.endsWith('.ts')),
+        /\.\.\.\{/,
+      ),
+    ).toEqual([]);
+  });
+
   it('use `private`, not `#`', () => {
     expect(hits(source, /^\s*(?:static\s+|readonly\s+)*#\w+/)).toEqual([]);
   });

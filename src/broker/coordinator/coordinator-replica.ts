@@ -13,7 +13,11 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import { CoordinatorLeadership } from './coordinator-leadership.ts';
-import { ActiveGroupCoordinator, type GroupObserver, type ActiveGroupCoordinatorOptions } from './active-group-coordinator.ts';
+import {
+  ActiveGroupCoordinator,
+  type GroupObserver,
+  type ActiveGroupCoordinatorOptions,
+} from './active-group-coordinator.ts';
 
 export interface CoordinatorReplicaModules {
   readonly clock: Clock;
@@ -42,7 +46,11 @@ export class CoordinatorReplica implements StateMachine {
   /** Callers that wait until the next batch is applied. */
   private readonly waiting = new Set<() => void>();
 
-  constructor(id: PartitionId, options: ActiveGroupCoordinatorOptions, modules: CoordinatorReplicaModules) {
+  constructor(
+    id: PartitionId,
+    options: ActiveGroupCoordinatorOptions,
+    modules: CoordinatorReplicaModules,
+  ) {
     this.id = id;
     this.options = options;
     this.modules = modules;
@@ -143,7 +151,10 @@ export class CoordinatorReplica implements StateMachine {
    * was deleted. Every deletion replayed after that is later than all offsets here, because no offset of an unknown
    * topic is accepted.
    */
-  private async lookForDeletedTopics(activeCoordinator: ActiveGroupCoordinator, meanwhile: Set<string>): Promise<void> {
+  private async lookForDeletedTopics(
+    activeCoordinator: ActiveGroupCoordinator,
+    meanwhile: Set<string>,
+  ): Promise<void> {
     const { clock, metadataCaughtUp, topicId } = this.modules;
     try {
       await metadataCaughtUp();
@@ -159,7 +170,8 @@ export class CoordinatorReplica implements StateMachine {
     activeCoordinator.metadataCaughtUp();
     for (const { topic } of this.committed.allOffsets()) meanwhile.add(topic);
     for (const { topic } of this.committed.pending.all()) meanwhile.add(topic);
-    for (const name of meanwhile) if (topicId(name) === undefined) activeCoordinator.topicDeleted(name);
+    for (const name of meanwhile)
+      if (topicId(name) === undefined) activeCoordinator.topicDeleted(name);
     // Share groups know their topics by id, so they can tell one that was created again.
     const { shares } = this.committed;
     const gone = [...shares.groupIds].flatMap((groupId) =>

@@ -91,7 +91,11 @@ export async function handleRequest(
       const activeCoordinator = replica.leadership.requireActive();
       const commit =
         request.transaction && (await admitted(replica, request, request.transaction, modules));
-      const response = await commitKnown(activeCoordinator, commit ?? request, modules.metadata.image);
+      const response = await commitKnown(
+        activeCoordinator,
+        commit ?? request,
+        modules.metadata.image,
+      );
       modules.trails.committed(request.groupId, replica, activeCoordinator);
       return response;
     }
@@ -238,7 +242,9 @@ async function deleteGroups(
   const groups: GroupResponseOf<'delete'>['groups'][number][] = [];
   for (let first = 0; first < groupIds.length; first += DELETED_AT_ONCE) {
     const some = groupIds.slice(first, first + DELETED_AT_ONCE);
-    const deleted = await Promise.all(some.map((groupId) => deleteGroup(activeCoordinator, groupId)));
+    const deleted = await Promise.all(
+      some.map((groupId) => deleteGroup(activeCoordinator, groupId)),
+    );
     groups.push(...deleted.flat());
   }
   return { kind: 'delete', groups };

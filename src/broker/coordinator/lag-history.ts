@@ -65,17 +65,30 @@ export class LagHistory {
   }
 
   /** Leaders on other brokers are not asked for that. */
-  committed(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): void {
+  committed(
+    groupId: string,
+    replica: CoordinatorReplica,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): void {
     const trail = this.trails.get(groupId);
     if (trail !== undefined && activeCoordinator.nowMs() - trail.placedAtMs < INTERVAL_MS) {
       trail.isOutdated = true;
       return;
     }
-    this.measure(groupId, { replica, activeCoordinator, endOf: (tp, end) => this.logs.known(tp, end) });
+    this.measure(groupId, {
+      replica,
+      activeCoordinator,
+      endOf: (tp, end) => this.logs.known(tp, end),
+    });
   }
 
-  show(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): OffsetTrail[] {
-    if (this.isDue(groupId, activeCoordinator)) this.measureAll(groupId, replica, activeCoordinator);
+  show(
+    groupId: string,
+    replica: CoordinatorReplica,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): OffsetTrail[] {
+    if (this.isDue(groupId, activeCoordinator))
+      this.measureAll(groupId, replica, activeCoordinator);
     const details = this.details.get(groupId);
     return Array.from(placesOf(groupId, replica, activeCoordinator), (place) => {
       const { topic, partition, committedAtMs } = place;
@@ -110,7 +123,9 @@ export class LagHistory {
   ): ReadonlyMap<string, GroupLag> {
     const places = new Map<string, readonly string[]>();
     for (const groupId of groupIds) {
-      const read = [...placesOn(topic, { groupId, replica, activeCoordinator })].map(showTopicPartition);
+      const read = [...placesOn(topic, { groupId, replica, activeCoordinator })].map(
+        showTopicPartition,
+      );
       if (read.length > 0) places.set(groupId, read);
     }
     this.list([...places.keys()], replica, activeCoordinator);
@@ -131,12 +146,22 @@ export class LagHistory {
   private isDue(groupId: string, activeCoordinator: ActiveGroupCoordinator): boolean {
     const trail = this.trails.get(groupId);
     return (
-      trail === undefined || trail.isOutdated || activeCoordinator.nowMs() - trail.measuredAtMs >= FRESH_MS
+      trail === undefined ||
+      trail.isOutdated ||
+      activeCoordinator.nowMs() - trail.measuredAtMs >= FRESH_MS
     );
   }
 
-  private measureAll(groupId: string, replica: CoordinatorReplica, activeCoordinator: ActiveGroupCoordinator): number {
-    return this.measure(groupId, { replica, activeCoordinator, endOf: (tp, end) => this.logs.get(tp, end) });
+  private measureAll(
+    groupId: string,
+    replica: CoordinatorReplica,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): number {
+    return this.measure(groupId, {
+      replica,
+      activeCoordinator,
+      endOf: (tp, end) => this.logs.get(tp, end),
+    });
   }
 
   private measure(groupId: string, { replica, activeCoordinator, endOf }: Measurement): number {
@@ -165,7 +190,10 @@ export class LagHistory {
     const isNewTotal = isTotalKnown && atMs - placedMs >= INTERVAL_MS;
     const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
     this.trails.set(groupId, {
-      ...{ measuredAtMs: atMs, isOutdated: false, total, isTotalKnown },
+      measuredAtMs: atMs,
+      isOutdated: false,
+      total,
+      isTotalKnown,
       totalPlacedAtMs: isNewTotal ? atMs : placedMs,
       placedAtMs: isNew ? atMs : before.placedAtMs,
     });

@@ -48,7 +48,10 @@ export async function showTopicSummaries(broker: BrokerApi): Promise<object> {
       return isKept ? -1 : Number(value);
     };
     return {
-      ...{ name, topicId, isInternal: isOwnTopic(name), partitions: partitions.length },
+      name,
+      topicId,
+      isInternal: isOwnTopic(name),
+      partitions: partitions.length,
       replicationFactor: Math.max(0, ...partitions.map(({ replicas }) => replicas.length)),
       ...healthOf(topic),
       isCompacted: isCompacted(configs),
@@ -84,10 +87,14 @@ export async function showTopic(broker: BrokerApi, name: string): Promise<object
     return { ...one, startOffset, endOffset, sizeBytes, compaction };
   });
   return {
-    ...{ name, topicId: topic.topicId, isInternal: isOwnTopic(name), partitions },
+    name,
+    topicId: topic.topicId,
+    isInternal: isOwnTopic(name),
+    partitions,
     isCompacted: isCompacted(configs.entries),
     ...transactionsIn(sizes),
-    ...{ configs: configs.entries, configsRefusal: configs.refusal },
+    configs: configs.entries,
+    configsRefusal: configs.refusal,
     notAsked,
   };
 }

@@ -61,7 +61,8 @@ export class MetadataMembers {
       return;
     }
     this.looks += 1;
-    if (this.looks % REMOVAL_NOTICE_CHECKS === 0) this.sendRemovalNotice(this.looks / REMOVAL_NOTICE_CHECKS);
+    if (this.looks % REMOVAL_NOTICE_CHECKS === 0)
+      this.sendRemovalNotice(this.looks / REMOVAL_NOTICE_CHECKS);
     const { raft } = replica;
     const silent = silentMembers(replica);
     const known = brokers.map((broker) => {

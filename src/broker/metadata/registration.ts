@@ -61,7 +61,11 @@ export class Registration {
     peers.announce({ host: endpoint.host, port: peerPort }, peers.address);
     const { brokerRack: rack } = this.config;
     const broker = {
-      ...{ nodeId, directoryId, ...endpoint, peerPort, level: METADATA_LEVEL },
+      nodeId,
+      directoryId,
+      ...endpoint,
+      peerPort,
+      level: METADATA_LEVEL,
       ...(rack === undefined ? {} : { rack }),
     };
     admin.registerBroker(broker).then(

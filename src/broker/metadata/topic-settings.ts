@@ -113,7 +113,9 @@ export class TopicSettings {
     return {
       isOnlyCompacted: isCompacted(config) && !isDeletedByRetention(config),
       log: {
-        ...{ segmentBytes, retentionMs, retentionBytes },
+        segmentBytes,
+        retentionMs,
+        retentionBytes,
         segmentMs: isCompacted(config) ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs,
       },
       compaction: isCompacted(config) ? config : undefined,

@@ -49,7 +49,8 @@ export const deleteRecords = operation({
       })),
     }),
     ({ topic, topicId, partitions }) => ({
-      ...{ topic, topicId: idToWire(topicId) },
+      topic,
+      topicId: idToWire(topicId),
       partitions: [...partitions],
     }),
   ),

@@ -79,7 +79,8 @@ export const changeGroupConfigs = operation({
       changes: Object.fromEntries(
         (changes ?? []).map(({ name, value }) => [name ?? '', value ?? null]),
       ),
-      ...{ replacesAll: replacesAll ?? false, validateOnly: validateOnly ?? false },
+      replacesAll: replacesAll ?? false,
+      validateOnly: validateOnly ?? false,
     }),
     ({ groupId, changes, replacesAll, validateOnly }) => ({
       groupId,

@@ -100,7 +100,8 @@ export async function brokersAtWork(
     const load = loads.find(({ nodeId }) => nodeId === one.nodeId);
     return {
       ...one,
-      ...{ state: entry?.state, replicas: entry?.replicas },
+      state: entry?.state,
+      replicas: entry?.replicas,
       ...(load && ('own' in load ? load.own : { problem: load.problem })),
     };
   });

@@ -39,7 +39,9 @@ export const listMoves = operation({
     (moves) => ({
       moves: moves.map(({ replicas, target, before, ...move }) => ({
         ...move,
-        ...{ replicas: [...replicas], target: [...target], before: [...before] },
+        replicas: [...replicas],
+        target: [...target],
+        before: [...before],
       })),
     }),
   ),

@@ -170,7 +170,11 @@ async function openHere(
     return [...table.values()]
       .filter(({ producerId }) => producerIds.size === 0 || producerIds.has(producerId))
       .map(({ producerId, producerEpoch, firstOffset, sinceMs }) => ({
-        ...{ topic, partition, producerId, producerEpoch, firstOffset },
+        topic,
+        partition,
+        producerId,
+        producerEpoch,
+        firstOffset,
         openMs: Math.max(0, Math.floor(clock.now() - sinceMs)),
         waiting: replica.highWatermark - Math.max(firstOffset, replica.log.logStartOffset),
       }));

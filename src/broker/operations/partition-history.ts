@@ -2,7 +2,11 @@
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
 import { topicOf } from '../guard/access.ts';
 import type { BrokerApi } from '../api.ts';
-import { leadershipAt, leadershipsOf, type Leadership } from '../diagnostics/history/leaderships.ts';
+import {
+  leadershipAt,
+  leadershipsOf,
+  type Leadership,
+} from '../diagnostics/history/leaderships.ts';
 import { partitionFromWire } from '../wire/requests.ts';
 import {
   askAll,

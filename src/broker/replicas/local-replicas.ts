@@ -277,7 +277,9 @@ function knownSequence(
   const lastSequence = (baseSequence + count - 1) % SEQUENCE_COUNT;
   const [openTransaction, marker] = [open.get(producerId), markers.get(producerId)];
   return {
-    ...{ producerId, lastSequence, seenMs },
+    producerId,
+    lastSequence,
+    seenMs,
     producerEpoch:
       openTransaction?.producerEpoch ?? Math.max(producerEpoch, marker?.producerEpoch ?? 0),
     ...(marker && { coordinatorEpoch: marker.coordinatorEpoch }),

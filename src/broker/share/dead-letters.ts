@@ -126,7 +126,11 @@ function letterOf(
   record: RecordView | undefined,
 ): NewRecord {
   const said: Record<keyof typeof DEAD_LETTER_HEADERS, string | number> = {
-    ...{ topic, partition, offset, group: groupId, attempts: unfinished.attempts },
+    topic,
+    partition,
+    offset,
+    group: groupId,
+    attempts: unfinished.attempts,
     reason: reasonFor(unfinished) ?? 'A member rejected or released it, and gave no reason.',
   };
   const own = Object.entries(DEAD_LETTER_HEADERS).map(([what, key]) => ({

@@ -50,7 +50,9 @@ export function hostShares(
   const post = { config, image: () => metadata.image, broker: modules.broker };
   let stamp = 0;
   const led = new LedShares({
-    ...{ ...modules, configOf, askCoordinator: coordinators.anywhere },
+    ...modules,
+    configOf,
+    askCoordinator: coordinators.anywhere,
     writes: new StateWrites(clock, coordinators.anywhere),
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
@@ -68,7 +70,12 @@ export function hostShares(
   );
   showUnfinished(modules.meter, led);
   return new ShareRouter({
-    ...{ ...modules, ...findLeaders(modules), self, led, configOf, coordinators },
+    ...modules,
+    ...findLeaders(modules),
+    self,
+    led,
+    configOf,
+    coordinators,
     level: () => metadata.image.level,
     leaderAt: (broker) =>
       broker === self

@@ -85,8 +85,11 @@ export class LedShares implements ShareLeader {
     const { fetchNumber, lockMs = config.recordLockDurationMs } = request;
     const lease = { holder, serial, fetchNumber, lockMs, isKept: request.keepsLocks };
     const portion = new Portion({
-      ...{ recordsMax: request.recordsMax, takesWholeBatches: request.takesWholeBatches ?? false },
-      ...{ attemptsMax: config.deliveryCountLimit, takesLast, aheadMax: request.aheadMax },
+      recordsMax: request.recordsMax,
+      takesWholeBatches: request.takesWholeBatches ?? false,
+      attemptsMax: config.deliveryCountLimit,
+      takesLast,
+      aheadMax: request.aheadMax,
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
     const eligibleBroker = eligibleBrokerOf(holder, fetch);
@@ -143,7 +146,8 @@ export class LedShares implements ShareLeader {
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(eligibleBroker);
     // The caller has just found nothing. If that repeats, the event loop must get its turn.
-    if (partitions.some((partition) => partition.hasNewsFor(eligibleBroker))) return sleep(clock, 1);
+    if (partitions.some((partition) => partition.hasNewsFor(eligibleBroker)))
+      return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
       const stops = partitions.map((one) => one.watch(eligibleBroker, wake));
       stops.push(holder.ended.add(wake));
@@ -245,8 +249,14 @@ export class LedShares implements ShareLeader {
     if (holder === undefined) {
       if (this.holders.size >= HOLDERS_MAX) throw tooMany(`${HOLDERS_MAX} members`);
       holder = {
-        ...{ memberId: request.memberId, broker, stamp: this.modules.nextStamp(), turn: worker },
-        ...{ partitions: new Set(), ended: new Listeners(), running: new Set(), usedUntilMs: 0 },
+        memberId: request.memberId,
+        broker,
+        stamp: this.modules.nextStamp(),
+        turn: worker,
+        partitions: new Set(),
+        ended: new Listeners(),
+        running: new Set(),
+        usedUntilMs: 0,
       };
       this.holders.set(key, holder);
       this.sweepLater();

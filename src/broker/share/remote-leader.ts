@@ -75,7 +75,9 @@ async function execute(leader: ShareLeader, call: WireCall): Promise<WireAnswer>
     return { response: encodeShareResponse({ ...stored, partitions }) };
   }
   const fetchIn = (request: Uint8Array): WorkerFetch => ({
-    ...{ ...worker, serial: call.serial ?? 0, takesLast: call.takesLast ?? false },
+    ...worker,
+    serial: call.serial ?? 0,
+    takesLast: call.takesLast ?? false,
     request: ofKind(decodeShareRequest(request), 'fetch'),
   });
   if (call.acquire) {

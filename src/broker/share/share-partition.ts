@@ -49,7 +49,11 @@ export interface SharePartitionModules {
   readonly recent: RecentBatches;
   /** Numbers that rise, to tell which of two things happened first. */
   readonly nextStamp: () => number;
-  readonly sendDeadLetters: (topic: string, from: TopicPartition, batch: Uint8Array) => Promise<void>;
+  readonly sendDeadLetters: (
+    topic: string,
+    from: TopicPartition,
+    batch: Uint8Array,
+  ) => Promise<void>;
   readonly ended: (ending: Ending) => void;
   readonly lost: (how: Loss, count: number) => void;
 }
@@ -148,7 +152,8 @@ export class SharePartition implements Writer {
     if (delivery.hasRoom && delivery.nextOffset < end) return true;
     const { attemptsMax } = this.rules();
     for (const [offset, record] of delivery.retries()) {
-      if (offset < end && (eligibleBroker.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
+      if (offset < end && (eligibleBroker.takesLast || !isLastOfSuspect(record, attemptsMax)))
+        return true;
     }
     return false;
   }
@@ -328,7 +333,9 @@ export class SharePartition implements Writer {
   private lettersOf(delivery: Delivery): DeadLetters {
     const { modules, place } = this;
     return new DeadLetters({
-      ...{ ...place, delivery, clock: modules.clock },
+      ...place,
+      delivery,
+      clock: modules.clock,
       isOpen: () => this.isCurrent,
       destination: async () => (await this.currentConfig()).deadLetters,
       recordAt: (offset) => this.recordAt(offset),

@@ -125,7 +125,8 @@ export class ShareRouter {
     }
     const worker = this.workerOf(asked, signal);
     const request = {
-      ...{ ...asked, waitMsMax: Math.min(asked.waitMsMax, WAIT_MS_MAX) },
+      ...asked,
+      waitMsMax: Math.min(asked.waitMsMax, WAIT_MS_MAX),
       lockMs: asked.lockMs && Math.min(asked.lockMs, LOCK_MS_MAX),
     };
     const lockMs = request.lockMs ?? this.modules.configOf(asked.groupId).recordLockDurationMs;

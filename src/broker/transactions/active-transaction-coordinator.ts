@@ -93,7 +93,8 @@ export class ActiveTransactionCoordinator {
     this.modules = modules;
     this.dates = steadyDates(clock);
     this.log = new TransactionLog({
-      ...{ clock, replica },
+      clock,
+      replica,
       committed: (transactionalId, state) => this.committed(transactionalId, state),
       failed: (reason) => {
         if (this.hasEnded) return;
@@ -153,7 +154,9 @@ export class ActiveTransactionCoordinator {
     const { producerEpoch, timeoutMs, startedMs } = state;
     const partitions = this.endings.get(transactionalId)?.delivery?.missing ?? state.partitions;
     return {
-      ...{ ...this.listingOf(transactionalId, state), producerEpoch, timeoutMs },
+      ...this.listingOf(transactionalId, state),
+      producerEpoch,
+      timeoutMs,
       ...(startedMs === undefined ? {} : { startedMs }),
       partitions: Array.from(partitions, ({ topic, partition }) => ({ topic, partition })),
     };

@@ -21,7 +21,10 @@ import type {
   TransactionResponse,
 } from '../../transaction/requests.ts';
 import { checkTimeout } from '../../transaction/validate.ts';
-import { asCoordinatorError, type CoordinatorLeadership } from '../coordinator/coordinator-leadership.ts';
+import {
+  asCoordinatorError,
+  type CoordinatorLeadership,
+} from '../coordinator/coordinator-leadership.ts';
 import type { ActiveTransactionCoordinator } from './active-transaction-coordinator.ts';
 
 export type CoordinatorRequest = Exclude<TransactionRequest, { kind: 'mark' | 'abort-hanging' }>;
@@ -54,7 +57,8 @@ export async function handleRequest(
     return { kind: 'list', transactions: matching(all, request) };
   }
   const { transactionalId: id } = request;
-  const marked = () => activeCoordinator.untilMarked(id, modules.clock.monotonic() + MARKERS_MS_MAX);
+  const marked = () =>
+    activeCoordinator.untilMarked(id, modules.clock.monotonic() + MARKERS_MS_MAX);
   switch (request.kind) {
     case 'init':
       checkTimeout(request.timeoutMs, modules.timeoutMsMax);

@@ -48,12 +48,18 @@ export function registerDeadLetters(group: Command): void {
   registerChange(letters, {
     name: 'retry',
     description: 'put dead letters back into their topic; all groups of the topic get them again',
-    ...{ verb: 'Put back', done: 'Put back', refused: 'Nothing was put back.', change: putBack },
+    verb: 'Put back',
+    done: 'Put back',
+    refused: 'Nothing was put back.',
+    change: putBack,
   });
   registerChange(letters, {
     name: 'delete',
     description: 'take dead letters off the list without putting them back',
-    ...{ verb: 'Delete', done: 'Deleted', refused: 'Nothing was deleted.', change: discard },
+    verb: 'Delete',
+    done: 'Deleted',
+    refused: 'Nothing was deleted.',
+    change: discard,
   });
 }
 

@@ -16,8 +16,13 @@ export type ReadNames = (kind: NameKind, options: BrokerOption) => Promise<reado
 /** Where the cluster is, as far as the words before say it. */
 const CONNECTION_OPTIONS: readonly string[] = [...['broker', 'user', 'passwordFile', 'tokenFile']];
 const ARGUMENTS: Readonly<Record<string, NameKind>> = {
-  ...{ topic: 'topics', 'topic/partition': 'partitions', group: 'groups' },
-  ...{ node: 'brokers', old: 'brokers', new: 'brokers', broker: 'brokers' },
+  topic: 'topics',
+  'topic/partition': 'partitions',
+  group: 'groups',
+  node: 'brokers',
+  old: 'brokers',
+  new: 'brokers',
+  broker: 'brokers',
   'transactional-id': 'transactional-ids',
 };
 const OPTIONS: Readonly<Record<string, NameKind>> = {

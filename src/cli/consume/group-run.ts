@@ -5,7 +5,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KafkaBatch } from '../../client/consumer/kafka-batch.ts';
 import type { Consumer, StreamBatch } from '../../client/types/consumer.ts';
-import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
 import type { Connector } from '../connect/connector.ts';
 import { orAborted, unlessInterrupted } from '../interrupt.ts';
 import { kafkaConfig } from '../connect/kafka-config.ts';

@@ -1,7 +1,12 @@
 /** `flotilla consume`: committed records to standard output. */
 import type { BrokerApi } from '../../broker/api.ts';
 import { installNatives } from '../natives.ts';
-import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../interrupt.ts';
 import { LAST_WRITE_MS, NOTICE_AGAIN_MS, NOTICE_MS } from '../wait-times.ts';
 import { countOf, showBytes } from '../output/show.ts';

@@ -38,7 +38,9 @@ export async function writeBundle(
       if (total + bytes.length > ALL_BYTES_MAX) return;
       total += bytes.length;
       written.push({
-        ...{ name, about, bytes: bytes.length },
+        name,
+        about,
+        bytes: bytes.length,
         ...(fault === undefined ? {} : { fault: redactor.text(fault) }),
       });
       yield* tarEntry(`${folder}/${name}`, bytes, Date.now());

@@ -98,7 +98,8 @@ async function readHistories(broker: BrokerApi): Promise<unknown> {
   const topics = await broker.describeTopics();
   const partitions = topics.flatMap(({ name, partitions: all }) =>
     all.map(({ partition, replicas, inSyncReplicas }) => ({
-      ...{ topic: name, partition },
+      topic: name,
+      partition,
       missing: replicas.length - inSyncReplicas.length,
     })),
   );

@@ -1,6 +1,9 @@
 /** Whether a transaction holds readers back. One that is open for a moment is how transactions work. */
 import type { BrokerApi } from '../../broker/api.ts';
-import { viewTransactions, type TransactionsView } from '../../broker/diagnostics/health/transaction-view.ts';
+import {
+  viewTransactions,
+  type TransactionsView,
+} from '../../broker/diagnostics/health/transaction-view.ts';
 import { wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { ok, problem, type Check } from './check.ts';
 

@@ -66,7 +66,8 @@ export async function seekShares(
   steps: readonly SeekStep[],
 ): Promise<void> {
   const { partitions } = await sharesOf(broker).share<'set-offsets'>({
-    ...{ kind: 'set-offsets', groupId },
+    kind: 'set-offsets',
+    groupId,
     partitions: steps.map(({ topic, partition, to }) => ({ topic, partition, offset: to })),
   });
   const refused = partitions.find(({ error }) => error !== undefined);

@@ -126,8 +126,11 @@ function membersOf({ group, signs, partitions }: GroupView) {
     held.set(range.memberId, (held.get(range.memberId) ?? 0) + recordsIn([range]));
   }
   return group.members.map(({ memberId, clientId, clientHost }) => ({
-    ...{ memberId, clientId, clientHost },
-    ...{ topics: topics.get(memberId) ?? [], holds: held.get(memberId) ?? 0 },
+    memberId,
+    clientId,
+    clientHost,
+    topics: topics.get(memberId) ?? [],
+    holds: held.get(memberId) ?? 0,
   }));
 }
 

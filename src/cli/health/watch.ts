@@ -6,7 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, ClusterHealth } from '../../broker/api.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
 import type { Connector } from '../connect/connector.ts';
 import { orAborted, unlessInterrupted } from '../interrupt.ts';
 import type { ReadingOptions } from '../reading.ts';

@@ -11,7 +11,10 @@ import {
   KafkaJSProtocolError,
 } from '../../client/errors.ts';
 import type { OutboxBatch, SendOptions } from '../../client/producer/outbox-batch.ts';
-import type { PartitionQueueObserver, SettledBatch } from '../../client/producer/partition-queue.ts';
+import type {
+  PartitionQueueObserver,
+  SettledBatch,
+} from '../../client/producer/partition-queue.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { COMPRESSION_NAMES, type CompressionName } from '../../record/compression.ts';

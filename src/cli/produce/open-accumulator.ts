@@ -4,7 +4,10 @@
  */
 import { contextOf, createParts } from '../../client/context.ts';
 import { nodePlatform } from '../../client/node/node-platform.ts';
-import { RecordAccumulator, type RecordAccumulatorOptions } from '../../client/producer/record-accumulator.ts';
+import {
+  RecordAccumulator,
+  type RecordAccumulatorOptions,
+} from '../../client/producer/record-accumulator.ts';
 import { producerSettings } from '../../client/producer/producer-settings.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import type { ProducerConfig } from '../../client/types/producer.ts';
@@ -15,7 +18,10 @@ export interface OpenAccumulator {
   readonly close: () => Promise<void>;
 }
 
-type Hooks = Pick<RecordAccumulatorOptions, 'compress' | 'decompress' | 'observer' | 'hasPatientQueue'>;
+type Hooks = Pick<
+  RecordAccumulatorOptions,
+  'compress' | 'decompress' | 'observer' | 'hasPatientQueue'
+>;
 
 /** Rejects when no broker answers, or when the signal comes first. */
 export async function openAccumulator(

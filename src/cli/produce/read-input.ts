@@ -92,14 +92,22 @@ export function lineBytesMaxOf({
 }
 
 /** The line is the value. */
-function takeValue({ key }: ReadInputOptions, producer: LineProducer, report: ProduceReport): TakeLine {
+function takeValue(
+  { key }: ReadInputOptions,
+  producer: LineProducer,
+  report: ProduceReport,
+): TakeLine {
   return (value, line, timestampMs) => {
     report.bytes += value.length;
     producer.append({ key, value, timestampMs }, line);
   };
 }
 
-function takeJson(options: ReadInputOptions, producer: LineProducer, report: ProduceReport): TakeLine {
+function takeJson(
+  options: ReadInputOptions,
+  producer: LineProducer,
+  report: ProduceReport,
+): TakeLine {
   const { partitionCount, messageBytesMax, isCompressed } = options;
   const batchBytesMax = isCompressed ? DECOMPRESSED_BYTES_MAX : messageBytesMax;
   let isFirst = true;

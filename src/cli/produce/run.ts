@@ -4,7 +4,12 @@ import type { KafkaConfig } from '../../client/types/config.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { CompressionName } from '../../record/compression.ts';
 import { CliError } from '../cli-error.ts';
-import { ClusterClient, mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
 import { compressorOf } from '../compression.ts';
 import { unlessInterrupted } from '../interrupt.ts';
 import { installNatives } from '../natives.ts';
@@ -14,7 +19,12 @@ import { findTopic } from '../topics.ts';
 import type { Encoding } from './input-text.ts';
 import { LineProducer } from './line-producer.ts';
 import { ProduceReport } from './produce-report.ts';
-import { type InputFormat, lineBytesMaxOf, readInput, type ReadInputOptions } from './read-input.ts';
+import {
+  type InputFormat,
+  lineBytesMaxOf,
+  readInput,
+  type ReadInputOptions,
+} from './read-input.ts';
 import { StallWatch } from './stall-watch.ts';
 import { TraceReport } from './trace-report.ts';
 

@@ -1,7 +1,10 @@
 /** `txn abort`: looks at the transaction, asks, and then ends it. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
-import { viewTransactions, type TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import {
+  viewTransactions,
+  type TransactionView,
+} from '../../broker/diagnostics/health/transaction-view.ts';
 import { commandOn, wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';

@@ -1,6 +1,9 @@
 /** Transactions as people read them on a terminal. */
 import { showDuration, showPartitions } from '../../broker/diagnostics/groups/finding.ts';
-import type { TransactionsView, TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import type {
+  TransactionsView,
+  TransactionView,
+} from '../../broker/diagnostics/health/transaction-view.ts';
 import { isEnding, wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { showCount } from '../output/show.ts';

@@ -281,7 +281,8 @@ export class Cluster {
     asked: { readonly startedMs: number; readonly about?: string },
   ): void {
     this.brokerHealth.failed(error, asked);
-    if (this.brokerHealth.isLost(this.options.platform.clock.monotonic())) this.leaveAlone(connection);
+    if (this.brokerHealth.isLost(this.options.platform.clock.monotonic()))
+      this.leaveAlone(connection);
   }
 
   /** The broker seems to be cut off from others. What is in flight there may still be answered. */

@@ -183,7 +183,10 @@ export class GroupOwnership implements Ownership, LocalMember {
       failed: (error) => this.commitFailed(error),
     });
     this.turn = {
-      ...{ generation, consumption, committer, positions },
+      generation,
+      consumption,
+      committer,
+      positions,
       identity: identityOf(generation),
       owns: (tp) => consumption.owns(tp),
       refused: (error) => this.refused(generation, error),

@@ -4,7 +4,8 @@ import { type PartitionQueueOptions, PartitionQueue } from './partition-queue.ts
 import { SpareBuffers } from './spare-buffers.ts';
 
 /** Without `identify`, the lanes ask a broker for their producer id. */
-export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> & Partial<Pick<PartitionQueueOptions, 'identify'>>;
+export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> &
+  Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
 export class RecordAccumulator {
   private readonly options: PartitionQueueOptions;
@@ -19,7 +20,8 @@ export class RecordAccumulator {
   to(topic: string, partition: number): PartitionQueue {
     const accumulator = this.accumulator.get(topic) ?? new Map<number, PartitionQueue>();
     this.accumulator.set(topic, accumulator);
-    const partitionQueue = accumulator.get(partition) ?? new PartitionQueue(topic, partition, this.options);
+    const partitionQueue =
+      accumulator.get(partition) ?? new PartitionQueue(topic, partition, this.options);
     accumulator.set(partition, partitionQueue);
     return partitionQueue;
   }

@@ -23,9 +23,15 @@ export async function describeShareGroup(
     askShare<'describe'>(broker, { kind: 'describe', groupId }),
   );
   return {
-    ...{ groupId, state, groupEpoch },
+    groupId,
+    state,
+    groupEpoch,
     members: members.map(({ memberId, memberEpoch, clientId, clientHost, topics, assignment }) => ({
-      ...{ memberId, memberEpoch, clientId, clientHost, topics: [...topics] },
+      memberId,
+      memberEpoch,
+      clientId,
+      clientHost,
+      topics: [...topics],
       assignment: assignment.map(({ topic, partitions }) => ({
         topic,
         partitions: [...partitions],
@@ -104,7 +110,10 @@ function throwFirst(outcomes: readonly { readonly error?: Problem | undefined }[
 function offsetsOf(progress: PartitionProgress): SharePartitionOffsets {
   const { partition, startOffset, nextOffset, unfinished, lag = null, obstacle = null } = progress;
   return {
-    ...{ partition, unfinished, lag, obstacle },
+    partition,
+    unfinished,
+    lag,
+    obstacle,
     startOffset: startOffset?.toString() ?? null,
     nextOffset: nextOffset?.toString() ?? null,
     records: (progress.records ?? []).map((range) => {

@@ -73,7 +73,9 @@ export function shareSettings(config: ShareConsumerConfig): ShareSettings {
     checkName('deadLetterTopic', deadLetterTopic);
   }
   return {
-    ...{ groupId: config.groupId, retryDelay, deadLetterTopic },
+    groupId: config.groupId,
+    retryDelay,
+    deadLetterTopic,
     concurrency: wholeNumber('concurrency', config.concurrency ?? 10, 1),
     fetchAhead: wholeNumber('fetchAhead', config.fetchAhead ?? 100, 0),
     handlerTimeout: optionalNumber(config, 'handlerTimeout', 300_000, 1),

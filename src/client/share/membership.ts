@@ -90,8 +90,14 @@ export class ShareMembership {
   private request(memberEpoch: number): HeartbeatRequest {
     const { groupId, memberId, topics, fromBeginning, cluster } = this.context;
     return {
-      ...{ kind: 'heartbeat', groupId, memberId, memberEpoch, fromBeginning, takesAll: true },
-      ...{ clientId: cluster.options.clientId, clientHost: '' },
+      kind: 'heartbeat',
+      groupId,
+      memberId,
+      memberEpoch,
+      fromBeginning,
+      takesAll: true,
+      clientId: cluster.options.clientId,
+      clientHost: '',
       topics: memberEpoch === JOIN ? topics : undefined,
     };
   }

@@ -37,7 +37,8 @@ export class PrefetchBuffer {
     const { clock } = this;
     this.deliveries = this.deliveries.concat(deliveries);
     this.filled ??= {
-      ...{ count: 0, atMs: clock.monotonic() },
+      count: 0,
+      atMs: clock.monotonic(),
       timer: clock.setTimer(LIES_MS_MAX, () => this.putBack()),
     };
     this.filled.count += deliveries.length;

@@ -220,7 +220,8 @@ export class ShareRun {
       UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
     if (this.acquiredRecords.backlog >= unconfirmedMax) return;
     const demand =
-      Math.min(this.eligibleBroker.demand, context.rateLimit?.max ?? Infinity) - this.waiting.length;
+      Math.min(this.eligibleBroker.demand, context.rateLimit?.max ?? Infinity) -
+      this.waiting.length;
     const room = Math.min(
       context.concurrency - this.places.size,
       demand,

@@ -39,7 +39,8 @@ export function Limits({
       value: ({ limits }) => limits.request_percentage,
       cell: ({ limits }) =>
         limits.request_percentage === undefined ? 'no limit' : `${limits.request_percentage} %`,
-      ...{ isNumber: true, isExtra: true },
+      isNumber: true,
+      isExtra: true,
     },
     {
       title: 'Change',

@@ -48,7 +48,9 @@ export function NewRule({
       submit={async (text) => {
         const user = principal ?? USER_PREFIX + text('user').trim();
         const rule = {
-          ...{ principal: user, permission: permission.value, host: text('host') || WILDCARD },
+          principal: user,
+          permission: permission.value,
+          host: text('host') || WILDCARD,
           ...targetFrom(resource.value, text),
         };
         const group = isReader ? text('group').trim() : '';
@@ -154,8 +156,13 @@ function targetFrom(
 
 function readGroup({ principal, host }: Pick<Acl, 'principal' | 'host'>, name: string): Acl {
   return {
-    ...{ principal, host, permission: 'allow', operation: 'read' },
-    ...{ resource: 'group', name, pattern: 'literal' },
+    principal,
+    host,
+    permission: 'allow',
+    operation: 'read',
+    resource: 'group',
+    name,
+    pattern: 'literal',
   };
 }
 

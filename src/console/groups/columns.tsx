@@ -16,7 +16,8 @@ export const LAST_HEARD: Column<MemberRow> = {
   title: 'Last heard',
   value: ({ heardAtMs }) => heardAtMs,
   cell: ({ heardAtMs }) => (heardAtMs === null ? '' : <Age ms={heardAtMs} />),
-  ...{ isExtra: true, weight: 1.2 },
+  isExtra: true,
+  weight: 1.2,
 };
 
 /** `more` stands behind the lag. */
@@ -30,13 +31,15 @@ export function partitionColumns(
       title: offsetTitle,
       value: ({ offset }) => offset,
       cell: ({ offset }) => count(offset),
-      ...{ isNumber: true, isExtra: true },
+      isNumber: true,
+      isExtra: true,
     },
     {
       title: 'End',
       value: ({ highWatermark }) => highWatermark,
       cell: ({ highWatermark }) => count(highWatermark),
-      ...{ isNumber: true, isExtra: true },
+      isNumber: true,
+      isExtra: true,
     },
     { title: 'Lag', value: ({ lag }) => lag, cell: ({ lag }) => count(lag), isNumber: true },
     ...more,
@@ -50,13 +53,15 @@ export function partitionColumns(
       title: 'Last minutes',
       value: () => undefined,
       cell: (one) => <Sparkline values={lagsOf(one)} points={21} label={`Lag of ${nameOf(one)}`} />,
-      ...{ isExtra: true, weight: 1.5 },
+      isExtra: true,
+      weight: 1.5,
     },
     {
       title: 'Oldest unread',
       value: ({ unreadSinceMs }) => unreadSinceMs,
       cell: ({ unreadSinceMs }) => (unreadSinceMs === null ? '' : <Age ms={unreadSinceMs} />),
-      ...{ isExtra: true, weight: 1.2 },
+      isExtra: true,
+      weight: 1.2,
     },
   ];
 }

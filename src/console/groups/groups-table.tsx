@@ -24,7 +24,8 @@ export function groupColumns(
       title: 'State',
       value: ({ state }) => stateWord(state),
       cell: ({ state }) => <GroupState state={state} />,
-      ...{ isExtra: true, weight: 1.3 },
+      isExtra: true,
+      weight: 1.3,
     },
     {
       title: 'Members',

@@ -278,7 +278,10 @@ async function commit(groupId: string, moves: readonly Move[]): Promise<void> {
   });
   const { partitions } = await write((broker) =>
     broker.group<'commit-offsets'>({
-      ...{ kind: 'commit-offsets', groupId, generationId: -1, memberId: '' },
+      kind: 'commit-offsets',
+      groupId,
+      generationId: -1,
+      memberId: '',
       offsets,
     }),
   );

@@ -99,7 +99,9 @@ function watch(path: string, intervalMs: number, view: Signal<View<unknown>>): (
     const start = (): void => {
       try {
         ({ close } = broker.watch({
-          ...{ path, intervalMs, onEnded },
+          path,
+          intervalMs,
+          onEnded,
           onView: (value) => (view.value = { ...NOTHING, value }),
           onStalled: fail,
         }));

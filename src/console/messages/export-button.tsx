@@ -52,7 +52,10 @@ function ExportDialog({
       const place = search.place.kind === 'end' ? ({ kind: 'start' } as const) : search.place;
       const parts: string[] = [];
       const end = await exportLines({
-        ...{ source, linesMax: LINES_MAX, bytesMax: BYTES_MAX, signal: stop.current.signal },
+        source,
+        linesMax: LINES_MAX,
+        bytesMax: BYTES_MAX,
+        signal: stop.current.signal,
         places: await findPlace(source, partitions, place),
         matches: matcherOf(filter),
         write: (text) => void parts.push(text),

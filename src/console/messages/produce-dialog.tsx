@@ -59,7 +59,9 @@ export function ProduceDialog({ target, record, onClose }: ProduceDialogProps) {
     if (state.value.kind === 'sending') return;
     const text = textsIn(form);
     const fields: MessageFields = {
-      ...{ key: text('key'), value: text('value'), headers: text('headers') },
+      key: text('key'),
+      value: text('value'),
+      headers: text('headers'),
       ...(first?.keyFormat === undefined ? {} : { keyFormat: first.keyFormat }),
       format: format.value,
     };

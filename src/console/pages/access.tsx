@@ -56,13 +56,15 @@ const COLUMNS: readonly Column<Person>[] = [
   {
     title: 'Password',
     value: ({ mechanisms }) => (mechanisms.length > 0 ? 'yes' : 'no'),
-    ...{ isExtra: true, weight: 0.8 },
+    isExtra: true,
+    weight: 0.8,
   },
   { title: 'May', value: summaryOf, weight: 5 },
   {
     title: 'Limits',
     value: ({ quotas }) => (quotas.length > 0 ? 'yes' : 'no'),
-    ...{ isExtra: true, weight: 0.7 },
+    isExtra: true,
+    weight: 0.7,
   },
 ];
 

@@ -1,5 +1,8 @@
 /** `#/groups/ID`: why a consumer is silent, who reads what, how far behind, and what happened. */
-import { showAssignment, type MemberProgress } from '../../broker/diagnostics/groups/reconciling.ts';
+import {
+  showAssignment,
+  type MemberProgress,
+} from '../../broker/diagnostics/groups/reconciling.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Facts } from '../components/facts.tsx';
 import { Empty, Show } from '../components/states.tsx';

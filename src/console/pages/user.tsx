@@ -91,10 +91,7 @@ function Password({ person, mayNot }: PartProps) {
         </p>
       ) : (
         <div class="topic-actions">
-          <Button
-            whyNot={mayNot ?? passwordBlocker()}
-            onClick={() => (open.value = 'password')}
-          >
+          <Button whyNot={mayNot ?? passwordBlocker()} onClick={() => (open.value = 'password')}>
             New password
           </Button>
           <Button whyNot={mayNot} onClick={() => (open.value = 'remove')}>

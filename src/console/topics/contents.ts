@@ -31,7 +31,9 @@ export function contentsOf({
   hasTransactions,
 }: TopicView): Contents {
   return {
-    ...{ name, isCompacted, hasTransactions },
+    name,
+    isCompacted,
+    hasTransactions,
     records: sumOf(partitions, ({ startOffset, endOffset }) =>
       startOffset === null || endOffset === null ? null : endOffset - startOffset,
     ),

@@ -5,7 +5,11 @@
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
-import { viewGroup, type GroupView, type PartitionView } from '../../broker/diagnostics/groups/group-view.ts';
+import {
+  viewGroup,
+  type GroupView,
+  type PartitionView,
+} from '../../broker/diagnostics/groups/group-view.ts';
 import { progressOf } from '../../broker/diagnostics/groups/reconciling.ts';
 import { BrokerError } from '../../model/errors.ts';
 
@@ -15,7 +19,12 @@ export async function showGroup(broker: BrokerApi, groupId: string): Promise<obj
   const lags = partitions.flatMap(({ lag }) => lag ?? []);
   const { type = 'classic', state, generationId, protocolType, protocolName } = group;
   return {
-    ...{ groupId, type, state, generationId, protocolType, protocolName },
+    groupId,
+    type,
+    state,
+    generationId,
+    protocolType,
+    protocolName,
     ...(type === 'consumer' && { assignmentEpoch: group.assignmentEpoch }),
     ...(type === 'share' && { rules }),
     members: membersOf(view),
@@ -55,9 +64,17 @@ function showPartition(one: PartitionView): object {
   const { topic, partition, offset, leaderEpoch, metadata, start, end, lag } = one;
   const { trend, unreadSinceMs, committedAtMs, memberId, samples, heldAt } = one;
   return {
-    ...{ topic, partition, offset, metadata },
+    topic,
+    partition,
+    offset,
+    metadata,
     ...(leaderEpoch === undefined ? {} : { leaderEpoch }),
-    ...{ highWatermark: end, lag, trend, unreadSinceMs, committedAtMs, memberId },
+    highWatermark: end,
+    lag,
+    trend,
+    unreadSinceMs,
+    committedAtMs,
+    memberId,
     ...(heldAt === undefined ? {} : { heldAt }),
     logStartOffset: start,
     ...one.delivery,

@@ -1,6 +1,9 @@
 /** The open transactions as /v1/transactions shows them, each with what to do about it and whether this client may. */
 import { transactionalIdOf, type Access } from '../../broker/guard/access.ts';
-import { viewTransactions, type TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
+import {
+  viewTransactions,
+  type TransactionView,
+} from '../../broker/diagnostics/health/transaction-view.ts';
 import { wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import type { RouteModules } from './route.ts';
 
@@ -10,7 +13,8 @@ export async function showTransactions(
 ): Promise<object> {
   const view = await viewTransactions(broker, topic);
   const transactions = view.transactions.map((one) => ({
-    ...{ ...one, ...wordsFor(one) },
+    ...one,
+    ...wordsFor(one),
     mayAbort: mayAbort(access, one),
   }));
   return { ...view, transactions };

@@ -24,8 +24,13 @@ export function viewsOf(modules: ViewModules): ViewSource {
       }
       const { readiness, metricsText, schemas } = modules;
       const { body } = await route({
-        ...{ readiness, metricsText, schemas },
-        ...{ broker, access, way, query },
+        readiness,
+        metricsText,
+        schemas,
+        broker,
+        access,
+        way,
+        query,
       });
       return String(body);
     },

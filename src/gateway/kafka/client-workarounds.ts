@@ -69,14 +69,39 @@ type Versions = Readonly<Partial<Record<ApiName, number>>>;
 
 /** kafkajs 2.2.4, its last release, always uses the newest version that it implements. */
 export const KAFKAJS_VERSIONS: Versions = {
-  ...{ ApiVersions: 2, SaslHandshake: 1, SaslAuthenticate: 1, Metadata: 6 },
-  ...{ Produce: 7, Fetch: 11, ListOffsets: 3, DeleteRecords: 1 },
-  ...{ FindCoordinator: 2, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3, LeaveGroup: 3 },
-  ...{ OffsetCommit: 5, OffsetFetch: 4, DescribeGroups: 2, ListGroups: 2, DeleteGroups: 1 },
-  ...{ InitProducerId: 1, AddPartitionsToTxn: 1, AddOffsetsToTxn: 1, EndTxn: 1 },
-  ...{ TxnOffsetCommit: 1, CreateTopics: 3, DeleteTopics: 1, CreatePartitions: 1 },
-  ...{ DescribeConfigs: 2, AlterConfigs: 1, DescribeAcls: 1, CreateAcls: 1, DeleteAcls: 1 },
-  ...{ AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
+  ApiVersions: 2,
+  SaslHandshake: 1,
+  SaslAuthenticate: 1,
+  Metadata: 6,
+  Produce: 7,
+  Fetch: 11,
+  ListOffsets: 3,
+  DeleteRecords: 1,
+  FindCoordinator: 2,
+  JoinGroup: 5,
+  SyncGroup: 3,
+  Heartbeat: 3,
+  LeaveGroup: 3,
+  OffsetCommit: 5,
+  OffsetFetch: 4,
+  DescribeGroups: 2,
+  ListGroups: 2,
+  DeleteGroups: 1,
+  InitProducerId: 1,
+  AddPartitionsToTxn: 1,
+  AddOffsetsToTxn: 1,
+  EndTxn: 1,
+  TxnOffsetCommit: 1,
+  CreateTopics: 3,
+  DeleteTopics: 1,
+  CreatePartitions: 1,
+  DescribeConfigs: 2,
+  AlterConfigs: 1,
+  DescribeAcls: 1,
+  CreateAcls: 1,
+  DeleteAcls: 1,
+  AlterPartitionReassignments: 0,
+  ListPartitionReassignments: 0,
 };
 
 /** sarama uses Metadata 6 when it is configured for Kafka 2.0. It then never sends these in the versions of kafkajs. */
@@ -90,8 +115,13 @@ const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
 
 /** Of releases 1.35 and 2.15, for the requests that have a workaround. */
 export const PLATFORMATIC_VERSIONS: Versions = {
-  ...{ Produce: 11, Fetch: 17, InitProducerId: 5, AddPartitionsToTxn: 5, AddOffsetsToTxn: 4 },
-  ...{ TxnOffsetCommit: 4, EndTxn: 4 },
+  Produce: 11,
+  Fetch: 17,
+  InitProducerId: 5,
+  AddPartitionsToTxn: 5,
+  AddOffsetsToTxn: 4,
+  TxnOffsetCommit: 4,
+  EndTxn: 4,
 };
 
 /** Its bindings have names of their own. */

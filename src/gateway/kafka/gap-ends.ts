@@ -52,8 +52,10 @@ export function withPassableEnd(
 
 function controlBatch(header: Uint8Array): Uint8Array {
   return batchOfOne(COMMIT_KEY, COMMIT_VALUE, {
-    ...{ baseOffset: baseOffsetAt(header), lastOffsetDelta: 0 },
-    ...{ attributes: CONTROL_BIT | TRANSACTIONAL_BIT, leaderEpoch: leaderEpochAt(header) },
+    baseOffset: baseOffsetAt(header),
+    lastOffsetDelta: 0,
+    attributes: CONTROL_BIT | TRANSACTIONAL_BIT,
+    leaderEpoch: leaderEpochAt(header),
   });
 }
 
@@ -80,8 +82,14 @@ function batchOfOne(
   builder.append({ key, value, timestampMs: 0 });
   const batch = builder.finish();
   writeBatchHeader(batch, {
-    ...{ attributes, lastOffsetDelta, recordsCount: 1, baseTimestamp: 0, maxTimestamp: 0 },
-    ...{ producerId: NONE, producerEpoch: NONE, baseSequence: NONE },
+    attributes,
+    lastOffsetDelta,
+    recordsCount: 1,
+    baseTimestamp: 0,
+    maxTimestamp: 0,
+    producerId: NONE,
+    producerEpoch: NONE,
+    baseSequence: NONE,
   });
   stampBatch(batch, Math.max(baseOffset, 0), leaderEpoch);
   // Before the first record there is only offset -1.

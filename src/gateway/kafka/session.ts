@@ -158,7 +158,9 @@ export class KafkaSession implements ConnectionHandlers {
     this.login = new Login(
       { ...place, isEncrypted },
       {
-        ...{ clock, limits, authentication: logins },
+        clock,
+        limits,
+        authentication: logins,
         become: (principal) => this.welcome(principal),
         removed: () => this.end('the user was removed', CLOSE.loginExpired),
       },
@@ -181,7 +183,10 @@ export class KafkaSession implements ConnectionHandlers {
     };
     const mayRead = (tp: TopicPartition): boolean => rights.allows('read', topicOf(tp));
     this.reads = new ReadAhead({
-      ...{ clock, fetches, mayRead, memory: modules.memory },
+      clock,
+      fetches,
+      mayRead,
+      memory: modules.memory,
       bytesLeast: limits.fetchBytesLeast,
     });
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
@@ -197,7 +202,9 @@ export class KafkaSession implements ConnectionHandlers {
     });
     this.replies = new Replies((chunks) => this.send(chunks));
     this.answers = new ConnectionAnswers({
-      ...{ clock, limits, memory: modules.memory },
+      clock,
+      limits,
+      memory: modules.memory,
       cutShort: () => modules.meter.cutShort(),
     });
     const { isUnauthenticated } = this.login;

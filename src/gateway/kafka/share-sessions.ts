@@ -75,8 +75,12 @@ export class ShareSessions {
     }
     const life = new AbortController();
     const entry: Entry = {
-      ...{ member, life, gone, signal: life.signal },
-      ...{ partitions: new Map(), nextEpoch: OPENING_EPOCH + 1 },
+      member,
+      life,
+      gone,
+      signal: life.signal,
+      partitions: new Map(),
+      nextEpoch: OPENING_EPOCH + 1,
     };
     this.entries.set(memberKey(member), entry);
     this.openedBy(gone).add(entry);

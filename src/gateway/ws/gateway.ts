@@ -107,7 +107,10 @@ type Refusal = readonly [status: number, sentence: string];
 /** Somebody who comes in. */
 type Visitor = Entrance & { readonly principal: Principal | undefined };
 
-export type GatewayModules = Omit<SessionModules, 'fanOut' | 'views' | 'allowance' | 'pendingLogins'> & {
+export type GatewayModules = Omit<
+  SessionModules,
+  'fanOut' | 'views' | 'allowance' | 'pendingLogins'
+> & {
   /** What clients can watch. */
   readonly viewSource: ViewSource;
   readonly refusals: RefusalLog;

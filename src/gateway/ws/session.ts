@@ -154,12 +154,16 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.subscriptions = new Subscriptions({ ...modules, broker, access: rights }, this);
     const { way = STRAIGHT, views } = modules;
     const viewer = () => ({
-      ...{ broker, way },
-      ...{ access: this.access.rights, principal: this.access.principal },
+      broker,
+      way,
+      access: this.access.rights,
+      principal: this.access.principal,
     });
     this.watches = new Watches({ clock, limits, views, viewer }, this);
     this.shares = new ShareCalls({
-      ...{ signal: this.gone.signal, host: remote.host, waitMsMax: limits.waitMsMax },
+      signal: this.gone.signal,
+      host: remote.host,
+      waitMsMax: limits.waitMsMax,
       fetchShare: (bytes) => this.inFlight.fetchShare(bytes, this.outbox.unsentBytes),
     });
     this.outbox = new Outbox(connection, clock, limits, {
@@ -304,7 +308,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (kind === 'refused') {
       return this.fail(kind, correlationId, REFUSALS[envelope.why]);
     }
-    if (this.login.isUnauthenticated && !isOfLogin(kind)) return this.fail(kind, correlationId, NO_LOGIN);
+    if (this.login.isUnauthenticated && !isOfLogin(kind))
+      return this.fail(kind, correlationId, NO_LOGIN);
     this.begin(kind, correlationId, message);
     this.updateFlow();
   }

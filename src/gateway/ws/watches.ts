@@ -73,8 +73,11 @@ export class Watches {
     }
     const intervalMs = Math.max(request.intervalMs || INTERVAL_MS, limits.watchMsLeast);
     const watch: Watch = {
-      ...{ path, intervalMs },
-      ...{ view: undefined, error: undefined, timer: undefined },
+      path,
+      intervalMs,
+      view: undefined,
+      error: undefined,
+      timer: undefined,
     };
     this.active.set(id, watch);
     try {

@@ -65,9 +65,15 @@ export function classicJoin(
   member.duty = undefined;
   group.demand(member, 'sync', turn.nowMs);
   turn.answer(token, {
-    ...{ kind: 'join', isMemberIdRequired: false, memberId, generationId: member.progress.epoch },
-    ...{ protocolType: 'consumer', protocolName: request.protocols[0]!.name },
-    ...{ leader: '', skipAssignment: false, members: [] },
+    kind: 'join',
+    isMemberIdRequired: false,
+    memberId,
+    generationId: member.progress.epoch,
+    protocolType: 'consumer',
+    protocolName: request.protocols[0]!.name,
+    leader: '',
+    skipAssignment: false,
+    members: [],
   });
 }
 
@@ -184,7 +190,12 @@ function subscriptionOf({ protocolType, protocols }: JoinGroupRequest): ClassicS
 function profileOf(request: JoinGroupRequest, { topics, rackId }: ClassicSubscription): Profile {
   const { groupInstanceId, clientId, clientHost, sessionTimeoutMs, rebalanceTimeoutMs } = request;
   return {
-    ...{ groupInstanceId, rackId, clientId, clientHost, topics, sessionTimeoutMs },
+    groupInstanceId,
+    rackId,
+    clientId,
+    clientHost,
+    topics,
+    sessionTimeoutMs,
     regex: undefined,
     assignor: undefined,
     rebalanceTimeoutMs: rebalanceTimeoutMs > 0 ? rebalanceTimeoutMs : sessionTimeoutMs,

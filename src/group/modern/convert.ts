@@ -97,7 +97,9 @@ function convertedMembers(
     const revoking = take(owned);
     converted.target = new Set(assigned[at]);
     converted.progress = {
-      ...{ epoch, previousEpoch: epoch, state: revoking.length > 0 ? 'revoking' : 'stable' },
+      epoch,
+      previousEpoch: epoch,
+      state: revoking.length > 0 ? 'revoking' : 'stable',
       assigned: grantedAt(assigned[at]!, epoch),
       revoking: revoking.length > 0 ? grantedAt(revoking, epoch) : NO_GRANTS,
     };
@@ -246,7 +248,9 @@ function recordedOf(
   return {
     memberId: member.memberId,
     ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
-    ...{ clientId, clientHost, rebalanceTimeoutMs },
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
     sessionTimeoutMs: group.sessionTimeoutOf(member),
     subscription: classicProtocols!.find(({ name }) => name === protocolName)!.metadata,
     assignment: classicAssignmentOf(group, member),

@@ -69,8 +69,13 @@ export function remove(
   if (reason.loss !== 'left')
     turn.homeOf(group).missed.add({ memberId, clientId, clientHost, heardAtMs });
   turn.note({
-    ...{ kind: 'member-removed', groupId: group.id, memberId, clientId, clientHost },
-    ...{ ...reason, heardAtMs },
+    kind: 'member-removed',
+    groupId: group.id,
+    memberId,
+    clientId,
+    clientHost,
+    ...reason,
+    heardAtMs,
     ...(connection && { connection: connection.how, connectionEndedAtMs: connection.atMs }),
   });
 }

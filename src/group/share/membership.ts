@@ -76,14 +76,21 @@ export class ShareMembership {
     return Array.from(share.all('member'), ([memberId, member]) => ({
       memberId,
       memberEpoch: this.present.get(memberId)?.epochs?.told ?? share.epoch,
-      ...{ clientId: member.clientId, clientHost: member.clientHost, rackId: member.rackId },
-      ...{ topics: member.topics, assignment: this.sharesOf(share, memberId) },
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      rackId: member.rackId,
+      topics: member.topics,
+      assignment: this.sharesOf(share, memberId),
     }));
   }
 
   signs(sessionTimeoutMs: number, members: ReadonlyMap<string, StoredMember>): MemberSigns[] {
     return Array.from(this.present, ([memberId, { heardAtMs }]) => ({
-      ...{ memberId, heardAtMs, sessionTimeoutMs, rebalanceTimeoutMs: 0, isAwaited: false },
+      memberId,
+      heardAtMs,
+      sessionTimeoutMs,
+      rebalanceTimeoutMs: 0,
+      isAwaited: false,
       topics: members.get(memberId)?.topics ?? [],
     }));
   }
@@ -130,8 +137,12 @@ function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
   const topics = request.topics && [...new Set(request.topics)].toSorted();
   const member: StoredMember = isJoin
     ? {
-        ...{ clientId, clientHost, rackId: request.rackId, topics: topics ?? [] },
-        ...{ fromBeginning: request.fromBeginning ?? false, takesAll: request.takesAll ?? false },
+        clientId,
+        clientHost,
+        rackId: request.rackId,
+        topics: topics ?? [],
+        fromBeginning: request.fromBeginning ?? false,
+        takesAll: request.takesAll ?? false,
       }
     : { ...before, topics: topics ?? before.topics };
   if (before !== undefined && isSame(before, member)) return findTopics(share, member);

@@ -79,7 +79,9 @@ function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionP
   const progress = { startOffset, nextOffset, unfinished: countOf(unfinished), removed };
   if (!withRecords) return progress;
   const records = unfinished.slice(0, RECORD_RANGES_SHOWN_MAX).map((range) => ({
-    ...{ firstOffset: range.firstOffset, lastOffset: range.lastOffset, attempts: range.attempts },
+    firstOffset: range.firstOffset,
+    lastOffset: range.lastOffset,
+    attempts: range.attempts,
     state: stateOf(range),
     reason: reasonFor(range),
   }));

@@ -70,9 +70,12 @@ const CODECS: {
     decode: (bytes) => {
       const one = wire.StoredMember.decode(bytes);
       return {
-        ...{ clientId: one.clientId ?? '', clientHost: one.clientHost ?? '' },
-        ...{ rackId: one.rackId ?? undefined, topics: one.topics ?? [] },
-        ...{ fromBeginning: one.fromBeginning ?? false, takesAll: one.takesAll ?? false },
+        clientId: one.clientId ?? '',
+        clientHost: one.clientHost ?? '',
+        rackId: one.rackId ?? undefined,
+        topics: one.topics ?? [],
+        fromBeginning: one.fromBeginning ?? false,
+        takesAll: one.takesAll ?? false,
       };
     },
   },
@@ -81,8 +84,10 @@ const CODECS: {
     decode: (bytes) => {
       const one = wire.StoredTopic.decode(bytes);
       return {
-        ...{ name: one.name ?? '', partitionCount: one.partitionCount ?? 0 },
-        ...{ oldPartitions: one.oldPartitions ?? 0, fromBeginning: one.fromBeginning ?? false },
+        name: one.name ?? '',
+        partitionCount: one.partitionCount ?? 0,
+        oldPartitions: one.oldPartitions ?? 0,
+        fromBeginning: one.fromBeginning ?? false,
       };
     },
   },

@@ -95,7 +95,9 @@ export class ShareGroups implements OtherGroups {
 
   listings(): GroupListing[] {
     return Array.from(this.image.groupIds, (groupId) => ({
-      ...{ groupId, type: 'share', protocolType: 'share' },
+      groupId,
+      type: 'share',
+      protocolType: 'share',
       state: this.memberships.has(groupId) ? 'Stable' : 'Empty',
     }));
   }
@@ -114,11 +116,18 @@ export class ShareGroups implements OtherGroups {
   description(groupId: string): GroupDescription | undefined {
     if (!this.image.has(groupId)) return undefined;
     const members = Array.from(this.image.all('member', groupId), ([memberId, member]) => ({
-      ...{ memberId, clientId: member.clientId, clientHost: member.clientHost },
-      ...{ metadata: NO_BYTES, assignment: NO_BYTES },
+      memberId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      metadata: NO_BYTES,
+      assignment: NO_BYTES,
     }));
     return {
-      ...{ groupId, type: 'share', protocolType: 'share', protocolName: 'simple', members },
+      groupId,
+      type: 'share',
+      protocolType: 'share',
+      protocolName: 'simple',
+      members,
       state: members.length === 0 ? 'Empty' : 'Stable',
       generationId: this.image.epochOf(groupId),
     };

@@ -77,7 +77,10 @@ async function endOf(
   if (!names.includes(LOG_START) || names.includes(RESET)) return NOTHING;
   try {
     const { start, segments, outline } = await recoverDirectory({
-      ...{ disk, directory, identity, logger: SILENT_LOGGER },
+      disk,
+      directory,
+      identity,
+      logger: SILENT_LOGGER,
       bootstrap: { voters: [], learners: [] },
       indexIntervalBytes: INDEX_INTERVAL_BYTES,
     });

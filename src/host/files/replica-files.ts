@@ -214,7 +214,10 @@ export class ReplicaFiles {
   }
 
   /** Deleted partitions that replicas of this broker had left before: nothing of them is needed any more. */
-  async tombstoneRemoved(isDeleted: (id: PartitionId) => boolean, metadataEnd: number): Promise<void> {
+  async tombstoneRemoved(
+    isDeleted: (id: PartitionId) => boolean,
+    metadataEnd: number,
+  ): Promise<void> {
     for (const id of this.modules.marks.left.filter(isDeleted)) {
       await this.tombstoned.addTombstones(partitionKey(id));
       await this.modules.marks.forget(partitionKey(id));

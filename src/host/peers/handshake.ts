@@ -99,7 +99,10 @@ export function handshakeForTunnel(
 }
 
 /** For the listening side. A failure ends the connection, and the caller logs it. */
-export function handshakeAsListener(modules: HandshakeModules, connection: Connection): Promise<void> {
+export function handshakeAsListener(
+  modules: HandshakeModules,
+  connection: Connection,
+): Promise<void> {
   return runHandshake(modules, connection, undefined);
 }
 
@@ -176,7 +179,8 @@ function runHandshake(
     }
 
     function offeredTo({ nodeId, client }: Hello): HandshakeTarget {
-      if (client === undefined) return modules.linkOf(nodeId) ?? modules.unknownPeers.welcome(nodeId);
+      if (client === undefined)
+        return modules.linkOf(nodeId) ?? modules.unknownPeers.welcome(nodeId);
       try {
         return modules.acceptTunnel(nodeId, client);
       } catch (error) {

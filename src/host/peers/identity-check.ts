@@ -34,7 +34,10 @@ const CONNECT_MS_MAX = 1000;
 const ANSWER_MS_MAX = 3000;
 
 /** Rejects with StorageRefused if this broker must not take part. */
-export async function checkIdentity(call: IdentityCheck, modules: IdentityCheckModules): Promise<void> {
+export async function checkIdentity(
+  call: IdentityCheck,
+  modules: IdentityCheckModules,
+): Promise<void> {
   const { directory, self } = call;
   const starts = await StartHistory.open(modules.disk, directory, modules.random);
   const answers = await Promise.all(

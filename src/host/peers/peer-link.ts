@@ -12,7 +12,12 @@ import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import { NetworkFault, type Address, type Connection, type Network } from '../../platform/network.ts';
+import {
+  NetworkFault,
+  type Address,
+  type Connection,
+  type Network,
+} from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
 import type { Hello } from './peer-hello.ts';
 import { itemBytes, payloadBytes, type PeerItem } from '../wire/peer-item.ts';

@@ -139,7 +139,9 @@ export class Peers {
 
   async listen(address: Address): Promise<void> {
     this.listener = await this.modules.network.listen(address, (connection) => {
-      handshakeAsListener(this.handshake, connection).catch((error: unknown) => this.refused(error));
+      handshakeAsListener(this.handshake, connection).catch((error: unknown) =>
+        this.refused(error),
+      );
     });
   }
 
@@ -228,7 +230,8 @@ export class Peers {
 
   /** Tells a removed broker, if it is still there. */
   async sendRemovalNotice(leaver: Leaver): Promise<void> {
-    if (this.removed.has(leaver.nodeId)) await sendRemovalNotice(leaver, this.options.self, this.modules);
+    if (this.removed.has(leaver.nodeId))
+      await sendRemovalNotice(leaver, this.options.self, this.modules);
   }
 
   /** Whether this is a broker of the cluster. This one counts too. */

@@ -48,7 +48,8 @@ export class Tunnels {
   /** Throws HandshakeRejected. */
   accept(peer: NodeId, client: PassedClient): Tunnel {
     const accept = this.acceptTunnel;
-    if (accept === undefined) throw new HandshakeRejected('this broker does not accept clients yet');
+    if (accept === undefined)
+      throw new HandshakeRejected('this broker does not accept clients yet');
     if (this.arrived >= this.arrivedMax) {
       throw new HandshakeRejected(`this broker has ${this.arrived} tunnels, the maximum`);
     }

@@ -69,13 +69,20 @@ function encodeOthers(items: readonly PeerItem[], payloads: Uint8Array[]): PeerH
       const { id, term, round, everywhere, openInBases } = item;
       header.cleanEndQuestions.push({
         ...encodeGroup(id),
-        ...{ term, round, cleanEverywhere: everywhere, openInBases: [...openInBases] },
+        term,
+        round,
+        cleanEverywhere: everywhere,
+        openInBases: [...openInBases],
       });
     } else if (item.kind === 'clean-end-answer') {
       const { id, directoryId, term, round, life, cleanEnd, openInBase } = item;
       header.cleanEndAnswers.push({
         ...encodeGroup(id),
-        ...{ term, round, life, cleanEnd, directoryId: bytesOfUuid(directoryId) },
+        term,
+        round,
+        life,
+        cleanEnd,
+        directoryId: bytesOfUuid(directoryId),
         openInBase: [...openInBase],
       });
     } else if (item.kind === 'request') requests.push(item);

@@ -80,7 +80,9 @@ export function needOf(
       ...(oldestDirtyMs === undefined ? {} : { oldestDirtyMs }),
       ...(lastPassMs === 0 ? {} : { lastPassMs }),
     },
-    ...{ segments, isDue, dirtyRatio },
+    segments,
+    isDue,
+    dirtyRatio,
     needsOpen: isDue && mayClose && segments.at(-1) === open,
   };
 }

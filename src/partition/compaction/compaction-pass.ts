@@ -92,7 +92,9 @@ export class CompactionPass {
     const { batchBytesMax, deleteRetentionMs } = this.options;
     const nowMs = Math.floor(clock.now());
     const left = await this.copy(end, {
-      ...{ before, batchBytesMax, isMarkerNeeded },
+      before,
+      batchBytesMax,
+      isMarkerNeeded,
       newestOf: (bytes, keyStart, keyEnd) => newest.get(bytes, keyStart, keyEnd),
       nowMs: nowMs - skippedSince(0),
       newHorizonMs: nowMs + deleteRetentionMs,

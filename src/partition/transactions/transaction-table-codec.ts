@@ -37,8 +37,10 @@ export function readTransactionTable(
   const table = new TransactionTable(new AbortedTransactions(abortedMax));
   for (let left = reader.uint32(), next = 0; left > 0; left -= 1) {
     const open = {
-      ...{ producerId: producerId(), producerEpoch: producerEpoch() },
-      ...{ firstOffset: offsetFrom(next), sinceMs: reader.int64() },
+      producerId: producerId(),
+      producerEpoch: producerEpoch(),
+      firstOffset: offsetFrom(next),
+      sinceMs: reader.int64(),
     };
     next = open.firstOffset + 1;
     putOnce(table.open, open.producerId, open);

@@ -68,8 +68,12 @@ export class SyncedJournal {
     for (const name of names.slice(this.files.length)) {
       const node = nodes.get(name.text)!;
       this.files.push({
-        ...{ name, node, rewrites: -1, size: 0 },
-        ...{ parsedBytes: 0, nextSequence: name.first },
+        name,
+        node,
+        rewrites: -1,
+        size: 0,
+        parsedBytes: 0,
+        nextSequence: name.first,
       });
     }
     for (const [i, file] of this.files.entries()) this.parse(file, this.files[i + 1]?.name.first);

@@ -111,7 +111,10 @@ async function sendUntilWritten(
 async function send(broker: Broker, records: Uint8Array): Promise<number | undefined> {
   try {
     const { baseOffset } = await broker.produce({
-      ...{ topic: TABLE, partition: 0, acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS },
+      topic: TABLE,
+      partition: 0,
+      acks: -1,
+      timeoutMs: PRODUCE_TIMEOUT_MS,
       records,
     });
     return baseOffset;

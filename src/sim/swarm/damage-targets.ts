@@ -12,7 +12,12 @@ import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
 import { blockPlaces } from '../../storage/hard-state-file.ts';
 import { LogDamage } from '../../storage/log.ts';
 import { HARD_STATE } from '../../storage/meta-properties.ts';
-import { decodeSeal, encodePartitionIdentity, SEAL_BYTES, type Seal } from '../../storage/segments/seal.ts';
+import {
+  decodeSeal,
+  encodePartitionIdentity,
+  SEAL_BYTES,
+  type Seal,
+} from '../../storage/segments/seal.ts';
 import { DATA_DIRECTORY } from '../cluster.ts';
 import type { FileNode } from '../disk-tree.ts';
 import type { SimDisk } from '../disk.ts';

@@ -127,7 +127,9 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   if (seed >= FIRST_SHORT) return shortened(plan, random);
   // Who is a majority changes all the time, and a damaged replica does not stay so.
   const others = {
-    ...{ healsMajorityFirst: false, hasNewAddresses: false, damagedBroker: undefined },
+    healsMajorityFirst: false,
+    hasNewAddresses: false,
+    damagedBroker: undefined,
     clients: 'raw',
   } as const;
   return { ...plan, ...others, changesMembers: true };
@@ -137,8 +139,12 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
 function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   return {
     ...plan,
-    ...{ brokers: 3, pace: 'usual', clients: 'raw', hasCommitters: false },
-    ...{ healsMajorityFirst: false, damagedBroker: undefined },
+    brokers: 3,
+    pace: 'usual',
+    clients: 'raw',
+    hasCommitters: false,
+    healsMajorityFirst: false,
+    damagedBroker: undefined,
     // Who was away gets gaps from its leader.
     hasLongAbsences: plan.seed >= FIRST_WITH_TABLE,
     partitions: random.integer(1, 2),
@@ -156,7 +162,10 @@ function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   const hasTransactions = (plan.seed & 8) !== 0;
   return {
     ...plan,
-    ...{ isLight: true, hasTable: hasCompaction, hasCompaction, hasTransactions },
+    isLight: true,
+    hasTable: hasCompaction,
+    hasCompaction,
+    hasTransactions,
     partitions: hasTransactions ? 1 : plan.partitions,
     abortedTransactionsMax:
       hasTransactions && random.chance(0.6) ? random.integer(1, 4) : undefined,
@@ -168,8 +177,12 @@ function withGroups(plan: SwarmPlan): SwarmPlan {
   const kind = Math.floor(plan.seed / 4) % 5;
   return {
     ...plan,
-    ...{ isLight: true, hasTable: false, hasCompaction: false, retentionBytes: undefined },
-    ...{ hasConsumerGroups: kind % 2 === 0, hasShareGroup: kind % 2 === 1 || kind === 4 },
+    isLight: true,
+    hasTable: false,
+    hasCompaction: false,
+    retentionBytes: undefined,
+    hasConsumerGroups: kind % 2 === 0,
+    hasShareGroup: kind % 2 === 1 || kind === 4,
   };
 }
 
@@ -178,8 +191,13 @@ function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
   const scenario = SCENARIOS[Math.floor(short.seed / 4) % SCENARIOS.length]!;
   const plan = {
     ...short,
-    ...{ scenario, isLight: true, partitions: 1, rounds: random.integer(3, 5) },
-    ...{ hasTable: false, hasCompaction: false, hasNewAddresses: false },
+    scenario,
+    isLight: true,
+    partitions: 1,
+    rounds: random.integer(3, 5),
+    hasTable: false,
+    hasCompaction: false,
+    hasNewAddresses: false,
     endsInBlackout: random.chance(0.25),
   };
   switch (scenario) {
@@ -195,7 +213,9 @@ function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
     case 'bad-blocks':
       return {
         ...plan,
-        ...{ hasTable: true, hasCompaction: true, damagedBroker: random.integer(1, 3) },
+        hasTable: true,
+        hasCompaction: true,
+        damagedBroker: random.integer(1, 3),
         without: new Set([...plan.without, ...RANDOM_DAMAGE]),
       };
     case 'delayed-requests':
@@ -255,8 +275,12 @@ function drawUsualPlan(
 function withSickDisks(plan: SwarmPlan): SwarmPlan {
   return {
     ...plan,
-    ...{ hasSickDisks: true, damagedBroker: undefined, hasDiskFaults: false },
-    ...{ hasLongAbsences: false, healsMajorityFirst: false, endsInBlackout: false },
+    hasSickDisks: true,
+    damagedBroker: undefined,
+    hasDiskFaults: false,
+    hasLongAbsences: false,
+    healsMajorityFirst: false,
+    endsInBlackout: false,
     retentionBytes: undefined,
     without: new Set([...plan.without, ...CRASHES]),
   };

@@ -73,7 +73,10 @@ async function send(
   });
   try {
     const { baseOffset } = await broker.produce({
-      ...{ topic: TABLE, partition: 0, acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS },
+      topic: TABLE,
+      partition: 0,
+      acks: -1,
+      timeoutMs: PRODUCE_TIMEOUT_MS,
       records: builder.finish(),
     });
     for (const [at, record] of records.entries()) {

@@ -1,7 +1,13 @@
 /** Shows a segment file and its indexes. After a fault it continues at the next valid seal. */
 import { LogDamage } from '../log.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
-import { entryIsIntact, openRun, walkRuns, type SealedRun, type RunSource } from '../segments/sealed-run.ts';
+import {
+  entryIsIntact,
+  openRun,
+  walkRuns,
+  type SealedRun,
+  type RunSource,
+} from '../segments/sealed-run.ts';
 import { dumpEntry, dumpRecords, dumpSeal, showEnds, type DumpSheet } from './dump-lines.ts';
 import { decodeIndexFiles } from '../segments/index-files.ts';
 import { findSeals } from '../recovery/scan-segment.ts';

@@ -30,7 +30,8 @@ export async function dropBehindGaps(
   const cuts: Uint8Array[] = [];
   for (const part of found.parts.values()) {
     const files = part.entries.length === 0 ? undefined : await endOf(part.identity);
-    if (files !== undefined && !shouldContinue(part, files)) cuts.push(encodeCut(part.identity, ORIGIN));
+    if (files !== undefined && !shouldContinue(part, files))
+      cuts.push(encodeCut(part.identity, ORIGIN));
   }
   if (cuts.length > 0) await append(disk, found, cuts);
   const { files, nextSequence } = found;

@@ -70,7 +70,11 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   const cleanStop = names.includes(CLEAN_STOP) ? await loadCleanStop(options) : undefined;
   const stored = names.includes(COMPACTED) ? await loadCompacted(options) : NOT_COMPACTED;
   const chain = new SegmentChain({
-    ...{ options, names: new Set(names), start, cleanStop, newest },
+    options,
+    names: new Set(names),
+    start,
+    cleanStop,
+    newest,
     compactedTo: passedWithin(stored, start),
   });
   for (const [i, name] of segmentNames.entries()) {

@@ -93,7 +93,10 @@ export class OurProducer implements Client {
     await Promise.all(accumulator);
   }
 
-  private async keepSending(partitionQueue: Lane, { topic, partition }: TopicPartition): Promise<void> {
+  private async keepSending(
+    partitionQueue: Lane,
+    { topic, partition }: TopicPartition,
+  ): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
       while (inFlight.size >= IN_FLIGHT_MAX) await Promise.race(inFlight);

@@ -22,7 +22,8 @@ export const cases: ConsoleCases = (rig) => {
 
   beforeAll(async () => {
     cluster = await startCluster({
-      ...{ brokers: 1, topics: { orders: 2 } },
+      brokers: 1,
+      topics: { orders: 2 },
       config: { 'console.writes': true },
     });
     client = await cluster.client();
@@ -31,7 +32,10 @@ export const cases: ConsoleCases = (rig) => {
 
   const write = (partition: number, ...records: Parameters<typeof toBatch>[0][number][]) =>
     client.produce({
-      ...{ topic: 'orders', partition, acks: -1, timeoutMs: 30_000 },
+      topic: 'orders',
+      partition,
+      acks: -1,
+      timeoutMs: 30_000,
       records: toBatch(records),
     });
   const open = (address: string): Promise<Page> => rig().open(address, { url: cluster.url });
@@ -53,8 +57,12 @@ export const cases: ConsoleCases = (rig) => {
       await page.getByRole('button', { name: 'Write', exact: true }).click();
       await page.getByText('synced to the disks of a majority').waitFor();
       const { batches } = await client.fetch({
-        ...{ topic: 'orders', partition: 1, offset: 1 },
-        ...{ bytesMin: 1, bytesMax: 1 << 20, waitMsMax: 0 },
+        topic: 'orders',
+        partition: 1,
+        offset: 1,
+        bytesMin: 1,
+        bytesMax: 1 << 20,
+        waitMsMax: 0,
       });
       const [again] = [...iterateRecords(batches[0]!)];
       expect(Buffer.from(again!.key!).toString()).toBe('a\nb');
@@ -128,7 +136,8 @@ export const cases: ConsoleCases = (rig) => {
       const configs = await client.describeTopicConfig('set');
       const own = configs.filter(({ source }) => source === 'topic');
       expect(Object.fromEntries(own.map(({ name, value }) => [name, value]))).toEqual({
-        ...{ 'retention.ms': '86400000', 'max.message.bytes': '2000000' },
+        'retention.ms': '86400000',
+        'max.message.bytes': '2000000',
       });
     },
     CASE_MS_MAX,
@@ -201,15 +210,21 @@ export const cases: ConsoleCases = (rig) => {
     'says what somebody may not do, and who can allow it',
     async () => {
       await using strict = await startCluster({
-        ...{ brokers: 1, topics: { orders: 1 } },
+        brokers: 1,
+        topics: { orders: 1 },
         config: { 'console.writes': true, 'anonymous.access': 'acl' },
       });
       // Asked directly, the broker does everything.
       const broker = (strict.brokers[0] as BrokerSlot).node!.broker;
       await broker.ask(createAcls, [
         {
-          ...{ principal: 'User:ANONYMOUS', host: '*', permission: 'allow', operation: 'read' },
-          ...{ resource: 'topic', name: 'orders', pattern: 'literal' },
+          principal: 'User:ANONYMOUS',
+          host: '*',
+          permission: 'allow',
+          operation: 'read',
+          resource: 'topic',
+          name: 'orders',
+          pattern: 'literal',
         },
       ]);
       const page = await rig().open('/topics/orders', { url: strict.url });

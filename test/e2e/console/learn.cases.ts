@@ -59,9 +59,20 @@ export const cases: ConsoleCases = (rig) => {
 
   it('plays a recording of the simulator without a broker', async () => {
     const state: RecordedState = {
-      ...{ kind: 'state', atMs: 0, server: 1, role: 'follower', isVoter: true, term: 1 },
-      ...{ vote: null, granted: [], needed: 2, start: 0, commit: 12, end: 15 },
-      ...{ epochs: [{ term: 1, start: 0 }], followers: [] },
+      kind: 'state',
+      atMs: 0,
+      server: 1,
+      role: 'follower',
+      isVoter: true,
+      term: 1,
+      vote: null,
+      granted: [],
+      needed: 2,
+      start: 0,
+      commit: 12,
+      end: 15,
+      epochs: [{ term: 1, start: 0 }],
+      followers: [],
     };
     const events = [
       state,

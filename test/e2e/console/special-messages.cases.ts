@@ -23,7 +23,8 @@ export const cases: ConsoleCases = (rig) => {
     await new Promise<void>((resolve) => registry.listen(0, '127.0.0.1', resolve));
     const { port } = registry.address() as AddressInfo;
     cluster = await startCluster({
-      ...{ brokers: 1, topics: { orders: 1, avro: 1 } },
+      brokers: 1,
+      topics: { orders: 1, avro: 1 },
       config: { 'console.writes': true, 'schema.registry.url': `http://127.0.0.1:${port}` },
     });
   });

@@ -24,7 +24,10 @@ async function topicWith(
   await client.createTopic({ name, partitionCount: 2, configs });
   const write = (some: readonly RecordToSend[]): Promise<unknown> =>
     client.produce({
-      ...{ topic: name, partition: 1, acks: -1, timeoutMs: 30_000 },
+      topic: name,
+      partition: 1,
+      acks: -1,
+      timeoutMs: 30_000,
       records: toBatch(some),
     });
   if (records.length > 0) await write(records);
@@ -116,7 +119,8 @@ export const cases: ConsoleCases = (rig) => {
     async () => {
       const now = Date.now();
       const records = Array.from({ length: 300 }, (_, i) => ({
-        ...{ key: `order-${i}`, value: JSON.stringify({ customer: { id: i } }) },
+        key: `order-${i}`,
+        value: JSON.stringify({ customer: { id: i } }),
         timestampMs: now - (300 - i) * HOUR_MS,
       }));
       await topicWith(rig(), 'searched', records);

@@ -39,7 +39,9 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
       bytes += RECORD_BYTES;
     }
   };
-  const accumulator = Array.from({ length: IN_FLIGHT }, (_, partitionQueue) => produce(partitionQueue));
+  const accumulator = Array.from({ length: IN_FLIGHT }, (_, partitionQueue) =>
+    produce(partitionQueue),
+  );
   const rateNow = async (): Promise<number> => {
     const before = bytes;
     const startedMs = performance.now();

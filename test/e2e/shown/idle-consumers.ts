@@ -93,7 +93,10 @@ class IdleConsumer {
     const { coordinator } = this;
     const joinAs = (memberId: string) =>
       coordinator.ask('JoinGroup', 9, {
-        ...{ groupId, memberId, sessionTimeoutMs: 45_000, rebalanceTimeoutMs: 300_000 },
+        groupId,
+        memberId,
+        sessionTimeoutMs: 45_000,
+        rebalanceTimeoutMs: 300_000,
         protocolType: 'consumer',
         protocols: [{ name: 'range', metadata: new Uint8Array([0, 1]) }],
       });
@@ -107,7 +110,9 @@ class IdleConsumer {
     const { memberId, generationId } = joined;
     const member = { groupId, memberId, generationId };
     await coordinator.ask('SyncGroup', 5, {
-      ...{ ...member, protocolType: 'consumer', protocolName: 'range' },
+      ...member,
+      protocolType: 'consumer',
+      protocolName: 'range',
       assignments: [{ memberId, assignment: new Uint8Array(4) }],
     });
     return () => coordinator.ask('Heartbeat', 4, member);
@@ -118,7 +123,10 @@ class IdleConsumer {
     const { topicId, partitions: all } = topics[0]!;
     const partitions = all.map(
       ({ partitionIndex: partition, leaderEpoch: currentLeaderEpoch }) => ({
-        ...{ partition, currentLeaderEpoch, fetchOffset: 0, partitionMaxBytes: 1 << 20 },
+        partition,
+        currentLeaderEpoch,
+        fetchOffset: 0,
+        partitionMaxBytes: 1 << 20,
       }),
     );
     let session = { sessionId: 0, sessionEpoch: 0 };

@@ -89,7 +89,10 @@ export class LargeGroupMember {
     this.joinedAtMs = performance.now();
     const metadata = subscriptionOf(topics, this.owned);
     const joined = await client.ask('JoinGroup', 9, {
-      ...{ groupId, ...TIMES, memberId: this.memberId, protocolType: 'consumer' },
+      groupId,
+      ...TIMES,
+      memberId: this.memberId,
+      protocolType: 'consumer',
       protocols: PROTOCOLS.map((name) => ({ name, metadata })),
     });
     this.memberId = joined.memberId;
@@ -97,8 +100,11 @@ export class LargeGroupMember {
     const { generationId, protocolName } = joined;
     const ids = joined.members.map(({ memberId }) => memberId).toSorted();
     const synced = await client.ask('SyncGroup', 5, {
-      ...{ groupId, generationId, memberId: this.memberId },
-      ...{ protocolType: 'consumer', protocolName },
+      groupId,
+      generationId,
+      memberId: this.memberId,
+      protocolType: 'consumer',
+      protocolName,
       assignments: ids.map((memberId, at) => ({
         memberId,
         assignment: assignmentOf(this.options.partitions.filter((_, i) => i % ids.length === at)),

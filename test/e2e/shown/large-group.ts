@@ -25,8 +25,10 @@ export async function showLargeGroup(tell: (line: string) => void): Promise<stri
     Array.from({ length: PARTITIONS_EACH }, (_, partition) => ({ topic, partition })),
   );
   const options: MemberOptions = {
-    ...{ addresses: cluster.kafkaAddresses, groupId: GROUP },
-    ...{ topics, partitions },
+    addresses: cluster.kafkaAddresses,
+    groupId: GROUP,
+    topics,
+    partitions,
   };
   const members: LargeGroupMember[] = [];
   const startedAtMs = performance.now();

@@ -18,17 +18,27 @@ const OLD_BROKER = 2;
 
 const TP = { topic: 'numbers', partition: 0 };
 const RULE: Acl = {
-  ...{ resource: 'topic', name: 'numbers', pattern: 'literal', permission: 'allow' },
-  ...{ principal: 'User:ada', host: '*', operation: 'read' },
+  resource: 'topic',
+  name: 'numbers',
+  pattern: 'literal',
+  permission: 'allow',
+  principal: 'User:ada',
+  host: '*',
+  operation: 'read',
 };
 const KEY = new Uint8Array(32).fill(1);
 const ADA = {
-  ...{ user: 'ada', mechanism: 'SCRAM-SHA-256' },
+  user: 'ada',
+  mechanism: 'SCRAM-SHA-256',
   credential: { salt: KEY, iterations: 4096, storedKey: KEY, serverKey: KEY },
 };
 const STRANGER = {
-  ...{ nodeId: nodeId(9), directoryId: uuid('AAAAAAAAAAAAAAAAAAAABA') },
-  ...{ host: '127.0.0.1', httpPort: 1, peerPort: 2, level: METADATA_LEVEL },
+  nodeId: nodeId(9),
+  directoryId: uuid('AAAAAAAAAAAAAAAAAAAABA'),
+  host: '127.0.0.1',
+  httpPort: 1,
+  peerPort: 2,
+  level: METADATA_LEVEL,
 };
 
 /** What the earlier release knows, in this order; after the last one there is a broker that cannot answer. */
@@ -42,7 +52,8 @@ const REQUESTS: Partial<Readonly<Record<keyof typeof operations, unknown>>> = {
   changeQuotas: [{ user: 'ada', clientId: null, limits: { producer_byte_rate: 1e6 } }],
   listQuotas: {},
   movePartitions: {
-    ...{ reason: 'shown', validateOnly: true },
+    reason: 'shown',
+    validateOnly: true,
     moves: [{ ...TP, replicas: [1, 2, 3] }],
   },
   listMoves: {},

@@ -118,12 +118,17 @@ class Consumer {
 
   private ask(): void {
     const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({
-      ...{ partition, fetchOffset: this.offset, partitionMaxBytes: 1 << 20 },
+      partition,
+      fetchOffset: this.offset,
+      partitionMaxBytes: 1 << 20,
     }));
     const chunks = encodeRequest(
       { name: 'Fetch', version: 12, correlationId: 1, clientId: 'slow' },
       {
-        ...{ maxWaitMs: 500, minBytes: 1, maxBytes: 50 << 20, isolationLevel: 0 },
+        maxWaitMs: 500,
+        minBytes: 1,
+        maxBytes: 50 << 20,
+        isolationLevel: 0,
         topics: [{ topic: TOPIC, partitions }],
       },
     );

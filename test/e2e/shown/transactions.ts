@@ -10,7 +10,8 @@ const TRANSACTIONS = 20;
 
 const producerOf = ({ kafkaAddresses: brokers }: ClusterProcesses) =>
   new Kafka({ brokers, logLevel: logLevel.NOTHING }).producer({
-    ...{ transactionalId: TOPIC, retry: { retries: 5 } },
+    transactionalId: TOPIC,
+    retry: { retries: 5 },
     createPartitioner: Partitioners.DefaultPartitioner,
   });
 

@@ -12,8 +12,13 @@ import { seedOf, type Seed } from '../seed.ts';
 import { accepted, type Target } from '../target.ts';
 
 const RULE: Acl = {
-  ...{ resource: 'topic', name: 'orders', pattern: 'prefixed', permission: 'allow' },
-  ...{ principal: 'User:alice', host: '*', operation: 'read' },
+  resource: 'topic',
+  name: 'orders',
+  pattern: 'prefixed',
+  permission: 'allow',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'read',
 };
 const ADA = { user: 'ada', mechanism: 'SCRAM-SHA-256' } as const;
 
@@ -36,7 +41,8 @@ async function requests(): Promise<readonly Seed[]> {
   await ask(operations.explainAccess, RULE);
   await ask(operations.brokerDisk, { nodeId: nodeId(1) });
   await ask(operations.deleteRecords, {
-    ...{ topic: 'orders', topicId: uuid('AAAAAAAAAAAAAAAAAAAABA') },
+    topic: 'orders',
+    topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'),
     partitions: [{ partition: 1, beforeOffset: 9 }],
   });
   await ask(operations.groupConfigs, { groupId: 'billing' });

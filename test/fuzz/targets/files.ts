@@ -117,8 +117,11 @@ const KINDS: readonly FileKind[] = [
   fileKind('compacted', { decode: decodeCompacted, encode: encodeCompacted }, [
     NOT_COMPACTED,
     {
-      ...{ passedTo: offset(900), cleanEnd: offset(700), lastPassMs: 1_700_000_000_000 },
-      ...{ lastDeletion: 650, horizonMs: 1_700_000_900_000 },
+      passedTo: offset(900),
+      cleanEnd: offset(700),
+      lastPassMs: 1_700_000_000_000,
+      lastDeletion: 650,
+      horizonMs: 1_700_000_900_000,
     },
   ]),
 ];

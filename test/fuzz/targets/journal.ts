@@ -32,7 +32,10 @@ function sample(): Seed {
   const maker = new EntryMaker();
   const entries = [maker.termStart(), ...maker.batches(2)];
   const { chunks } = encodeRuns(entries, {
-    ...{ identity: IDENTITY, filePosition: 0, prevTerm: term(0), writtenMs: 5 },
+    identity: IDENTITY,
+    filePosition: 0,
+    prevTerm: term(0),
+    writtenMs: 5,
     synced: entries[0]!.prev,
   });
   const first = frameOf(1, chunks);

@@ -97,7 +97,10 @@ export const loginHeaders: Target = {
       }),
     };
     const policy = {
-      ...{ host: '127.0.0.1', listener: 'WEB', isEncrypted: true, authentication },
+      host: '127.0.0.1',
+      listener: 'WEB',
+      isEncrypted: true,
+      authentication,
       allowedOrigins: ['https://console.example', '*'],
     };
     const headers = {

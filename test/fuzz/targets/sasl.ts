@@ -97,7 +97,8 @@ function requests(): Uint8Array[] {
     encodeRequest(
       { name: 'ApiVersions', ...header(3) },
       {
-        ...{ clientSoftwareName: 'c', clientSoftwareVersion: '1' },
+        clientSoftwareName: 'c',
+        clientSoftwareVersion: '1',
       },
     ),
     encodeRequest({ name: 'SaslHandshake', ...header(1) }, { mechanism: 'NAME' }),

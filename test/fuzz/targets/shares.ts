@@ -45,7 +45,8 @@ const CALLS: readonly CoordinatorCall[] = [
   },
   { kind: 'fetch', ...MEMBER, partitions: [PLACE], recordsMax: 9, bytesMax: 99, waitMsMax: 9 },
   {
-    ...{ kind: 'acknowledge', ...MEMBER },
+    kind: 'acknowledge',
+    ...MEMBER,
     partitions: [
       {
         ...PLACE,
@@ -61,14 +62,21 @@ const CALLS: readonly CoordinatorCall[] = [
 const ANSWERS: readonly CoordinatorAnswer[] = [
   { kind: 'heartbeat', memberEpoch: 2, heartbeatIntervalMs: 5000, assignment: SHARES },
   {
-    ...{ kind: 'describe', state: 'Stable', groupEpoch: 2 },
+    kind: 'describe',
+    state: 'Stable',
+    groupEpoch: 2,
     members: [{ ...CLIENT, memberId: 'one', memberEpoch: 2, topics: ['jobs'], assignment: SHARES }],
   },
   {
     kind: 'offsets',
     partitions: [
       {
-        ...{ ...PLACE, startOffset: 3, nextOffset: 9, unfinished: 2, lag: 4, obstacle: 'full' },
+        ...PLACE,
+        startOffset: 3,
+        nextOffset: 9,
+        unfinished: 2,
+        lag: 4,
+        obstacle: 'full',
         records: [
           { ...RANGE, state: 'acquired', attempts: 2, memberId: 'one', leftMs: 5, reason: 'busy' },
         ],

@@ -57,11 +57,17 @@ async function quorum(side: Side): Promise<void> {
   await inVersions(side, 'UnregisterBroker', { 'that is not there': () => ({ brokerId: 9 }) });
   await inVersions(side, 'AddRaftVoter', {
     'that is one': () => ({
-      ...{ clusterId: null, timeoutMs: 1000, voterId: 1, voterDirectoryId: NO_ID },
+      clusterId: null,
+      timeoutMs: 1000,
+      voterId: 1,
+      voterDirectoryId: NO_ID,
       listeners: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 1 }],
     }),
     'of another cluster': () => ({
-      ...{ clusterId: 'another', timeoutMs: 1000, voterId: 1, voterDirectoryId: NO_ID },
+      clusterId: 'another',
+      timeoutMs: 1000,
+      voterId: 1,
+      voterDirectoryId: NO_ID,
       listeners: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 1 }],
     }),
   });
@@ -73,8 +79,11 @@ async function quorum(side: Side): Promise<void> {
 
 async function users(side: Side): Promise<void> {
   const credential = {
-    ...{ name: 'ada', mechanism: 1, iterations: 8192 },
-    ...{ salt: new Uint8Array(16), saltedPassword: new Uint8Array(32) },
+    name: 'ada',
+    mechanism: 1,
+    iterations: 8192,
+    salt: new Uint8Array(16),
+    saltedPassword: new Uint8Array(32),
   };
   const upsert = (changed: Partial<typeof credential>) => ({
     deletions: [],
@@ -111,8 +120,13 @@ async function acls(side: Side): Promise<void> {
   const any = { principalFilter: null, hostFilter: null, operation: 1, permissionType: 1 };
   const filter = { resourceTypeFilter: 1, resourceNameFilter: null, patternTypeFilter: 1, ...any };
   const acl = {
-    ...{ resourceType: 2, resourceName: 'a', resourcePatternType: 3, principal: 'User:ada' },
-    ...{ host: '*', operation: 3, permissionType: 3 },
+    resourceType: 2,
+    resourceName: 'a',
+    resourcePatternType: 3,
+    principal: 'User:ada',
+    host: '*',
+    operation: 3,
+    permissionType: 3,
   };
   await inVersions(side, 'CreateAcls', {
     'of a topic': () => ({ creations: [acl] }),
@@ -131,7 +145,9 @@ async function acls(side: Side): Promise<void> {
     'of a topic': () => ({ ...filter, resourceTypeFilter: 2, resourceNameFilter: 'a' }),
     'that match a topic': () => ({
       ...filter,
-      ...{ resourceTypeFilter: 2, resourceNameFilter: 'a', patternTypeFilter: 2 },
+      resourceTypeFilter: 2,
+      resourceNameFilter: 'a',
+      patternTypeFilter: 2,
     }),
     'of nothing': () => ({ ...filter, resourceNameFilter: 'nothing' }),
     'of an unknown type': () => ({ ...filter, resourceTypeFilter: 0 }),

@@ -96,7 +96,9 @@ async function alterSome(side: Side): Promise<void> {
       request({
         ...to('', SET, ''),
         configs: ['9000', '9001'].map((value) => ({
-          ...{ name: 'segment.ms', configOperation: SET, value },
+          name: 'segment.ms',
+          configOperation: SET,
+          value,
         })),
       }),
     'a topic that is not there': () =>

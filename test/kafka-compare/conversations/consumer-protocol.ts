@@ -7,8 +7,11 @@ import { until } from './until.ts';
 const TOPIC = 'assigned';
 const MEMBER = { groupId: 'modern', memberId: 'member-1' };
 const JOIN = {
-  ...{ ...MEMBER, memberEpoch: 0, rebalanceTimeoutMs: 60_000 },
-  ...{ subscribedTopicNames: [TOPIC], topicPartitions: [] },
+  ...MEMBER,
+  memberEpoch: 0,
+  rebalanceTimeoutMs: 60_000,
+  subscribedTopicNames: [TOPIC],
+  topicPartitions: [],
 };
 
 /** With one partition. Resolves when it has a leader, and groups have a coordinator. */

@@ -26,7 +26,9 @@ async function commit(side: Side, topicId: string): Promise<void> {
   type Draft = RequestDraft<'OffsetCommit'>;
   const to = (more: Partial<Draft> = {}, partitionIndex = 0, committedOffset = 5) => {
     return (version: number): Draft => ({
-      ...{ groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '' },
+      groupId: 'g',
+      generationIdOrMemberEpoch: -1,
+      memberId: '',
       topics: [
         {
           ...(version < 10 ? { name: 'a' } : { topicId: topicId as never }),
@@ -87,8 +89,12 @@ async function commit(side: Side, topicId: string): Promise<void> {
 async function join(side: Side): Promise<void> {
   type Draft = RequestDraft<'JoinGroup'>;
   const draft = (groupId: string, memberId = '', more: Partial<Draft> = {}): Draft => ({
-    ...{ groupId, memberId, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 5000 },
-    ...{ protocolType: 'consumer', protocols: [{ name: 'range', metadata: METADATA }] },
+    groupId,
+    memberId,
+    sessionTimeoutMs: 10_000,
+    rebalanceTimeoutMs: 5000,
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata: METADATA }],
     ...more,
   });
   await inVersions(side, 'JoinGroup', {
@@ -130,8 +136,10 @@ async function life(
   for (const [title, one] of Object.entries({ ...strangers, 'the leader': member })) {
     await inVersions(side, 'SyncGroup', {
       [`${groupId}, ${title}`]: () => ({
-        ...{ protocolType: 'consumer', protocolName: 'range' },
-        ...{ ...one, assignments },
+        protocolType: 'consumer',
+        protocolName: 'range',
+        ...one,
+        assignments,
       }),
     });
   }

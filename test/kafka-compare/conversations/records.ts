@@ -63,7 +63,9 @@ async function write(side: Side, ids: ReadonlyMap<string, string>): Promise<void
       const topicId = (ids.get(topic) ?? STRANGE_ID) as never;
       const partitionData = [{ index: partition, records }];
       return {
-        ...{ acks, timeoutMs: 5000, transactionalId },
+        acks,
+        timeoutMs: 5000,
+        transactionalId,
         topicData: [{ ...(version < 13 ? { name: topic } : { topicId }), partitionData }],
       };
     };
@@ -164,7 +166,10 @@ async function read(side: Side, ids: ReadonlyMap<string, string>): Promise<void>
       const topicId = (ids.get(topic) ?? STRANGE_ID) as never;
       const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1e6, ...more }];
       return {
-        ...{ maxWaitMs: 100, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
+        maxWaitMs: 100,
+        minBytes: 1,
+        maxBytes: 1e6,
+        isolationLevel: 0,
         topics: [{ ...(version < 13 ? { topic } : { topicId }), partitions }],
       };
     };
@@ -183,7 +188,8 @@ async function read(side: Side, ids: ReadonlyMap<string, string>): Promise<void>
     'no topics': () => ({ maxWaitMs: 10, minBytes: 1, isolationLevel: 0, topics: [] }),
     'a session that is not there': (version) => ({
       ...from(0)(version),
-      ...{ sessionId: 77, sessionEpoch: 5 },
+      sessionId: 77,
+      sessionEpoch: 5,
     }),
   });
 }
@@ -247,7 +253,8 @@ async function moves(side: Side): Promise<void> {
   const elect =
     (topic: string, partition: number, electionType = 0) =>
     () => ({
-      ...{ electionType, timeoutMs: 5000 },
+      electionType,
+      timeoutMs: 5000,
       topicPartitions: [{ topic, partitions: [partition] }],
     });
   await inVersions(side, 'ElectLeaders', {

@@ -16,7 +16,11 @@ export async function sessions(side: Side): Promise<void> {
   };
   const ask = (title: string, more: Partial<Draft>) =>
     side.ask(title, 'Fetch', VERSION, {
-      ...{ maxWaitMs: 50, minBytes: 1, maxBytes: 1e6, isolationLevel: 0, topics: [] },
+      maxWaitMs: 50,
+      minBytes: 1,
+      maxBytes: 1e6,
+      isolationLevel: 0,
+      topics: [],
       ...more,
     });
   const { topics } = (await side.askQuietly('ListOffsets', 5, {

@@ -57,14 +57,12 @@ async function session(side: Side, topicId: Uuid): Promise<void> {
       acknowledgeTypes,
     }));
     return {
-      ...{
-        ...MEMBER,
-        shareSessionEpoch,
-        maxWaitMs: 5000,
-        minBytes: 1,
-        maxRecords: 10,
-        batchSize: 10,
-      },
+      ...MEMBER,
+      shareSessionEpoch,
+      maxWaitMs: 5000,
+      minBytes: 1,
+      maxRecords: 10,
+      batchSize: 10,
       topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
       forgottenTopicsData: [],
     };

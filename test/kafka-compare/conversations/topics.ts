@@ -53,7 +53,8 @@ async function create(side: Side): Promise<void> {
     'placed by hand': (version) =>
       creation(
         topic(`placed-${version}`, {
-          ...{ numPartitions: -1, replicationFactor: -1 },
+          numPartitions: -1,
+          replicationFactor: -1,
           assignments: [{ partitionIndex: 0, brokerIds: [1] }],
         }),
       ),
@@ -62,14 +63,16 @@ async function create(side: Side): Promise<void> {
     'placed at a broker that is not there': () =>
       creation(
         topic('none', {
-          ...{ numPartitions: -1, replicationFactor: -1 },
+          numPartitions: -1,
+          replicationFactor: -1,
           assignments: [{ partitionIndex: 0, brokerIds: [9] }],
         }),
       ),
     'partition 1 without partition 0': () =>
       creation(
         topic('none', {
-          ...{ numPartitions: -1, replicationFactor: -1 },
+          numPartitions: -1,
+          replicationFactor: -1,
           assignments: [{ partitionIndex: 1, brokerIds: [1] }],
         }),
       ),

@@ -61,7 +61,9 @@ async function open(side: Side, title: string, producer: Producer): Promise<void
   await side.ask(title, 'AddOffsetsToTxn', 3, { ...producer, groupId: GROUP });
   const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }];
   await side.ask(title, 'TxnOffsetCommit', 3, {
-    ...{ ...producer, groupId: GROUP, memberId: '' },
+    ...producer,
+    groupId: GROUP,
+    memberId: '',
     topics: [{ name: 'a', partitions }],
   });
 }
@@ -82,7 +84,8 @@ async function look(side: Side, title: string): Promise<void> {
     producerIdFilters: [],
   });
   await side.ask(`a transaction's offset ${title}`, 'OffsetFetch', 7, {
-    ...{ groupId: GROUP, requireStable: true },
+    groupId: GROUP,
+    requireStable: true,
     topics: [{ name: 'a', partitionIndexes: [0] }],
   });
 }

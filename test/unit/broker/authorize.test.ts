@@ -101,12 +101,17 @@ describe('a guarded broker', () => {
     };
     const broker = guarded(localBroker({ read }), hides);
     const partitions = ['hidden', 'seen'].map((topic) => ({
-      ...{ topic, partition: 0, offset: 0 },
+      topic,
+      partition: 0,
+      offset: 0,
       bytesMax: 1,
     }));
     const outcomes = await broker.own.read({
       partitions,
-      ...{ bytesMin: 1, bytesMax: 1, waitMsMax: 1000, first: 1 },
+      bytesMin: 1,
+      bytesMax: 1,
+      waitMsMax: 1000,
+      first: 1,
       signal: new AbortController().signal,
     });
     expect(outcomes[0]).toBeInstanceOf(BrokerError);

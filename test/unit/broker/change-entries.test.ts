@@ -10,8 +10,13 @@ import { BrokerError } from '../../../src/model/errors.ts';
 
 const NOTHING = { set: [], removed: [] };
 const ACL: Acl = {
-  ...{ resource: 'topic', name: 'orders', pattern: 'literal', permission: 'allow' },
-  ...{ principal: 'User:alice', host: '*', operation: 'read' },
+  resource: 'topic',
+  name: 'orders',
+  pattern: 'literal',
+  permission: 'allow',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'read',
 };
 
 function losingItsLeader() {

@@ -1,7 +1,10 @@
 // Goal: the reasons of an unhealthy cluster are true, one sentence each, and bounded. Method: an image, and hosts whose
 // leadership table the test fills.
 import { describe, expect, test } from 'vitest';
-import { clusterHealthOf, type HealthQuestions } from '../../../src/broker/diagnostics/health/health.ts';
+import {
+  clusterHealthOf,
+  type HealthQuestions,
+} from '../../../src/broker/diagnostics/health/health.ts';
 import { METADATA_PARTITION } from '../../../src/broker/metadata/metadata-partition.ts';
 import type { Host } from '../../../src/host/host.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';

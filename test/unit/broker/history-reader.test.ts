@@ -1,7 +1,10 @@
 // Goal: a broker answers from what it remembers of one subject, around the time that was asked for.
 import { expect, test } from 'vitest';
 import { encodeEvent, type HistoryEvent } from '../../../src/broker/diagnostics/history/event.ts';
-import { HistoryReader, type HistoryFiles } from '../../../src/broker/diagnostics/history/history-reader.ts';
+import {
+  HistoryReader,
+  type HistoryFiles,
+} from '../../../src/broker/diagnostics/history/history-reader.ts';
 import { uuid } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 

@@ -1,13 +1,21 @@
 // Goal: the events of all brokers give one answer to who led when, and why that ended.
 import { expect, test } from 'vitest';
 import type { BrokerEvent } from '../../../src/broker/diagnostics/history/event.ts';
-import { leadershipAt, leadershipsOf } from '../../../src/broker/diagnostics/history/leaderships.ts';
+import {
+  leadershipAt,
+  leadershipsOf,
+} from '../../../src/broker/diagnostics/history/leaderships.ts';
 
 type Role = readonly [atMs: number, nodeId: number, role: string, term: number, reason: string];
 
 function roles(...rows: readonly Role[]): BrokerEvent[] {
   return rows.map(([atMs, nodeId, role, term, reason]) => ({
-    ...{ atMs, nodeId, kind: 'role-changed', role, term, reason },
+    atMs,
+    nodeId,
+    kind: 'role-changed',
+    role,
+    term,
+    reason,
     ...(role === 'leader' ? { leader: nodeId } : {}),
   }));
 }
@@ -43,7 +51,8 @@ test('a leader that went silent led until the next one missed it', () => {
 test('a leader whose connections closed did not lose its network', () => {
   const missed = (atMs: number, connection: string): BrokerEvent => ({
     ...roles([atMs, 3, 'pre-candidate', 1, 'election-timeout'])[0]!,
-    ...{ formerLeader: 1, connection },
+    formerLeader: 1,
+    connection,
   });
   const reason = 'Broker 1 closed its connections.';
   expect(endOfFirst([...LED, missed(49, 'closed'), ...OTHER_ELECTED])).toMatchObject({ reason });

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
-import { RecentTraffic, TRAFFIC_SECONDS } from '../../../src/broker/diagnostics/traffic/recent-traffic.ts';
+import {
+  RecentTraffic,
+  TRAFFIC_SECONDS,
+} from '../../../src/broker/diagnostics/traffic/recent-traffic.ts';
 
 const NOTHING = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
 

@@ -5,7 +5,8 @@ import { idOf } from '../../support/peer-rig.ts';
 
 it('a leader tells no lag of a broker that it has not heard in its term', () => {
   const follower = (nodeId: number, match: number, ticksSinceHeard: number) => ({
-    ...{ nodeId, ticksSinceHeard },
+    nodeId,
+    ticksSinceHeard,
     match: { nextOffset: match, ordinal: 0 },
   });
   const followers = [follower(2, 81, 1), follower(3, 0, Infinity)];

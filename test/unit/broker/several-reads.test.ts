@@ -124,7 +124,10 @@ describe('a fetch that wants more than fits', () => {
         offset: 0,
         bytesMax,
       })),
-      ...{ bytesMin, bytesMax: inAll, waitMsMax: WAIT_MS, first: 0 },
+      bytesMin,
+      bytesMax: inAll,
+      waitMsMax: WAIT_MS,
+      first: 0,
       signal: new AbortController().signal,
     };
     const replicaOf = ({ partition }: PartitionRead) => rigs[partition]!.replica;
@@ -180,7 +183,7 @@ test('a reader that comes again and again looks only where something happened', 
   };
   const reader = new SeveralReads({ replicaOf, clock: rigs[0].clock });
   const followed = [0, 1].map((partition) =>
-    reader.follow({ ...{ topic: 'orders', partition, offset: 0 }, bytesMax: 1000 }),
+    reader.follow({ topic: 'orders', partition, offset: 0, bytesMax: 1000 }),
   );
   const limits = { bytesMin: 1, bytesMax: 1000, waitMsMax: 0 };
   const read = async (): Promise<number[]> => {

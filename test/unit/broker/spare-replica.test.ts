@@ -12,8 +12,14 @@ const DAMAGED = nodeId(1);
 
 function follower(id: number, changes: Partial<FollowerProgress> = {}): FollowerProgress {
   return {
-    ...{ nodeId: nodeId(id), progress: 'replicate', match: [10, 1], next: [10, 1] },
-    ...{ inFlightBytes: 0, lag: 0, lastContactMs: 50, isInSync: true },
+    nodeId: nodeId(id),
+    progress: 'replicate',
+    match: [10, 1],
+    next: [10, 1],
+    inFlightBytes: 0,
+    lag: 0,
+    lastContactMs: 50,
+    isInSync: true,
     ...changes,
   };
 }
@@ -24,15 +30,27 @@ function described(
   role: 'leader' | 'follower' = 'leader',
 ): PartitionDescription {
   const leading: ReplicaDescription = {
-    ...{ nodeId: nodeId(3), isReachable: true, role, term: term(1) },
-    ...{ votedFor: undefined, leader: nodeId(3), logStartOffset: offset(0) },
-    ...{ logEnd: [12, 1], syncedEnd: [12, 1], commitIndex: [10, 1], highWatermark: offset(10) },
+    nodeId: nodeId(3),
+    isReachable: true,
+    role,
+    term: term(1),
+    votedFor: undefined,
+    leader: nodeId(3),
+    logStartOffset: offset(0),
+    logEnd: [12, 1],
+    syncedEnd: [12, 1],
+    commitIndex: [10, 1],
+    highWatermark: offset(10),
     followers,
   };
   const away = { nodeId: DAMAGED, isReachable: false, reason: 'away' } as const;
   return {
-    ...{ topic: 't', partition: 0, topicId: uuid('AAAAAAAAAAAAAAAAAAAAAQ') },
-    ...{ leader: nodeId(3), leaderEpoch: term(1), replicas: [away, leading] },
+    topic: 't',
+    partition: 0,
+    topicId: uuid('AAAAAAAAAAAAAAAAAAAAAQ'),
+    leader: nodeId(3),
+    leaderEpoch: term(1),
+    replicas: [away, leading],
   };
 }
 

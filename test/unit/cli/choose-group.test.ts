@@ -7,8 +7,19 @@ import type { RecordedState } from '../../../src/raft/recording.ts';
 /** In which server 1 campaigned so many times. */
 function group(name: string, key: string, campaigns: number): Parameters<typeof chooseGroup>[0][0] {
   const state: RecordedState = {
-    ...{ kind: 'state', atMs: 0, server: 1, role: 'follower', isVoter: true, term: 1 },
-    ...{ vote: null, granted: [], needed: 2, start: 0, commit: 0, end: 0, epochs: [] },
+    kind: 'state',
+    atMs: 0,
+    server: 1,
+    role: 'follower',
+    isVoter: true,
+    term: 1,
+    vote: null,
+    granted: [],
+    needed: 2,
+    start: 0,
+    commit: 0,
+    end: 0,
+    epochs: [],
     followers: [],
   };
   const events = Array.from({ length: 2 * campaigns + 1 }, (_, i) =>

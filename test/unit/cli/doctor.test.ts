@@ -39,7 +39,10 @@ function brokerOf(id: number, settings: object = {}, more: Partial<SelfDescripti
     settings: Object.entries(all).map(([name, value]) => ({ name, value, source: 'default' })),
     addresses: [1, 2, 3].flatMap((one) =>
       gateways.map((door, at) => ({
-        ...{ ...door, nodeId: nodeId(one), host: '10.0.0.1', port: 100 * at + one },
+        ...door,
+        nodeId: nodeId(one),
+        host: '10.0.0.1',
+        port: 100 * at + one,
         isEncrypted: false,
       })),
     ),
@@ -139,7 +142,12 @@ test('more replicas than brokers, and writes that no loss may befall', () => {
 
 test('of several listeners for Kafka clients, the one counts whose name the client came through', () => {
   const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
-    ...{ nodeId: nodeId(1), door, listener, port, host: '10.0.0.1', isEncrypted: false },
+    nodeId: nodeId(1),
+    door,
+    listener,
+    port,
+    host: '10.0.0.1',
+    isEncrypted: false,
   });
   const addresses = [
     address('http', 'INSIDE', 1),

@@ -14,8 +14,11 @@ const LEADERSHIP = {
 
 function historyAt(atMs: number, leadership?: typeof LEADERSHIP): PartitionHistory {
   return {
-    ...{ topic: 'orders', partition: 3, at: { atMs, leadership } },
-    ...{ leaderships: [LEADERSHIP], events: [{ nodeId: 1, atMs: 0, kind: 'role-changed' }] },
+    topic: 'orders',
+    partition: 3,
+    at: { atMs, leadership },
+    leaderships: [LEADERSHIP],
+    events: [{ nodeId: 1, atMs: 0, kind: 'role-changed' }],
     notAsked: [{ nodeId: 2, reason: 'It is away.' }],
   };
 }

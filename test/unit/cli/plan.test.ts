@@ -16,7 +16,10 @@ const ids = (...numbers: readonly number[]): NodeId[] => numbers.map(nodeId);
 const eligibleBrokers = (...numbers: readonly number[]): EligibleBrokers => inRacks({}, ...numbers);
 
 /** `racks`: by node id. */
-function inRacks(racks: Readonly<Record<number, string>>, ...numbers: readonly number[]): EligibleBrokers {
+function inRacks(
+  racks: Readonly<Record<number, string>>,
+  ...numbers: readonly number[]
+): EligibleBrokers {
   return { ids: ids(...numbers), rackOf: racksBy((id) => racks[id]) };
 }
 
@@ -59,7 +62,8 @@ describe('a broker that leaves', () => {
 
 it('more and fewer replicas leave the others where they are', () => {
   const places = placesOf([1, 2], [2, 3]);
-  const plan = (count: number) => planReplicationFactor(places, 't', count, eligibleBrokers(1, 2, 3));
+  const plan = (count: number) =>
+    planReplicationFactor(places, 't', count, eligibleBrokers(1, 2, 3));
   expect(after(places, plan(3))).toEqual([
     [1, 2, 3],
     [2, 3, 1],

@@ -47,7 +47,9 @@ test.each([
 test('JSON stays JSON, and what is no secret stays', () => {
   const text = '{"event":"client-refused","host":"10.0.0.1","password":"x","at":1}';
   expect(JSON.parse(redactor.text(text))).toEqual({
-    ...{ event: 'client-refused', host: '10.0.0.1', at: 1 },
+    event: 'client-refused',
+    host: '10.0.0.1',
+    at: 1,
     password: '[removed]',
   });
 });

@@ -43,7 +43,9 @@ it('the Kafka door turns away what is too much, and tells the log once', () => {
   const [clock, logger] = [new ManualClock(), recordingLogger()];
   const sessions = new KafkaSessions(
     {
-      ...{ autoCreatesTopics: false, bytesInFlightOfAllMax: 1e6, drainMs: 0 },
+      autoCreatesTopics: false,
+      bytesInFlightOfAllMax: 1e6,
+      drainMs: 0,
       limits: { connectionsPerAddressMax: 2 },
     },
     { broker: localBroker(), clock, logger, meter: silentMeter },

@@ -218,7 +218,9 @@ it('a refusal names the ways to log in, for requests and for WebSockets', async 
   expect(challenges(true, { 'accept-language': 'de' })).toEqual(['Bearer']);
 
   const headers = { authorization: 'Bearer bad' };
-  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1', { headers });
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1', {
+    headers,
+  });
   socket.on('error', () => undefined);
   const [, response] = (await once(socket, 'unexpected-response')) as [unknown, IncomingMessage];
   expect(response.headers['www-authenticate']).toBe('Bearer');

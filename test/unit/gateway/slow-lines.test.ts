@@ -34,9 +34,13 @@ afterEach(async () => {
 
 async function openGateway(clock: Clock = systemClock): Promise<HttpGateway> {
   const gateway = await startHttpGateway({
-    ...{ listeners: [{ host: '127.0.0.1', port: 0 }], broker: brokerWith({}) },
-    ...{ readiness: () => [], metricsText: () => Promise.resolve('') },
-    ...{ clock, logger: recordingLogger(), meter: silentMeter },
+    listeners: [{ host: '127.0.0.1', port: 0 }],
+    broker: brokerWith({}),
+    readiness: () => [],
+    metricsText: () => Promise.resolve(''),
+    clock,
+    logger: recordingLogger(),
+    meter: silentMeter,
     limits: { pingMs: PING_MS, closeMsMax: 100 },
   });
   ends.push(() => gateway.close());

@@ -181,8 +181,14 @@ const anyRequest = fc.oneof(
   record(
     {
       kind: fc.constant('join' as const),
-      ...{ groupId: text, memberId: text, clientId: text, clientHost: text, protocolType: text },
-      ...{ sessionTimeoutMs: int, rebalanceTimeoutMs: int, requiresKnownMemberId: fc.boolean() },
+      groupId: text,
+      memberId: text,
+      clientId: text,
+      clientHost: text,
+      protocolType: text,
+      sessionTimeoutMs: int,
+      rebalanceTimeoutMs: int,
+      requiresKnownMemberId: fc.boolean(),
       protocols: fc.array(fc.record({ name: text, metadata: bytes }), { maxLength: 3 }),
     },
     { ...instance, reason: text },
@@ -231,7 +237,9 @@ const anyRequest = fc.oneof(
   fc.record(
     {
       kind: fc.constant('client-gone' as const),
-      ...{ groupId: text, memberId: text, how },
+      groupId: text,
+      memberId: text,
+      how,
       returnsSoon: fc.constant(true as const),
     },
     { requiredKeys: ['kind', 'groupId', 'memberId', 'how'] },
@@ -251,13 +259,20 @@ const state = fc.constantFrom<GroupState>('Empty', 'Stable', 'Dead', 'PreparingR
 const anyResponse = fc.oneof(
   fc.record({
     kind: fc.constant('join' as const),
-    ...{ isMemberIdRequired: fc.boolean(), skipAssignment: fc.boolean(), generationId: int },
-    ...{ memberId: text, protocolType: text, protocolName: text, leader: text },
+    isMemberIdRequired: fc.boolean(),
+    skipAssignment: fc.boolean(),
+    generationId: int,
+    memberId: text,
+    protocolType: text,
+    protocolName: text,
+    leader: text,
     members: fc.array(record({ memberId: text, metadata: bytes }, instance), { maxLength: 3 }),
   }),
   fc.record({
     kind: fc.constant('sync' as const),
-    ...{ protocolType: text, protocolName: text, assignment: bytes },
+    protocolType: text,
+    protocolName: text,
+    assignment: bytes,
   }),
   fc.constant({ kind: 'heartbeat' as const }),
   fc.record({
@@ -273,7 +288,9 @@ const anyResponse = fc.oneof(
     offsets: fc.array(
       record(
         {
-          ...{ topic: text, partition: int, metadata: text },
+          topic: text,
+          partition: int,
+          metadata: text,
           offset: fc.option(fc.nat(), { nil: undefined }),
         },
         { leaderEpoch: int },
@@ -286,7 +303,11 @@ const anyResponse = fc.oneof(
     groups: fc.array(
       record(
         {
-          ...{ groupId: text, state, generationId: int, protocolType: text, protocolName: text },
+          groupId: text,
+          state,
+          generationId: int,
+          protocolType: text,
+          protocolName: text,
           members: fc.array(
             record(
               {
@@ -326,8 +347,12 @@ const anyResponse = fc.oneof(
     members: fc.array(
       record(
         {
-          ...{ memberId: text, heardAtMs: fc.nat(), isAwaited: fc.boolean() },
-          ...{ sessionTimeoutMs: fc.nat(), rebalanceTimeoutMs: fc.nat(), topics: fc.array(text) },
+          memberId: text,
+          heardAtMs: fc.nat(),
+          isAwaited: fc.boolean(),
+          sessionTimeoutMs: fc.nat(),
+          rebalanceTimeoutMs: fc.nat(),
+          topics: fc.array(text),
         },
         { joinedAtMs: fc.nat(), connection: fc.record({ how, atMs: fc.nat() }) },
       ),

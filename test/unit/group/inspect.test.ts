@@ -9,8 +9,14 @@ const TIMES = { sessionTimeoutMs: 10 * SECOND, rebalanceTimeoutMs: 60 * SECOND }
 
 function join(rig: GroupRig, times = TIMES): { memberId: string; generationId: number } {
   const joined = rig.ask({
-    ...{ kind: 'join', groupId: 'g', memberId: '', clientId: 'c', clientHost: '/h', ...times },
-    ...{ protocolType: 'consumer', requiresKnownMemberId: false },
+    kind: 'join',
+    groupId: 'g',
+    memberId: '',
+    clientId: 'c',
+    clientHost: '/h',
+    ...times,
+    protocolType: 'consumer',
+    requiresKnownMemberId: false,
     protocols: [{ name: 'range', metadata: subscription('t', 'u') }],
   }) as GroupResponseOf<'join'>;
   const { memberId, generationId } = joined;
@@ -68,9 +74,15 @@ describe('a coordinator', () => {
     end(rig, memberId, 'closed');
     rig.advance(9 * SECOND);
     expect(last(rig, 'member-removed')).toEqual({
-      ...{ kind: 'member-removed', groupId: 'g', memberId, clientId: 'c', clientHost: '/h' },
-      ...{ loss: 'session', heardAtMs: START_MS },
-      ...{ connection: 'closed', connectionEndedAtMs: START_MS + SECOND },
+      kind: 'member-removed',
+      groupId: 'g',
+      memberId,
+      clientId: 'c',
+      clientHost: '/h',
+      loss: 'session',
+      heardAtMs: START_MS,
+      connection: 'closed',
+      connectionEndedAtMs: START_MS + SECOND,
       why: 'its session timed out: no heartbeat came for 10000 ms after its client had closed the connection',
     });
   });
@@ -98,18 +110,20 @@ describe('a coordinator', () => {
   it('remembers the end of a connection while the coordinator keeps its member waiting', () => {
     const rig = new GroupRig();
     const first = join(rig);
-    const second = { ...{ kind: 'join', groupId: 'g', memberId: '', clientId: 'd' }, ...TIMES };
+    const second = { kind: 'join', groupId: 'g', memberId: '', clientId: 'd', ...TIMES };
     rig.send({
-      ...{ ...second, kind: 'join', clientHost: '/h', protocolType: 'consumer' },
-      ...{
-        requiresKnownMemberId: false,
-        protocols: [{ name: 'range', metadata: subscription('t') }],
-      },
+      ...second,
+      kind: 'join',
+      clientHost: '/h',
+      protocolType: 'consumer',
+      requiresKnownMemberId: false,
+      protocols: [{ name: 'range', metadata: subscription('t') }],
     });
     end(rig, first.memberId, 'closed');
     rig.advance(SECOND);
     expect(rig.coordinator.signsOf('g')[0]).toMatchObject({
-      ...{ memberId: first.memberId, isAwaited: true },
+      memberId: first.memberId,
+      isAwaited: true,
       connection: { how: 'closed' },
     });
   });

@@ -20,7 +20,10 @@ function simpleCommit(
   groupId = 'g',
 ): GroupRequestOf<'commit-offsets'> {
   const whole = offsets.map((one) => ({
-    ...{ topic: 't', partition: 0, offset: 1, metadata: '' },
+    topic: 't',
+    partition: 0,
+    offset: 1,
+    metadata: '',
     ...one,
   }));
   return { kind: 'commit-offsets', groupId, generationId: -1, memberId: '', offsets: whole };

@@ -40,7 +40,9 @@ function play(script: (trio: Trio) => Promise<void>, voters = IDS): Promise<void
     await until(clock, () => hosts[0]!.replica(key)?.isServing === true);
     const at = (id: number): CompactionProgress => hosts[id - 1]!.replica(key)!.compaction;
     await script({
-      ...{ clock, hosts, at },
+      clock,
+      hosts,
+      at,
       clean: (...ends) => {
         for (const [i, end] of ends.entries()) at(i + 1).cleanEnd = offset(end);
       },

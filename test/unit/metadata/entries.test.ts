@@ -52,7 +52,8 @@ describe('entries of the metadata', () => {
     const metadata = Metadata.upgraded(1);
     metadata.handle(change({ 'quota/a': '1' }));
     const seen = (key: string, text?: string) => ({
-      ...{ kind: 'quota', key },
+      kind: 'quota',
+      key,
       value: text === undefined ? undefined : value(text),
     });
     const attempt = (...before: readonly ReturnType<typeof seen>[]) => {

@@ -79,7 +79,9 @@ it('is free at once when its holder has given no sign for long', async () => {
 
 describe('a sign of life', () => {
   const at = (mtimeMs: number, ctimeMs: number, atimeMs: number): Touch => ({
-    ...{ mtimeMs, ctimeMs, atimeMs },
+    mtimeMs,
+    ctimeMs,
+    atimeMs,
   });
   const now = at(1e12, 1e12, 50_000);
   const limits = { ms: 10_000, isSameMachine: true };

@@ -7,8 +7,12 @@ import type { SegmentView } from '../../../src/storage/log.ts';
 
 const NOW_MS = 1_000_000;
 const SETTINGS = {
-  ...{ minCleanableDirtyRatio: 0.5, minCompactionLagMs: 0, maxCompactionLagMs: 1e9 },
-  ...{ deleteRetentionMs: 1000, segmentMs: 1e9, maxMessageBytes: 1e6 },
+  minCleanableDirtyRatio: 0.5,
+  minCompactionLagMs: 0,
+  maxCompactionLagMs: 1e9,
+  deleteRetentionMs: 1000,
+  segmentMs: 1e9,
+  maxMessageBytes: 1e6,
 };
 
 function segment(from: number, to: number, maxTimestampMs: number): SegmentView {
@@ -21,8 +25,10 @@ it('goes over a log for its deletions only if it comes as far as the last of the
   const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
   const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
   const question = {
-    ...{ nowMs: NOW_MS, committed: position(20, 0) },
-    ...{ cleanEverywhere: offset(20), idleMs: 0 },
+    nowMs: NOW_MS,
+    committed: position(20, 0),
+    cleanEverywhere: offset(20),
+    idleMs: 0,
   };
   const isDue = (minCompactionLagMs: number): boolean => {
     const settings = { ...SETTINGS, minCompactionLagMs };

@@ -7,8 +7,11 @@ import { SimDisk } from '../../../src/sim/disk.ts';
 import { DIRECTORY, LogRig } from '../../support/log-rig.ts';
 
 const COMPACTED = {
-  ...{ passedTo: offset(20), cleanEnd: offset(20), lastPassMs: 1 },
-  ...{ lastDeletion: -1, horizonMs: 0 },
+  passedTo: offset(20),
+  cleanEnd: offset(20),
+  lastPassMs: 1,
+  lastDeletion: -1,
+  horizonMs: 0,
 };
 
 it('stores that the clean end went back, also when the disk was full at first', async () => {

@@ -169,8 +169,11 @@ describe('many producers that wait', () => {
             const at = alone.length;
             const told = (outcomes: string[]) => ({
               // Only a retry waits for something of an earlier term, and that is committed.
-              ...{ end: position(end, 0), term: term(end > commit ? latest : own), replicasMin },
-              ...{ deadlineMs: 1000, mayRepeat: true },
+              end: position(end, 0),
+              term: term(end > commit ? latest : own),
+              replicasMin,
+              deadlineMs: 1000,
+              mayRepeat: true,
               committed: () => (outcomes[at] = 'committed'),
               refused: (error: BrokerError) => (outcomes[at] = error.errorName),
             });

@@ -172,7 +172,11 @@ it('shows well-known types as the JSON mapping does', () => {
   const json = {
     times: ['2026-03-01T12:00:00Z', '1969-12-31T23:59:59.250Z', '0001-01-01T00:00:00.000001Z'],
     spans: ['0s', '-0.500s', '90.000000001s'],
-    ...{ flag: false, count: 0, note: '', mask: 'userName,a.b', empty: {} },
+    flag: false,
+    count: 0,
+    note: '',
+    mask: 'userName,a.b',
+    empty: {},
     data: { a: [1, null, 'x', { b: false }], c: {} },
     any: [
       { '@type': 'type.googleapis.com/google.protobuf.Paid', by: 'ann' },

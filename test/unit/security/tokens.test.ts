@@ -69,7 +69,8 @@ const sign = (payload: JWTPayload, kid: keyof typeof keys = 'first', name: strin
 
 it('a good token names a user until it expires', async () => {
   expect(await check(await sign(GOOD))).toEqual({
-    ...{ name: 'alice', shownBy: 'token' },
+    name: 'alice',
+    shownBy: 'token',
     expiresAtMs: (NOW_S + 90) * 1000,
   });
 });

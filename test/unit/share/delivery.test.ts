@@ -161,8 +161,12 @@ test('a delivery agrees with one state for each offset, also after it was stored
 
 test('the stored state keeps the reasons of dead letters first, and stays small', () => {
   const unfinished = Array.from({ length: 2000 }, (_, at) => ({
-    ...{ firstOffset: 2 * at, lastOffset: 2 * at, attempts: 1, silence: undefined },
-    ...{ isArchiving: at === 1999, reason: String(at).padEnd(500, '.') },
+    firstOffset: 2 * at,
+    lastOffset: 2 * at,
+    attempts: 1,
+    silence: undefined,
+    isArchiving: at === 1999,
+    reason: String(at).padEnd(500, '.'),
   }));
   const bytes = encodeDelivery({ nextOffset: 4000, unfinished });
   expect(bytes.length).toBeLessThan(40_000);

@@ -48,7 +48,11 @@ describe('simulate', () => {
       });
       return trace;
     };
-    const [first, again, other] = [await incarnation(7), await incarnation(7), await incarnation(8)];
+    const [first, again, other] = [
+      await incarnation(7),
+      await incarnation(7),
+      await incarnation(8),
+    ];
     expect(again).toBe(first);
     expect(other).not.toBe(first);
   });

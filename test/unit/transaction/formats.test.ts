@@ -59,8 +59,11 @@ test('a marker', () => {
     `"0000000000000000000000520000000002b061824a00300000000000000000000003e800000000000003e800000000000001020000ffffffff000000014000000008000000010c000000000007020c6e756d626572100000000000000009"`,
   );
   expect(decodeTransactionMarker(marker)).toEqual({
-    ...{ producerId: 258, producerEpoch: 0, outcome: 'commit' },
-    ...{ coordinatorEpoch: 7, transactionNumber: 9 },
+    producerId: 258,
+    producerEpoch: 0,
+    outcome: 'commit',
+    coordinatorEpoch: 7,
+    transactionNumber: 9,
   });
   expect(decodeTransactionMarker(markerBatch(258, 'abort')).transactionNumber).toBeUndefined();
 });

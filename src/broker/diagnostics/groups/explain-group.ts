@@ -32,7 +32,9 @@ function explainConsumers(facts: GroupFacts): Finding[] {
   const hasMembers = view.group.members.length > 0;
   const losses = lossesOf(events);
   const lost = explainLosses(losses, {
-    ...{ nowMs, hasMembers, isMissed: !hasMembers && lagOf(view) > 0 },
+    nowMs,
+    hasMembers,
+    isMissed: !hasMembers && lagOf(view) > 0,
     wasAllReadAt: (ms) => wasAllReadAt(view, ms),
     offices: facts.offices,
   });
@@ -76,7 +78,9 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
   if (last === undefined || isRepaired) return [];
   return [
     {
-      ...{ kind: 'offsets-expired', level: 'problem', atMs: last.atMs },
+      kind: 'offsets-expired',
+      level: 'problem',
+      atMs: last.atMs,
       text: `${counted(last.offsets ?? 0, 'committed offset')} of the group expired at ${clockTime(last.atMs, nowMs)}, because it had been without members for offsets.retention.minutes. Its next consumer begins where its own setting says (auto.offset.reset, fromBeginning).`,
       next: 'Choose the place yourself; the command shows what it would change.',
       command: `npx flotilla group seek ${shellOperand(view.group.groupId, '-t TOPIC --to start')}`,
@@ -94,7 +98,9 @@ function lostAgain(losses: readonly Loss[], { nowMs, view }: GroupFacts): Findin
   const moved = view.group.type === 'consumer' ? 'their partitions' : 'all partitions';
   return [
     {
-      ...{ kind: 'lost-again', level: 'problem', atMs: latest.removed.atMs },
+      kind: 'lost-again',
+      level: 'problem',
+      atMs: latest.removed.atMs,
       text: `The group lost members ${recent.length} times in the last ${showDuration(nowMs - recent.at(-1)!.removed.atMs)}, the last time at ${clockTime(latest.removed.atMs, nowMs)}. Each time it hands out ${moved} anew, and records are handled again.`,
       next: 'The reasons are below, and in the history of the group.',
       command: historyOf(view),
@@ -114,11 +120,9 @@ function storm({ events, nowMs, view }: GroupFacts): Finding[] {
     : 'and reads little meanwhile';
   return [
     {
-      ...{
-        kind: 'many-rebalances',
-        level: isHarmless ? 'notice' : 'problem',
-        atMs: recent.at(-1)!.atMs,
-      },
+      kind: 'many-rebalances',
+      level: isHarmless ? 'notice' : 'problem',
+      atMs: recent.at(-1)!.atMs,
       text: `The group has rebalanced ${recent.length} times in ${showDuration(nowMs - recent[0]!.atMs)}, ${effect}. The last reason: ${recent.at(-1)!.reason}.`,
       next: 'See who comes and goes.',
       command: historyOf(view),
@@ -138,7 +142,8 @@ function spare({ group, partitions }: GroupView): Finding[] {
   const read = partitions.filter(({ memberId }) => memberId !== undefined).length;
   return [
     {
-      ...{ kind: 'spare-members', level: 'notice' },
+      kind: 'spare-members',
+      level: 'notice',
       text: `${idle} of ${counted(group.members.length, 'member')} ${idle === 1 ? 'has' : 'have'} nothing to read: the group reads ${counted(read, 'partition')}, and each goes to one member.`,
       next: 'That is fine for members in reserve. To share the work further, add partitions.',
     },
@@ -156,7 +161,9 @@ function pace(facts: GroupFacts): Finding[] {
   const quota = explainQuota(facts.view, facts);
   return [
     {
-      ...{ kind: 'falls-behind', level: 'notice', partitions: names },
+      kind: 'falls-behind',
+      level: 'notice',
+      partitions: names,
       text: `The lag grows on ${showPartitions(names)}: ${counted(lag, 'record')} ${lag === 1 ? 'waits' : 'wait'}.`,
       next: 'If the members are well, add some, up to one for each partition, or make the handler faster.',
     },
@@ -169,7 +176,8 @@ function nobody(view: GroupView): Finding {
   const lag = lagOf(view);
   const waiting = lag === 0 ? 'and nothing waits' : `and ${counted(lag, 'record')} wait`;
   return {
-    ...{ kind: 'nobody-reads', level: lag === 0 ? 'notice' : 'problem' },
+    kind: 'nobody-reads',
+    level: lag === 0 ? 'notice' : 'problem',
     text: `Nobody reads with group ${group.groupId}: it has no members, ${waiting}.`,
     next: `Start its consumers. A consumer belongs to the group if its groupId (group.id) is ${group.groupId}.`,
   };
@@ -180,7 +188,8 @@ function allIsWell(view: GroupView): Finding {
   const members = counted(group.members.length, 'member');
   if (group.state !== 'Stable' && group.members.length > 0) {
     return {
-      ...{ kind: 'rebalancing', level: 'fine' },
+      kind: 'rebalancing',
+      level: 'fine',
       text: `The group hands out its partitions among ${members} at the moment.`,
     };
   }
@@ -188,12 +197,14 @@ function allIsWell(view: GroupView): Finding {
   const read = counted(partitions.length, 'partition');
   if (lag === 0) {
     return {
-      ...{ kind: 'all-read', level: 'fine' },
+      kind: 'all-read',
+      level: 'fine',
       text: `Everything is read: the group is at the end of ${read}${group.members.length === 0 ? '' : `, with ${members}`}. A consumer that is silent now has nothing to do.`,
     };
   }
   return {
-    ...{ kind: 'reading', level: 'fine' },
+    kind: 'reading',
+    level: 'fine',
     text: `The group reads ${read} with ${members}; ${counted(lag, 'record')} ${lag === 1 ? 'is' : 'are'} still to come.`,
   };
 }

@@ -47,7 +47,8 @@ export function lossesOf(events: readonly BrokerEvent[]): Loss[] {
     );
     return [
       {
-        ...{ removed, successor },
+        removed,
+        successor,
         returned: ofMember('member-returned'),
         connectionEnded: ofMember('connection-ended'),
       },
@@ -95,19 +96,25 @@ function explainLoss(loss: Loss, context: LossContext): Finding {
       if (reason.includes('give partitions back')) {
         return {
           ...about,
-          ...{ kind: 'handler-slow', level: 'problem', next: SLOW_NEXT },
+          kind: 'handler-slow',
+          level: 'problem',
+          next: SLOW_NEXT,
           text: `${who} was dropped at ${at}: it did not give partitions back in time, though its heartbeats came. Its handler was probably busy.`,
         };
       }
       return {
         ...about,
-        ...{ kind: 'handler-slow', level: 'problem', next: SLOW_NEXT },
+        kind: 'handler-slow',
+        level: 'problem',
+        next: SLOW_NEXT,
         text: `${who} was dropped at ${at}: the group rebalanced, and it did not join again in time, though its heartbeats came. Its handler was probably busy.`,
       };
     default:
       return {
         ...about,
-        ...{ kind: 'member-lost', level: 'problem', next: LOOK_AT_CLIENT },
+        kind: 'member-lost',
+        level: 'problem',
+        next: LOOK_AT_CLIENT,
         text: `${who} is gone since ${at}: ${reason}.`,
       };
   }
@@ -127,7 +134,9 @@ function explainLeaving({ who, at, reason, isMissed }: Leaving): Omit<Finding, '
   const said = given === '' ? '' : ` Its reason: ${given.replace(/\.$/, '')}.`;
   if (/poll/i.test(given)) {
     return {
-      ...{ kind: 'handler-slow', level: 'problem', next: SLOW_NEXT },
+      kind: 'handler-slow',
+      level: 'problem',
+      next: SLOW_NEXT,
       text: `${who} left at ${at}, because it had not polled within its max.poll.interval: its handler was busy for longer.${said}`,
     };
   }

@@ -69,13 +69,17 @@ function explainConnection(member: Present, nowMs: number): Finding | undefined 
   const wait = `Its partitions wait for it until ${until}, when its session of ${showDuration(sessionTimeoutMs)} ends.`;
   if (connection.how === 'closed') {
     return {
-      ...{ kind: 'process-ended', level: 'problem', atMs: connection.atMs },
+      kind: 'process-ended',
+      level: 'problem',
+      atMs: connection.atMs,
       text: `${who} ended at ${at} without leaving the group: its connection was closed from its side, as when a process crashes or is killed. ${wait}`,
       next: 'Look for the reason in the log of the process and of its machine (out of memory, for instance), and start it again.',
     };
   }
   return {
-    ...{ kind: 'network-lost', level: 'problem', atMs: connection.atMs },
+    kind: 'network-lost',
+    level: 'problem',
+    atMs: connection.atMs,
     text: `${who} does not answer: nothing has come over its connection since ${clockTime(heardAtMs, nowMs)}, and it was never closed. The network to it is lost, or its machine is down. ${wait}`,
     next: 'Check the machine and the network. The consumer joins again by itself when it can reach a broker.',
   };
@@ -95,7 +99,9 @@ function explainAbsence(
   const takeover = explainTakeover(who, offices, { heardAtMs, atMs: nowMs, nowMs });
   if (takeover !== undefined) return { ...takeover, atMs: heardAtMs };
   return {
-    ...{ kind: 'member-silent', level: 'problem', atMs: heardAtMs },
+    kind: 'member-silent',
+    level: 'problem',
+    atMs: heardAtMs,
     text: `${who} has sent no heartbeat for ${showDuration(silentMs)}, and its connection is still open. Either its handler blocks the process (some clients, such as kafkajs, send heartbeats only between records), or its network is lost. The group drops it after ${showDuration(sessionTimeoutMs)}.`,
     next: 'Look at what the handler of this consumer does, and whether its machine can be reached.',
   };
@@ -109,7 +115,9 @@ function explainAwaited(
   if (!isAwaited || beganMs === undefined || nowMs - beganMs < REBALANCE_MS) return undefined;
   const until = clockTime(beganMs + rebalanceTimeoutMs, nowMs);
   return {
-    ...{ kind: 'handler-busy', level: 'problem', atMs: beganMs },
+    kind: 'handler-busy',
+    level: 'problem',
+    atMs: beganMs,
     text: `The group has been rebalancing since ${clockTime(beganMs, nowMs)} and waits for one member. ${who} sends heartbeats, but does not join again: its handler is still busy. The others read nothing until it joins, or is dropped at ${until}.`,
     next: 'Look at what its handler does. Handle fewer records at once, so that a member can join soon.',
   };
@@ -125,7 +133,10 @@ function explainKeeping(
   const partitions = group.members.flatMap(({ details }) => (details ? missingOf(details) : []));
   const wanted = partitions.length === 0 ? '' : ` Others wait for ${showPartitions(partitions)}.`;
   return {
-    ...{ kind: 'keeps-partitions', level: 'problem', atMs: sinceMs, partitions },
+    kind: 'keeps-partitions',
+    level: 'problem',
+    atMs: sinceMs,
+    partitions,
     text: `${who} was asked at ${clockTime(sinceMs, nowMs)} to give partitions back. It sends heartbeats, but has not done so: its handler is probably still busy.${wanted} All other partitions are read as usual. The group drops the member at ${clockTime(sinceMs + rebalanceTimeoutMs, nowMs)}.`,
     next: 'Look at what its handler does, or stop the member. Handle fewer records at once, so that it can let go soon.',
     command: `npx flotilla group describe ${shellOperand(group.groupId)}`,
@@ -149,13 +160,19 @@ function explainStanding(member: Present, nowMs: number): Finding | undefined {
   const next = first.offset ?? first.start ?? 0;
   if (reads.every(({ offset }) => offset === undefined)) {
     return {
-      ...{ kind: 'never-commits', level: 'problem', atMs: sinceMs, partitions },
+      kind: 'never-commits',
+      level: 'problem',
+      atMs: sinceMs,
+      partitions,
       text: `${alive}, but has never committed an offset on ${where}. It reads without committing, or its handler is still busy with the first records.`,
       next: 'Let it commit (autoCommit, enable.auto.commit) or call commitOffsets. Without that, the next start reads everything again or skips it.',
     };
   }
   return {
-    ...{ kind: 'handler-busy', level: 'problem', atMs: sinceMs, partitions },
+    kind: 'handler-busy',
+    level: 'problem',
+    atMs: sinceMs,
+    partitions,
     text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. Its handler is probably still busy with offset ${next} of ${partitions[0]}, or fails there again and again.`,
     next: 'Look at the log of this consumer, and at the record at which it stands.',
     command: `npx flotilla consume ${shellOperand(first.topic, `-p ${first.partition} -o ${next} -n 1`)}`,

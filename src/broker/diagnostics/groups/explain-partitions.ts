@@ -28,7 +28,8 @@ export function explainPartitions(
     leaderless(partitions),
     ...partitions.map((one) => misplaced(group.groupId, one, nowMs)).slice(0, MISPLACED_MAX),
     ...unknownTopics.map((topic): Finding => ({
-      ...{ kind: 'unknown-topic', level: 'problem' },
+      kind: 'unknown-topic',
+      level: 'problem',
       text: `A member subscribes to topic ${topic}, which does not exist.`,
       next: 'Correct the name in the consumer, or create the topic.',
       command: `npx flotilla topic create ${shellOperand(topic)}`,
@@ -45,7 +46,9 @@ function leaderless(partitions: readonly PartitionView[]): Finding | undefined {
   const names = partitions.filter(({ fault }) => WITHOUT_LEADER.has(fault)).map(showTopicPartition);
   if (names.length === 0) return undefined;
   return {
-    ...{ kind: 'no-leader', level: 'problem', partitions: names },
+    kind: 'no-leader',
+    level: 'problem',
+    partitions: names,
     text: `${showPartitions(names)} ${names.length === 1 ? 'has' : 'have'} no leader that answers, so nobody can read there.`,
     next: 'Start the brokers that are down.',
     command: 'npx flotilla cluster health',
@@ -64,7 +67,9 @@ function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding 
   // A group at 0 begins with the first record that is left: the coordinator sees to that.
   if (offset > 0 && offset < start) {
     return {
-      ...{ kind: 'offset-deleted', level: 'problem', partitions: [name] },
+      kind: 'offset-deleted',
+      level: 'problem',
+      partitions: [name],
       text: `The group committed offset ${offset} of ${name}${at}, but the log begins at ${start} now: retention removed ${counted(start - offset, 'record')} that the group had not read. Where a consumer goes on, its own setting decides (auto.offset.reset, fromBeginning): at the first record that is left, at the end, or not at all.`,
       next: `Stop the consumers and choose the place yourself; the command shows what it would change. Raise retention.ms of ${topic} if its consumers may be away for longer.`,
       command: seek,
@@ -72,7 +77,9 @@ function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding 
   }
   if (offset <= end) return undefined;
   return {
-    ...{ kind: 'offset-beyond-end', level: 'problem', partitions: [name] },
+    kind: 'offset-beyond-end',
+    level: 'problem',
+    partitions: [name],
     text: `The group committed offset ${offset} of ${name}${at}, but the log ends at ${end}: its records are others than those that the group read.`,
     next: 'Stop the consumers and choose the place yourself; the command shows what it would change.',
     command: seek,
@@ -87,7 +94,9 @@ function moving(
   const names = partitions.map(showTopicPartition).filter((name) => moved.has(name));
   if (names.length === 0) return undefined;
   return {
-    ...{ kind: 'partitions-move', level: 'notice', partitions: names },
+    kind: 'partitions-move',
+    level: 'notice',
+    partitions: names,
     text: `${showPartitions(names)} ${names.length === 1 ? 'moves' : 'move'} to other brokers at the moment. Reading goes on, perhaps more slowly.`,
   };
 }
@@ -106,7 +115,8 @@ export function explainQuota(
   if (quota === undefined || rate === undefined) return undefined;
   const who = quota.clientId === null ? 'each client' : `client ${quota.clientId}`;
   return {
-    ...{ kind: 'quota', level: 'notice' },
+    kind: 'quota',
+    level: 'notice',
     text: `A quota lets ${who} read ${counted(rate, 'byte')} a second from each broker, which may be why the group falls behind.`,
     next: 'Raise the quota if the group needs more.',
     command: 'npx flotilla quota list',

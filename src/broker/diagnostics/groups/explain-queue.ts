@@ -65,7 +65,8 @@ function nobody({ group, partitions }: GroupView): Finding[] {
   if (group.members.length > 0) return [];
   return [
     {
-      ...{ kind: 'nobody-reads', level: lagOf(partitions) === 0 ? 'notice' : 'problem' },
+      kind: 'nobody-reads',
+      level: lagOf(partitions) === 0 ? 'notice' : 'problem',
       text: `Nobody works for share group ${group.groupId}: it has no members, and ${waiting(partitions)}.`,
       next: `Start its workers. A share consumer belongs to the group if its groupId (group.id) is ${group.groupId}.`,
     },
@@ -77,7 +78,10 @@ function silent({ group, signs }: GroupView, nowMs: number): Finding[] {
   return (late ?? []).slice(0, SILENT_MAX).map(({ memberId, heardAtMs, sessionTimeoutMs }) => {
     const host = group.members.find((one) => one.memberId === memberId)?.clientHost;
     return {
-      ...{ kind: 'member-silent', level: 'problem', memberId, atMs: heardAtMs },
+      kind: 'member-silent',
+      level: 'problem',
+      memberId,
+      atMs: heardAtMs,
       text: `${memberAt(memberId, host)} has sent no heartbeat for ${showDuration(nowMs - heardAtMs)}. Its process has ended or is blocked, or its network is lost. The group drops it after ${showDuration(sessionTimeoutMs)}.`,
       next: 'Look at the log of this worker, and start it again.',
     };
@@ -103,7 +107,9 @@ function abandoned(left: readonly PartitionView[]): Finding[] {
   const topics = [...new Set(left.map(({ topic }) => topic))];
   return [
     {
-      ...{ kind: 'topic-not-read', level: 'notice', partitions: left.map(showTopicPartition) },
+      kind: 'topic-not-read',
+      level: 'notice',
+      partitions: left.map(showTopicPartition),
       text: `No member subscribes to ${showPartitions(topics)} any more, where ${waiting(left)}.`,
       next: 'Start a worker that subscribes there, if the group still needs these records.',
     },
@@ -121,7 +127,9 @@ function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number):
     const partitions = standing.map(showTopicPartition);
     return [
       {
-        ...{ kind: 'members-idle', level: 'problem', partitions },
+        kind: 'members-idle',
+        level: 'problem',
+        partitions,
         text: `The members hold no record at this moment, though ${waiting(standing)} on ${showPartitions(partitions)}, and the lag does not fall. They probably do not fetch.`,
         next: 'Look at the log of the workers: each has to call run or poll, and needs the right to read the topic.',
       },
@@ -132,7 +140,9 @@ function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number):
   const partitions = growing.map(showTopicPartition);
   return [
     {
-      ...{ kind: 'falls-behind', level: 'notice', partitions },
+      kind: 'falls-behind',
+      level: 'notice',
+      partitions,
       text: `The lag grows on ${showPartitions(partitions)}: ${waiting(growing)}.`,
       next: 'Add workers, or raise their concurrency. The number of partitions is no limit for a share group.',
     },
@@ -149,7 +159,10 @@ function lost({ view, events, nowMs }: GroupFacts): Finding[] {
   const more = recent.length === 1 ? '' : ` That has happened ${recent.length} times lately.`;
   return [
     {
-      ...{ kind: 'member-lost', level: 'notice', memberId, atMs },
+      kind: 'member-lost',
+      level: 'notice',
+      memberId,
+      atMs,
       text: `${memberAt(memberId, clientHost)} was dropped at ${clockTime(atMs, nowMs)}, because its heartbeats had stopped.${more} Each record that a member takes with it loses one attempt.`,
       next: 'See who comes and goes.',
       command: `npx flotilla group history ${shellOperand(view.group.groupId)}`,

@@ -55,7 +55,9 @@ function blockedLetters(view: GroupView): Finding[] {
   const [, why = obstacle, command] = /^(.*): (npx flotilla .*)$/s.exec(obstacle) ?? [];
   return [
     {
-      ...{ kind: 'dead-letters-blocked', level: 'problem', partitions },
+      kind: 'dead-letters-blocked',
+      level: 'problem',
+      partitions,
       text: `${sentence(why)} ${counted(waiting, 'record')} of ${showPartitions(partitions)} ${waiting === 1 ? 'waits' : 'wait'} for that. Nothing is lost, but each takes a lock, and a partition stands still when all its locks are taken.`,
       next: 'Repair the topic of the dead letters. The brokers try again every few seconds.',
       command: command ?? configOf(view),
@@ -72,7 +74,9 @@ function otherBlocker({ partitions: all }: GroupView): Finding[] {
   const partitions = held.map(showTopicPartition);
   return [
     {
-      ...{ kind: 'delivery-blocked', level: 'problem', partitions },
+      kind: 'delivery-blocked',
+      level: 'problem',
+      partitions,
       text: `Delivery is held up on ${showPartitions(partitions)}: ${sentence(held[0]!.delivery!.obstacle!)}`,
       next: 'Look at the brokers.',
       command: 'npx flotilla cluster health',
@@ -101,7 +105,8 @@ function locksTaken(view: GroupView): Finding[] {
   ].join('');
   return [
     {
-      ...{ kind: 'locks-taken', partitions },
+      kind: 'locks-taken',
+      partitions,
       level: behind > 0 && causes !== '' ? 'problem' : 'notice',
       text: `All locks of ${showPartitions(partitions)} are taken (${locks.toLocaleString('en-US')} for each partition), and ${counted(behind, 'new record')} cannot be delivered.${causes}`,
       next: 'Find out why records fail or take long. If they have to, allow more locks.',
@@ -121,7 +126,9 @@ function failures({ rules }: GroupView, failing: readonly Range[]): Finding[] {
   const fate = rules === undefined ? '' : ` After ${rules.attemptsMax} attempts a record ${end}.`;
   return [
     {
-      ...{ kind: 'records-fail', level: 'problem', partitions },
+      kind: 'records-fail',
+      level: 'problem',
+      partitions,
       text: `${counted(count, 'record')} of ${showPartitions(partitions)} ${count === 1 ? 'fails' : 'fail'} again and again. Offset ${worst.firstOffset} of ${showTopicPartition(worst)} has failed ${failuresOf(worst)} times${why}${fate}`,
       next: 'Look at the log of the workers, and at the record.',
       command: lookAt(worst),
@@ -145,7 +152,9 @@ function longHolders({ group }: GroupView, ranges: readonly Range[]): Finding[] 
     const others = recordsIn(held) - 1;
     const more = others === 0 ? '' : `, and ${counted(others, 'more record')} for long`;
     return {
-      ...{ kind: 'records-held', level: heldMs >= leftMs ? 'problem' : 'notice', memberId },
+      kind: 'records-held',
+      level: heldMs >= leftMs ? 'problem' : 'notice',
+      memberId,
       text: `${memberAt(memberId, host)} has held offset ${oldest.firstOffset} of ${showTopicPartition(oldest)} for ${showDuration(heldMs)}${more}. The lock ends in ${showDuration(leftMs)}, unless the member renews it; then the attempt has failed.`,
       next: 'Look at what its handler does. If you stop the member, others get its records.',
       command: lookAt(oldest),
@@ -163,7 +172,8 @@ function noDeadLetters(view: GroupView, isAtRisk: boolean): Finding[] {
   );
   return [
     {
-      ...{ kind: 'no-dead-letters', level: isAtRisk ? 'problem' : 'notice' },
+      kind: 'no-dead-letters',
+      level: isAtRisk ? 'problem' : 'notice',
       text: `The group has no topic for dead letters. It drops a record that is rejected or fails ${rules.attemptsMax} times. Only the broker's log tells which one it was (share-record-dropped).`,
       next: 'Give it one.',
       command: `${createDeadLetterTopic(topic)} && ${use}`,

@@ -59,7 +59,9 @@ function unnamed(held: readonly PartitionView[], nowMs: number): Finding[] {
   const sinceMs = old.reduce((least, one) => Math.min(least, one.unreadSinceMs!), nowMs);
   return [
     {
-      ...{ kind: 'held-by-transaction', level: 'notice', partitions: names },
+      kind: 'held-by-transaction',
+      level: 'notice',
+      partitions: names,
       text: `The group has read all that it can of ${showPartitions(names)}, and waits for a transaction whose first record is ${showDuration(nowMs - sinceMs)} old.`,
       next: 'See which one it is.',
       command: 'npx flotilla txn list',

@@ -62,7 +62,14 @@ async function factsOf(
     .map(({ name }) => name);
   const lastEventMs = history.events.at(-1)?.atMs ?? 0;
   return {
-    ...{ view, history, moves, quotas, unknownTopics, offices, transactions, offsetsPartition },
+    view,
+    history,
+    moves,
+    quotas,
+    unknownTopics,
+    offices,
+    transactions,
+    offsetsPartition,
     // Without an answer of the coordinator, the history is the only clock of the cluster.
     nowMs: view.signs?.atMs ?? lastEventMs,
   };

@@ -125,8 +125,13 @@ export function viewOf(
   holds: readonly OpenInPartition[],
 ): TransactionView {
   return {
-    ...{ transactionalId, state: phase, producerId, producerEpoch: holds[0]?.producerEpoch },
-    ...{ openMs, timeoutMs: undefined, ...placesOf(holds) },
+    transactionalId,
+    state: phase,
+    producerId,
+    producerEpoch: holds[0]?.producerEpoch,
+    openMs,
+    timeoutMs: undefined,
+    ...placesOf(holds),
     isOverdue: (openMs ?? 0) >= OVERDUE_MS,
   };
 }
@@ -138,8 +143,13 @@ function withoutId(
   const { producerId, producerEpoch } = holds[0]!;
   const openMs = holds.reduce((most, one) => Math.max(most, one.openMs), 0);
   return {
-    ...{ transactionalId: undefined, state, producerId, producerEpoch },
-    ...{ openMs, timeoutMs: undefined, ...placesOf(holds) },
+    transactionalId: undefined,
+    state,
+    producerId,
+    producerEpoch,
+    openMs,
+    timeoutMs: undefined,
+    ...placesOf(holds),
     isOverdue: state === 'Hanging' || openMs >= OVERDUE_MS,
   };
 }

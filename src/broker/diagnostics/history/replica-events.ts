@@ -87,7 +87,10 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
     const { role, term, leader, reason, former } = effect;
     const { currentTerm, votedFor } = replica.raft;
     const event = {
-      ...{ kind: 'role-changed', term, role, reason },
+      kind: 'role-changed',
+      term,
+      role,
+      reason,
       ...(leader === undefined ? {} : { leader }),
       // A vote that was given since belongs to the next event.
       ...(votedFor === undefined || currentTerm !== term ? {} : { votedFor }),

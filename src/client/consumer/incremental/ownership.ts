@@ -184,7 +184,10 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     let identity = member.identity!;
     const isCurrent = (): boolean => this.turn === turn;
     const turn: Turn = {
-      ...{ consumption, positions, grants: new PartitionMap(), hasSettled: false },
+      consumption,
+      positions,
+      grants: new PartitionMap(),
+      hasSettled: false,
       isReported: false,
       committer: this.offsets.committer(positions, {
         commit: (offsets) => this.send(turn, offsets),
@@ -332,7 +335,10 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     turn.isReported = true;
     const topics = groupByTopic(turn.consumption.partitions);
     const facts = {
-      ...{ groupId: this.groupId, memberId: this.memberId, leaderId: '', isLeader: false },
+      groupId: this.groupId,
+      memberId: this.memberId,
+      leaderId: '',
+      isLeader: false,
       memberAssignment: Object.fromEntries(topics.map((one) => [one.topic, one.partitions])),
       groupProtocol: 'consumer',
       duration: Math.round(this.nowMs() - this.changingSinceMs),

@@ -69,7 +69,11 @@ function readerOf({ source, matches, places }: ExportOptions): MergedReader<Line
       return { ...kept, text: `${jsonLineOf({ topic, partition }, asSent(record), base64Of)}\n` };
     };
     return new PartitionCursor<Line>({
-      ...{ source, partition, direction: 'newer', at, itemsMax: LINES_AHEAD },
+      source,
+      partition,
+      direction: 'newer',
+      at,
+      itemsMax: LINES_AHEAD,
       logStart: start,
       logEnd: end,
       stopAt: end,

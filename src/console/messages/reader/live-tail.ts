@@ -79,7 +79,11 @@ export class LiveTail {
       // `use` connects again, and gives up in the end.
       const end = await use((broker) =>
         followOnce(broker, {
-          ...{ topic, partition, from: next, signal, creditBytes: this.creditBytes },
+          topic,
+          partition,
+          from: next,
+          signal,
+          creditBytes: this.creditBytes,
           look: (batch, offset) => this.look(batch, partition, offset),
         }),
       );
@@ -132,7 +136,10 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
     };
     const stop = (): void => finish();
     const subscription = broker.subscribe({
-      ...{ topic, partition, start: { offset: from }, creditBytes },
+      topic,
+      partition,
+      start: { offset: from },
+      creditBytes,
       creditRecords: CREDIT_RECORDS,
       onRecords: (batches, { highWatermark, lastStableOffset: end = highWatermark }) => {
         const startsAt = reached;

@@ -91,7 +91,10 @@ function readerOf(options: WindowOptions, direction: Direction): MergedReader<Ro
   const cursors = places.map(
     ({ partition, at, before = at, start, end }) =>
       new PartitionCursor<Row>({
-        ...{ source, partition, direction, itemsMax },
+        source,
+        partition,
+        direction,
+        itemsMax,
         at: direction === 'older' ? before : at,
         logStart: start,
         logEnd: end,

@@ -16,7 +16,8 @@ export const alterShareGroupOffsets: Handler<'AlterShareGroupOffsets'> = async (
     const found = byPartition(answer.partitions);
     const idOf = await topicIdsOf(topics, broker);
     const responses = topics.map(({ topicName, partitions: wanted }) => ({
-      ...{ topicName, topicId: idOf(topicName) },
+      topicName,
+      topicId: idOf(topicName),
       partitions: wanted.map(({ partitionIndex }) => ({
         partitionIndex,
         ...outcomeOf(found(topicName, partitionIndex)?.error),

@@ -40,8 +40,12 @@ function draftOf(group: GroupDescription): Draft {
     throw new BrokerError('GROUP_ID_NOT_FOUND', `The group ${groupId} is a ${type} group.`);
   }
   return {
-    ...{ errorCode: NO_ERROR, groupId, groupState: state, assignorName: group.protocolName },
-    ...{ groupEpoch: generationId, assignmentEpoch: group.assignmentEpoch ?? generationId },
+    errorCode: NO_ERROR,
+    groupId,
+    groupState: state,
+    assignorName: group.protocolName,
+    groupEpoch: generationId,
+    assignmentEpoch: group.assignmentEpoch ?? generationId,
     members: group.members.map(memberOf),
   };
 }
@@ -50,9 +54,16 @@ function memberOf(member: GroupMemberDescription): Draft['members'][number] {
   const { memberId, groupInstanceId: instanceId = null, clientId, clientHost } = member;
   const { memberEpoch, isClassic, rackId = null, topics, regex = '', ...more } = member.details!;
   return {
-    ...{ memberId, instanceId, rackId, memberEpoch, clientId, clientHost },
-    ...{ subscribedTopicNames: topics, subscribedTopicRegex: regex },
-    ...{ assignment: assignmentOf(more.assigned), targetAssignment: assignmentOf(more.target) },
+    memberId,
+    instanceId,
+    rackId,
+    memberEpoch,
+    clientId,
+    clientHost,
+    subscribedTopicNames: topics,
+    subscribedTopicRegex: regex,
+    assignment: assignmentOf(more.assigned),
+    targetAssignment: assignmentOf(more.target),
     memberType: isClassic ? CLASSIC_MEMBER : CONSUMER_MEMBER,
   };
 }

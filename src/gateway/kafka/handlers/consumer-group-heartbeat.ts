@@ -20,7 +20,10 @@ export const consumerGroupHeartbeat: Handler<'ConsumerGroupHeartbeat'> = async (
       { signal: at.gone },
     );
     return {
-      ...{ errorCode: NO_ERROR, memberId, memberEpoch, heartbeatIntervalMs },
+      errorCode: NO_ERROR,
+      memberId,
+      memberEpoch,
+      heartbeatIntervalMs,
       assignment: assignment === undefined ? null : { topicPartitions: assignment },
     };
   } catch (error) {
@@ -40,8 +43,12 @@ function heartbeatOf(
   const { subscribedTopicNames: topics, subscribedTopicRegex: regex } = body;
   const { serverAssignor: assignor, topicPartitions: owned } = body;
   return {
-    ...{ kind: 'consumer-heartbeat', groupId, memberId, memberEpoch },
-    ...{ clientId: clientId ?? '', clientHost: `/${client.host}` },
+    kind: 'consumer-heartbeat',
+    groupId,
+    memberId,
+    memberEpoch,
+    clientId: clientId ?? '',
+    clientHost: `/${client.host}`,
     ...(instanceId !== null && { groupInstanceId: instanceId }),
     ...(rackId !== null && { rackId }),
     ...(rebalanceTimeoutMs !== UNCHANGED && { rebalanceTimeoutMs }),

@@ -12,7 +12,8 @@ export const deleteShareGroupOffsets: Handler<'DeleteShareGroupOffsets'> = async
     const answer = await broker.share({ kind: 'delete-offsets', groupId: body.groupId, topics });
     const idOf = await topicIdsOf(body.topics, broker);
     const responses = answer.topics.map(({ topic, error }) => ({
-      ...{ topicName: topic, topicId: idOf(topic) },
+      topicName: topic,
+      topicId: idOf(topic),
       ...outcomeOf(error),
     }));
     return { errorCode: NO_ERROR, responses };

@@ -35,9 +35,13 @@ function draftOf(group: GroupDescription, version: number): Draft {
   const { groupId, error, state, protocolType, protocolName, members, type = 'classic' } = group;
   if (type !== 'classic' && error === undefined && version >= 6) {
     return {
-      ...{ errorCode: ERRORS.GROUP_ID_NOT_FOUND.code, groupId, groupState: 'Dead' },
+      errorCode: ERRORS.GROUP_ID_NOT_FOUND.code,
+      groupId,
+      groupState: 'Dead',
       errorMessage: `The group ${groupId} is a ${type} group, not a classic one.`,
-      ...{ protocolType: '', protocolData: '', members: [] },
+      protocolType: '',
+      protocolData: '',
+      members: [],
     };
   }
   const isUnknown = state === 'Dead' && (error === undefined || error === 'GROUP_ID_NOT_FOUND');

@@ -36,7 +36,8 @@ async function topicsOf({ groupId, topics }: Asked, at: CallContext): Promise<To
     .catch(orNone);
   if (topics === null) {
     return Array.from(byTopic(progress), ([topicName, partitions]) => ({
-      ...{ topicName, topicId: partitions[0]!.topicId },
+      topicName,
+      topicId: partitions[0]!.topicId,
       partitions: partitions.map((one) => partitionOf(one.partition, one)),
     }));
   }
@@ -45,7 +46,8 @@ async function topicsOf({ groupId, topics }: Asked, at: CallContext): Promise<To
   return topics.map(({ topicName: name, partitions }) => {
     const refusal = refusalOf(at.access, 'describe', { kind: 'topic', name });
     return {
-      ...{ topicName: name, topicId: idOf(name) },
+      topicName: name,
+      topicId: idOf(name),
       partitions: partitions.map((partition) =>
         refusal === undefined
           ? partitionOf(partition, progressOf(name, partition))

@@ -28,14 +28,14 @@ async function describe(transactionalId: string, { broker }: CallContext): Promi
     };
   } catch (error) {
     return {
-      ...{ errorCode: groupRefusal(error).errorCode, transactionalId, transactionState: '' },
-      ...{
-        transactionTimeoutMs: 0,
-        transactionStartTimeMs: 0,
-        producerId: 0,
-        producerEpoch: 0,
-        topics: [],
-      },
+      errorCode: groupRefusal(error).errorCode,
+      transactionalId,
+      transactionState: '',
+      transactionTimeoutMs: 0,
+      transactionStartTimeMs: 0,
+      producerId: 0,
+      producerEpoch: 0,
+      topics: [],
     };
   }
 }

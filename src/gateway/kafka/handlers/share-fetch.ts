@@ -130,7 +130,11 @@ async function acquire(
   try {
     const fetched = await own.share(
       {
-        ...{ kind: 'fetch', ...member, partitions, bytesMax, recordsMax: maxRecords },
+        kind: 'fetch',
+        ...member,
+        partitions,
+        bytesMax,
+        recordsMax: maxRecords,
         takesWholeBatches: shareAcquireMode === BATCH_OPTIMISED,
         waitMsMax: unknown.length > 0 ? 0 : Math.max(Math.min(waitMsMax, at.limits.waitMsMax), 0),
       },
@@ -140,7 +144,8 @@ async function acquire(
     room.keep(batches.reduce((bytes, { length }) => bytes + length, 0));
     const ids = new Map(partitions.map(({ topic, topicId }) => [topic, topicId]));
     const found = fetched.partitions.map((one) => ({
-      ...{ topicId: ids.get(one.topic)!, partition: one.partition },
+      topicId: ids.get(one.topic)!,
+      partition: one.partition,
       outcome: one.error === undefined ? one : errorNamed(one.error),
     }));
     return { lockMs: fetched.lockMs, found: [...unknown, ...found] };
@@ -164,11 +169,13 @@ async function draftOf(
 ): Promise<PartitionDraft> {
   const ofAcknowledgements = refused && (await told(refused, one, context));
   const draft = {
-    ...{ partitionIndex: one.partition, errorCode: NO_ERROR },
+    partitionIndex: one.partition,
+    errorCode: NO_ERROR,
     acknowledgeErrorCode: ofAcknowledgements?.errorCode ?? NO_ERROR,
     acknowledgeErrorMessage: ofAcknowledgements?.errorMessage ?? null,
     currentLeader: ofAcknowledgements?.currentLeader ?? NO_LEADER,
-    ...{ records: NO_BYTES, acquiredRecords: [] },
+    records: NO_BYTES,
+    acquiredRecords: [],
   };
   if (outcome === undefined) return draft;
   if (!(outcome instanceof BrokerError)) {

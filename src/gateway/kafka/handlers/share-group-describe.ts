@@ -22,8 +22,12 @@ export const shareGroupDescribe: Handler<'ShareGroupDescribe'> = async (
       refuseHidden(group);
       const { state, groupEpoch, members } = group;
       return {
-        ...{ errorCode: NO_ERROR, groupId, groupState: state, assignorName: ASSIGNOR },
-        ...{ groupEpoch, assignmentEpoch: groupEpoch },
+        errorCode: NO_ERROR,
+        groupId,
+        groupState: state,
+        assignorName: ASSIGNOR,
+        groupEpoch,
+        assignmentEpoch: groupEpoch,
         ...operationsIf(body.includeAuthorizedOperations, groupId, access),
         members: members.map((member) => ({
           ...member,

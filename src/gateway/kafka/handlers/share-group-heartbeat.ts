@@ -9,12 +9,19 @@ export const shareGroupHeartbeat: Handler<'ShareGroupHeartbeat'> = async (
   const { groupId, memberId } = body;
   try {
     const { memberEpoch, heartbeatIntervalMs, assignment } = await broker.own.share({
-      ...{ kind: 'heartbeat', groupId, memberId, memberEpoch: body.memberEpoch },
-      ...{ topics: body.subscribedTopicNames ?? undefined, rackId: body.rackId ?? undefined },
-      ...{ clientId: clientId ?? '', clientHost: `/${client.host}` },
+      kind: 'heartbeat',
+      groupId,
+      memberId,
+      memberEpoch: body.memberEpoch,
+      topics: body.subscribedTopicNames ?? undefined,
+      rackId: body.rackId ?? undefined,
+      clientId: clientId ?? '',
+      clientHost: `/${client.host}`,
     });
     return {
-      ...{ errorCode: NO_ERROR, memberId, memberEpoch },
+      errorCode: NO_ERROR,
+      memberId,
+      memberEpoch,
       heartbeatIntervalMs: memberEpoch < 0 ? 0 : heartbeatIntervalMs,
       assignment: assignment === undefined ? null : { topicPartitions: assignment },
     };

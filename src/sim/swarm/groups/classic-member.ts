@@ -41,9 +41,14 @@ export class ClassicMember extends SwarmMember {
   private async join(): Promise<void> {
     this.held = [];
     const joined = await this.ask({
-      ...{ kind: 'join', ...this.identity, clientId: 'swarm', clientHost: '' },
-      ...{ sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: REBALANCE_MS },
-      ...{ protocolType: 'consumer', requiresKnownMemberId: true },
+      kind: 'join',
+      ...this.identity,
+      clientId: 'swarm',
+      clientHost: '',
+      sessionTimeoutMs: SESSION_MS,
+      rebalanceTimeoutMs: REBALANCE_MS,
+      protocolType: 'consumer',
+      requiresKnownMemberId: true,
       protocols: [{ name: 'turns', metadata: encodeSubscription([...this.setting.topics.keys()]) }],
     } as const);
     if (joined === 'UNKNOWN_MEMBER_ID') this.memberId = '';

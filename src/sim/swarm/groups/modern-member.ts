@@ -66,8 +66,11 @@ export class ModernMember extends SwarmMember {
 
   private request(): ConsumerHeartbeatRequest {
     return {
-      ...{ kind: 'consumer-heartbeat', ...this.identity, memberEpoch: this.epoch },
-      ...{ clientId: 'swarm', clientHost: '' },
+      kind: 'consumer-heartbeat',
+      ...this.identity,
+      memberEpoch: this.epoch,
+      clientId: 'swarm',
+      clientHost: '',
       ...(this.sendsNext === 'all' && { ...this.subscription, rebalanceTimeoutMs: REBALANCE_MS }),
       ...(this.sendsNext !== 'nothing' && { owned: this.assignment }),
       ...(this.waits && { waitMs: HEARTBEAT_MS }),

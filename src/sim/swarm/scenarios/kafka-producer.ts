@@ -25,12 +25,20 @@ type DelayChances = Readonly<Partial<Record<ApiName, number>>>;
 /** aiokafka sends no software name, and librdkafka does. */
 const PROFILES: readonly ClientProfile[] = [
   {
-    ...{ softwareName: '', ApiVersions: 0, Produce: 8 },
-    ...{ InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 },
+    softwareName: '',
+    ApiVersions: 0,
+    Produce: 8,
+    InitProducerId: 0,
+    AddPartitionsToTxn: 0,
+    EndTxn: 0,
   },
   {
-    ...{ softwareName: 'librdkafka', ApiVersions: 3, Produce: 7 },
-    ...{ InitProducerId: 1, AddPartitionsToTxn: 0, EndTxn: 1 },
+    softwareName: 'librdkafka',
+    ApiVersions: 3,
+    Produce: 7,
+    InitProducerId: 1,
+    AddPartitionsToTxn: 0,
+    EndTxn: 1,
   },
 ];
 const TRANSACTIONAL_ID = TRANSACTIONAL_IDS[0]!;
@@ -145,7 +153,9 @@ export class KafkaProducer {
     const response = await this.send({
       name: 'Produce',
       draft: {
-        ...{ transactionalId, acks: -1, timeoutMs: 2000 },
+        transactionalId,
+        acks: -1,
+        timeoutMs: 2000,
         topicData: [{ name: tp.topic, partitionData }],
       },
       errorCodeOf: ({ responses }) => responses[0]!.partitionResponses[0]!.errorCode,

@@ -37,7 +37,9 @@ export async function createStaleConfig(world: SwarmWorld): Promise<Scenario> {
   const random = world.simulation.random('swarm/stale-config');
   const change = CHANGES[random.integer(0, CHANGES.length - 1)]!;
   const { topicId } = await world.fleet.broker(1).createTopic({
-    ...{ name: RECONFIGURED, partitionCount: 1, replicationFactor: 3 },
+    name: RECONFIGURED,
+    partitionCount: 1,
+    replicationFactor: 3,
     configs: { 'segment.bytes': '1024', 'retention.ms': '-1', ...change.before },
   });
   const id = { topicId, partition: 0 };
@@ -118,7 +120,10 @@ class StaleConfig implements Scenario {
       builder.append({ key: encoder.encode(key), value: encoder.encode(value), timestampMs: 1000 });
       const isProtected = this.isChanged;
       const producing = broker.produce({
-        ...{ topic: RECONFIGURED, partition: 0, acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS },
+        topic: RECONFIGURED,
+        partition: 0,
+        acks: -1,
+        timeoutMs: PRODUCE_TIMEOUT_MS,
         records: builder.finish(),
       });
       const offset = (await attempt(world, 'produce', producing))?.response.baseOffset;

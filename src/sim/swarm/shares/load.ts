@@ -31,7 +31,8 @@ async function workOn(
     const { up } = world.fleet;
     const entryBroker = up[random.integer(0, Math.max(up.length - 1, 0))];
     // A member id may come back over another connection while the old one still holds records.
-    if (entryBroker !== undefined) await new SwarmWorker({ ...shift, random, memberId: name }, entryBroker).run();
+    if (entryBroker !== undefined)
+      await new SwarmWorker({ ...shift, random, memberId: name }, entryBroker).run();
     await pause(world, random.integer(10, 200));
   }
 }

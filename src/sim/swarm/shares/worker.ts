@@ -82,8 +82,13 @@ export class SwarmWorker {
     const recordsMax = isKind ? 100 : random.integer(1, 12);
     const partitions = asked.map((_, partition) => ({ topic: TOPIC, partition }));
     const answer = await this.ask({
-      ...{ kind: 'fetch', groupId: QUEUE, memberId, recordsMax, lockMs: this.lockMs },
-      ...{ bytesMax: random.chance(0.2) ? 1 : 100_000, waitMsMax: isKind ? 100 : WAIT_MS },
+      kind: 'fetch',
+      groupId: QUEUE,
+      memberId,
+      recordsMax,
+      lockMs: this.lockMs,
+      bytesMax: random.chance(0.2) ? 1 : 100_000,
+      waitMsMax: isKind ? 100 : WAIT_MS,
       ...(this.isDirect ? { partitions } : { topics: [TOPIC] }),
     });
     if (answer === undefined) return false;
@@ -169,7 +174,8 @@ export class SwarmWorker {
   ): Promise<ShareResponseOf<Kind> | undefined> {
     const { world } = this.shift;
     if (!world.fleet.runs(this.entryBroker, this.broker)) return undefined;
-    const entryBroker = this.isDirect && request.kind !== 'heartbeat' ? this.broker.own : this.broker;
+    const entryBroker =
+      this.isDirect && request.kind !== 'heartbeat' ? this.broker.own : this.broker;
     const answered = entryBroker.share<Kind>(request, this.connection).catch((error: unknown) => {
       checkRefusal(error, request.kind);
       return undefined;

@@ -157,7 +157,9 @@ export class SwarmProducer {
     }
     const batch = builder.finish();
     const request = {
-      ...{ ...tp, acks: -1 as const, timeoutMs: PRODUCE_TIMEOUT_MS },
+      ...tp,
+      acks: -1 as const,
+      timeoutMs: PRODUCE_TIMEOUT_MS,
       transaction: { transactionalId, addsPartition: this.protocol === 2 },
     };
     let hasReceipt = false;

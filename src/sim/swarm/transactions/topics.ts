@@ -30,7 +30,9 @@ export async function createTransactionTopics(world: SwarmWorld): Promise<void> 
   const { plan, fleet, checks, simulation } = world;
   const { segmentBytes, retentionBytes = -1 } = plan;
   await fleet.broker(1).createTopic({
-    ...{ name: OUTPUTS, partitionCount: OUTPUT_PARTITIONS.length, replicationFactor: 3 },
+    name: OUTPUTS,
+    partitionCount: OUTPUT_PARTITIONS.length,
+    replicationFactor: 3,
     configs: {
       'segment.bytes': String(segmentBytes),
       'retention.ms': '-1',
@@ -39,7 +41,9 @@ export async function createTransactionTopics(world: SwarmWorld): Promise<void> 
   });
   if (!plan.hasCompaction) return;
   const { topicId } = await fleet.broker(1).createTopic({
-    ...{ name: BALANCES, partitionCount: 1, replicationFactor: 3 },
+    name: BALANCES,
+    partitionCount: 1,
+    replicationFactor: 3,
     configs: compactedConfigs(simulation.random('swarm/balances')),
   });
   checks.raft.logMatching.compacted.add(partitionKey({ topicId, partition: 0 }));

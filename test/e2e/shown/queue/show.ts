@@ -42,7 +42,10 @@ class Crew implements AsyncDisposable {
     buildSync({
       entryPoints: [new URL('worker.ts', import.meta.url).pathname],
       outfile: join(this.directory, 'worker.mjs'),
-      ...{ bundle: true, platform: 'node', format: 'esm', packages: 'external' },
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      packages: 'external',
     });
     process.setMaxListeners(2 * WORKERS);
     this.workers = Array.from({ length: WORKERS }, () => this.hire());

@@ -23,25 +23,47 @@ interface Told {
 
 function facts({ members = [], partitions = [], events = [], state, around }: Told): GroupFacts {
   const signs = members.map((member, at) => ({
-    ...{ memberId: `m${at + 1}`, heardAtMs: NOW - SECOND, joinedAtMs: NOW - 60 * MINUTE },
-    ...{ sessionTimeoutMs: 30 * SECOND, rebalanceTimeoutMs: MINUTE, isAwaited: false, topics: [] },
+    memberId: `m${at + 1}`,
+    heardAtMs: NOW - SECOND,
+    joinedAtMs: NOW - 60 * MINUTE,
+    sessionTimeoutMs: 30 * SECOND,
+    rebalanceTimeoutMs: MINUTE,
+    isAwaited: false,
+    topics: [],
     ...member,
   }));
   const views = partitions.map((one, partition) => ({
-    ...{ topic: 'orders', partition, metadata: '', offset: 5, committedAtMs: NOW - SECOND },
-    ...{ start: 0, end: 5, lag: 0, unreadSinceMs: undefined, trend: 'steady' as const },
-    ...{ samples: [], fault: undefined, memberId: members.length === 0 ? undefined : 'm1' },
+    topic: 'orders',
+    partition,
+    metadata: '',
+    offset: 5,
+    committedAtMs: NOW - SECOND,
+    start: 0,
+    end: 5,
+    lag: 0,
+    unreadSinceMs: undefined,
+    trend: 'steady' as const,
+    samples: [],
+    fault: undefined,
+    memberId: members.length === 0 ? undefined : 'm1',
     ...one,
   }));
   const bytes = { metadata: new Uint8Array(), assignment: new Uint8Array() };
   return {
-    ...{ nowMs: NOW, unknownTopics: [], moves: [], quotas: [], offices: [] },
+    nowMs: NOW,
+    unknownTopics: [],
+    moves: [],
+    quotas: [],
+    offices: [],
     events: events.map((event) => {
       return { nodeId: 1, atMs: NOW - MINUTE, kind: '', memberId: 'm1', ...HERE, ...event };
     }),
     view: {
       group: {
-        ...{ groupId: 'g', generationId: 1, protocolType: 'consumer', protocolName: 'range' },
+        groupId: 'g',
+        generationId: 1,
+        protocolType: 'consumer',
+        protocolName: 'range',
         state: state ?? (members.length === 0 ? 'Empty' : 'Stable'),
         members: signs.map(({ memberId }) => ({ memberId, ...HERE, ...bytes })),
       },
@@ -59,7 +81,9 @@ function first(told: Told): Finding {
 const BEHIND = { offset: 5, end: 17, lag: 12, unreadSinceMs: NOW - 65 * SECOND } as const;
 const WAITING = [{ ...BEHIND, trend: 'unread' }] as const;
 const LOST = {
-  ...{ kind: 'member-removed', loss: 'session', reason: 'its session timed out' },
+  kind: 'member-removed',
+  loss: 'session',
+  reason: 'its session timed out',
   heardAtMs: NOW - 90 * SECOND,
 };
 
@@ -123,7 +147,8 @@ describe('a silent consumer', () => {
         partitions: WAITING,
         events: [
           {
-            ...{ kind: 'member-removed', loss: 'left' },
+            kind: 'member-removed',
+            loss: 'left',
             reason: 'it left: consumer poll timeout has expired.',
           },
         ],
@@ -161,7 +186,8 @@ describe('a silent consumer', () => {
     [
       'that holds up a rebalance',
       {
-        ...{ members: [{ isAwaited: true }], state: 'PreparingRebalance' },
+        members: [{ isAwaited: true }],
+        state: 'PreparingRebalance',
         events: [{ kind: 'rebalance-began', atMs: NOW - 20 * SECOND }],
       },
       'handler-busy',
@@ -233,7 +259,8 @@ describe('what is no problem', () => {
     [
       'a client that was lost and is back',
       {
-        ...{ members: [{ memberId: 'm2' }], partitions: [{ memberId: 'm2' }] },
+        members: [{ memberId: 'm2' }],
+        partitions: [{ memberId: 'm2' }],
         events: [LOST, { kind: 'member-joined', memberId: 'm2' }],
       },
       ['member-silent', 'all-read'],
@@ -241,7 +268,8 @@ describe('what is no problem', () => {
     [
       'a group that falls behind, perhaps for its quota',
       {
-        ...{ members: [{}], partitions: [{ ...BEHIND, trend: 'growing', unreadSinceMs: NOW }] },
+        members: [{}],
+        partitions: [{ ...BEHIND, trend: 'growing', unreadSinceMs: NOW }],
         around: { quotas: [{ clientId: 'app', limits: { consumer_byte_rate: 1000 } }] },
       },
       ['falls-behind', 'quota', 'reading'],

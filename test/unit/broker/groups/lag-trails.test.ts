@@ -82,9 +82,13 @@ it('shows who looks what was committed just before', () => {
   const world = new World();
   world.assigned = 0;
   world.commit('g', 4);
-  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({ lag: 6 });
+  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({
+    lag: 6,
+  });
   world.commit('g', 10);
-  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({ lag: 0 });
+  expect(world.trails.list(['g'], world.replica, world.activeCoordinator).get('g')).toEqual({
+    lag: 0,
+  });
 });
 
 it('tells the trend of a group that also commits while the end of a log is not known', () => {

@@ -3,7 +3,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../../src/client/connection/connection.ts';
 import type { FlotillaConnection } from '../../../../src/client/connection/open-connection.ts';
-import type { SubscribeOptions, Subscription } from '../../../../src/client/connection/subscription.ts';
+import type {
+  SubscribeOptions,
+  Subscription,
+} from '../../../../src/client/connection/subscription.ts';
 import { systemClock } from '../../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../../src/gateway/http/server.ts';
 import type { BrokerError } from '../../../../src/model/errors.ts';

@@ -57,8 +57,11 @@ class Work {
       eachMessage: async ({ partition, message, attempt }) => {
         const { random } = this;
         const record = `${partition}/${message.offset}`;
-        const partitionQueue = message.key === null ? record : `${partition}/${String(message.key)}`;
-        const before = this.keys.get(partitionQueue)!.slice(0, this.keys.get(partitionQueue)!.indexOf(record));
+        const partitionQueue =
+          message.key === null ? record : `${partition}/${String(message.key)}`;
+        const before = this.keys
+          .get(partitionQueue)!
+          .slice(0, this.keys.get(partitionQueue)!.indexOf(record));
         const open = before.filter((one) => !this.finished.has(one));
         // Whoever waits for a retry is overtaken.
         if (!retryLater && open.length > 0) this.faults.push(`${record} before ${open.join()}`);

@@ -21,7 +21,11 @@ it('a log that is cut takes no record along that waits for its next try', async 
   let isBroken = true;
   const worker = new RecordWorker(
     {
-      ...{ tp, positions, clock, progressed: nothing, failed: nothing },
+      tp,
+      positions,
+      clock,
+      progressed: nothing,
+      failed: nothing,
       toBytes: (bytes) => Buffer.from(bytes),
       isPaused: () => false,
       retriesMax: 5,
@@ -30,12 +34,22 @@ it('a log that is cut takes no record along that waits for its next try', async 
       openFeed: (start, readable) =>
         new PartitionFeed(
           {
-            ...{ tp, start, clock, creditBytes: 1e6, creditRecords: 1e6 },
-            ...{ gapPolicy: 'reset', resetTo: 'earliest', backOffMs: () => 100 },
+            tp,
+            start,
+            clock,
+            creditBytes: 1e6,
+            creditRecords: 1e6,
+            gapPolicy: 'reset',
+            resetTo: 'earliest',
+            backOffMs: () => 100,
           },
           {
-            ...{ readable, started: nothing, received: nothing },
-            ...{ gap: nothing, refused: nothing, failed: nothing },
+            readable,
+            started: nothing,
+            received: nothing,
+            gap: nothing,
+            refused: nothing,
+            failed: nothing,
           },
         ),
       ready: (one: Worker) => {
@@ -43,7 +57,10 @@ it('a log that is cut takes no record along that waits for its next try', async 
       },
     },
     {
-      ...{ finished: nothing, batchBegins: nothing, delayMs: () => 0, isUrgent: () => false },
+      finished: nothing,
+      batchBegins: nothing,
+      delayMs: () => 0,
+      isUrgent: () => false,
       handle: async (message) => {
         if (isBroken && textOf(message) === '0') throw new Error('not now');
         seen.push(textOf(message));

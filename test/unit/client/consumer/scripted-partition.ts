@@ -1,6 +1,9 @@
 /** A partition and connections to it that do what a test says: subscriptions with credit, as a broker serves them. */
 import type { FeedLink } from '../../../../src/client/consumer/partition-feed.ts';
-import type { SubscribeOptions, Subscription } from '../../../../src/client/connection/subscription.ts';
+import type {
+  SubscribeOptions,
+  Subscription,
+} from '../../../../src/client/connection/subscription.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
 import type { Continuity } from '../../../../src/model/continuity.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';

@@ -85,7 +85,11 @@ test('many long records go back together', async () => {
     return {
       id: `orders/0/${offset}`,
       facts: { ...facts, retryIn: 'orders' },
-      ...{ place, parkedAtMs: 1, key: null, value: new Uint8Array(100_000), headers: [] },
+      place,
+      parkedAtMs: 1,
+      key: null,
+      value: new Uint8Array(100_000),
+      headers: [],
     };
   });
   // It was parked in a compressed batch.

@@ -11,7 +11,9 @@ const OWNER = { ended: () => undefined };
 function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number) => void } {
   const clock = { now: () => 0, monotonic: () => 0, setTimer: () => ({ cancel: () => undefined }) };
   const queue = new BatchQueue(0, {
-    ...{ clock, lingerMs: 0, batchBytes: 256 * KIB },
+    clock,
+    lingerMs: 0,
+    batchBytes: 256 * KIB,
     inFlight,
     spares: new SpareBuffers(),
   });

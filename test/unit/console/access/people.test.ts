@@ -13,8 +13,13 @@ import { topicFrom } from '../../../../src/console/topics/new-topic.ts';
 import type { Acl } from '../../../../src/model/acl.ts';
 
 const READ: Acl = {
-  ...{ resource: 'topic', name: 'orders', pattern: 'literal', permission: 'allow' },
-  ...{ principal: 'User:ada', host: '*', operation: 'read' },
+  resource: 'topic',
+  name: 'orders',
+  pattern: 'literal',
+  permission: 'allow',
+  principal: 'User:ada',
+  host: '*',
+  operation: 'read',
 };
 const ACLS: readonly Acl[] = [
   READ,
@@ -64,7 +69,8 @@ it('reads a topic from a form', () => {
     configs: 'x.y = 1=2\n\n',
   };
   expect(topicFrom(textOf(typed))).toEqual({
-    ...{ name: 'a', partitionCount: 3 },
+    name: 'a',
+    partitionCount: 3,
     configs: { 'retention.ms': '-1', 'x.y': '1=2' },
   });
   expect(topicFrom(textOf({ name: 'a' }))).toEqual({ name: 'a' });

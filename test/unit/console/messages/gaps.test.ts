@@ -36,7 +36,9 @@ function sparseLog(skippedMax: number) {
     const left = isFound ? behind : [emptyBatchBefore(reached, 1)];
     return {
       batches: from === END ? [] : left.slice(0, bytesMax === 1 ? 1 : 2),
-      ...{ highWatermark: offset(END), logStartOffset: offset(0), leaderEpoch: term(1) },
+      highWatermark: offset(END),
+      logStartOffset: offset(0),
+      leaderEpoch: term(1),
     };
   };
   return Object.assign(log, { source: { fetch } as unknown as Source });
@@ -50,7 +52,12 @@ it.each<[Direction, number, number]>([
   const log = sparseLog(skippedMax);
   const cursor = new PartitionCursor({
     source: { topic: 'table', use: (call) => call(log.source) },
-    ...{ partition: 0, direction, at, logStart: 0, logEnd: END, itemsMax: 10 },
+    partition: 0,
+    direction,
+    at,
+    logStart: 0,
+    logEnd: END,
+    itemsMax: 10,
     take: (record) => record,
   });
   const found: number[] = [];

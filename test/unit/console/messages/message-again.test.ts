@@ -28,7 +28,8 @@ it.each([
   const other = { ...unchanged, key: 'Yg==', headers: 'new: 1' };
   expect(recordAgain(other, draft)).toEqual({
     key: fields.keyFormat === 'base64' ? bytes('b') : 'Yg==',
-    ...{ value, headers: [{ key: 'new', value: bytes('1') }, ...headers.slice(1, 4)] },
+    value,
+    headers: [{ key: 'new', value: bytes('1') }, ...headers.slice(1, 4)],
   });
 });
 

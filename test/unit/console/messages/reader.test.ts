@@ -144,7 +144,10 @@ describe('an export', () => {
     const places = await findPlace(topic.source, topic.partitions, { kind: 'start' });
     let text = '';
     const options = {
-      ...{ source: topic.source, places, linesMax: 1e6, bytesMax: 1e9 },
+      source: topic.source,
+      places,
+      linesMax: 1e6,
+      bytesMax: 1e9,
       matches: matcherOf(parseFilter('offset >= 100', 0)),
       write: (part: string): void => {
         if (text === '') topic.append(0, [{ value: 'too late', timestampMs: 9000 }]);

@@ -8,8 +8,12 @@ import { RegisteredValues } from '../../../../src/console/messages/reader/regist
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
 
 const TEA = {
-  ...{ partition: 0, offset: 4, timestampMs: 0, headers: [] },
-  ...{ key: null, value: Uint8Array.from([0, 0, 0, 0, 7, 6, 116, 101, 97]) },
+  partition: 0,
+  offset: 4,
+  timestampMs: 0,
+  headers: [],
+  key: null,
+  value: Uint8Array.from([0, 0, 0, 0, 7, 6, 116, 101, 97]),
 };
 
 function registryWith(answer: ErrorName | 'found') {

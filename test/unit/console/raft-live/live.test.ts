@@ -14,10 +14,22 @@ type Server = Extract<RaftServer, { readonly isReachable: true }>;
 
 function server(id: number, more: Partial<Server> = {}): Server {
   return {
-    ...{ nodeId: id, isReachable: true, role: 'follower', term: term(7), votedFor: nodeId(2) },
-    ...{ leader: nodeId(2), isVoter: true, votes: [], fault: null, office: null },
-    ...{ logStartOffset: offset(10), highWatermark: offset(90), commitIndex: [90, 0] },
-    ...{ logEnd: [95, 1], syncedEnd: [95, 1], epochs: [{ term: term(3), startOffset: 10 }] },
+    nodeId: id,
+    isReachable: true,
+    role: 'follower',
+    term: term(7),
+    votedFor: nodeId(2),
+    leader: nodeId(2),
+    isVoter: true,
+    votes: [],
+    fault: null,
+    office: null,
+    logStartOffset: offset(10),
+    highWatermark: offset(90),
+    commitIndex: [90, 0],
+    logEnd: [95, 1],
+    syncedEnd: [95, 1],
+    epochs: [{ term: term(3), startOffset: 10 }],
     electionTimer: { elapsedMs: 200, timeoutMs: 800 },
     ...more,
   };
@@ -107,7 +119,10 @@ test('thousands of messages become a few', () => {
 
 test('the past goes from moment to moment', () => {
   const role = (atMs: number, id: number, more: Partial<BrokerEvent>): BrokerEvent => ({
-    ...{ atMs, nodeId: id, kind: 'role-changed', ...more },
+    atMs,
+    nodeId: id,
+    kind: 'role-changed',
+    ...more,
   });
   const events = [
     role(1, 1, { role: 'leader', term: 1, leader: 1, votedFor: 1 }),

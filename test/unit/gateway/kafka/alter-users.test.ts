@@ -15,8 +15,11 @@ it('AlterUserScramCredentials is one change, without the users that are wrong', 
   };
   const world = new SessionWorld(localBroker({}, { ask }));
   const upsertion = (name: string, bytes = 32) => ({
-    ...{ name, mechanism: 1, iterations: 8192 },
-    ...{ salt: new Uint8Array(16), saltedPassword: new Uint8Array(bytes) },
+    name,
+    mechanism: 1,
+    iterations: 8192,
+    salt: new Uint8Array(16),
+    saltedPassword: new Uint8Array(bytes),
   });
   const names = Array.from({ length: 500 }, (_, at) => `user-${at}`);
   world.ask('AlterUserScramCredentials', 0, {

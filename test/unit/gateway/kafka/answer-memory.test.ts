@@ -27,7 +27,10 @@ async function readMuch({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]>
 }
 
 const FETCH = {
-  ...{ maxWaitMs: 500, minBytes: 1, maxBytes: WANTED, isolationLevel: 0 },
+  maxWaitMs: 500,
+  minBytes: 1,
+  maxBytes: WANTED,
+  isolationLevel: 0,
   topics: [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }] }],
 };
 

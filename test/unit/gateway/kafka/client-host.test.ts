@@ -15,8 +15,11 @@ it.each([
   };
   const world = new SessionWorld(localBroker({ group }), { host });
   world.ask('JoinGroup', 0, {
-    ...{ groupId: 'g', memberId: '', sessionTimeoutMs: 10_000 },
-    ...{ protocolType: 'consumer', protocols: [] },
+    groupId: 'g',
+    memberId: '',
+    sessionTimeoutMs: 10_000,
+    protocolType: 'consumer',
+    protocols: [],
   });
   expect(asked).toMatchObject([{ kind: 'join', clientHost: shown }]);
 });

@@ -60,7 +60,9 @@ function workaroundsAfter(...requests: readonly KafkaRequest[]): Workarounds {
 }
 
 const fetchOf = (partition: object = {}) => ({
-  ...{ maxWaitMs: 0, minBytes: 1, isolationLevel: 0 },
+  maxWaitMs: 0,
+  minBytes: 1,
+  isolationLevel: 0,
   topics: [
     {
       topic: 't',

@@ -9,8 +9,11 @@ import { localBroker, SessionWorld } from './session-world.ts';
 it('gives a partition back to its preferred replica, and says so when that leads', async () => {
   const [first, second] = [nodeId(1), nodeId(2)];
   const partitions = [second, second, first].map((leader, partition) => ({
-    ...{ partition, leader, leaderEpoch: term(1) },
-    ...{ replicas: [first, second], inSyncReplicas: [first, second] },
+    partition,
+    leader,
+    leaderEpoch: term(1),
+    replicas: [first, second],
+    inSyncReplicas: [first, second],
   }));
   const transfers: { resolve: () => void; reject: (error: Error) => void }[] = [];
   const broker = localBroker(

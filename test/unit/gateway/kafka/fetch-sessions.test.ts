@@ -46,11 +46,17 @@ async function fetch(
   { id = 0, epoch, partitions: count = 0, forgotten = [], version = 12 }: Asked,
 ): Promise<{ error: number; id: number; told: number }> {
   const partitions = Array.from({ length: count }, (_, partition) => ({
-    ...{ partition, fetchOffset: 0, partitionMaxBytes: 1e6 },
+    partition,
+    fetchOffset: 0,
+    partitionMaxBytes: 1e6,
   }));
   client.ask('Fetch', version, {
-    ...{ maxWaitMs: 0, minBytes: 1, maxBytes: 1e6, isolationLevel: 0 },
-    ...{ sessionId: id, sessionEpoch: epoch },
+    maxWaitMs: 0,
+    minBytes: 1,
+    maxBytes: 1e6,
+    isolationLevel: 0,
+    sessionId: id,
+    sessionEpoch: epoch,
     topics: count === 0 ? [] : [{ topic: 't', partitions }],
     forgottenTopicsData: forgotten.length === 0 ? [] : [{ topic: 't', partitions: [...forgotten] }],
   });

@@ -25,7 +25,9 @@ it('commits the earliest offsets of the partitions that are there', async () => 
     partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }],
   });
   world.ask('OffsetCommit', 5, {
-    ...{ groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '' },
+    groupId: 'g',
+    generationIdOrMemberEpoch: -1,
+    memberId: '',
     topics: [topic('here', -2), topic('gone', -2), topic('also here', 7)],
   });
   await settle();

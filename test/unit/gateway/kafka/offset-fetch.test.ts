@@ -17,7 +17,8 @@ it.each([2, 3, 4, 5, 6, 7, 8, 9])('all offsets of a group, in version %i', async
   const world = new SessionWorld(localBroker({}, { group: group as BrokerApi['group'] }));
   const groupId = 'billing';
   world.ask('OffsetFetch', version, {
-    ...{ groupId, topics: null },
+    groupId,
+    topics: null,
     groups: [{ groupId, memberId: null, memberEpoch: -1, topics: null }],
   });
   await settle();

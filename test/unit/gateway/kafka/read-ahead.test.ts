@@ -38,8 +38,11 @@ class World {
     };
     const fetches = new SharedFetches(brokerWith({ fetch }), this.clock);
     this.reads = new ReadAhead({
-      ...{ clock: this.clock, fetches, mayRead: () => this.isAllowed },
-      ...{ memory: this.memory, bytesLeast: 1000 },
+      clock: this.clock,
+      fetches,
+      mayRead: () => this.isAllowed,
+      memory: this.memory,
+      bytesLeast: 1000,
     });
   }
 
@@ -48,13 +51,21 @@ class World {
   ): Promise<readonly ReadOutcome[]> {
     const { bytesMin = 1, bytesMax = 1e6, first = 0, room } = wanted;
     const partitions = this.offsets.map((offset, partition) => ({
-      ...{ topic: 'demo', partition, offset, readUncommitted: true },
+      topic: 'demo',
+      partition,
+      offset,
+      readUncommitted: true,
       bytesMax: 1e6,
     }));
     const { signal } = this.leaving;
     return this.reads.read({
-      ...{ partitions, bytesMin, bytesMax, waitMsMax: WAIT_MS },
-      ...{ first, signal, room },
+      partitions,
+      bytesMin,
+      bytesMax,
+      waitMsMax: WAIT_MS,
+      first,
+      signal,
+      room,
     });
   }
 

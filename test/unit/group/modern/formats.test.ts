@@ -43,17 +43,21 @@ test("records have Kafka's bytes", () => {
   });
   expect(again).toEqual(RECORDS);
   expect(decodeConsumerValue('profile', RECORDS[5]!.value)).toEqual({
-    ...{ groupInstanceId: 'i', rackId: 'r', clientId: 'client', clientHost: '/127.0.0.1' },
-    ...{
-      topics: ['t'],
-      regex: 't',
-      assignor: 'uniform',
-      rebalanceTimeoutMs: 60_000,
-      sessionTimeoutMs: 9000,
-    },
+    groupInstanceId: 'i',
+    rackId: 'r',
+    clientId: 'client',
+    clientHost: '/127.0.0.1',
+    topics: ['t'],
+    regex: 't',
+    assignor: 'uniform',
+    rebalanceTimeoutMs: 60_000,
+    sessionTimeoutMs: 9000,
   });
   expect(decodeConsumerValue('progress', RECORDS[4]!.value)).toEqual({
-    ...{ epoch: 4, previousEpoch: 1, state: 'stable', revoking: new Map() },
+    epoch: 4,
+    previousEpoch: 1,
+    state: 'stable',
+    revoking: new Map(),
     assigned: new Map([['AAAAAAAAAAEAAAAAAAAAAQ:0', 1]]),
   });
 });

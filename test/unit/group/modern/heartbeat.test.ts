@@ -383,14 +383,13 @@ describe('what tools see', () => {
     a.beat({ rackId: 'r' });
     const { members, ...group } = rig.describe();
     expect(group).toEqual({
-      ...{
-        groupId: 'g',
-        type: 'consumer',
-        state: 'Reconciling',
-        generationId: 2,
-        assignmentEpoch: 2,
-      },
-      ...{ protocolType: 'consumer', protocolName: 'uniform' },
+      groupId: 'g',
+      type: 'consumer',
+      state: 'Reconciling',
+      generationId: 2,
+      assignmentEpoch: 2,
+      protocolType: 'consumer',
+      protocolName: 'uniform',
     });
     expect(
       members.map(({ details }) => [

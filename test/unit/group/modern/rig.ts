@@ -112,8 +112,13 @@ export class Consumer {
   delta(more: Fields = {}): GuardedHeartbeat {
     const { groupInstanceId, mayDescribe } = this.fields;
     return {
-      ...{ kind: 'consumer-heartbeat', groupId: 'g', memberId: this.id, memberEpoch: this.epoch },
-      ...{ clientId: 'client', clientHost: '/127.0.0.1', mayDescribe },
+      kind: 'consumer-heartbeat',
+      groupId: 'g',
+      memberId: this.id,
+      memberEpoch: this.epoch,
+      clientId: 'client',
+      clientHost: '/127.0.0.1',
+      mayDescribe,
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
       ...more,
     };

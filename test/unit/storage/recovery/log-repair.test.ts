@@ -171,7 +171,9 @@ describe('a part that cannot be read', () => {
     disk.isFull = true;
     log.append(rig.maker.batches(1));
     await turnsOfTimers(2);
-    await expect(log.repairer.repair(entries, noOtherPart)).rejects.toThrow('a write waits for room');
+    await expect(log.repairer.repair(entries, noOtherPart)).rejects.toThrow(
+      'a write waits for room',
+    );
     disk.isFull = false;
     await recorder.synced();
     await log.repairer.repair(entries, noOtherPart);
