@@ -28,7 +28,7 @@ export interface AnsweringBroker {
   readonly host: Host;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;
-  readonly offices: Pick<LeaderTerms, 'of'>;
+  readonly leaderTerms: Pick<LeaderTerms, 'of'>;
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
   readonly scheduling: SchedulerHost;

@@ -1,4 +1,4 @@
-/** Keeps plain HTTP connections to the limits of an address. WebSockets have limits of their own (ws/door.ts). */
+/** Keeps plain HTTP connections to the limits of an address. WebSockets have limits of their own (ws/gateway.ts). */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { AddressLimits } from '../address-limits.ts';
