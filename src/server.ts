@@ -1,4 +1,7 @@
-/** The composition root: a broker node on the real disk, clock and network, behind its doors. */
+/**
+ * The composition root: runs a broker node with the real disk, clock and network, behind its
+ * gateways.
+ */
 import type { BrokerConfig } from './config/values.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import type { BrokerApi } from './broker/api.ts';
@@ -60,20 +63,26 @@ export interface RunningBroker {
   /** For callers in this process. It checks no permissions. */
   readonly broker: BrokerApi;
   readonly logger: Logger;
-  /** Resolves with the reason when the broker has ended by itself, since it may not take part; `stop` is still to be called. */
+  /**
+   * Resolves with the reason if the broker has shut itself down because it must not take part in
+   * the cluster. The caller must still call `stop`.
+   */
   readonly excluded: Promise<StorageRefused>;
-  /** Hands leaderships over, then stops. */
+  /** Transfers leaderships, then stops. */
   stop(): Promise<void>;
 }
 
-/** An error that a person can correct. The message is one sentence with the next step. */
+/**
+ * A startup error that the operator can fix. The message is one sentence that includes the next
+ * step.
+ */
 export class StartRefused extends Error {
   override readonly name = 'StartRefused';
 }
 
 /**
- * `end` must end the process before it writes anything more, because another process may use the data directory.
- * The reason is a sentence without its full stop.
+ * `end` must exit the process before it writes anything more, because another process may be using
+ * the data directory. The reason is a sentence without the final period.
  */
 export async function startBroker(
   config: BrokerConfig,
@@ -116,7 +125,7 @@ async function open(
   opened: { disk: NodeDisk; lock: DiskLock; logger: Logger },
 ): Promise<RunningBroker> {
   const { disk, lock, logger } = opened;
-  // A request of the greatest size is still to be passed on, with a header before it.
+  // A request of the maximum size must still be forwardable, with a header in front of it.
   const frameBytesMax = config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX;
   const kafkaFrameRoom = frameRoomOf(config);
   const loopLag = new LoopLag();
@@ -126,7 +135,7 @@ async function open(
   const tls = await openTls(config, { clock, logger, meter });
   const peerNetwork = new TcpNetwork({
     frameBytesMax,
-    // The brokers find room whatever number of clients others pass on.
+    // Reserve connections for brokers, however many client connections other brokers tunnel here.
     connectionsMax: BROKER_CONNECTIONS_MAX + config.connectionsMax,
     logger,
   });
@@ -212,30 +221,39 @@ export interface BrokerModules extends BrokerNodeModules {
   readonly meter: PromMeter;
   /** Needed for listeners with TLS. */
   readonly tls?: BrokerTls | undefined;
-  /** How the door comes by its connections; without it, it listens itself. */
+  /** Supplies the HTTP gateway's connections. By default, the gateway listens itself. */
   readonly listen?: ListenForHttp;
-  /** The network for Kafka's clients, with the frame size that they may use. */
+  /** The network for Kafka clients, configured with their maximum frame size. */
   readonly kafkaNetwork: Pick<Network, 'listen'>;
-  /** The room that large requests of Kafka's clients share while they arrive, over TCP and inside WebSockets. */
+  /**
+   * The buffer budget that large Kafka requests share while they are being received, over TCP and
+   * over WebSockets.
+   */
   readonly kafkaFrameRoom: FrameRoom;
 }
 
 export interface Gateways {
   readonly http: HttpGateway;
-  /** One for each listener; none unless they are set. */
+  /** One gateway per Kafka listener. Empty if none is configured. */
   readonly kafka: readonly KafkaGateway[];
-  /** Kafka clients of both, and those that other brokers pass on. */
+  /**
+   * The sessions of Kafka clients on both kinds of gateway, and of those that other brokers tunnel
+   * here.
+   */
   readonly kafkaSessions: KafkaSessions;
 }
 
 export interface OpenBroker {
   readonly node: BrokerNode;
   readonly gateways: Gateways;
-  /** The addresses that the cluster and its clients are told. */
+  /** The addresses that are advertised to the cluster and its clients. */
   readonly endpoint: Endpoint;
 }
 
-/** Opens a broker with its doors, and lets it register. The data directory is formatted and locked for this process. */
+/**
+ * Starts a broker with its gateways, and begins its registration. The data directory must be
+ * formatted, and locked by this process.
+ */
 export async function openBroker(
   config: BrokerConfig,
   meta: MetaProperties,
@@ -343,7 +361,7 @@ async function openRegistry(
   return { schemas: (query) => registry.schema(query) };
 }
 
-/** Loads what it needs only if there are tokens. */
+/** Loads the token code only if OAUTHBEARER is enabled. */
 async function openTokenCheck(
   config: BrokerConfig,
   modules: Pick<BrokerModules, 'clock' | 'logger'>,
@@ -355,11 +373,11 @@ async function openTokenCheck(
 
 interface KafkaEntrance {
   readonly sessions: KafkaSessions;
-  /** For the listeners that ask who their clients are. */
+  /** Used by the listeners that require authentication. */
   readonly authentication: Authentication;
 }
 
-/** All of them or none. */
+/** Opens all Kafka gateways, or none if one of them fails. */
 async function openKafkaGateways(
   config: BrokerConfig,
   { sessions, authentication }: KafkaEntrance,
@@ -400,7 +418,8 @@ export async function closeGateways({ http, kafka, kafkaSessions }: Gateways): P
 }
 
 /**
- * Installs native code that the pure floors cannot load themselves. Runs once in a process, before the first broker.
+ * Installs the native code that the platform-independent layers cannot load themselves. Runs once
+ * per process, before the first broker starts.
  */
 export async function installNatives(logger: Logger): Promise<void> {
   await useNativeCrc32c(logger);
@@ -474,24 +493,33 @@ function addressLimits(config: BrokerConfig): AddressLimitsOptions {
   };
 }
 
-/** A higher `frame.max.bytes` also counts here, because Kafka's clients once had no setting of their own. */
+/**
+ * A higher `frame.max.bytes` also applies here, because Kafka clients originally had no setting of
+ * their own.
+ */
 function kafkaRequestBytesMax({ socketRequestMaxBytes, frameMaxBytes }: BrokerConfig): number {
   return Math.max(socketRequestMaxBytes, frameMaxBytes);
 }
 
 const BROKER_CONNECTIONS_MAX = 1024;
 
-/** A connection that sends a byte a second is not a client. */
+/**
+ * The time limit for receiving one frame. A connection that sends one byte per second is not a real
+ * client.
+ */
 const KAFKA_FRAME_MS_MAX = 30_000;
-/** Beside the records, an answer names each partition; and the first batch comes whatever was asked for. */
+/**
+ * Besides the records, a fetch response lists every partition, and its first batch is returned
+ * regardless of the requested size.
+ */
 const ANSWER_SLACK_BYTES = 80 * 1024 * 1024;
 
-/** Half of what the requests may take that are being worked on. */
+/** Partially received frames may use half of the byte limit for in-flight requests. */
 export function frameRoomOf({ inflightMaxBytes }: BrokerConfig): FrameRoom {
   return new FrameRoom(inflightMaxBytes / 2);
 }
 
-/** The limits for connections of Kafka's clients. */
+/** The limits for Kafka client connections. */
 export function kafkaConnectionOptions(
   config: BrokerConfig,
   frameRoom: FrameRoom,

@@ -1,7 +1,8 @@
 /**
- * What a broker can do, in terms of the model. Every door translates its wire format to and from these calls. The
- * client connection (client/connection/connection.ts) implements the same interface over a WebSocket. Any broker accepts any call
- * and forwards it at most once, to the leader in charge. Failures are `BrokerError`s.
+ * The broker's API, in terms of the model. Every gateway translates its wire format to and from
+ * these calls. The client connection (client/connection/connection.ts) implements the same
+ * interface over a WebSocket. Any broker accepts any call and forwards it at most once, to the
+ * responsible leader. Failures are `BrokerError`s.
  */
 import type { NodeId, Offset, Term, Uuid } from '../model/ids.ts';
 import type { BrokerAddresses } from '../model/listeners.ts';
@@ -51,35 +52,47 @@ export interface BrokerApi {
     options?: AddPartitionsOptions,
   ): Promise<void>;
   describeTopicConfig(name: string): Promise<ConfigEntry[]>;
-  /** `null` returns a key to its default. */
+  /** `null` resets a key to its default. */
   alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void>;
   /** Every replica of a partition, as described by its own broker. METADATA_TOPIC is allowed. */
   describePartition(tp: TopicPartition): Promise<PartitionDescription>;
   /** Resolves when the new leader has taken over. */
   transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
   clusterHealth(): Promise<ClusterHealth>;
-  /** One of the operations of an administrator (operations.ts). */
+  /** Runs an admin operation (operations.ts). */
   ask<Request, Answer>(operation: Operation<Request, Answer>, request: Request): Promise<Answer>;
   /** Returns a unique producer id with epoch 0 (KIP-98), which makes it safe to retry a batch. */
   initProducerId(): Promise<ProducerIdentity>;
   /**
-   * The coordinator of the group runs the request. `list`, `describe` and `delete` may involve several coordinators.
+   * Runs the request on the group's coordinator. `list`, `describe` and `delete` may involve
+   * several coordinators.
    */
   group<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind>,
     options?: GroupCallOptions,
   ): Promise<GroupResponseOf<Kind>>;
-  /** Returns the current coordinator of the group. Creates the topic of the groups if it does not exist yet. */
+  /**
+   * Returns the current coordinator of the group. Creates `__consumer_offsets` if it does not exist
+   * yet.
+   */
   findCoordinator(groupId: string): Promise<BrokerDescription>;
-  /** The coordinator of the transactional id runs the request. `list` involves all coordinators. */
+  /**
+   * Runs the request on the coordinator of the transactional id. `list` involves all coordinators.
+   */
   transaction<Kind extends TransactionRequestKind>(
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponseOf<Kind>>;
 }
 
-/** Share groups. Fails with UNSUPPORTED_VERSION until the whole cluster knows them. */
+/**
+ * The share group API. Calls fail with UNSUPPORTED_VERSION until every broker in the cluster
+ * supports share groups.
+ */
 export interface ShareApi {
-  /** The coordinator of the group or the leaders of the partitions run the request. Calls of one member keep their order. */
+  /**
+   * Runs the request on the group's coordinator or on the partition leaders. Calls from one member
+   * are handled in order.
+   */
   share<Kind extends ShareRequestKind>(
     request: ShareRequestOf<Kind>,
     options?: ShareCallOptions,
@@ -88,8 +101,8 @@ export interface ShareApi {
 
 export interface ShareCallOptions {
   /**
-   * Stands for the client's connection or session: the same signal in each call. Its abort releases the records that were
-   * acquired with it. A fetch and a release need it.
+   * Identifies the client's connection or session, so pass the same signal in every call. Aborting
+   * it releases the records that were acquired with it. Required for fetch and release requests.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -97,11 +110,17 @@ export interface ShareCallOptions {
 export interface GroupCallOptions {
   /** Waits for a coordinator that is still loading instead of failing. */
   readonly isPatient?: boolean;
-  /** The client disconnected: cancels its waiting join or sync. */
+  /** Aborted when the client disconnects, which cancels its pending join or sync. */
   readonly signal?: AbortSignal;
-  /** Its heartbeats do not wait for its handlers, and it connects again at once. */
+  /**
+   * True if the client sends heartbeats independently of its handlers and reconnects immediately
+   * after a disconnect.
+   */
   readonly returnsSoon?: boolean;
-  /** Which topics the regex of a member may match. Only for `own.group`, which passes nothing on. Default: all. */
+  /**
+   * Limits the topics that a member's regex may match; the default is all topics. Only supported by
+   * `own.group`, which never forwards.
+   */
   readonly mayDescribe?: (topic: string) => boolean;
 }
 
@@ -110,22 +129,25 @@ export interface BrokerDescription extends BrokerAddresses {
   readonly peerPort: number;
   /** The host for `peerPort`, if it differs from `host`. */
   readonly peerHost?: string;
-  /** The view of the broker that answers. */
+  /** True if the responding broker is connected to this one. */
   readonly isConnected: boolean;
   /** broker.rack */
   readonly rack?: string;
-  /** It leads nothing, and gets no new replicas (`broker drain`). */
+  /** A draining broker leads no partitions and gets no new replicas (`broker drain`). */
   readonly isDraining?: boolean;
 }
 
 export interface ClusterDescription {
   readonly clusterId: Uuid;
-  /** The broker that answers. */
+  /** The id of the responding broker. */
   readonly nodeId: NodeId;
   /** The leader of the metadata partition, if known. */
   readonly controller: NodeId | undefined;
   readonly brokers: readonly BrokerDescription[];
-  /** A path such as `/flotilla` if the client came through a proxy with that path. Its broker URLs end with it. */
+  /**
+   * A path such as `/flotilla` if the client connected through a proxy with that path. The client
+   * appends it to broker URLs.
+   */
   readonly pathPrefix?: string;
 }
 
@@ -136,14 +158,14 @@ export interface TopicDescription {
   readonly partitions: readonly PartitionLeadership[];
 }
 
-/** Taken from the leadership table of the answering broker, which may be outdated. */
+/** Taken from the responding broker's leadership table, which may be stale. */
 export interface PartitionLeadership {
   readonly partition: number;
   readonly leader: NodeId | undefined;
   readonly leaderEpoch: Term;
   readonly replicas: readonly NodeId[];
   readonly inSyncReplicas: readonly NodeId[];
-  /** Set while the partition moves. */
+  /** The target replicas. Only set while the partition is being moved. */
   readonly target?: readonly NodeId[];
 }
 
@@ -154,7 +176,9 @@ export interface ProduceRequest extends TopicPartition {
   /** One whole record batch v2, as built by the client. The broker may change its offset and epoch fields in place. */
   readonly records: Uint8Array;
   readonly timeoutMs: number;
-  /** The receipt says where the time went, or the error how far the batch came. */
+  /**
+   * If true, the receipt includes a latency breakdown, and an error reports how far the batch got.
+   */
   readonly trace?: boolean | undefined;
   /** Needed for a batch with the transactional attribute. */
   readonly transaction?: TransactionClaim | undefined;
@@ -183,7 +207,10 @@ export interface FetchRequest extends TopicPartition, Isolation {
    * know it.
    */
   readonly lastFetchedEpoch?: Term;
-  /** Another topic of this name is refused with UNKNOWN_TOPIC_ID. Undefined: any will do. */
+  /**
+   * If the topic has a different id, the fetch is rejected with UNKNOWN_TOPIC_ID. If undefined, the
+   * id is not checked.
+   */
   readonly topicId?: Uuid;
 }
 
@@ -191,7 +218,10 @@ export interface FetchResult {
   /** Whole record batches, in order. The first one may start before the requested offset. */
   readonly batches: readonly Uint8Array[];
   readonly highWatermark: Offset;
-  /** The first offset of the earliest open transaction. Undefined: there is none below the high watermark. */
+  /**
+   * The first offset of the earliest open transaction. Undefined if no transaction is open below
+   * the high watermark.
+   */
   readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
@@ -199,15 +229,19 @@ export interface FetchResult {
 
 export interface ListOffsetsRequest extends TopicPartition {
   /**
-   * `timestampMs` finds the first record with this timestamp or a later one. `from` finds the first record from this
-   * offset on, with the time of its batch. A search that ends early gives the offset that it came to, without a time.
+   * `timestampMs` finds the first record with this timestamp or a later one. `from` finds the first
+   * record at or after this offset, and returns it with the timestamp of its batch. A search that
+   * stops early returns the offset it reached, without a timestamp.
    */
   readonly at:
     | { readonly kind: 'earliest' }
     | { readonly kind: 'latest' }
     | { readonly kind: 'timestamp'; readonly timestampMs: number }
     | { readonly kind: 'record'; readonly from: number };
-  /** The log ends at the earliest open transaction, as for a reader of committed records. */
+  /**
+   * If true, the log is treated as ending at the earliest open transaction, as it does for a
+   * read-committed consumer.
+   */
   readonly readCommitted?: boolean | undefined;
 }
 
@@ -231,9 +265,12 @@ export type ReplicaDescription =
 
 export interface ClusterHealth {
   readonly isHealthy: boolean;
-  /** One sentence each. */
+  /** Why the cluster is unhealthy, one sentence per reason. */
   readonly reasons: readonly string[];
-  /** For each reason the command that helps, or says more; empty if there is none. Older brokers know none. */
+  /**
+   * For each reason, a command that fixes it or shows details, or an empty string if there is none.
+   * Older brokers omit this field.
+   */
   readonly commands?: readonly string[];
   readonly brokersConnected: number;
   readonly brokersKnown: number;

@@ -1,4 +1,4 @@
-/** What a broker does without being asked: for each task the reason stands in its own file. */
+/** The broker's background tasks. Each task is explained in its own file. */
 import type { BrokerConfig } from '../config/values.ts';
 import type { Host } from '../host/host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -22,7 +22,7 @@ export interface BackgroundTasksModules {
   readonly host: Host;
   readonly admin: MetadataAdmin;
   readonly image: () => MetadataImage;
-  /** Resolves when the image has all that was committed before the call. */
+  /** Resolves when the image contains everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   readonly deleteThere: DeletionSpreadModules['deleteThere'];
   readonly describe: ReplicaRenewalModules['describe'];
@@ -49,7 +49,8 @@ export class BackgroundTasks {
         isConnected: (broker) => host.peers.isConnected(broker),
         isDraining: () => host.hasLostGuide || image().brokerState(self) === 'draining',
         preferredLeader: (id) => {
-          // The image is no longer true then, and nobody here hears where the partition goes.
+          // The image is stale in this state, and this broker would not learn where the partition
+          // moves.
           if (host.hasLostGuide) return anotherLeader(host, id, this.balance.unable);
           return config.autoLeaderRebalanceEnable || image().brokerState(self) === 'draining'
             ? preferredLeader(image(), id)
@@ -92,7 +93,7 @@ export class BackgroundTasks {
     this.balance.peerOpened(peer);
   }
 
-  /** The metadata here is as new as that of the others. */
+  /** Call this when the local metadata has caught up with the rest of the cluster. */
   caughtUp(): void {
     this.automatic.caughtUp();
   }
@@ -108,7 +109,10 @@ export class BackgroundTasks {
   }
 }
 
-/** Brokers that were `unable` come last; otherwise one of them would keep the others from being asked. */
+/**
+ * Picks a follower to hand leadership to. Brokers in `unable` come last, because otherwise one of
+ * them could be picked every time and the others would never be tried.
+ */
 function anotherLeader(
   host: Host,
   id: PartitionId,
@@ -121,7 +125,7 @@ function anotherLeader(
   return others.find((other) => !unable.has(other)) ?? others[0];
 }
 
-/** The first replica, unless its broker is draining. */
+/** Returns the first replica whose broker is not draining. */
 function preferredLeader(
   image: MetadataImage,
   { topicId, partition }: PartitionId,

@@ -1,6 +1,6 @@
 /**
- * The settings of a broker as Kafka's tools ask for them: what is in force, which for some is more than what was set, and
- * under Kafka's names where ours differ.
+ * Describes the broker's settings for Kafka's tools. It reports the effective values, which for
+ * some settings include more than what was configured, and adds Kafka's names where ours differ.
  */
 import { DEFAULT_ORIGIN, showSetting } from '../config/broker-config.ts';
 import { listenersOf } from '../config/listeners.ts';
@@ -11,7 +11,10 @@ import type { NodeId } from '../model/ids.ts';
 import type { AdvertisedListener, BrokerAddresses, ListenerKind } from '../model/listeners.ts';
 import type { ConfigEntry } from '../model/topics.ts';
 
-/** `registered`: what the cluster knows of this broker; undefined until it does. */
+/**
+ * `registered` is this broker's registration in the cluster metadata. It is undefined until the
+ * broker has registered.
+ */
 export interface BrokerFacts {
   readonly nodeId: NodeId;
   readonly registered: BrokerAddresses | undefined;
@@ -19,7 +22,10 @@ export interface BrokerFacts {
   readonly copyRate: number | undefined;
 }
 
-/** Kafka's tools change it (moves/copy-rate.ts); all others count from the next start on. */
+/**
+ * Settings that Kafka's tools can change at run time (moves/copy-rate.ts). Changes to all other
+ * settings take effect at the next restart.
+ */
 export const CHANGES_AT_RUN_TIME: ReadonlySet<string> = new Set<SettingName>([
   'leader.replication.throttled.rate',
 ]);

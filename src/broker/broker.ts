@@ -1,6 +1,7 @@
 /**
- * What a broker can do for its clients, whichever door they use. It finds the leader for a request. The request then
- * runs on a replica of this broker (local-replicas.ts) or is forwarded once, never twice.
+ * Implements the broker API for all gateways. It finds the leader for each request, and then either
+ * runs the request on a local replica (local-replicas.ts) or forwards it. A request is forwarded at
+ * most once.
  */
 import type { BrokerConfig } from '../config/values.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -66,7 +67,7 @@ export interface BrokerOptions {
   readonly leaderWaitMs: number;
   readonly transferMsMax: number;
   readonly dataDirectory: string;
-  /** For people, with `{id}` in it. */
+  /** The restart command to show in messages. Contains the placeholder `{id}`. */
   readonly restartCommand: string;
 }
 
@@ -238,7 +239,8 @@ export class Broker implements LocalBroker {
     const { id } = this.places.locate(request);
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
     const leader = lookup.known(id) ?? (await this.findLeader(id, request));
-    // From here on nothing awaits in this function: it would keep the batch in memory until the answer.
+    // Do not await after this point: the suspended function would keep the batch in memory until
+    // the response arrives.
     if (leader === self) return this.own.produce(request, receivedMs);
     const remote = this.remote(leader, request.timeoutMs);
     if (request.trace === true && request.acks !== 0) {
@@ -300,7 +302,8 @@ export class Broker implements LocalBroker {
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
     const { id, replicas } = this.places.locate(tp);
     const row = this.modules.host.leadership.get(partitionKey(id));
-    // The leader is asked first: if not all requests may leave, its answer says most.
+    // Query the leader first. Its response is the most informative one, and not all of the requests
+    // may get sent.
     const asked = new Map<NodeId, Promise<api.ReplicaDescription>>();
     const isLeader = (nodeId: NodeId): number => Number(nodeId === row?.leader);
     for (const nodeId of replicas.toSorted((a, b) => isLeader(b) - isLeader(a))) {
@@ -355,7 +358,8 @@ export class Broker implements LocalBroker {
   private async transferHere(tp: TopicPartition, to: NodeId): Promise<void> {
     await this.own.transferLeadership(tp, to);
     await this.awaitLeader(this.places.locate(tp).id, to, tp);
-    // The new leader hears that somebody chose it, so that it keeps the partition (leader-balance.ts).
+    // Notify the new leader that it was chosen explicitly, so that it keeps the partition
+    // (leader-balance.ts).
     if (to !== this.options.self) {
       const told = this.remote(to, this.options.transferMsMax).transferLeadership(tp, to);
       told.catch(() => undefined);
@@ -377,12 +381,13 @@ export class Broker implements LocalBroker {
     });
   }
 
-  /** Undefined also when the broker does not answer. */
+  /** Also returns undefined if the broker does not respond. */
   async metadataFaultOf(nodeId: NodeId): Promise<string | undefined> {
     try {
       const metadata = { topic: METADATA_TOPIC, partition: 0 };
       const { role, fault } = await this.stateOfReplica(nodeId, metadata);
-      // A log that was damaged when the broker started comes with another remedy.
+      // A log that was already damaged at startup needs a different fix, which its fault message
+      // includes.
       if (role !== 'failed' || fault?.includes('npx flotilla') !== false) return fault;
       return `it hears of no more changes of the metadata, so it leaves its partitions to others: ${fault}; start it again`;
     } catch (error) {

@@ -1,14 +1,23 @@
-/** Where this broker is reached, from its settings and from the ports that its listeners got. */
+/**
+ * Computes this broker's advertised addresses from its settings and the ports that its listeners
+ * are bound to.
+ */
 import type { BrokerConfig } from '../config/values.ts';
 import { isAnyAddress, isLoopback } from '../config/hosts.ts';
 import { listenersOf } from '../config/listeners.ts';
 import type { AdvertisedListener, BrokerAddresses, ListenerKind } from '../model/listeners.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 
-/** What the cluster is told; `host` is that of the listener for the other brokers. */
+/**
+ * The addresses that the broker registers with the cluster. `host` is the host of the peer
+ * listener.
+ */
 export type Endpoint = BrokerAddresses;
 
-/** The ports of each kind of listener, in the order of the settings. A listener on port 0 got a free one. */
+/**
+ * The bound ports of each kind of listener, in the order of the settings. For a listener configured
+ * with port 0, this is the port that it was assigned.
+ */
 export type BoundPorts = Readonly<Record<ListenerKind, readonly number[]>>;
 
 /** The host under which this broker was formatted, or else the one that its peer listener binds to. */
@@ -17,7 +26,10 @@ export function voterHostOf(config: BrokerConfig, meta: MetaProperties): string 
   return own?.host ?? config.peerHost;
 }
 
-/** `voterHost`: this broker's own among the voters, with which the others found it first. */
+/**
+ * `voterHost` is this broker's host in the voter list, which the other brokers first used to reach
+ * it.
+ */
 export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: string): Endpoint {
   const advertised = config.advertisedHost?.replaceAll(/[[\]]/g, '');
   const hostOf = (boundTo: string): string =>
@@ -35,7 +47,8 @@ export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: s
   );
   const [kafkaPort] = ports.kafka;
   return {
-    // The others have found this broker by that name, and may not reach an address for clients.
+    // The other brokers already reach this one by that name, and may not be able to reach a client
+    // address.
     host:
       isNamed && isAnyAddress(config.peerHost)
         ? (advertised ?? voterHost)
@@ -46,7 +59,7 @@ export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: s
   };
 }
 
-/** The host to announce if a listener is bound to every address of the machine. */
+/** The host to advertise if a listener is bound to all interfaces. */
 function hostForAll({ httpHost }: BrokerConfig, voterHost: string): string {
   if (!isAnyAddress(httpHost) && !isLoopback(httpHost)) return httpHost;
   return isAnyAddress(voterHost) ? 'localhost' : voterHost;

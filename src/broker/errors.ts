@@ -3,7 +3,7 @@ import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, topicNameFault } from '../model/topic-partition.ts';
 import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
 
-/** How much of a name a message shows. */
+/** Longer names are truncated in messages. */
 const SHOWN_CHARACTERS_MAX = 60;
 
 export function unknownTopic(name: string): BrokerError {
@@ -44,7 +44,7 @@ export function refuseWriteToOwnTopic(name: string): void {
   }
 }
 
-/** It holds records of all topics, so reading it would bypass their permissions. */
+/** The schedule topic holds records of all topics, so reading it would bypass their permissions. */
 export function rejectReadOfScheduleTopic(name: string): void {
   if (name !== SCHEDULE_TOPIC) return;
   throw new BrokerError(
@@ -53,14 +53,14 @@ export function rejectReadOfScheduleTopic(name: string): void {
   );
 }
 
-/** Undefined when a topic may have this name. */
+/** Returns undefined if the name is a valid topic name. */
 export function illegalName(name: string): BrokerError | undefined {
   const fault = topicNameFault(name);
   if (fault === undefined) return undefined;
   return new BrokerError('INVALID_TOPIC_EXCEPTION', `The topic name "${showName(name)}" ${fault}.`);
 }
 
-/** It may be anything, and it is shown on terminals. */
+/** Sanitizes a name, which may contain any characters and is printed on terminals. */
 function showName(name: string): string {
   const shown = name.replaceAll(/[^\x20-\x7e]/g, '?');
   if (shown.length <= SHOWN_CHARACTERS_MAX) return shown;

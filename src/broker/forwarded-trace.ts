@@ -4,7 +4,7 @@ import type { ProduceTrace } from '../model/produce-trace.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { ProduceReceipt } from './api.ts';
 
-/** Adds to the trace of the leader how long this broker, `by`, waited for it. */
+/** Adds to the leader's trace how long the forwarding broker, `by`, waited for the response. */
 export async function withForwarding(
   by: NodeId,
   clock: Clock,

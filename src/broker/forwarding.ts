@@ -1,6 +1,7 @@
 /**
- * Operations on their one hop to another broker: the bodies of host/'s requests and responses (ForwardRequest and
- * ForwardResponse of peer.proto). Records travel beside the body, as the same bytes.
+ * Encodes and decodes operations that are forwarded to another broker. They form the bodies of the
+ * requests and responses in host/ (ForwardRequest and ForwardResponse in peer.proto). Record
+ * batches are sent unchanged next to the body.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { uuidToBytes, uuidToText } from '../base/uuid.ts';
@@ -33,37 +34,55 @@ const { ForwardRequest, ForwardResponse } = flotilla.peer.v1;
 type WireRequest = flotilla.peer.v1.ForwardRequest.$Properties;
 type WireResponse = flotilla.peer.v1.ForwardResponse.$Properties;
 
-/** For what must not happen to another topic of the same name. */
+/** Prevents an operation from affecting a different topic with the same name. */
 interface TopicIdentity {
   readonly topicId: Uuid;
 }
 
-/** What a broker does for another one, on its own replicas; each rejects with BrokerErrors. */
+/**
+ * The operations that a broker runs on its local replicas on behalf of another broker. Failures are
+ * `BrokerError`s.
+ */
 export interface ForwardedOperations {
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
   fetch(request: FetchRequest): Promise<FetchResult>;
   listOffsets(request: ListOffsetsRequest): Promise<ListedOffset>;
   describeReplica(tp: TopicPartition): Promise<ReplicaState>;
-  /** A request to the controller, as metadata/ encodes it, and its answer likewise. */
+  /** A request to the controller. Request and response are encoded by metadata/. */
   changeMetadata(request: Uint8Array): Promise<Uint8Array>;
   transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
-  /** A request to the coordinator on a partition of `__consumer_offsets`, as group/ encodes it, and its answer likewise. */
+  /**
+   * A request to the coordinator of a `__consumer_offsets` partition. Request and response are
+   * encoded by group/.
+   */
   group(partition: number, request: Uint8Array, call?: string): Promise<Uint8Array>;
-  /** Likewise for `__transaction_state` and transaction/. A marker names its partition itself. */
+  /**
+   * A request to the coordinator of a `__transaction_state` partition, encoded by transaction/. A
+   * marker request names its own partition.
+   */
   transaction(partition: number, request: Uint8Array): Promise<Uint8Array>;
-  /** A call to the leader of share partitions, as share/remote-leader.ts encodes it, and its answer likewise. */
+  /**
+   * A call to the leader of share partitions. Request and response are encoded by
+   * share/remote-leader.ts.
+   */
   share(call: Uint8Array): Promise<Uint8Array>;
-  /** The client went away whose group request had this call. */
+  /** Reports that the client of the group request with this call id has disconnected. */
   callEnded(call: string): Promise<void>;
-  /** On the replica of the one that is asked, whether it leads or not; gives where its log starts then. */
+  /**
+   * Deletes records from the receiver's replica, whether it leads or not. Returns the new log start
+   * offset.
+   */
   deleteRecords(tp: TopicPartition & TopicIdentity, before: Offset): Promise<Offset>;
-  /** What an operation asks of each broker (operations/). Undefined: this version does not know it. */
+  /**
+   * A query that an admin operation sends to each broker (operations/). Returns undefined if this
+   * version does not support it.
+   */
   question(request: WireRequest): Promise<WireResponse | undefined>;
   /** Reads entries from the receiver's replica, whether it leads or not. */
   entries(id: PartitionId, stretch: Stretch): Promise<readonly LogEntry[]>;
 }
 
-/** An answer may take a little longer than the work it waits for. */
+/** Extra time for the response to arrive, on top of the request's own timeout. */
 const SLACK_MS = 2000;
 const UUID_BYTES = 16;
 const NO_BYTES = new Uint8Array();
@@ -82,7 +101,7 @@ export class RemoteBroker implements ForwardedOperations {
 
   async produce(request: ProduceRequest): Promise<ProduceReceipt> {
     const header = requests.produceRequest.toWire({ ...request, records: NO_BYTES });
-    // Nothing awaits while it refers to the batch.
+    // Do not await here: the suspended function would keep the batch in memory.
     return this.ask({ produce: header }, [request.records]).then(receiptIn);
   }
 
@@ -156,7 +175,7 @@ export class RemoteBroker implements ForwardedOperations {
     );
   }
 
-  /** Rejects with UNSUPPORTED_VERSION where a broker is none. */
+  /** Rejects with UNSUPPORTED_VERSION if the broker cannot act as a leader proxy. */
   async isLeaderProxy(): Promise<void> {
     await this.ask({ leaderProxy: {} });
   }
@@ -193,7 +212,10 @@ function present<T>(value: T | null | undefined): T {
   return value;
 }
 
-/** Carries out what another broker forwarded here. Never rejects. */
+/**
+ * Executes a request that another broker forwarded. Never rejects: errors are encoded in the
+ * response.
+ */
 export async function answerForwarded(
   operations: ForwardedOperations,
   request: { readonly body: Uint8Array; readonly payloads: readonly Uint8Array[] },

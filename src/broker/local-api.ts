@@ -1,6 +1,6 @@
 /**
- * The interface of a broker for the doors in its own process. It adds calls that use only the replicas of this broker
- * to what every broker can do (`BrokerApi`). Kafka clients find the leader themselves, so `own` answers
+ * The broker's interface for the gateways in its own process. It extends `BrokerApi` with calls
+ * that use only this broker's replicas. Kafka clients find the leader themselves, so `own` returns
  * NOT_LEADER_OR_FOLLOWER or NOT_COORDINATOR where `BrokerApi` would forward.
  */
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../group/requests.ts';
@@ -36,27 +36,33 @@ export type TopicConfigDecision = (
 
 export interface LocalBroker extends BrokerApi, ShareApi {
   readonly own: OwnReplicas;
-  /** Works for any leader. Returns the new start of the log, once all reachable replicas have it. */
+  /**
+   * Works whichever broker is the leader. Returns the new log start offset once all reachable
+   * replicas have applied it.
+   */
   deleteRecords(request: DeleteRecordsRequest): Promise<Offset>;
   /**
-   * As `alterTopicConfig`, for changes that depend on the present configs. Decides again when somebody else has changed these
-   * meanwhile.
+   * Like `alterTopicConfig`, for changes that depend on the current configs. Calls `decide` again
+   * if the configs were changed concurrently.
    */
   changeTopicConfig(name: string, decide: TopicConfigDecision): Promise<void>;
   /**
-   * How many bytes a second this broker copies for moves without a rate of their own (broker/moves/copy-rate.ts), -1: without limit.
-   * Undefined: as its configuration says.
+   * Sets this broker's copy rate in bytes per second, for moves that have no rate of their own
+   * (broker/moves/copy-rate.ts). -1 means unlimited, and undefined restores the configured value.
    */
   limitCopies(rate: number | undefined): Promise<void>;
   /** Whether that broker also accepts requests of Kafka clients for any partition. Undefined if not known yet. */
   isLeaderProxy(nodeId: NodeId): boolean | undefined;
-  /** Since the connection to that broker last closed. Undefined if it never did. */
+  /** The time since the connection to that broker last closed. Undefined if it never did. */
   lostMsAgo(nodeId: NodeId): number | undefined;
-  /** Creates the topic of the transactions if it does not exist yet. */
+  /** Creates `__transaction_state` if it does not exist yet. */
   findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
-  /** Whether the whole cluster knows transactions, as far as this broker has heard. */
+  /** True if the whole cluster supports transactions, according to this broker's metadata. */
   hasTransactions(): boolean;
-  /** Likewise for the new consumer protocol and share groups. */
+  /**
+   * True if the whole cluster supports the new consumer protocol and share groups, according to
+   * this broker's metadata.
+   */
   hasModernGroups(): boolean;
 }
 
@@ -68,24 +74,27 @@ export interface OwnReplicas extends ShareApi {
   /** Appends before it returns, so the batches of a partition keep the order of the calls. */
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
   /**
-   * Returns at once what the local replica knows to be committed, whether it leads or not. Undefined if there is no
-   * replica, or if it knows of no committed records.
+   * Immediately returns the records that the local replica knows to be committed, whether it leads
+   * or not. Returns undefined if there is no replica, or if it knows of no committed records.
    */
   fetchKnown(request: FetchRequest): Promise<FetchResult | undefined>;
   /** In the order of `request.partitions`. */
   read(request: ReadRequest): Promise<readonly ReadOutcome[]>;
-  /** For a client that reads the same partitions again and again. `stop` it at the end. */
+  /**
+   * Opens a reader for a client that reads the same partitions repeatedly. Call `stop` when it is
+   * no longer needed.
+   */
   openReader(rights?: ReaderRights): StandingReader;
   listOffsets(request: OwnListOffsetsRequest): Promise<ListedOffset>;
   /** See partition/epoch-ends.ts. */
   endOfEpoch(request: TopicPartition & LeaderCheck, epoch: number): Promise<EpochEnd | undefined>;
-  /** Returns the new start of the log, once all reachable replicas have it. */
+  /** Returns the new log start offset once all reachable replicas have applied it. */
   deleteRecords(request: DeleteRecordsRequest): Promise<Offset>;
   /** The producers whose last batch is committed. */
   describeProducers(tp: TopicPartition): Promise<readonly KnownSequence[]>;
   /** Covers all local replicas, whether they lead or not. */
   describeLogs(): LogDirectory;
-  /** The configs that a new topic has if its creator sets these. */
+  /** Returns the effective configs of a new topic that is created with these overrides. */
   describeNewTopic(name: string, configs: Readonly<Record<string, string>>): readonly ConfigEntry[];
   /** The settings of this broker. */
   describeConfig(): readonly ConfigEntry[];
@@ -120,11 +129,11 @@ export interface DeleteRecordsRequest extends TopicPartition {
 export interface KnownSequence {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** The sequence number of the last record that it wrote. */
+  /** The sequence number of the producer's last record. */
   readonly lastSequence: number;
-  /** When the leader saw it. */
+  /** When the leader last saw the producer. */
   readonly seenMs: number;
-  /** Of its last marker here. */
+  /** The coordinator epoch of the producer's last marker in this partition. */
   readonly coordinatorEpoch?: number;
   readonly openTransaction?: OpenTransaction;
 }
@@ -144,30 +153,37 @@ export interface ReadLimits {
   readonly waitMsMax: number;
   /** Ends the wait; the fetch returns what is available by then. */
   readonly signal: AbortSignal;
-  /** Undefined: there is room for `bytesMax`. */
+  /** If undefined, the read may use all of `bytesMax`. */
   readonly room?: ReadRoom | undefined;
 }
 
-/** Memory that many reads share. One that waits for records needs none. */
+/** A memory budget that many reads share. A read uses none of it while it waits for records. */
 export interface ReadRoom {
-  /** Before records are read. Returns how many bytes they may have, with those that are there already. */
+  /**
+   * Call this before reading records. Returns the number of bytes granted, including those that the
+   * read already holds.
+   */
   take(bytes: number): number;
-  /** Says how many bytes came. */
+  /** Reports how many bytes were actually read. */
   keep(bytes: number): void;
 }
 
-/** Knows its partitions, so that those without news cost nothing. One `read` at a time. */
+/**
+ * A long-lived reader that tracks its partitions, so that unchanged partitions cost nothing. Only
+ * one `read` may be in progress at a time.
+ */
 export interface StandingReader {
   follow(read: PartitionRead): FollowedPartition;
-  /** The reader goes on elsewhere in the partition. */
+  /** Changes the reader's position in the partition. */
   move(partition: FollowedPartition, read: PartitionRead): void;
   leave(partition: FollowedPartition): void;
   /**
-   * Waits until there is enough to read. Returns the partitions where something may have happened since the last call: all
-   * others are as they were. Those with records or an error come again, until the reader moves.
+   * Waits until there is enough to read. Returns the partitions that may have changed since the
+   * last call; all others are unchanged. A partition with records or an error is returned again
+   * until `move` is called for it.
    */
   read(limits: ReadLimits): Promise<readonly FoundPartition[]>;
-  /** Stops reading and ends a read under way. */
+  /** Stops the reader and ends any read in progress. */
   stop(): void;
 }
 
@@ -179,16 +195,16 @@ export interface FoundPartition extends FollowedPartition {
   readonly outcome: ReadOutcome;
 }
 
-/** What the client of a standing reader may read. */
+/** The read permissions of a standing reader's client. */
 export interface ReaderRights {
-  /** Throws a BrokerError for what it may not. */
+  /** Throws a BrokerError if the read is not allowed. */
   check(read: PartitionRead): void;
-  /** Another one when that may have changed. */
+  /** A new value whenever the permissions may have changed. */
   readonly version: unknown;
 }
 
 export interface PartitionRead extends TopicPartition, LeaderCheck, Isolation {
-  /** Only this topic, also when another one has its name by now. */
+  /** Restricts the read to this topic id, even if the name now belongs to another topic. */
   readonly topicId?: Uuid;
   readonly offset: number;
   readonly bytesMax: number;

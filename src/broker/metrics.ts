@@ -1,4 +1,7 @@
-/** The numbers of a broker. Names are Prometheus's: unit last, `_total` for counters. */
+/**
+ * The broker's metrics. Names follow the Prometheus conventions: the unit comes last, and counters
+ * end in `_total`.
+ */
 import type { ReplicaObserver } from '../partition/replica.ts';
 import type { Host } from '../host/host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -140,7 +143,7 @@ export function observeHost(meter: Meter, host: Host): void {
   );
 }
 
-/** Only of partitions that are compacted, on each of their brokers. */
+/** Reported only for compacted partitions, by every broker that has a replica. */
 function observeCompaction(meter: Meter, host: Host): void {
   const perPartition = (value: (view: CompactionView) => number | undefined) => (): GaugeSample[] =>
     [...host.allReplicas()].flatMap((replica) => {
@@ -185,7 +188,10 @@ function labelsOf(name: string): Readonly<Record<string, string>> {
   return { partition: name, topic: name.slice(0, at), partition_index: name.slice(at + 1) };
 }
 
-/** How many partitions need somebody's attention. Added up over all brokers, each counts once. */
+/**
+ * Counts the partitions that need an operator's attention. In a sum over all brokers, each one is
+ * counted once.
+ */
 export function observeTroubles(meter: Meter, host: Host, image: () => MetadataImage): void {
   const count = (name: string, help: string, read: () => number): void =>
     meter.gauge(name, help, [], () => [{ labels: {}, value: read() }]);

@@ -1,6 +1,7 @@
 /**
- * A whole broker without its doors: what `server.ts` puts behind HTTP and WebSocket, what the simulator runs many of,
- * and what `flotilla/testing` starts in a process. Everything that touches the world comes in as a module.
+ * A complete broker without its listeners. `server.ts` puts it behind HTTP and WebSocket, the
+ * simulator runs many of them, and `flotilla/testing` starts it in-process. All access to the
+ * outside world is injected as a module.
  */
 import { METADATA_TOPIC } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/values.ts';
@@ -75,7 +76,7 @@ export interface BrokerNodeModules {
   readonly program?: ProgramView;
 }
 
-/** Not settings: nobody but a simulation has a reason to change them. */
+/** These are not settings, because only a simulation has a reason to change them. */
 export interface BrokerNodeLimits {
   readonly host?: Partial<HostLimits>;
   readonly metadataSegmentBytes?: number;
@@ -84,7 +85,7 @@ export interface BrokerNodeLimits {
 }
 
 const RESIGN_MS_MAX = 300;
-/** Leaves the other logs their turn. */
+/** Gives the other logs a chance to be compacted. */
 const SWAP_INTERVAL_MS = 1000;
 
 interface BrokerNodeParts {
@@ -97,13 +98,13 @@ interface BrokerNodeParts {
 
 export class BrokerNode {
   readonly broker: Broker;
-  /** The rules that the doors apply to their clients. */
+  /** The authorizer that the gateways apply to their clients. */
   readonly authorizer: AclAuthorizer;
-  /** For the doors, which tell it who logs in. */
+  /** The audit log, to which the gateways report logins. */
   readonly audit: Audit;
   /** The users that can log in with a password. */
   readonly users: MetadataUsers;
-  /** The quotas of clients and what they have used. */
+  /** Client quotas and their current usage. */
   readonly quotas: ClientQuotas;
   private readonly tasks: BackgroundTasks;
   private readonly config: BrokerConfig;
@@ -128,7 +129,10 @@ export class BrokerNode {
   private readonly registration: Registration;
   private stopped = false;
   private exclusion: string | undefined;
-  /** Resolves with the reason when this broker may not take part any more; it has stopped by then. */
+  /**
+   * Resolves with the reason if this broker is excluded from the cluster. The broker has stopped by
+   * then.
+   */
   readonly excluded: Promise<StorageRefused>;
 
   private constructor(
@@ -252,7 +256,8 @@ export class BrokerNode {
       deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
       image: () => this.metadata.image,
       describe: async (tp) => {
-        // A leader that has lost its majority does not know it at once, so it has to confirm that it leads.
+        // A leader does not notice immediately that it has lost its majority, so make it confirm
+        // its leadership first.
         await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
         return this.broker.describePartition(tp);
       },
@@ -328,7 +333,10 @@ export class BrokerNode {
     });
   }
 
-  /** The data directory is formatted and locked. Resolves when the broker takes part in elections. */
+  /**
+   * The data directory must be formatted and locked. Resolves once the broker takes part in
+   * elections.
+   */
   static async start(
     config: BrokerConfig,
     meta: MetaProperties,
@@ -381,7 +389,7 @@ export class BrokerNode {
       opened: (opened) => metadata.attach(opened),
     });
     if (replica !== undefined) await this.meetBrokersOf(replica);
-    // Somebody has said so since the log was written.
+    // These addresses from `meta.properties` may be newer than the ones in the log.
     for (const { nodeId, host: name, port } of this.meta.others ?? [])
       host.peers.suggest(nodeId, { host: name, port });
     host.run();
@@ -390,7 +398,10 @@ export class BrokerNode {
     this.tasks.start();
   }
 
-  /** What its log says beyond the image helps to find a leader, and is no reason not to start. */
+  /**
+   * Addresses from the log beyond the image help to find a leader, but failing to read them must
+   * not prevent startup.
+   */
   private async meetBrokersOf(replica: Replica): Promise<void> {
     try {
       this.host.peers.set((await brokersInLog(replica)).map(peerAddressOf));
@@ -407,12 +418,14 @@ export class BrokerNode {
     return this.host;
   }
 
-  /** Tells the cluster where this broker is. Tries again until the metadata says so. */
+  /**
+   * Registers this broker's addresses with the cluster, retrying until the metadata contains them.
+   */
   register(endpoint: Endpoint): void {
     this.registration.register(endpoint);
   }
 
-  /** Why this broker is not ready, one sentence each; empty when it is. */
+  /** Why this broker is not ready, one sentence per reason. Empty if it is ready. */
   readiness(): readonly string[] {
     const { host, lookup, wanted } = this;
     const { isDone: isRegistered } = this.registration;
@@ -421,7 +434,7 @@ export class BrokerNode {
     return readinessOf({ host, lookup, wanted, isRegistered, callsPlain });
   }
 
-  /** Hands leaderships over, then stops; what was acknowledged is on disk already. */
+  /** Transfers leaderships, then stops. Acknowledged writes are already on disk. */
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;

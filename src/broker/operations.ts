@@ -1,4 +1,4 @@
-/** What an administrator can ask of a cluster, a line each (operations/operation.ts). */
+/** The list of all admin operations. See operations/operation.ts. */
 export { brokerDisk } from './operations/broker-disk.ts';
 export { brokerSettings } from './operations/broker-settings.ts';
 export { changeQuotas } from './operations/change-quotas.ts';

@@ -1,12 +1,14 @@
 /**
- * One term of a group coordinator. It passes requests on in the order of their arrival, appends the decisions to the
- * log, and releases each answer when everything decided up to it is committed and applied here. Many decisions may be
- * in flight at once, so a group does not have to wait for each commit.
+ * The group coordinator for one leadership term. It handles requests in arrival order, appends its
+ * decisions to the log, and releases each response once all decisions up to that point are
+ * committed and applied locally. Many decisions may be in flight at once, so a group does not have
+ * to wait for each commit.
  *
- * A late commit fails alone: its client learns that the outcome is unknown, and the office continues, because the
- * appended batch is either committed later or the leadership is lost. If the leadership is lost or an append fails, the
- * state of the coordinator is ahead of the log and may never become true. Then the office ends, all waiting clients are
- * told to try again, and `ended` creates the next office from the image.
+ * A commit that times out fails only its own request, with an unknown outcome. The coordinator
+ * stays active, because either the appended batch is committed later or leadership is lost. If
+ * leadership is lost or an append fails, the coordinator's state is ahead of the log and may never
+ * be committed. The coordinator then shuts down, all waiting clients get a retriable error, and
+ * `ended` creates the next coordinator from the image.
  */
 import { onAbort } from '../../base/on-abort.ts';
 import { uuidToText } from '../../base/uuid.ts';
@@ -47,9 +49,9 @@ export interface ActiveGroupCoordinatorModules {
   readonly random: Random;
   readonly observer: GroupObserver;
   readonly addedAtMs: PartitionAge;
-  /** How much of the time since a date does not count for an age. */
+  /** Returns how much of the time since `dateMs` must be excluded when an age is computed. */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
-  /** The office cannot continue; `end` has been called. */
+  /** Called when the coordinator cannot continue, after `end` has been called. */
   readonly ended: (reason: string) => void;
 }
 
@@ -64,7 +66,7 @@ interface Waiting {
   readonly reject: (error: BrokerError) => void;
 }
 
-/** The answers that may be sent when the batch at `baseOffset` is applied. */
+/** The responses that may be sent once the batch at `baseOffset` is applied. */
 interface Decided {
   readonly baseOffset: Offset;
   readonly replies: Reply[];
@@ -75,8 +77,10 @@ interface Decided {
 const WAITING_MAX = 20_000;
 const MEMBER_ID_BYTES = 16;
 /**
- * Joins and syncs wait for members, and some clients take nothing but a few errors in answer to them. A heartbeat waits
- * only for the record that its refusal rests on. One of the new consumer protocol may be held until there is news.
+ * Requests without a timeout. Joins and syncs wait for other members, and some clients accept only
+ * a few error codes in response to them. A classic heartbeat only waits for the record that its
+ * rejection depends on. A heartbeat of the new consumer protocol may be held until there is an
+ * update for the member.
  */
 const HAS_NO_TIME_LIMIT: ReadonlySet<string> = new Set([
   'join',
@@ -99,7 +103,7 @@ export class ActiveGroupCoordinator {
   private readonly ownWork: CoordinatorTasks;
   private hasEnded = false;
 
-  /** The image has applied everything in the log of this leader. */
+  /** The image must have applied this leader's entire log. */
   constructor(
     replica: Replica,
     image: GroupImage,
@@ -133,7 +137,7 @@ export class ActiveGroupCoordinator {
     this.ownWork.setTimer();
   }
 
-  /** Passes the request to the coordinator before it returns. */
+  /** Passes the request to the coordinator synchronously. */
   handle(request: CoordinatorRequest, signal?: AbortSignal): Promise<GroupResponse> {
     this.ownWork.catchUp();
     const refusal = this.refusal(request);
@@ -163,14 +167,17 @@ export class ActiveGroupCoordinator {
     this.ownWork.do(topic, (nowMs) => this.coordinator.topicDeleted(topic, nowMs));
   }
 
-  /** Leaves the offsets of consumer groups, which may be those of a new topic with this name. */
+  /**
+   * Keeps the offsets of consumer groups, because they may belong to a new topic with the same
+   * name.
+   */
   sharedTopicDeleted(topic: string): void {
     this.ownWork.do(`shared ${topic}`, (nowMs) =>
       this.coordinator.sharedTopicDeleted(topic, nowMs),
     );
   }
 
-  /** For metrics: counts decisions, whether committed or not. */
+  /** Lists the groups for metrics. Includes decisions that are not committed yet. */
   listings(): readonly GroupListing[] {
     const { replies } = this.coordinator.handle({ kind: 'list' }, 0, this.nowMs());
     const [reply] = replies;
@@ -178,7 +185,7 @@ export class ActiveGroupCoordinator {
     return reply.response.groups;
   }
 
-  /** For the meter. */
+  /** Used for metrics. */
   assigned(): Iterable<AssignedPartition> {
     return this.coordinator.assigned();
   }
@@ -199,12 +206,15 @@ export class ActiveGroupCoordinator {
     return this.coordinator.memberCounts();
   }
 
-  /** Looks like a date, and never jumps. */
+  /** A timestamp in epoch milliseconds that never jumps. */
   nowMs(): number {
     return this.ownWork.nowMs();
   }
 
-  /** After the machine slept, or the clock was set. Records of groups bear the date of the clock then. */
+  /**
+   * How far the wall clock is ahead of `nowMs`, after the machine was suspended or the clock was
+   * changed. Group records then carry the wall-clock time.
+   */
   clockAheadMs(): number {
     return Math.max(0, this.clockDifferenceMs());
   }
@@ -213,7 +223,7 @@ export class ActiveGroupCoordinator {
     return Math.floor(this.modules.clock.now()) - this.nowMs();
   }
 
-  /** The image has applied this batch. */
+  /** Call this after the image has applied the batch. */
   applied(batch: Uint8Array): void {
     const [next] = this.decided;
     if (next === undefined || baseOffsetAt(batch) < next.baseOffset) return;
@@ -224,7 +234,10 @@ export class ActiveGroupCoordinator {
     this.tell(next);
   }
 
-  /** Waiting clients must ask again: their requests may or may not take effect. */
+  /**
+   * Fails all pending requests so that their clients retry. The requests may or may not take
+   * effect.
+   */
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
@@ -236,7 +249,8 @@ export class ActiveGroupCoordinator {
   }
 
   private refusal({ kind }: CoordinatorRequest): BrokerError | undefined {
-    // A heartbeat writes nothing, and a member whose heartbeats are refused would be taken for dead.
+    // Always accept heartbeats: they write nothing, and a member whose heartbeats are rejected
+    // would be considered dead.
     if (kind === 'heartbeat' && !this.hasEnded) return undefined;
     const obstacle = this.obstacle();
     if (this.hasEnded || obstacle?.errorName === 'NOT_LEADER_OR_FOLLOWER') {
@@ -256,7 +270,10 @@ export class ActiveGroupCoordinator {
     return new BrokerError('COORDINATOR_NOT_AVAILABLE', obstacle.message);
   }
 
-  /** Why the log would not take the largest decision now. Half of its bound is left for that. */
+  /**
+   * Returns the reason why the log would reject a decision of the maximum size right now. At most
+   * half of the limit on uncommitted bytes is reserved for such a decision.
+   */
   private obstacle(): BrokerError | undefined {
     const { batchBytesMax } = this.options.settings;
     const { uncommittedBytesMax } = this.replica.options;
@@ -323,7 +340,10 @@ export class ActiveGroupCoordinator {
     this.modules.ended(reason);
   }
 
-  /** The decision stands, and may still be committed. */
+  /**
+   * Fails the request if its commit times out. The decision is not undone and may still be
+   * committed.
+   */
   private untilLate(answered: Promise<GroupResponse>, token: number): Promise<GroupResponse> {
     const timer = this.modules.clock.setTimer(this.options.commitMsMax, () => {
       const waiting = this.waiting.get(token);
@@ -369,7 +389,10 @@ function transactionalBatchOf(batch: TransactionalBatch, timestampMs: number): U
   return batchOf(batch.records, timestampMs, new BatchBuilder({ kind: 'transactional', producer }));
 }
 
-/** A classic heartbeat's answer (the member is alive, or must rejoin) stays true whatever happens to the log. */
+/**
+ * The response to a classic heartbeat (the member is alive, or must rejoin) stays valid regardless
+ * of what happens to the log.
+ */
 function restsOnNothing(reply: Reply): boolean {
   if ('response' in reply) return reply.response.kind === 'heartbeat';
   return reply.error.errorName === 'REBALANCE_IN_PROGRESS';

@@ -1,6 +1,7 @@
 /**
- * Tells coordinators when the connection of a member ends. A killed process closes its connections, and a lost network does
- * not: that is the difference between them, and only the broker that had the connection sees it.
+ * Notifies coordinators when a member's connection ends. A killed process closes its connections,
+ * whereas a network failure leaves them silent. Only the broker that held the connection can tell
+ * the two cases apart.
  */
 import type { GroupCallOptions } from '../api.ts';
 import type { ClientGoneRequest, ConnectionEnd, GroupRequest } from '../../group/requests.ts';
@@ -19,14 +20,17 @@ export class ClientWatch {
     this.tell = tell;
   }
 
-  /** `signal` is aborted at the end of the connection, with a `ConnectionEnd` as the reason unless this side ended it. */
+  /**
+   * `signal` is aborted when the connection ends. Its reason is a `ConnectionEnd`, unless the
+   * broker closed the connection itself.
+   */
   heard(request: GroupRequest, { signal, returnsSoon = false }: GroupCallOptions): void {
     if (signal === undefined || signal.aborted) return;
     const { kind } = request;
     if (kind !== 'heartbeat' && kind !== 'sync' && kind !== 'join' && kind !== 'consumer-heartbeat')
       return;
     const { groupId, memberId } = request;
-    // A new member gets its id first.
+    // A new member does not have an id yet.
     if (memberId === '') return;
     const known = this.bySignal.get(signal) ?? this.watch(signal);
     const name = JSON.stringify([groupId, memberId]);
@@ -42,7 +46,8 @@ export class ClientWatch {
       const how = signal.reason;
       if (!isConnectionEnd(how)) return;
       for (const membership of memberships.values()) {
-        // An older coordinator does not know it, and waits for the whole session.
+        // An older coordinator does not support this request, and waits for the full session
+        // timeout instead.
         this.tell({ kind: 'client-gone', ...membership, how }).catch(() => undefined);
       }
     };

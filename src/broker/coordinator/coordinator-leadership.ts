@@ -1,16 +1,18 @@
 /**
- * When the replica of a coordinator's partition is in office, for groups and for transactions.
+ * Tracks whether the local replica of a coordinator partition is the active coordinator. Used for
+ * both groups and transactions.
  *
- *   follower --leads, term-start committed--> loading --all of its log applied--> in office --role, append lost--> ...
+ *   follower --leads, term-start committed--> loading --whole log applied--> active --role or append lost--> ...
  *
- * Reads confirm leadership first and wait until what was committed by then is applied: a deposed leader answers none.
+ * A read first confirms leadership and then waits until everything committed by then is applied, so
+ * a deposed leader never serves a read.
  */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 
-/** One term of a coordinator. */
+/** The active coordinator of one term. */
 interface Office {
   readonly term: Term;
   end(): void;
@@ -18,9 +20,12 @@ interface Office {
 
 export interface CoordinatorLeadershipModules<Own extends Office> {
   readonly clock: Clock;
-  /** Undefined if there is no replica here, or not yet. */
+  /** Returns undefined if this broker has no replica, or has not opened it yet. */
   readonly replica: () => Replica | undefined;
-  /** The state machine has applied the whole log. The office calls `ended` if it cannot continue. */
+  /**
+   * Creates the active coordinator once the state machine has applied the whole log. The
+   * coordinator calls `ended` if it cannot continue.
+   */
   readonly open: (replica: Replica, ended: () => void) => Own;
   readonly opened?: (activeCoordinator: Own) => void;
   readonly left?: () => void;
@@ -30,7 +35,10 @@ export class CoordinatorLeadership<Own extends Office> {
   private readonly modules: CoordinatorLeadershipModules<Own>;
   private own: Own | undefined;
   private loadingTerm: Term | undefined;
-  /** Callers that wait until this replica is in office or no longer leads. */
+  /**
+   * Callers that are waiting for the coordinator to become active, or for this replica to lose
+   * leadership.
+   */
   private readonly waiting = new Set<() => void>();
 
   constructor(modules: CoordinatorLeadershipModules<Own>) {
@@ -41,7 +49,7 @@ export class CoordinatorLeadership<Own extends Office> {
     return this.own;
   }
 
-  /** Call this when the replica begins to serve as leader, or loses or changes its office. */
+  /** Call this when the replica starts serving as leader, loses leadership or enters a new term. */
   changed(): void {
     const replica = this.activeReplica();
     const term = replica?.raft.currentTerm;
@@ -59,7 +67,7 @@ export class CoordinatorLeadership<Own extends Office> {
     throw new BrokerError('NOT_COORDINATOR');
   }
 
-  /** True if this replica leads but is not in office yet. */
+  /** True if this replica is the leader but its coordinator is not active yet. */
   get isLoading(): boolean {
     return this.currentCoordinator === undefined && this.modules.replica()?.isLeader === true;
   }
@@ -101,8 +109,8 @@ export class CoordinatorLeadership<Own extends Office> {
   private async load(replica: Replica, term: Term): Promise<void> {
     this.loadingTerm = term;
     try {
-      // Wait for the term-start and everything before it. After an earlier office in the same term, also wait for its
-      // appends.
+      // Wait for the term-start entry and everything before it. If an earlier coordinator was
+      // active in the same term, also wait for its appends.
       await replica.appliedUpTo(replica.raft.lastPosition);
     } catch {
       // The replica has failed or is stopping, so nothing is left to load.

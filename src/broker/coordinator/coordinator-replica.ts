@@ -1,6 +1,6 @@
 /**
- * One replica of a partition of `__consumer_offsets`: the image of what its log says, on every replica, and on the leader
- * the coordinator of its groups.
+ * One replica of a `__consumer_offsets` partition. Every replica builds an image from the log, and
+ * the leader also runs the coordinator for the partition's groups.
  */
 import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
@@ -40,10 +40,13 @@ export class CoordinatorReplica implements StateMachine {
   private readonly options: ActiveGroupCoordinatorOptions;
   private readonly modules: CoordinatorReplicaModules;
   private committed = new GroupImage();
-  /** Set while the metadata may be older than what earlier coordinators knew; see `lookForDeletedTopics`. */
+  /**
+   * Collects deleted topics while the local metadata may still be older than what earlier
+   * coordinators saw. See `lookForDeletedTopics`.
+   */
   private deletedMeanwhile: Set<string> | undefined;
   private catchUpRetry: Timer | undefined;
-  /** Callers that wait until the next batch is applied. */
+  /** Callers that are waiting for the next batch to be applied. */
   private readonly waiting = new Set<() => void>();
 
   constructor(
@@ -93,7 +96,10 @@ export class CoordinatorReplica implements StateMachine {
     this.leadership.changed();
   }
 
-  /** Resolves when `isReached` returns true, when the office ends, or after `msMax`. */
+  /**
+   * Resolves when `isReached` returns true, when the coordinator stops being active, or after
+   * `msMax`.
+   */
   async until(isReached: () => boolean, msMax: number): Promise<void> {
     if (isReached()) return;
     await new Promise<void>((resolve) => {
@@ -110,7 +116,7 @@ export class CoordinatorReplica implements StateMachine {
     });
   }
 
-  /** Undefined if there is no replica here, or not yet. */
+  /** Undefined unless this replica is the active coordinator. */
   get activeIfAny(): ActiveGroupCoordinator | undefined {
     return this.leadership.activeCoordinator;
   }
@@ -145,11 +151,12 @@ export class CoordinatorReplica implements StateMachine {
   }
 
   /**
-   * Removes the offsets of deleted topics. Otherwise, a new topic with the same name would be read from an old offset.
-   * But metadata that lags behind may not know a topic yet for which an earlier coordinator accepted offsets. So the
-   * metadata first catches up with everything that was committed before this office began. A topic that is unknown then
-   * was deleted. Every deletion replayed after that is later than all offsets here, because no offset of an unknown
-   * topic is accepted.
+   * Removes the offsets of deleted topics. Otherwise, a new topic with the same name would be read
+   * from an old offset. Lagging metadata may not yet contain a topic for which an earlier
+   * coordinator accepted offsets, so the metadata first catches up with everything that was
+   * committed before this coordinator became active. A topic that is still unknown has been
+   * deleted. Any deletion replayed after that is newer than all stored offsets, because offsets for
+   * unknown topics are never accepted.
    */
   private async lookForDeletedTopics(
     activeCoordinator: ActiveGroupCoordinator,
@@ -172,7 +179,7 @@ export class CoordinatorReplica implements StateMachine {
     for (const { topic } of this.committed.pending.all()) meanwhile.add(topic);
     for (const name of meanwhile)
       if (topicId(name) === undefined) activeCoordinator.topicDeleted(name);
-    // Share groups know their topics by id, so they can tell one that was created again.
+    // Share groups track their topics by id, so they can detect a topic that was recreated.
     const { shares } = this.committed;
     const gone = [...shares.groupIds].flatMap((groupId) =>
       [...shares.all('topic', groupId)].filter(([id, { name }]) => topicId(name) !== id),

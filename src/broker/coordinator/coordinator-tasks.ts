@@ -1,7 +1,9 @@
 /**
- * What a coordinator does although no request waits for it: time-outs, deleted topics, clients that went away. While the log
- * takes nothing, because its disk is full or the leadership moves, this work waits: a decision that cannot be written ends the
- * office. The time of the office stands still meanwhile. Members whose requests were refused are as alive as before.
+ * Runs the coordinator work that is not driven by a request: timeouts, deleted topics and
+ * disconnected clients. While the log rejects appends, because the disk is full or leadership is
+ * being transferred, this work is postponed, since a decision that cannot be written shuts the
+ * coordinator down. The coordinator's clock is paused during that time, so members do not expire
+ * because their requests were rejected.
  */
 import type { Outcome } from '../../group/outcome.ts';
 import { steadyDates } from '../../partition/steady-dates.ts';
@@ -18,7 +20,10 @@ interface OwnWorkModules {
   readonly nextDeadlineMs: () => number;
 }
 
-/** Beyond it a timer of Node fires at once; ticking for nothing is harmless. */
+/**
+ * Node fires a timer immediately if its delay is too large, so the delay is capped. An unnecessary
+ * tick is harmless.
+ */
 const TIMER_MS_MAX = 3_600_000;
 const RETRY_MS = 100;
 
@@ -26,7 +31,10 @@ export class CoordinatorTasks {
   private readonly modules: OwnWorkModules;
   /** Uses the monotonic clock, so that a change of the wall clock neither ends nor extends sessions. */
   private readonly dates: { now(): number };
-  /** Postponed decisions, by the name of a deleted topic or the token of a client that left. */
+  /**
+   * Postponed decisions, keyed by the name of a deleted topic or the token of a disconnected
+   * client.
+   */
   private readonly postponed = new Map<string | number, Decision>();
   private stoodStillMs = 0;
   private standsSinceMs: number | undefined;
@@ -38,7 +46,7 @@ export class CoordinatorTasks {
     this.dates = steadyDates(modules.clock);
   }
 
-  /** Looks like a date, and never jumps. */
+  /** A timestamp in epoch milliseconds that never jumps. */
   nowMs(): number {
     return (this.standsSinceMs ?? this.dates.now()) - this.stoodStillMs;
   }
@@ -49,7 +57,10 @@ export class CoordinatorTasks {
     if (!this.catchUp()) this.setTimer();
   }
 
-  /** Call this before each request, which may rest on the work that waits. False: nothing can be written now. */
+  /**
+   * Runs the postponed work. Call this before each request, because the request may depend on that
+   * work. Returns false if the log is not writable right now.
+   */
   catchUp(): boolean {
     for (const [key, decision] of this.postponed) {
       if (!this.look()) return false;
@@ -74,11 +85,12 @@ export class CoordinatorTasks {
   }
 
   private wakeAfter(delayMs: number, dueMs: number): void {
-    // The work that was caught up with may have ended the office.
+    // The postponed work that just ran may have shut the coordinator down.
     if (this.hasEnded) return;
     const timer = this.modules.clock.setTimer(delayMs, () => {
       this.timer = undefined;
-      // No deadline is earlier than the next look.
+      // The retry timer gets the earliest possible deadline, so that `setTimer` does not replace
+      // it.
       if (this.catchUp()) this.modules.decide(this.modules.tick);
       else this.wakeAfter(RETRY_MS, Number.NEGATIVE_INFINITY);
     });

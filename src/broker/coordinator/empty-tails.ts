@@ -1,6 +1,7 @@
 /**
- * Knows where the rest of a log has nothing to read. Markers and aborted records take offsets, and most clients commit the
- * offset behind their last record. Such a group has read everything, and must not seem to fall behind for ever.
+ * Detects when the tail of a log contains no readable records. Transaction markers and aborted
+ * records take up offsets, but most clients commit the offset after their last record. Such a group
+ * has read everything and must not show a permanent lag.
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -17,19 +18,19 @@ export interface EmptyTailsModules {
   readonly clock: Clock;
   readonly host: Host;
   readonly metadata: { readonly image: MetadataImage };
-  /** Asks the leader, wherever it is. */
+  /** Queries the partition leader, which may be another broker. */
   readonly listOffsets: BrokerApi['listOffsets'];
 }
 
-/** What is known of a log from one offset on. */
+/** What is known about a log from a given offset onward. */
 interface Tail {
-  /** No record lies before it. */
+  /** The tail has no readable record before this offset. */
   emptyTo: number;
-  /** When to ask the leader. Infinity: it has named a record. */
+  /** When to query the leader next. Infinity once the leader has reported a record. */
   dueMs: number;
 }
 
-/** A group that goes on within this time costs no question. */
+/** The leader is only queried if the group's offset has not advanced for this long. */
 const STANDING_MS = 1000;
 const ASK_AGAIN_MS = 5000;
 const TAILS_MAX = 10_000;
@@ -45,7 +46,10 @@ export class EmptyTails {
     this.modules = modules;
   }
 
-  /** The offsets from `from` to `end`, or 0 if none of them is known to have a record. Never waits. */
+  /**
+   * Returns the lag from `from` to `end`, or 0 if that range is known to contain no readable
+   * records. Never waits.
+   */
   lag(tp: TopicPartition, from: number, end: number): number {
     if (from >= end) return 0;
     const { metadata, host } = this.modules;
@@ -62,7 +66,7 @@ export class EmptyTails {
     return this.isEmptyAtLeader(`${key} ${from}`, tp, { from, end }) ? 0 : end - from;
   }
 
-  /** From here on the log has only markers. */
+  /** Returns the offset from which the log contains only transaction markers. */
   private markersFrom(replica: Replica): number {
     const end = replica.highWatermark;
     const known = this.markers.get(replica);
@@ -103,7 +107,7 @@ export class EmptyTails {
       tail.emptyTo = Math.max(tail.emptyTo, next.offset ?? stable.offset ?? 0);
       if (next.timestampMs !== undefined) tail.dueMs = Infinity;
     } catch {
-      // Until the leader answers, the offsets count as records.
+      // Until the leader responds, the offsets count as records.
     } finally {
       this.asking -= 1;
     }

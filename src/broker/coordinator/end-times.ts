@@ -1,6 +1,7 @@
 /**
- * Remembers when a log had which end, to say how long ago the record at an offset was written, without reading it. Few
- * moments are kept of each log, more of them the newer they are; between two, the records are taken to be spread evenly.
+ * Samples log end offsets over time, in order to estimate the age of the record at an offset
+ * without reading it. Only a few samples are kept per log, and recent ones are kept more densely.
+ * Records between two samples are assumed to be evenly spread.
  */
 interface Moment {
   readonly end: number;
@@ -13,7 +14,7 @@ export class EndTimes {
   private readonly logs = new Map<string, Moment[]>();
   private readonly logsMax: number;
 
-  /** With more logs than `logsMax`, those that came first are forgotten. */
+  /** If there are more than `logsMax` logs, the oldest entries are evicted. */
   constructor(logsMax: number) {
     this.logsMax = logsMax;
   }
@@ -22,14 +23,17 @@ export class EndTimes {
     const moments = this.logs.get(name) ?? this.begin(name);
     const last = moments.at(-1);
     if (last?.atMs === nowMs) return;
-    // The log was truncated, or is another one by now.
+    // The log was truncated or replaced.
     if (last !== undefined && end < last.end) moments.length = 0;
     if (last?.end === end && moments.at(-2)?.end === end) last.atMs = nowMs;
     else moments.push({ end, atMs: nowMs });
     if (moments.length > MOMENTS_MAX) moments.splice(leastUseful(moments, nowMs), 1);
   }
 
-  /** 0 if there is no such record yet. A record that is older than what is known here has at least this age. */
+  /**
+   * Returns 0 if the record does not exist yet. For a record that is older than the first sample,
+   * the result is a lower bound.
+   */
   ageMs(name: string, offset: number, nowMs: number): number {
     const moments = this.logs.get(name) ?? [];
     const next = moments.findIndex(({ end }) => end > offset);
@@ -50,7 +54,10 @@ export class EndTimes {
   }
 }
 
-/** The moment whose neighbours are closest together for their age. The first and the last one stay. */
+/**
+ * Returns the sample whose neighbors are closest together relative to its age. The first and last
+ * samples are never chosen.
+ */
 function leastUseful(moments: readonly Moment[], nowMs: number): number {
   let chosen = 1;
   let least = Infinity;

@@ -1,6 +1,8 @@
 /**
- * Joins and syncs wait for other members, at a broker that does not have the client's connection. So the broker that has it gives
- * each a name, and says when the client went away. If that broker is lost itself, all its clients are gone from here.
+ * Cancels forwarded joins and syncs when their client disconnects. These requests wait for other
+ * members on the coordinator, which does not hold the client's connection. The forwarding broker
+ * therefore gives each call an id and notifies the coordinator of the disconnect. If the
+ * coordinator loses its connection to that broker, it cancels all of the broker's calls.
  */
 import { onAbort } from '../../base/on-abort.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -19,7 +21,10 @@ export class ForwardedCalls {
     this.modules = modules;
   }
 
-  /** Asks the coordinator. Calls `tell` if the client goes away before there is an answer. */
+  /**
+   * Sends the request to the coordinator. Calls `tell` if the client disconnects before the
+   * response arrives.
+   */
   async ask<T>(
     signal: AbortSignal,
     ask: (call: string) => Promise<T>,
@@ -28,16 +33,19 @@ export class ForwardedCalls {
     this.lastNumber += 1;
     const call = `${this.modules.self}-${this.lastNumber}`;
     const ended = (): void => {
-      // An older coordinator does not know it, and another one has forgotten the call.
+      // Ignore errors: an older coordinator does not support this request, and a different
+      // coordinator does not know the call.
       tell(call).catch(() => undefined);
     };
     const answered = ask(call);
     return answered.finally(onAbort(signal, ended));
   }
 
-  /** At the coordinator. The signal says that the client went away. */
+  /**
+   * Runs on the coordinator. The signal passed to `work` is aborted when the client disconnects.
+   */
   async serve<T>(call: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    // A broker that was started again counts from 1.
+    // A restarted broker numbers its calls from 1 again, so the id may already be in use.
     this.end(call);
     const controller = new AbortController();
     this.waiting.set(call, controller);

@@ -1,4 +1,4 @@
-/** How far behind the groups are that this broker coordinates, for its metrics. */
+/** The lag of the groups that this broker coordinates, for its metrics. */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { LogEnds } from '../replicas/log-ends.ts';
@@ -10,19 +10,19 @@ import { lagAt, sharePlacesOf, type Delivered } from './share-progress.ts';
 export interface GroupLag extends TopicPartition {
   readonly groupId: string;
   readonly records: number;
-  /** How long ago the first record was written that the group has not committed. */
+  /** The age of the first record that the group has not committed. */
   readonly seconds: number;
 }
 
 export interface GroupLags {
   readonly shown: readonly GroupLag[];
-  /** How many are left out. */
+  /** The number of entries left out of `shown`. */
   readonly omitted: number;
 }
 
-/** More than these are not shown: the groups that are furthest behind are. */
+/** The maximum number of entries reported. Those with the highest lag are kept. */
 const SHOWN_MAX = 10_000;
-/** More than these are not looked at, so that a scrape does not hold up the broker. */
+/** The maximum number of entries examined, so that a scrape does not block the broker. */
 const LOOKED_AT_MAX = 50_000;
 
 export class GroupLagView {
@@ -40,7 +40,7 @@ export class GroupLagView {
     this.clock = clock;
   }
 
-  /** All gauges of a scrape see the same. */
+  /** The result is cached briefly, so that all gauges of one scrape see the same values. */
   read(): GroupLags {
     if (this.lags === undefined) {
       this.lags = this.measure();
@@ -85,7 +85,7 @@ interface Place extends TopicPartition, Delivered {
   readonly offset: number | undefined;
 }
 
-/** From where groups have to read on. */
+/** Yields the position from which each group will continue reading. */
 function* placesOf(groups: GroupRouter, logs: LogEnds): Generator<Place, void, undefined> {
   for (const { activeIfAny, image } of groups.hosted) {
     if (activeIfAny === undefined) continue;
@@ -93,8 +93,8 @@ function* placesOf(groups: GroupRouter, logs: LogEnds): Generator<Place, void, u
     for (const groupId of image.shares.groupIds) {
       for (const place of sharePlacesOf(image.shares, groupId)) yield { ...place, groupId };
     }
-    // A consumer that fails at its first record commits nothing, and must not look as if it kept up. Whether it began at
-    // the first record or at the end, only the client knows.
+    // A consumer that fails on its first record commits nothing, and must not appear to be caught
+    // up. Only the client knows whether it started at the earliest or the latest offset.
     for (const assigned of activeIfAny.assigned()) {
       const { groupId, topic, partition } = assigned;
       if (image.offset(groupId, topic, partition) !== undefined) continue;

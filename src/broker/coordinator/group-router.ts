@@ -1,10 +1,10 @@
 /**
- * Requests of consumer groups, for every door. A group lives in one partition of `__consumer_offsets`, and the leader of
- * that partition coordinates it.
+ * Routes consumer group requests from all gateways. A group belongs to one partition of
+ * `__consumer_offsets`, and the leader of that partition is its coordinator.
  *
- *   route    finds the coordinator, wherever it is ...
- *   forward  ... sends the request one hop, to the broker that has it, or
- *   handle   answers it from the replica here
+ *   route    finds the coordinator, and then either
+ *   forward  sends the request one hop to the coordinator's broker, or
+ *   handle   serves it from the local replica
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
@@ -64,7 +64,10 @@ export interface GroupRouterModules extends HandlerModules {
   readonly makeReplica: (partition: PartitionId) => CoordinatorReplica;
 }
 
-/** Only joins and syncs wait longer than a commit may take. This is the extra time for the rest of the way. */
+/**
+ * Only joins and syncs wait longer than the commit timeout. Other forwarded requests get this much
+ * extra time for the round trip.
+ */
 const ANSWER_SLACK_MS = 5000;
 
 const ALL_TOPICS = (): boolean => true;
@@ -102,7 +105,7 @@ export class GroupRouter {
     return replica;
   }
 
-  /** The partitions that have a replica here. */
+  /** The local replicas of `__consumer_offsets`. */
   get hosted(): Iterable<CoordinatorReplica> {
     return this.replicas.values();
   }
@@ -127,7 +130,7 @@ export class GroupRouter {
     }
   }
 
-  /** Undefined during an election, and before the first group. */
+  /** Returns undefined during an election, and before the first group exists. */
   knownCoordinator(groupId: string): NodeId | undefined {
     const partition = this.knownPartitionOf(groupId);
     return partition && this.modules.lookup.known(partition);
@@ -154,8 +157,8 @@ export class GroupRouter {
   }
 
   /**
-   * For clients that find coordinators themselves. Requests for several or all groups cover only those coordinated
-   * here.
+   * Handles a request locally, for clients that find coordinators themselves. Requests for several
+   * or all groups cover only the groups that this broker coordinates.
    */
   async handle<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind>,
@@ -171,7 +174,10 @@ export class GroupRouter {
     return response as GroupResponseOf<Kind>;
   }
 
-  /** Handles a request that another broker forwarded. With a call, that broker may say that the client went away. */
+  /**
+   * Handles a request that another broker forwarded. If `call` is set, that broker can use it to
+   * report that the client disconnected.
+   */
   async handleForwarded(partition: number, bytes: Uint8Array, call?: string): Promise<Uint8Array> {
     const request = decodeGroupRequest(bytes);
     const { known } = this.modules.topic;
@@ -235,8 +241,9 @@ export class GroupRouter {
   }
 
   /**
-   * Waits instead of returning a retriable error: kafkajs crashes on it in a join, and gives up at once in an admin
-   * request. A new coordinator is available in a moment.
+   * Waits for a loading coordinator instead of returning a retriable error: kafkajs crashes on that
+   * error in a join, and gives up immediately in an admin request. A new coordinator only takes a
+   * moment to load.
    */
   private async handleOnceLoaded(
     partition: PartitionId | undefined,

@@ -1,4 +1,7 @@
-/** One request to one coordinator, on its broker. Decisions reach it before these return; reads confirm its office first. */
+/**
+ * Handles one request on the coordinator's broker. Writes reach the coordinator before these
+ * functions return. Reads confirm leadership first.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { AdmittedCommit } from '../../group/commit-offsets.ts';
 import { fetchOffsets } from '../../group/fetch-offsets.ts';
@@ -33,7 +36,10 @@ export interface HandlerModules {
 }
 
 const DELETED_AT_ONCE = 200;
-/** Offsets are sent right before a commit, so their marker follows in milliseconds. */
+/**
+ * How long to wait for pending transactional offsets. They are sent right before the commit, so the
+ * marker follows within milliseconds.
+ */
 const PENDING_MS_MAX = 1000;
 
 export async function handleRequest(
@@ -53,11 +59,13 @@ export async function handleRequest(
       return { ...response, offsets: await modules.logStarts.instead(response.offsets) };
     }
     case 'heartbeat':
-      // As in Kafka. Every member gets a new session when the loading ends, and hears the rest then.
+      // Accept heartbeats while loading, as Kafka does. Every member gets a new session when
+      // loading ends, and learns about any changes then.
       if (replica.leadership.isLoading) return { kind: 'heartbeat' };
       return replica.leadership.requireActive().handle(request);
     case 'consumer-heartbeat': {
-      // A client that is refused stops for good, or falls back to the classic protocol.
+      // Catch up before rejecting: a rejected client stops permanently or falls back to the classic
+      // protocol.
       if (image.level < GROUPS_LEVEL) await metadataCaughtUp(modules);
       requireLevel(
         modules.metadata.image,
@@ -105,8 +113,9 @@ export async function handleRequest(
 }
 
 /**
- * Waits a moment for the offsets that transactions have pending now. Old clients, kafkajs among them, cannot be told to ask
- * again, and would repeat the work of a transaction that is about to commit.
+ * Waits briefly for the offsets that are currently pending in transactions. Old clients, including
+ * kafkajs, cannot be told to retry, and would repeat the work of a transaction that is about to
+ * commit.
  */
 async function untilStable(
   replica: CoordinatorReplica,
@@ -120,7 +129,10 @@ async function untilStable(
   replica.leadership.requireActive();
 }
 
-/** Asks the coordinator of the transaction. The group's coordinator checks that no marker has overtaken the answer. */
+/**
+ * Verifies the commit with the transaction coordinator. The group coordinator then checks that no
+ * marker has overtaken the response.
+ */
 async function admitted(
   { id }: CoordinatorReplica,
   { kind: _kind, transaction: _transaction, ...commit }: GroupRequestOf<'commit-offsets'>,
@@ -153,7 +165,8 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Who reads without being a member is seen by a lag that falls. In a share group nobody can.
+    // Consumers that read without joining the group show up as a lag that does not grow. A share
+    // group can only be read by its members.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
     const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;
@@ -168,7 +181,8 @@ async function inspect(
 ): Promise<GroupResponse> {
   const activeCoordinator = await replica.leadership.confirmedActive();
   const atMs = Math.floor(activeCoordinator.nowMs());
-  // To be compared with `atMs` and the signs of the members.
+  // Convert commit times to the coordinator's clock, so that they are comparable with `atMs` and
+  // the members' timestamps.
   const aheadMs = activeCoordinator.clockAheadMs();
   const partitions = trails.show(groupId, replica, activeCoordinator).map((one) => {
     if (one.committedAtMs === undefined) return one;
@@ -179,7 +193,8 @@ async function inspect(
 }
 
 /**
- * The metadata shows which partitions are new to a group. The member that assigns them may have asked a broker with
+ * True if the local metadata knows all assigned partitions. The metadata determines which
+ * partitions are new to a group, and the member that assigned them may have used a broker with
  * newer metadata than this one.
  */
 function areKnown({ assignments }: GroupRequestOf<'sync'>, image: MetadataImage): boolean {
@@ -218,7 +233,7 @@ async function commitKnown(
   return { kind: 'commit-offsets', partitions };
 }
 
-/** A coordinator takes one group at a time. */
+/** Describes each group separately, because the coordinator handles one group per request. */
 async function describe(
   activeCoordinator: ActiveGroupCoordinator,
   { groupIds }: GroupRequestOf<'describe'>,
@@ -234,7 +249,10 @@ async function describe(
   return { kind: 'describe', groups: (await Promise.all(described)).flat() };
 }
 
-/** A few at a time. Each time waits for its commit, so that others are answered while thousands of groups are deleted. */
+/**
+ * Deletes groups in chunks. Each chunk waits for its commit, so that other requests are served
+ * while thousands of groups are deleted.
+ */
 async function deleteGroups(
   activeCoordinator: ActiveGroupCoordinator,
   { groupIds }: GroupRequestOf<'delete'>,

@@ -1,4 +1,4 @@
-/** Assembles the parts of consumer groups with the settings of this broker. */
+/** Wires up the consumer group components with this broker's settings. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { ConsumerGroupContext } from '../../group/modern/cluster-context.ts';
 import type { GroupEvent } from '../../group/outcome.ts';
@@ -42,11 +42,14 @@ export interface GroupHostingModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
   readonly admin: MetadataAdmin;
-  /** How much of the time since a date does not count for an age. */
+  /** Returns how much of the time since `dateMs` must be excluded when an age is computed. */
   readonly skippedSince: (dateMs: number) => number;
-  /** For the history of the group. */
+  /** Records an event in the group's history. */
   readonly remember: (event: GroupEvent) => void;
-  /** Where the log of a partition begins, or its high watermark, wherever it is led. */
+  /**
+   * Gets the log start offset or the high watermark of a partition from its leader, which may be
+   * another broker.
+   */
   readonly offsetAt: LogEndsModules['offsetAt'];
   readonly listOffsets: EmptyTailsModules['listOffsets'];
   readonly admit: Admit;

@@ -1,6 +1,6 @@
 /**
- * How the lag of groups has changed: a few measurements of each group that commits or is looked at. Nothing runs for groups
- * that do neither, and the number of partitions is bounded.
+ * Tracks the lag of groups over time. It keeps a few samples for each group that commits or is
+ * queried. Other groups cost nothing, and the number of tracked partitions is bounded.
  */
 import { trendOf, type LagSample, type LagTrend } from '../../group/lag-trend.ts';
 import type { OffsetTrail } from '../../group/requests.ts';
@@ -13,22 +13,25 @@ import { lagAt, sharePlacesOf, type Delivered } from './share-progress.ts';
 
 interface Trail {
   readonly measuredAtMs: number;
-  /** The group has committed since. */
+  /** True if the group has committed since the measurement. */
   isOutdated: boolean;
-  /** Since when the last sample has its place; until the next one is due, newer measurements replace it. */
+  /**
+   * When the latest sample was appended. Newer measurements overwrite that sample until the next
+   * one is due.
+   */
   readonly placedAtMs: number;
-  /** The sum of all partitions, when each of them was known. */
+  /** Samples of the total lag, taken whenever the lag of every partition was known. */
   readonly total: readonly LagSample[];
-  /** As `placedAtMs`, of the last sample in `total`. */
+  /** Like `placedAtMs`, for the latest sample in `total`. */
   readonly totalPlacedAtMs: number;
-  /** That sample is of the last measurement. */
+  /** True if the latest sample in `total` comes from the latest measurement. */
   readonly isTotalKnown: boolean;
 }
 
 type ByPartition = ReadonlyMap<string, readonly LagSample[]>;
 
 interface Place extends TopicPartition, Delivered {
-  /** Where the group reads on. Undefined: nothing is committed. */
+  /** The offset from which the group will continue. Undefined if nothing is committed. */
   readonly offset: number | undefined;
   readonly committedAtMs?: number | undefined;
 }
@@ -36,25 +39,30 @@ interface Place extends TopicPartition, Delivered {
 export interface GroupLag {
   readonly lag?: number;
   readonly trend?: LagTrend;
-  /** Of one topic, if only that was asked for. */
+  /**
+   * The number of partitions that the group reads in the requested topic. Only set if the request
+   * names a topic.
+   */
   readonly partitions?: number;
 }
 
 const INTERVAL_MS = 10_000;
-/** Whoever looks sees measurements that are at most so old, and from after the last commit. */
+/** Queries return measurements that are at most this old, and were taken after the last commit. */
 const FRESH_MS = 1000;
-/** For each partition; a little more than three minutes. */
+/** Samples per partition. They cover a little more than three minutes. */
 const SAMPLES_MAX = 20;
 const GROUPS_MAX = 20_000;
-/** Above this number of partitions, only the sum of each group is remembered. */
+/** Above this number of partitions, only the total of each group is kept. */
 const PARTITIONS_MAX = 50_000;
-/** A list of groups measures so many partitions anew; the next list goes on with the others. */
+/**
+ * One list request measures at most this many partitions. The next request continues with the rest.
+ */
 const MEASURED_AT_ONCE = 5000;
 
 export class LagHistory {
   private readonly logs: Pick<LogEnds, 'get' | 'known'>;
   private readonly tails: Pick<EmptyTails, 'lag'>;
-  /** The one that was measured last is at the end. */
+  /** Ordered by measurement time, most recent last. */
   private readonly trails = new Map<string, Trail>();
   private readonly details = new Map<string, ByPartition>();
   private partitions = 0;
@@ -64,7 +72,10 @@ export class LagHistory {
     this.tails = tails;
   }
 
-  /** Leaders on other brokers are not asked for that. */
+  /**
+   * Call this after a commit. It uses known log ends only, and does not query leaders on other
+   * brokers.
+   */
   committed(
     groupId: string,
     replica: CoordinatorReplica,
@@ -98,7 +109,10 @@ export class LagHistory {
     });
   }
 
-  /** Measures the oldest values again, as far as there is time. */
+  /**
+   * Returns the lag of each group. Refreshes the oldest measurements first, up to
+   * `MEASURED_AT_ONCE`.
+   */
   list(
     groupIds: readonly string[],
     replica: CoordinatorReplica,
@@ -114,7 +128,7 @@ export class LagHistory {
     return new Map(groupIds.map((groupId) => [groupId, this.lagOf(groupId)]));
   }
 
-  /** Likewise, but only of groups that read this topic, and their lag there. */
+  /** Like `list`, but only for groups that read this topic, and only their lag on this topic. */
   listOn(
     topic: string,
     groupIds: readonly string[],
@@ -185,7 +199,8 @@ export class LagHistory {
     this.keepDetails(groupId, details);
     if (details.size === 0) return 0;
     const isTotalKnown = sum !== undefined;
-    // A commit does not wait for the ends of all logs. What was known before still shows the trend.
+    // A commit does not wait for all log end offsets, so the sum may be unknown. Earlier samples
+    // still show the trend.
     const placedMs = before?.totalPlacedAtMs ?? -Infinity;
     const isNewTotal = isTotalKnown && atMs - placedMs >= INTERVAL_MS;
     const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
@@ -228,7 +243,7 @@ function* placesOf(
 ): Generator<Place, void, undefined> {
   yield* image.offsetsOf(groupId);
   yield* sharePlacesOf(image.shares, groupId);
-  // A consumer that fails at its first record commits nothing, and must not look as if it kept up.
+  // A consumer that fails on its first record commits nothing, and must not appear to be caught up.
   for (const { topic, partition } of activeCoordinator.assignedTo(groupId)) {
     if (image.offset(groupId, topic, partition) !== undefined) continue;
     yield { topic, partition, offset: undefined, committedAtMs: undefined };
@@ -251,14 +266,17 @@ function* placesOn(
   }
 }
 
-/** The newest sample says how it is now. */
+/** The newest sample is the current lag. */
 function lagIn(samples: readonly LagSample[]): GroupLag {
   const lag = samples.at(-1)?.lag;
   const trend = trendOf(samples);
   return { ...(lag === undefined ? {} : { lag }), ...(trend === undefined ? {} : { trend }) };
 }
 
-/** Of several partitions together, at the times at which each was measured. Empty if one of them is not known now. */
+/**
+ * Sums the samples of several partitions, for the times at which all of them were measured. Returns
+ * no samples if the current lag of any partition is unknown.
+ */
 function sumOf(partitions: readonly (readonly LagSample[])[]): readonly LagSample[] {
   const newestMs = Math.max(...partitions.map((samples) => samples.at(-1)?.atMs ?? 0));
   const sums = new Map<number, { lag: number; count: number }>();
@@ -276,7 +294,7 @@ function sumOf(partitions: readonly (readonly LagSample[])[]): readonly LagSampl
 interface Measured {
   readonly atMs: number;
   readonly lag: number | undefined;
-  /** Otherwise it takes the place of the last one. */
+  /** True to append a sample, false to overwrite the latest one. */
   readonly isNew: boolean;
 }
 

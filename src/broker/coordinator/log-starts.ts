@@ -1,9 +1,10 @@
 /**
- * A group at the very start of a partition stays at the start when retention deletes the first records. Otherwise the client
- * would get an offset below the log and follow its own reset setting, which may skip to the end.
+ * Keeps a group with committed offset 0 at the start of the partition after retention deletes the
+ * first records. Otherwise the client would get an offset below the log start and apply its own
+ * reset policy, which may skip to the end.
  *
- * Only the leader of a partition knows where its log begins. Without one the group has to ask again, but not for ever: it also
- * waits for the offsets of its other partitions.
+ * Only the partition leader knows the log start offset. Without a leader the group has to retry,
+ * but only for a limited time, because it is also waiting for the offsets of its other partitions.
  */
 import type { CommittedOffset } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -13,7 +14,10 @@ import type { Clock } from '../../platform/clock.ts';
 export interface LogStartsModules {
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly hasLeader: (tp: TopicPartition) => boolean;
-  /** Asks the leader of the partition, wherever it is. Waits a moment for an election. */
+  /**
+   * Queries the partition leader, which may be another broker. Waits briefly if an election is in
+   * progress.
+   */
   readonly logStart: (tp: TopicPartition) => Promise<number | undefined>;
 }
 
@@ -23,20 +27,20 @@ interface Missed {
 }
 
 const ASKED_AT_ONCE = 32;
-/** A whole cluster has started again by then. */
+/** Long enough for a whole cluster to restart. */
 const MISSED_MS_MAX = 60_000;
 const MISSED_MAX = 10_000;
 
 export class LogStarts {
   private readonly modules: LogStartsModules;
-  /** Partitions whose leader could not be asked, the latest last. */
+  /** Partitions whose leader could not be queried, most recent last. */
   private readonly missed = new Map<string, Missed>();
 
   constructor(modules: LogStartsModules) {
     this.modules = modules;
   }
 
-  /** Puts the beginning of its log in the place of each offset 0. */
+  /** Replaces each offset 0 with the partition's log start offset. */
   async instead(committed: readonly CommittedOffset[]): Promise<readonly CommittedOffset[]> {
     const { hasLeader } = this.modules;
     const offsets = [...committed];
@@ -51,7 +55,8 @@ export class LogStarts {
       leaderless.push(...some.filter((at) => !hasLeader(offsets[at]!)));
       await Promise.all(some.filter((at) => hasLeader(offsets[at]!)).map(ask));
     }
-    // These wait all at the same time. A few at a time, they could take longer than the client waits.
+    // Wait for all leaderless partitions concurrently. In chunks, the total wait could exceed the
+    // client's timeout.
     const asked = await Promise.allSettled(leaderless.map(ask));
     const refused = asked.find((one) => one.status === 'rejected');
     if (refused !== undefined) throw refused.reason;
@@ -65,7 +70,7 @@ export class LogStarts {
       this.missed.delete(name);
       return start ?? 0;
     } catch (error) {
-      // Of a topic that is gone nobody reads anything.
+      // The offset of a deleted topic does not matter, because it cannot be read.
       if (!(error instanceof BrokerError) || !error.retriable || isGone(error)) return 0;
       if (this.isMissedForLong(name)) return 0;
       throw new BrokerError(
@@ -78,7 +83,7 @@ export class LogStarts {
   private isMissedForLong(name: string): boolean {
     const nowMs = this.modules.clock.monotonic();
     const before = this.missed.get(name);
-    // It may have had a leader meanwhile.
+    // Ignore an old failure, because the partition may have had a leader since then.
     const isSame = before !== undefined && nowMs - before.askedAtMs < MISSED_MS_MAX;
     const sinceMs = isSame ? before.sinceMs : nowMs;
     this.missed.delete(name);

@@ -31,7 +31,7 @@ export function observeGroups(
   };
 }
 
-/** Logged as warnings, because somebody may still need these offsets. */
+/** Offset expiry is logged as a warning, because a consumer may still need the offsets. */
 function isWarning(event: GroupEvent): boolean {
   return event.kind === 'offsets-expire-soon' || event.kind === 'offsets-expired';
 }
@@ -73,7 +73,7 @@ export function showGroups(meter: Meter, groups: GroupRouter, lags: GroupLagView
 
 type LabelsOf = (lag: GroupLag) => Readonly<Record<string, string>>;
 
-/** Has the labels of the gauges in ../metrics.ts, so that queries can join them. */
+/** Uses the same labels as the gauges in ../metrics.ts, so that queries can join them. */
 function ownLabels({ groupId, topic, partition }: GroupLag): Readonly<Record<string, string>> {
   const index = String(partition);
   return { group: groupId, topic, partition: index, partition_index: index };

@@ -1,4 +1,7 @@
-/** Requests that involve several coordinators: asks each of them once and combines the answers. */
+/**
+ * Handles requests that involve several coordinators: sends one request to each and merges the
+ * responses.
+ */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type {

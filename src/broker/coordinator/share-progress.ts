@@ -1,4 +1,7 @@
-/** Where share groups stand, from what their coordinator has stored. Their lag needs no question to the partitions' leaders. */
+/**
+ * Computes the progress of share groups from the state that their coordinator has stored, so that
+ * their lag needs no request to the partition leaders.
+ */
 import type { ShareImage } from '../../group/share/image.ts';
 import { uuid } from '../../model/ids.ts';
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
@@ -15,7 +18,10 @@ interface Progress {
 /** A write replaces the bytes, so each state is decoded at most once. */
 const decoded = new WeakMap<Uint8Array, Progress>();
 
-/** Leaves out partitions from which nobody has fetched: only the first fetch decides where the group begins. */
+/**
+ * Skips partitions that no member has fetched from, because the group's start offset is only
+ * decided by the first fetch.
+ */
 export function* sharePlacesOf(
   image: ShareImage,
   groupId: string,
@@ -47,7 +53,10 @@ interface Log {
   readonly endOf: LogEnds['get'];
 }
 
-/** Of a group of any type that stands at `from`. A share group has finished most records between its start offset and the end. */
+/**
+ * The lag of a group of any type whose position is `from`. A share group may have finished most of
+ * the records between its start offset and the end, and those do not count.
+ */
 export function lagAt(
   place: TopicPartition & Delivered,
   { from, end }: { readonly from: number; readonly end: number },

@@ -21,7 +21,7 @@ export function partitionOfGroup(groupId: string, partitionCount: number): numbe
 export interface StateTopicOptions {
   readonly name: string;
   readonly partitionCount: number;
-  /** Lower if the cluster has fewer brokers. */
+  /** Reduced if the cluster has fewer brokers. */
   readonly replicationFactor: number;
   readonly segmentBytes: number;
   readonly configs?: Readonly<Record<string, string>>;
@@ -88,7 +88,8 @@ export class StateTopic {
   }
 
   /**
-   * The replication factor is fixed at creation, so while a cluster forms, brokers that are still to come count too.
+   * The replication factor is fixed at creation, so while a cluster is forming, brokers that have
+   * not registered yet count too.
    */
   private replicationFactor(): number {
     const { name, replicationFactor, brokersExpected } = this.options;

@@ -1,30 +1,39 @@
-/** Topics as `/v1/topics?summary` and `/v1/topics/TOPIC` show them. Null stands for what nobody can say, or not to this client. */
+/**
+ * Builds the responses of `/v1/topics?summary` and `/v1/topics/TOPIC`. A value is null if it is
+ * unknown, or if the client may not see it.
+ */
 import type { BrokerApi, ConfigEntry, TopicDescription } from '../api.ts';
 import { partitionSizes, topicSizes, type TopicSize } from '../operations/log-sizes.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
 
-/** A client that may not see the cluster gets the sizes of this many topics, each asked for by itself. */
+/**
+ * For a client that may not describe the cluster, sizes are requested per topic, for at most this
+ * many topics.
+ */
 const ASKED_BY_NAME_MAX = 50;
 
 export interface TopicSummary {
   readonly name: string;
   readonly topicId: string | null;
-  /** Whether Flotilla made the topic for itself. */
+  /** True for Flotilla's internal topics. */
   readonly isInternal: boolean;
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly withoutLeader: number;
   readonly underReplicated: number;
-  /** Whether compaction removes records, so that `records` is only the most that there can be. */
+  /** True if compaction removes records, in which case `records` is only an upper bound. */
   readonly isCompacted: boolean;
-  /** Likewise, because markers and aborted records take offsets. Absent: none are known. */
+  /**
+   * If set, `records` is only an upper bound, because markers and aborted records take up offsets.
+   * Absent if no transactions are known.
+   */
   readonly hasTransactions?: true;
   readonly records: number | null;
-  /** Records that were ever written: how fast it grows is the rate. */
+  /** The total number of records ever written. Its growth is the write rate. */
   readonly written: number | null;
   readonly sizeBytes: number | null;
-  /** -1: no limit, or retention does not count for the topic. */
+  /** -1 if there is no limit, or if retention does not apply to the topic. */
   readonly retentionMs: number | null;
   readonly retentionBytes: number | null;
 }
@@ -38,7 +47,7 @@ export async function showTopicSummaries(broker: BrokerApi): Promise<object> {
     const { name, topicId = null, partitions } = topic;
     const configs = await orNothing(broker.describeTopicConfig(name));
     const size = sizes.get(name);
-    // While a partition has no leader, nobody knows how large it is.
+    // The size of a partition is unknown while it has no leader.
     const isKnown = size?.partitions === partitions.length;
     const valueOf = (config: string) => configs?.find((one) => one.name === config)?.value;
     const isKept = valueOf('cleanup.policy')?.includes('delete') === false;
@@ -163,7 +172,7 @@ function sumOf(a: TopicSize, b: TopicSize): TopicSize {
   };
 }
 
-/** Undefined where this client may not ask, or the topic has just gone. */
+/** Returns undefined if the client lacks permission, or the topic has just been deleted. */
 async function orNothing<T>(answer: Promise<T>): Promise<T | undefined> {
   return answer.catch((error: unknown) => {
     if (error instanceof BrokerError) return undefined;

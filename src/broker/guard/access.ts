@@ -1,4 +1,7 @@
-/** The words for what clients may do. `acl/` decides it, and authorize.ts asks for every operation of a broker. */
+/**
+ * The types for authorization. `acl/` makes the decisions, and authorize.ts checks every broker
+ * operation.
+ */
 import type { AclOperation } from '../../model/acl.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Principal } from '../../model/principal.ts';
@@ -10,23 +13,29 @@ export type Operation = Exclude<AclOperation, 'all'>;
 
 export type Resource =
   | { readonly kind: 'topic'; readonly name: string }
-  /** Some topic, whichever it is. */
+  /** At least one topic, no matter which. */
   | { readonly kind: 'any-topic' }
   | { readonly kind: 'group'; readonly name: string }
   | { readonly kind: 'transactional-id'; readonly name: string }
   | { readonly kind: 'cluster' };
 
-/** The rules of a cluster. */
+/** The authorization rules of a cluster. */
 export interface Authorizer {
-  /** Throws a BrokerError when the principal may not do it. */
+  /** Throws a BrokerError if the principal is not authorized. */
   check(principal: Principal, operation: Operation, resource: Resource): void;
-  /** Tells nobody: for what is then left out of an answer, or allowed for another reason. */
+  /**
+   * Like `check`, but neither throws nor writes to the audit log. Use it to filter a response, or
+   * if another permission may allow the operation.
+   */
   allows(principal: Principal, operation: Operation, resource: Resource): boolean;
-  /** Whether the principal may do everything. Undefined: it must be asked for each resource. */
+  /**
+   * True if the principal may do everything. If this method is absent, each resource must be
+   * checked.
+   */
   isUnrestricted?(principal: Principal): boolean;
-  /** Another one after each change of the rules. Undefined: they never change. */
+  /** A new value after each change of the rules. Undefined if the rules never change. */
   readonly version?: unknown;
-  /** Told who logs in and who changes what. */
+  /** Records logins and changes. */
   readonly audit?: Pick<Audit, 'tell'> | undefined;
 }
 
@@ -36,21 +45,24 @@ export const ALLOW_ALL: Authorizer = {
   isUnrestricted: ({ grants }) => grants === undefined,
 };
 
-/** The rights of one client. */
+/** The permissions of one client. */
 export interface Access {
   check(operation: Operation, resource: Resource): void;
   allows(operation: Operation, resource: Resource): boolean;
-  /** The client has done it. */
+  /** Records a change that the client made in the audit log. */
   changed(event: AuditEvent, details: AuditDetails): void;
-  /** With what the key of a record must begin: with one of them. Undefined: every key will do. */
+  /**
+   * The allowed key prefixes: a record's key must start with one of them. Undefined if all keys are
+   * allowed.
+   */
   keyPrefixes(operation: 'read' | 'write', topic: string): readonly string[] | undefined;
   /** True if the client may do everything, so that costly checks can be skipped. */
   readonly isUnrestricted?: boolean;
-  /** Another one when an answer may have changed. */
+  /** A new value whenever the result of a check may have changed. */
   readonly version: unknown;
 }
 
-/** `principal` is asked each time, since a client may become another one. */
+/** `principal` is called for every check, because a client's identity may change. */
 export function accessOf(authorizer: Authorizer, principal: () => Principal): Access {
   let version = { of: principal(), rules: authorizer.version };
   return {
@@ -81,7 +93,10 @@ export function transactionalIdOf({
   return { kind: 'transactional-id', name: transactionalId };
 }
 
-/** For answers that hold the refusal of a part. */
+/**
+ * Returns the authorization error instead of throwing it, for responses that have an error per
+ * item.
+ */
 export function refusalOf(
   access: Access,
   operation: Operation,

@@ -1,15 +1,17 @@
 /**
- * Lines of the log that say who was let in, who was refused what, and who changed what. Their names are stable.
+ * The audit log: records logins, denied requests and changes, with the client responsible. The
+ * event names are stable.
  *
- * Clients can cause some of them as fast as they can send. Of these, the same line comes once a minute at most, and says
- * how often it happened; and a client has only a few of its own.
+ * Clients can trigger some events as fast as they can send requests. For those, an identical line
+ * is logged at most once a minute, with a repeat count, and each client gets only a few distinct
+ * lines.
  */
 import { showUser } from '../../model/acl.ts';
 import type { Principal } from '../../model/principal.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 
-/** Whether each is written, or they are counted. */
+/** Whether every occurrence of an event is logged, or repeats are only counted. */
 const EVENTS = {
   'access-refused': 'counted',
   authenticated: 'counted',
@@ -24,23 +26,23 @@ const EVENTS = {
 
 export type AuditEvent = keyof typeof EVENTS;
 
-/** `name`: undefined if the client did not get as far as to show one. */
+/** `name` is undefined if the client did not get as far as identifying itself. */
 export type AuditedClient = Pick<Principal, 'host' | 'door'> & { readonly name?: string };
 
-/** Never a secret. */
+/** Must never contain a secret. */
 export type AuditDetails = Readonly<Record<string, string | number | undefined>>;
 
 interface Line {
   readonly event: AuditEvent;
   readonly fields: AuditDetails;
-  /** Since it was written. */
+  /** Repeats since the line was last logged. */
   times: number;
 }
 
 const WINDOW_MS = 60_000;
-/** Beyond it, the lines of a client are counted as one. */
+/** Beyond this limit, a client's further lines are counted together as one. */
 const LINES_OF_CLIENT_MAX = 10;
-/** Beyond it, the lines of all other clients are. */
+/** Beyond this limit, the further lines of all clients are counted together. */
 const LINES_MAX = 500;
 const CHARACTERS_MAX = 300;
 
@@ -62,7 +64,7 @@ export class Audit {
     else this.count(event, shortened(client), shortened(details));
   }
 
-  /** Writes what is counted by then. */
+  /** Logs the pending counts. */
   stop(): void {
     this.timer?.cancel();
     this.sumUp();
@@ -95,7 +97,10 @@ export class Audit {
     this.lines.set(key, known);
   }
 
-  /** What goes on is not written again at once, but a minute later. */
+  /**
+   * Logs the counts. An event that keeps recurring is logged again a minute later, not at its next
+   * occurrence.
+   */
   private sumUp(): void {
     this.timer = undefined;
     this.linesOfClient.clear();

@@ -4,7 +4,7 @@ import type { Audit } from './audit.ts';
 
 const NOTHING = (): void => undefined;
 
-/** Wraps logins so that the log records them. */
+/** Wraps authentication so that logins are recorded in the audit log. */
 export function audited(
   authentication: Authentication,
   audit: Pick<Audit, 'tell'> | undefined,
@@ -26,7 +26,8 @@ export function audited(
           if (answered.principal) audit.tell('authenticated', answered.principal, { mechanism });
           return answered;
         } catch (error) {
-          // Only what the client may read: other errors might repeat what it has sent.
+          // Log only messages that are meant for the client. Other errors might contain what the
+          // client sent.
           failed(error instanceof BrokerError ? error.message : 'The login could not be checked.');
           throw error;
         }

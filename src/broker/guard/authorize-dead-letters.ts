@@ -1,6 +1,7 @@
 /**
- * The broker writes dead letters with its own permissions. So whoever directs them to a topic must be allowed to do the same by
- * hand: to read the topics of the group, and to write that topic.
+ * Authorizes changes to dead letter settings. The broker writes dead letters with its own
+ * permissions, so a client that directs them to a topic must be allowed to do the same manually: to
+ * read the group's topics, and to write to that topic.
  */
 import { readSetting } from '../../config/setting.ts';
 import { GROUP_SETTINGS } from '../../metadata/group-configs.ts';
@@ -15,7 +16,10 @@ type Broker = Pick<BrokerApi, 'ask' | 'describeTopics'> & Partial<ShareApi>;
 const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
 const COPY = 'errors.deadletterqueue.copy.record.enable';
 
-/** `broker` is not guarded. Throws a BrokerError. */
+/**
+ * `broker` must be the broker without authorization checks. Throws a BrokerError if the change is
+ * not allowed.
+ */
 export async function checkDeadLetterChange(
   access: Access,
   broker: Broker,

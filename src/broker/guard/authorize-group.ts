@@ -1,6 +1,6 @@
 /**
- * What a client may ask of consumer groups. Where an answer speaks of several groups or partitions, each has a refusal of
- * its own, as in Kafka.
+ * Authorizes consumer group requests. If a response covers several groups or partitions, each one
+ * gets its own authorization error, as in Kafka.
  */
 import type {
   GroupDescription,
@@ -27,7 +27,7 @@ type Guards = {
   ) => Promise<GroupResponseOf<Kind>>;
 };
 
-/** `ask` is called before anything is awaited: requests keep their order. */
+/** Calls `ask` before the first await, so that requests stay in order. */
 export async function askAllowed<Kind extends GroupRequestKind>(
   access: Access,
   request: GroupRequestOf<Kind>,
@@ -37,7 +37,10 @@ export async function askAllowed<Kind extends GroupRequestKind>(
   return GUARDS[kind](access, request, ask);
 }
 
-/** For a coordinator on this broker, which can ask the client's rights whenever a regex meets a new topic. */
+/**
+ * For a coordinator on this broker, which can check the client's permissions whenever a regex
+ * matches a new topic.
+ */
 export function askAllowedHere<Kind extends GroupRequestKind>(
   access: Access,
   request: GroupRequestOf<Kind>,

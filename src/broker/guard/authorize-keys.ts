@@ -1,4 +1,7 @@
-/** What a client may read and write whose token is for some keys of a topic only. */
+/**
+ * Authorizes reads and writes for clients whose token is limited to certain key prefixes of a
+ * topic.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../record/batch-header.ts';
@@ -12,7 +15,10 @@ import {
 import { topicOf, transactionalIdOf, type Access } from './access.ts';
 import type { FetchRequest, FetchResult, ProduceRequest } from '../api.ts';
 
-/** Records with other keys are left out; the offsets of what comes show that something was there. */
+/**
+ * Filters out records with other keys. The gaps in the returned offsets show that records were
+ * skipped.
+ */
 export async function fetchAllowed(
   access: Access,
   request: FetchRequest,
@@ -22,7 +28,10 @@ export async function fetchAllowed(
   return allowedPart(access, request.topic, await fetch(request));
 }
 
-/** Checks again, because a fetch may take minutes: the client may have lost the permission, or have another token by now. */
+/**
+ * Checks the permission again, because a fetch may take minutes. The client may have lost the
+ * permission or switched tokens by now.
+ */
 export function allowedPart(access: Access, topic: string, result: FetchResult): FetchResult {
   access.check('read', topicOf({ topic }));
   const prefixes = access.keyPrefixes('read', topic);
@@ -30,12 +39,16 @@ export function allowedPart(access: Access, topic: string, result: FetchResult):
   return { ...result, batches: keepKeys(result.batches, encoded(prefixes)) };
 }
 
-/** Decompressed, of one answer. The broker does nothing else meanwhile; the reader gets the rest with its next fetch. */
+/**
+ * The limit on decompressed bytes per response, because filtering blocks the broker. The reader
+ * gets the rest with its next fetch.
+ */
 const PLAIN_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * The records with these keys. Of batches in a row without any, only the last is left, to show how far it was read. Throws a
- * BrokerError if nobody can say which records of the first batch these are.
+ * Keeps only the records with these key prefixes. Of consecutive batches without any match, only
+ * the last one is kept, empty, to show how far the log was read. Throws a BrokerError if the first
+ * batch cannot be filtered.
  */
 export function keepKeys(batches: readonly Uint8Array[], prefixes: KeyPrefixes): Uint8Array[] {
   const kept: Uint8Array[] = [];
@@ -48,7 +61,7 @@ export function keepKeys(batches: readonly Uint8Array[], prefixes: KeyPrefixes):
       plainBytes += plainBytesOf(batch);
     } catch (error) {
       if (!(error instanceof TooManyBytes)) throw error;
-      // The reader gets what is before, and the error when it comes to this one.
+      // Return the preceding batches. The reader gets the error when it reaches this batch.
       if (kept.length > 0) return kept;
       const from = baseOffsetAt(batch);
       throw new BrokerError(
@@ -60,7 +73,10 @@ export function keepKeys(batches: readonly Uint8Array[], prefixes: KeyPrefixes):
   return kept;
 }
 
-/** Throws a BrokerError when a record has another key. */
+/**
+ * Throws a BrokerError if the write is not allowed, or if a record's key is outside the allowed
+ * prefixes.
+ */
 export function checkWrite(access: Access, request: ProduceRequest): void {
   if (request.transaction) access.check('write', transactionalIdOf(request.transaction));
   access.check('write', topicOf(request));
@@ -78,7 +94,10 @@ export function checkWrite(access: Access, request: ProduceRequest): void {
   );
 }
 
-/** For Kafka's clients: they would not get past records that are left out. */
+/**
+ * Requires permission to read all keys. This is for Kafka clients, which would get stuck on
+ * filtered records.
+ */
 export async function fetchWhole<Result>(
   access: Access,
   request: FetchRequest,

@@ -1,4 +1,4 @@
-/** What a client may ask of share groups, with Kafka's permissions. */
+/** Authorizes share group requests with the same permissions as Kafka. */
 import { unreachable } from '../../base/invariant.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import type {
@@ -21,7 +21,7 @@ type Ask = <Kind extends ShareRequestKind>(
 ) => Promise<ShareResponseOf<Kind>>;
 type OfTopic = { readonly topic: string };
 
-/** `ask` is called before anything is awaited: requests keep their order. */
+/** Calls `ask` before the first await, so that requests stay in order. */
 export async function askAllowedOfShares<Kind extends ShareRequestKind>(
   access: Access,
   request: ShareRequestOf<Kind>,
@@ -98,7 +98,9 @@ async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise
   }
 }
 
-/** A partition that may not be read is an answer, and ends the wait. */
+/**
+ * An unauthorized partition gets an error in the response, so the fetch returns without waiting.
+ */
 async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<FetchResponse> {
   for (const topic of request.topics ?? []) checkWholeRead(access, { topic });
   const refusedOf = <Asked extends OfTopic>(tp: Asked) => {
@@ -110,12 +112,12 @@ async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<F
   const answer = await ask<'fetch'>(
     refused.length === 0 ? request : { ...request, partitions, waitMsMax: 0 },
   );
-  // The client may have lost the right while it waited.
+  // The client may have lost the permission while the fetch was waiting.
   const found = answer.partitions.map((one) => refusedOf(one) ?? one);
   return { ...answer, partitions: [...found, ...refused] };
 }
 
-/** The error of a handler often quotes its record. */
+/** Removes the failure reasons, because a handler's error message often quotes the record. */
 function withoutReasons(progress: PartitionProgress): PartitionProgress {
   const records = progress.records?.map((range) => ({ ...range, reason: undefined }));
   return { ...progress, ...(records && { records }) };

@@ -1,4 +1,4 @@
-/** What a client may ask about transactions, with Kafka's permissions. */
+/** Authorizes transaction requests with the same permissions as Kafka. */
 import { unreachable } from '../../base/invariant.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -13,7 +13,7 @@ import type {
 import { refusalOf, topicOf, transactionalIdOf, type Access } from './access.ts';
 import { targetOf } from './acl/refusal.ts';
 
-/** `ask` is called before anything is awaited: requests keep their order. */
+/** Calls `ask` before the first await, so that requests stay in order. */
 export async function askAllowedOfTransactions<Kind extends TransactionRequestKind>(
   access: Access,
   request: TransactionRequestOf<Kind>,
@@ -35,7 +35,8 @@ async function allowed(
     case 'add':
       return add(access, request, ask);
     case 'terminate': {
-      // Whoever may do this could also take the id over.
+      // Write permission is enough, because it would also let the client take over the
+      // transactional id.
       access.check('write', transactionalIdOf(request));
       const answer = await ask();
       access.changed('cluster-changed', {

@@ -1,7 +1,8 @@
 /**
- * The one place behind all doors that decides whether a client may do what it asks for. Every operation of a broker
- * passes here, with its kind and the resource, as Kafka has them. Each session has a guarded broker of its own, which
- * knows the client. The answer to who may not see a topic or group is the same whether it exists or not.
+ * The single authorization layer behind all gateways. Every broker operation is checked here, with
+ * the same operation and resource types as in Kafka. Each session has its own guarded broker, which
+ * knows the client. A client that may not see a topic or group gets the same response whether it
+ * exists or not.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -131,7 +132,7 @@ export function guardedApi(
     },
     clusterHealth: () => allow('describe', CLUSTER, () => broker.clusterHealth()),
     initProducerId: async () => {
-      // Who may write somewhere may do it without duplicates.
+      // Write permission on any topic is enough for idempotent writes.
       if (!access.allows('write', ANY_TOPIC)) access.check('idempotent-write', CLUSTER);
       return broker.initProducerId();
     },
@@ -207,7 +208,7 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
 
 type Guard = <T>(operation: Operation, resource: Resource, call: () => Promise<T>) => Promise<T>;
 
-/** The call comes before anything is awaited: requests keep their order. */
+/** The guard makes the call before the first await, so that requests stay in order. */
 function guardOf(access: Access): Guard {
   return async (operation, resource, call) => {
     access.check(operation, resource);
@@ -222,7 +223,7 @@ type Change = <T>(
   details?: AuditDetails,
 ) => Promise<T>;
 
-/** Checks the right, and lets the audit log say who made the change. */
+/** Checks the permission, and records in the audit log who made the change. */
 function changeOf(access: Access): Change {
   const allow = guardOf(access);
   return async (operation, resource, call, details = {}) => {
@@ -272,14 +273,17 @@ async function describeAllowed(
   const allowed = described.values();
   return names.flatMap((name, at) => {
     const refusal = refusals[at];
-    // A broker that does not say anything of a topic is the caller's matter.
+    // If the broker returned no entry for a topic, leave that to the caller.
     if (refusal === undefined) return allowed.next().value ?? [];
     const { errorName, message } = refusal;
     return { name, error: { name: errorName, message }, partitions: [] };
   });
 }
 
-/** Each partition by itself: one that may not be read is an answer, and ends the wait. */
+/**
+ * Authorizes each partition separately. An unauthorized partition gets an error in the response, so
+ * the read returns without waiting.
+ */
 async function readAllowed(
   own: OwnReplicas,
   request: ReadRequest,
@@ -288,7 +292,7 @@ async function readAllowed(
   const refusals = request.partitions.map((tp) => refusalIn(() => checkWholeRead(access, tp)));
   if (refusals.every((refusal) => refusal === undefined)) {
     const outcomes = await own.read(request);
-    // The client may have lost the right while it waited.
+    // The client may have lost the permission while the read was waiting.
     return outcomes.map((outcome, at) => {
       if (!isResult(outcome) || outcome.batches.length === 0) return outcome;
       return refusalIn(() => checkWholeRead(access, request.partitions[at]!)) ?? outcome;

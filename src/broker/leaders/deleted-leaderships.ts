@@ -1,18 +1,21 @@
 /**
- * Forgets who led the partitions of deleted topics. A broker hears of all partitions of the cluster, and closes only those that
- * it has itself.
+ * Removes the partitions of deleted topics from the leadership table. The table covers all
+ * partitions in the cluster, but a broker only closes the partitions that it hosts.
  */
 import type { LeadershipTable } from '../../host/leadership-table.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 
-/** Their leaders learn of the deletion at about the same time, and say nothing new from then on. */
+/**
+ * Only recent deletions are needed: the leaders learn of a deletion at about the same time, and
+ * send no more announcements after that.
+ */
 const REMEMBERED_MAX = 1000;
 
 export class DeletedLeaderships {
   private readonly table: LeadershipTable;
-  /** The latest last. */
+  /** Most recent last. */
   private readonly deleted = new Set<Uuid>();
 
   constructor(table: LeadershipTable) {

@@ -1,4 +1,7 @@
-/** Finds who leads a partition: from the leadership table, with a short wait while an election is under way. */
+/**
+ * Looks up a partition's leader in the leadership table, and waits briefly if an election is in
+ * progress.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
@@ -14,7 +17,7 @@ export class LeaderLookup {
   private readonly waiting = new Map<PartitionKey, Set<(leader: NodeId) => void>>();
   private waitingCount = 0;
 
-  /** `blockedReasonOf`: what keeps the replica of this broker from taking part. */
+  /** `blockedReasonOf` returns why the local replica cannot take part in the partition. */
   constructor(
     table: LeadershipTable,
     clock: Clock,
@@ -33,7 +36,7 @@ export class LeaderLookup {
     return this.table.get(partitionKey(id))?.leader;
   }
 
-  /** Waiting requests continue in the order in which they came, so the writes of a connection stay in order. */
+  /** Waiting requests resume in arrival order, so the writes of a connection stay in order. */
   find(id: PartitionId, waitMs: number, name: string): Promise<NodeId> {
     const known = this.known(id);
     if (known !== undefined) return Promise.resolve(known);

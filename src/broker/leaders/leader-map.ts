@@ -1,6 +1,6 @@
 /**
- * Who leads each partition of the cluster, in few bytes: for a map of 10,000 partitions that is looked at again every second.
- * `describeTopics` says the same at seven times the length.
+ * A compact map of the leaders of all partitions, small enough to poll every second with 10,000
+ * partitions. `describeTopics` returns the same information at seven times the size.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { BrokerApi, PartitionLeadership } from '../api.ts';
@@ -16,7 +16,10 @@ export interface TopicLeaders {
   readonly partitions: readonly LeaderRow[];
 }
 
-/** The leader (null: none is known), its term, and the replicas; the first of them is the preferred leader. */
+/**
+ * The leader (null if unknown), its term, and the replicas. The first replica is the preferred
+ * leader.
+ */
 export type LeaderRow =
   | readonly [leader: number | null, term: number, replicas: readonly number[]]
   | readonly [
@@ -26,10 +29,13 @@ export type LeaderRow =
       unusual: UnusualState,
     ];
 
-/** Absent fields are as usual: all replicas are in sync, nothing moves, and nobody is behind. */
+/**
+ * An absent field means the normal state: all replicas are in sync, no move is in progress, and no
+ * replica lags.
+ */
 export interface UnusualState {
   readonly inSync?: readonly number[];
-  /** Where the partition moves to. */
+  /** The target replicas of a move. */
   readonly target?: readonly number[];
   /** How many offsets each broker is behind. */
   readonly lag?: BrokerLags;
@@ -62,7 +68,7 @@ function rowOf(
   return [leader ?? null, leaderEpoch, replicas, unusual];
 }
 
-/** Whoever may see topics, but not the cluster, gets the map without them. */
+/** A client that may describe topics but not the cluster gets the map without lags. */
 async function knownLags(broker: Pick<BrokerApi, 'ask'>): Promise<ReadonlyMap<string, BrokerLags>> {
   try {
     const rows = (await broker.ask(listLags, {})).flatMap((ofLeader) =>

@@ -1,19 +1,20 @@
 /**
- * Which other brokers can be a proxy: take the requests of a Kafka client for any partition and pass them on to its leader.
- * Each is asked when a connection to it opens, since those of an older build cannot.
+ * Tracks which other brokers can act as a proxy, that is, accept a Kafka client's requests for any
+ * partition and forward them to the leader. Older builds cannot, so each broker is queried when a
+ * connection to it opens.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 export interface LeaderProxiesModules {
   readonly onOpened: (listener: (peer: NodeId) => void) => void;
-  /** Rejects with UNSUPPORTED_VERSION when it is none. */
+  /** Rejects with UNSUPPORTED_VERSION if the peer cannot act as a proxy. */
   readonly ask: (peer: NodeId) => Promise<void>;
 }
 
 export class LeaderProxies {
   private readonly modules: LeaderProxiesModules;
-  /** `asked`: there is no answer yet. */
+  /** `asked` means that the response is still pending. */
   private readonly answers = new Map<NodeId, boolean | 'asked'>();
 
   constructor(modules: LeaderProxiesModules) {

@@ -1,4 +1,7 @@
-/** Which partition a name means, and which brokers have its replicas, as this broker's metadata says. */
+/**
+ * Resolves a topic name and partition number to a partition id and its replicas, using this
+ * broker's metadata.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
@@ -23,14 +26,17 @@ export interface PartitionPlacesModules {
 
 export class PartitionPlaces {
   private readonly modules: PartitionPlacesModules;
-  /** A topic of the image is never changed in place, and every request asks for one of its partitions. */
+  /**
+   * Cached, because every request looks up a partition. This is safe because a topic in the image
+   * is never mutated.
+   */
   private readonly known = new WeakMap<Topic, PartitionPlace[]>();
 
   constructor(modules: PartitionPlacesModules) {
     this.modules = modules;
   }
 
-  /** With a `topicId`, a topic that was made again under the name is not meant. */
+  /** If `topicId` is given, a recreated topic with the same name is rejected. */
   locate(tp: TopicPartition & { readonly topicId?: Uuid | undefined }): PartitionPlace {
     const { image } = this.modules.metadata;
     if (tp.topic === METADATA_TOPIC && tp.partition === 0) {
@@ -59,7 +65,9 @@ export class PartitionPlaces {
     return place;
   }
 
-  /** A broker that has not heard from the metadata partition yet must not claim that there is no such topic. */
+  /**
+   * A broker that has not received the metadata yet must not claim that the topic does not exist.
+   */
   noSuchTopic(name: string): BrokerError {
     const { metadata, lookup } = this.modules;
     const isInformed =

@@ -1,7 +1,8 @@
 /**
- * Who belongs to the cluster when a broker starts. Nothing of its metadata log counts as committed before there is a leader, and
- * to elect one the voters must reach each other, those that joined later too. So it looks up to the end of the log:
- * an address that was never committed does no harm, since only the Raft group's members can vote.
+ * Finds the cluster's brokers at startup. No part of the metadata log is known to be committed
+ * until there is a leader, and to elect one the voters must reach each other, including those that
+ * joined later. So this code reads to the end of the log. An address that was never committed does
+ * no harm, because only members of the Raft group can vote.
  */
 import type { BrokerRegistration } from '../../metadata/entities.ts';
 import { MetadataImage } from '../../metadata/image.ts';
@@ -11,7 +12,10 @@ import { iterateRecords } from '../../record/records.ts';
 
 const READ_BYTES = 1 << 20;
 
-/** Includes removed brokers: the metadata partition may need their votes to remove them from itself. */
+/**
+ * Includes removed brokers, because the metadata partition may need their votes to remove them from
+ * its own membership.
+ */
 export async function brokersInLog({ log }: Pick<Replica, 'log'>): Promise<BrokerRegistration[]> {
   const { baseState, base, lastPosition } = log;
   const image = baseState.length > 0 ? MetadataImage.fromSnapshot(baseState) : new MetadataImage();

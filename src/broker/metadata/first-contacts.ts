@@ -1,4 +1,4 @@
-/** The brokers that a broker knows at its start, from the file `meta.properties` in its data directory. */
+/** The brokers that a broker knows at startup, from `meta.properties` in its data directory. */
 import type { PeerAddress } from '../../host/peers/peers.ts';
 import { checkIdentity, type IdentityCheckModules } from '../../host/peers/identity-check.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
@@ -15,8 +15,8 @@ export function peerAddressOf({
 }
 
 /**
- * To be called before `BrokerNode.start`, where others may have copied the directory. Rejects with StorageRefused when a
- * broker on it must not take part.
+ * Call this before `BrokerNode.start` if the data directory could be a copy. Rejects with
+ * StorageRefused if a broker with this directory must not take part in the cluster.
  */
 export async function refuseCopies(
   directory: string,
@@ -34,7 +34,7 @@ export async function refuseCopies(
   );
 }
 
-/** A broker that joined later learns from the leader who votes. */
+/** A broker that joined later starts without voters, and learns them from the leader. */
 export function bootstrapConfiguration(meta: MetaProperties): Configuration {
   const voters = meta.voters.map(({ nodeId, directoryId }) => ({ nodeId, directoryId }));
   const isFounder = voters.some(({ nodeId }) => nodeId === meta.nodeId);

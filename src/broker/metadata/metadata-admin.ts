@@ -1,6 +1,7 @@
 /**
- * Changes the cluster's metadata: topics, registered brokers, blocks of producer ids. A change is carried out here if this
- * broker leads the metadata partition, and else forwarded to the broker that does.
+ * Changes the cluster metadata: topics, broker registrations and producer id blocks. A change is
+ * applied locally if this broker leads the metadata partition, and is otherwise forwarded to the
+ * leader.
  */
 import { uuidToText } from '../../base/uuid.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -59,38 +60,44 @@ export class MetadataAdmin {
     await this.change({ kind: 'register-broker', broker });
   }
 
-  /** Only on the leader of the metadata partition. */
+  /** Only call this on the leader of the metadata partition. */
   async changeAsPlanned(plan: RequestPlan): Promise<void> {
     await this.modules.metadata.change(plan);
   }
 
-  /** The replica of that broker lost its log: another one takes its place there. */
+  /** Replaces a replica that has lost its log with a new replica on the same broker. */
   async renewReplica(tp: TopicPartition, on: NodeId, reason: string): Promise<void> {
     await this.change({ kind: 'move-partitions', moves: [{ ...tp, renew: on }], reason });
   }
 
-  /** Permissions, users and quotas. Who calls this has checked them. */
+  /** Changes permissions, users or quotas. The caller must have validated the change. */
   async changeEntries(change: EntriesChange): Promise<void> {
     await this.change({ kind: 'change-entries', ...change });
   }
 
-  /** False if one of the entries is not as `before` says. Then nothing has changed. */
+  /** Returns false, and changes nothing, if any entry differs from `before`. */
   async changeEntriesFrom(change: EntriesChange, before: readonly EntryBefore[]): Promise<boolean> {
     const { kind } = await this.change({ kind: 'change-entries', ...change, before });
     return kind !== 'outdated';
   }
 
-  /** Raises the level of a new cluster once so many brokers have registered; before that it does nothing. */
+  /**
+   * Raises the metadata level of a new cluster. Does nothing until `expectedBrokers` brokers have
+   * registered.
+   */
   async raiseLevel(level: number, expectedBrokers: number): Promise<void> {
     await this.change({ kind: 'finalize-upgrade', isAutomatic: true, expectedBrokers, level });
   }
 
-  /** Partitions that this broker leads, and whose replicas are where they should be. */
+  /** Reports that partitions led by this broker have reached their target replicas. */
   async completeMoves(reached: readonly ReachedTarget[]): Promise<void> {
     await this.change({ kind: 'complete-moves', reached });
   }
 
-  /** Resolves when every partition is led, or after a while: then its leaders are still to come. */
+  /**
+   * Resolves when every partition has a leader, or after a timeout, in which case some elections
+   * are still pending.
+   */
   async createTopic(request: CreateTopicRequest): Promise<CreatedTopic> {
     const illegal = illegalName(request.name);
     if (illegal !== undefined) throw illegal;
@@ -98,7 +105,7 @@ export class MetadataAdmin {
     return this.create(request, false);
   }
 
-  /** A topic of the brokers themselves, which clients may neither create nor change. */
+  /** Creates an internal topic, which clients may neither create nor change. */
   createInternalTopic(request: CreateTopicRequest): Promise<CreatedTopic> {
     return this.create(request, true);
   }
@@ -134,7 +141,7 @@ export class MetadataAdmin {
     await this.change({ kind: 'alter-topic-config', name, changes });
   }
 
-  /** False if the topic has not set what `before` says. Then nothing has changed. */
+  /** Returns false, and changes nothing, if the topic's config overrides differ from `before`. */
   async alterTopicConfigFrom(
     name: string,
     changes: Readonly<Record<string, string | null>>,
@@ -144,7 +151,7 @@ export class MetadataAdmin {
     return kind !== 'outdated';
   }
 
-  /** Ids that only this broker may give out. */
+  /** Allocates a block of producer ids for this broker's exclusive use. */
   async allocateProducerIds(): Promise<ProducerIdBlock> {
     const brokerId = this.options.self;
     const response = await this.change({ kind: 'allocate-producer-ids', brokerId });
@@ -152,7 +159,7 @@ export class MetadataAdmin {
     return response.ids;
   }
 
-  /** On the leader of the metadata partition, for a broker that forwarded it. */
+  /** Handles a forwarded change on the leader of the metadata partition. */
   async changeHere(request: Uint8Array): Promise<Uint8Array> {
     return encodeMetadataResponse(
       await this.modules.metadata.change(decodeMetadataRequest(request)),

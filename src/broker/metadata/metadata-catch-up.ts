@@ -1,4 +1,7 @@
-/** Brings this broker's image of the metadata up to what was committed before the call, or says that it cannot. */
+/**
+ * Waits until this broker's metadata image contains everything that was committed before the call,
+ * or fails if it cannot catch up.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Offset } from '../../model/ids.ts';
 import { position } from '../../model/position.ts';
@@ -18,7 +21,10 @@ export interface MetadataCatchUpModules {
 }
 
 const ASK_MS_MAX = 1000;
-/** Usually there are only a few batches to apply. After a restart it is all of the metadata. */
+/**
+ * Usually there are only a few batches to apply, but after a restart the whole metadata log is
+ * replayed.
+ */
 const APPLY_MS_MAX = 5000;
 
 export class MetadataCatchUp {

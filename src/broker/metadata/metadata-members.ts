@@ -1,6 +1,7 @@
 /**
- * Who has the metadata, and who votes on it: every broker has a copy, and up to `metadata.voters` of them vote. The leader
- * of the metadata partition asks again after each change, so whoever leads next goes on.
+ * Manages the membership of the metadata partition: every broker has a replica, and up to
+ * `metadata.voters` of them vote. The leader recomputes the next step after each change, so a new
+ * leader simply continues.
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -22,15 +23,21 @@ export interface MetadataMembersModules {
 }
 
 const LOOK_MS = 1000;
-/** One removed broker after the other is told, in case that it returns. */
+/**
+ * Every this many checks, a removal notice is sent to one removed broker, round-robin, in case it
+ * has come back.
+ */
 const REMOVAL_NOTICE_CHECKS = 10;
-/** Long enough for a restart. To vote again costs a broker that returns nothing, since it kept its copy. */
+/**
+ * How long a voter may be unreachable before it is replaced. Long enough for a restart. A returning
+ * broker can become a voter again at no cost, because it keeps its replica.
+ */
 const LOST_MS = 60_000;
 
 /** Changes the members while this broker leads the metadata partition. */
 export class MetadataMembers {
   private readonly modules: MetadataMembersModules;
-  /** Since when each broker has been away, as far as this one knows. */
+  /** When this broker first noticed that each broker was unreachable. */
   private readonly awaySinceMs = new Map<NodeId, number>();
   private timer: Timer | undefined;
   private looks = 0;
@@ -55,7 +62,7 @@ export class MetadataMembers {
     const replica = host.replica(partitionKey(METADATA_PARTITION));
     const { brokers, level } = image();
     if (replica !== undefined) this.letGo(replica);
-    // Brokers of the first level know neither who else may join nor who left.
+    // At metadata level 0, brokers do not support joining or leaving.
     if (replica?.isServing !== true || level === 0) {
       this.awaySinceMs.clear();
       return;
@@ -74,8 +81,10 @@ export class MetadataMembers {
   }
 
   /**
-   * A removed broker goes on voting until it is committed that the metadata partition does without its vote: several that left
-   * at once would take the majority with them. Then the others refuse it, and so it hears of it.
+   * Disconnects removed brokers, but only once their removal from the metadata partition is
+   * committed. Until then they keep voting, because several brokers leaving at once could take the
+   * majority with them. Afterward the others reject the removed broker, which is how it learns of
+   * its removal.
    */
   private letGo({ raft, log }: Replica): void {
     const { host, image } = this.modules;
@@ -92,7 +101,7 @@ export class MetadataMembers {
     const leaver = removedBrokers[turn % removedBrokers.length];
     if (leaver === undefined) return;
     const { nodeId, directoryId, host: name, peerPort: port } = leaver;
-    // Its machine may have joined again as another broker.
+    // The same address may have rejoined as a different broker.
     if (brokers.some((broker) => broker.host === name && broker.peerPort === port)) return;
     void host.peers.sendRemovalNotice({ nodeId, directoryId, address: { host: name, port } });
   }
@@ -110,14 +119,20 @@ export class MetadataMembers {
   }
 }
 
-/** A broker can be there while its replica has failed. */
+/**
+ * Members that the leader has not heard from. A broker can be connected while its replica has
+ * failed.
+ */
 function silentMembers({ raft, options }: Replica): ReadonlySet<NodeId> {
   const { electionTicksMax } = options.raft;
   const silent = raft.followers().filter((one) => one.ticksSinceHeard > electionTicksMax);
   return new Set(silent.map(({ nodeId }) => nodeId));
 }
 
-/** The next change; undefined when the members are as they should be. `brokers`: those that belong to the cluster. */
+/**
+ * Returns the next membership change, or undefined if none is needed. `brokers` are the current
+ * brokers of the cluster.
+ */
 export function nextMetadataMembers(
   { voters, learners, oldVoters }: Configuration,
   brokers: readonly MetadataBroker[],

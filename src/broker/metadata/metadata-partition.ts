@@ -1,7 +1,8 @@
 /**
- * The cluster's metadata on this broker: its replica of the metadata partition, the image replayed from its log, and, on
- * the leader, the one place where changes are decided. A change is decided against an image that has applied all
- * before it, one at a time; its answer goes out when its records are committed and applied.
+ * The cluster metadata on this broker: its replica of the metadata partition, and the image
+ * replayed from that log. On the leader, this is also the only place where changes are decided.
+ * Changes are decided one at a time, against an image that includes all earlier changes. The
+ * response is sent once the change's records are committed and applied.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { uuid, type NodeId } from '../../model/ids.ts';
@@ -32,7 +33,10 @@ export const METADATA_LOG: LogSettings = {
   retentionBytes: -1,
 };
 
-/** Makes the request from the image in which all earlier changes are. Undefined: there is nothing to change. */
+/**
+ * Builds a request from an image that includes all earlier changes. Returns undefined if there is
+ * nothing to change.
+ */
 export type RequestPlan = (image: MetadataImage) => MetadataRequest | undefined;
 
 const QUEUED_MAX = 1000;
@@ -47,7 +51,7 @@ export class MetadataPartition implements StateMachine {
   private replica: Replica | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private queued = 0;
-  /** The listeners are still to hear of it. */
+  /** True if the listeners have not been notified of a change yet. */
   private isChanged = false;
 
   constructor(clock: Clock, context: () => MetadataContext) {
@@ -55,32 +59,43 @@ export class MetadataPartition implements StateMachine {
     this.context = context;
   }
 
-  /** What is committed, as far as this broker has heard. Replaced when a snapshot comes in, so never keep it. */
+  /**
+   * The committed metadata, as far as this broker has applied it. A snapshot replaces the object,
+   * so never keep a reference.
+   */
   get image(): MetadataImage {
     return this.current;
   }
 
-  /** In offsets: from where this broker's log can be replayed, and how far it is committed. */
+  /**
+   * The range of the local log that can be replayed, from its start offset to the committed offset.
+   */
   get span(): { readonly start: number; readonly end: number } {
     const { replica } = this;
     if (replica === undefined) return { start: 0, end: Number.MAX_SAFE_INTEGER };
     const { raft } = replica;
-    // The core's base and not the log's: that of the log moves when a snapshot arrives, this one when it is durable.
+    // Use the Raft core's base, not the log's: the log's base moves when a snapshot arrives, and
+    // the core's only once it is durable.
     return { start: highWatermark(raft.base.position), end: highWatermark(raft.commitIndex) };
   }
 
-  /** The brokers that have a replica of this partition, or are to get or lose one. */
+  /**
+   * The brokers that have a replica of this partition, including those that are joining or leaving.
+   */
   get members(): ReadonlySet<NodeId> {
     const { voters = [], oldVoters = [], learners = [] } = this.replica?.raft.configuration ?? {};
     return new Set([...voters, ...oldVoters, ...learners].map(({ nodeId }) => nodeId));
   }
 
-  /** Called after changes of the image, before anybody who waits for them goes on. */
+  /**
+   * The listener is called after the image changes, before any caller that is waiting for the
+   * change resumes.
+   */
   onChange(listener: () => void): void {
     this.listeners.add(listener);
   }
 
-  /** Called with each topic that goes, as it was. */
+  /** The listener is called with the last state of each deleted topic. */
   onDeleted(listener: (topic: Topic) => void): void {
     this.deletionListeners.add(listener);
   }
@@ -110,7 +125,10 @@ export class MetadataPartition implements StateMachine {
     this.changed();
   }
 
-  /** On the leader of the metadata partition; rejects with NOT_CONTROLLER elsewhere. */
+  /**
+   * Only works on the leader of the metadata partition. Rejects with NOT_CONTROLLER on other
+   * brokers.
+   */
   change(request: MetadataRequest | RequestPlan): Promise<MetadataResponse> {
     if (this.queued >= QUEUED_MAX) {
       throw new BrokerError(
@@ -145,7 +163,7 @@ export class MetadataPartition implements StateMachine {
     const end = replica.raft.lastPosition;
     await appended.committed;
     await replica.appliedUpTo(end).catch(() => {
-      // Not the replica's own error, which may say that nothing was written.
+      // Replace the replica's own error, which may wrongly say that nothing was written.
       throw new BrokerError(
         'REQUEST_TIMED_OUT',
         'The change was committed, but the leader of the metadata stopped before it could answer.',
@@ -154,14 +172,15 @@ export class MetadataPartition implements StateMachine {
     return response;
   }
 
-  /** When this leader's image has everything that its log has. */
+  /** Resolves when this leader's image has applied its whole log. */
   private async caughtUp(): Promise<Replica> {
     const { replica } = this;
     if (replica === undefined || !replica.isLeader) throw new BrokerError('NOT_CONTROLLER');
     const readIndex = await replica.confirmLeadership();
     await replica.appliedUpTo(readIndex);
     if (replica.logEndOffset > highWatermark(readIndex)) {
-      // Its answer was "outcome unknown": it may still become true, and this image does not show it.
+      // An earlier change ended with an unknown outcome. It may still be committed, and the image
+      // does not include it.
       throw new BrokerError(
         'THROTTLING_QUOTA_EXCEEDED',
         'An earlier metadata change is still being committed; try again in a moment.',
@@ -182,8 +201,8 @@ export class MetadataPartition implements StateMachine {
   }
 
   /**
-   * Once for all that is applied in one turn. A broker that starts replays thousands of records, and what follows a change
-   * looks at every topic.
+   * Notifies the listeners once for everything that is applied in one turn. A starting broker
+   * replays thousands of records, and the listeners scan every topic.
    */
   private changed(): void {
     if (this.isChanged) return;

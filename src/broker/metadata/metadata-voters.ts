@@ -9,14 +9,18 @@ const RACKS_FOR_QUORUM = 3;
 export interface MetadataBroker extends ReplicaId {
   readonly rack?: string | undefined;
   readonly host: string;
-  /** It has not been heard for so long that another broker should vote in its place. */
+  /**
+   * True if the broker has been unreachable for so long that another broker should replace it as a
+   * voter.
+   */
   readonly isLost: boolean;
 }
 
 /**
- * Who votes goes on voting, unless it left, or is lost and another can take its place, or too many voters share its rack. An
- * even number of voters bears no more failures than the odd number below it, so others join them in pairs. A broker never becomes a
- * voter while another one on its machine votes.
+ * A voter stays a voter unless it has left, is lost and can be replaced, or shares its rack with
+ * too many other voters. An even number of voters tolerates no more failures than the odd number
+ * below it, so voters are added in pairs. A broker never becomes a voter while another broker on
+ * its machine is one.
  */
 export function wantedVoters(
   voters: readonly ReplicaId[],
@@ -48,7 +52,10 @@ export function wantedVoters(
   if (!spread()) demoteCrowded();
   return wanted.map((id) => known.get(id)!);
 
-  /** A rack that fails must not take more voters with it than necessary. One voter changes at a time. Returns true if one did. */
+  /**
+   * Spreads the voters over racks, so that a rack failure loses as few as possible. Replaces at
+   * most one voter, and returns true if it did.
+   */
   function spread(): boolean {
     const neighbours = (id: NodeId): number => neighboursOf(id, wanted, rackOf);
     const crowded = wanted.toSorted((a, b) => neighbours(b) - neighbours(a))[0];
@@ -62,8 +69,9 @@ export function wantedVoters(
   }
 
   /**
-   * A rack with half of the voters takes the quorum with it when it fails. With three racks or more, a smaller set of voters
-   * avoids that. The newest voters go first, so that the result is stable.
+   * If one rack holds half of the voters, its failure loses the quorum. With three or more racks, a
+   * smaller set of voters avoids that. The newest voters are demoted first, so that the result is
+   * stable.
    */
   function demoteCrowded(): void {
     if (new Set(wanted.map(rackOf)).size < RACKS_FOR_QUORUM) return;

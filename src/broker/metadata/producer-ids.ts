@@ -1,6 +1,6 @@
 /**
- * Gives out producer ids from a block that the metadata partition allotted to this broker. A block is kept in memory only: a
- * broker that starts takes a new one, so no id is ever given twice.
+ * Hands out producer ids from a block that the controller allocated to this broker. The block is
+ * only kept in memory, and a restarted broker gets a new one, so no id is ever used twice.
  */
 import type { ProducerIdBlock } from '../../metadata/entities.ts';
 import type { ProducerIdentity } from '../api.ts';
@@ -16,7 +16,7 @@ export class ProducerIds {
   }
 
   async take(): Promise<ProducerIdentity> {
-    // Callers that wait together share a block. If it is not enough for all, the rest asks again.
+    // Concurrent callers share one block. If it runs out, the remaining callers request another.
     while (this.next === this.end) {
       this.refill ??= this.fill().finally(() => {
         this.refill = undefined;

@@ -1,6 +1,6 @@
 /**
- * Tells the cluster where this broker is, again and again until the metadata says so, and finds out when the broker knows
- * everything that was committed before its start.
+ * Registers this broker's addresses with the cluster, retrying until the metadata contains them.
+ * Also detects when the broker has caught up with everything that was committed before it started.
  */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Peers } from '../../host/peers/peers.ts';
@@ -20,14 +20,14 @@ export interface RegistrationModules {
   readonly peers: Pick<Peers, 'address' | 'announce'>;
   readonly admin: Pick<MetadataAdmin, 'raiseLevel' | 'registerBroker'>;
   readonly image: () => MetadataImage;
-  /** Rejects while the metadata has no leader, or takes long to apply. */
+  /** Rejects if the metadata partition has no leader, or if applying its log takes too long. */
   readonly metadataCaughtUp: () => Promise<unknown>;
   /** Called once, after the first success of `metadataCaughtUp`. */
   readonly caughtUp: () => void;
 }
 
 export class Registration {
-  /** Whether the metadata has taken this broker's registration since its start. */
+  /** True once the controller has accepted this broker's registration since startup. */
   isDone = false;
   private readonly config: BrokerConfig;
   private readonly meta: MetaProperties;
@@ -43,8 +43,9 @@ export class Registration {
   }
 
   /**
-   * Whether the cluster has the level of the new kinds of groups, or is about to. A client asks once which requests there are,
-   * so a broker must say it right after its start too. Until its metadata is there, its data directory knows.
+   * True if the cluster is at, or about to reach, the metadata level of the new group types. A
+   * client asks for the supported APIs only once, so the result must be correct right after startup
+   * too. Until the metadata has caught up, it is derived from the data directory.
    */
   get hasModernGroups(): boolean {
     const { formatVersion, metadataLevel = 0 } = this.meta;
@@ -74,8 +75,9 @@ export class Registration {
         const done = await Promise.all([this.raiseLevel(), this.catchUp()]);
         const known = image().broker(nodeId);
         const isWhole = known !== undefined && isSameRegistration(known, broker);
-        // An older broker that leads the metadata leaves out what it does not know, until a newer one follows it. Or the
-        // answer was faster than the log; then the same once more changes nothing.
+        // An older controller drops the fields that it does not know, so retry until a newer one
+        // takes over. The response may also just have arrived before the log entry, in which case
+        // registering again changes nothing.
         if (!isWhole || done.includes(false)) this.again(AGAIN_MS, endpoint);
       },
       () => this.again(RETRY_MS, endpoint),
@@ -92,7 +94,7 @@ export class Registration {
     this.timer = this.modules.clock.setTimer(afterMs, () => this.register(endpoint));
   }
 
-  /** False if it has to be tried again. */
+  /** Returns false if it must be retried. */
   private async catchUp(): Promise<boolean> {
     if (this.isCaughtUp) return true;
     this.isCaughtUp = await this.modules.metadataCaughtUp().then(
@@ -103,7 +105,10 @@ export class Registration {
     return this.isCaughtUp;
   }
 
-  /** A new cluster has no older broker that might return. Its last broker to register raises the level. False: once more. */
+  /**
+   * Raises the metadata level of a new cluster, which has no older broker that might return. This
+   * takes effect when the last broker registers. Returns false if it must be retried.
+   */
   private async raiseLevel(): Promise<boolean> {
     const { metadataLevel = 0, voters } = this.meta;
     if (metadataLevel === 0 || this.modules.image().level > 0) return true;

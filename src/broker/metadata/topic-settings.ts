@@ -1,4 +1,7 @@
-/** What a topic's configuration means for its partitions on this broker; worked out once per change of the topic. */
+/**
+ * The effective settings of a topic's partitions on this broker. They are computed once per change
+ * of the topic.
+ */
 import type { BrokerConfig } from '../../config/values.ts';
 import { checkCleanup, isCompacted, isDeletedByRetention } from '../../metadata/cleanup-policy.ts';
 import type { Topic } from '../../metadata/entities.ts';
@@ -32,7 +35,7 @@ const KEEP_ALL = { retentionMs: -1, retentionBytes: -1 };
 export class TopicSettings {
   private readonly metadata: MetadataPartition;
   private readonly config: BrokerConfig;
-  /** A topic of the image is never changed in place. */
+  /** Safe to cache, because a topic in the image is never mutated. */
   private readonly known = new WeakMap<Topic, Effective>();
 
   constructor(metadata: MetadataPartition, config: BrokerConfig) {
@@ -53,15 +56,18 @@ export class TopicSettings {
     return this.metadata.image.topicById(topicId) && this.logSettings(topicId);
   }
 
-  /** Undefined if the topic keeps old records of its keys. */
+  /** Returns undefined if the topic is not compacted. */
   compaction(topicId: Uuid): CompactionSettings | undefined {
     const { image } = this.metadata;
-    // Older brokers would take the gaps for damage.
+    // Older brokers would treat the gaps that compaction leaves as corruption.
     if (image.level < COMPACTION_LEVEL || image.topicById(topicId) === undefined) return undefined;
     return this.of(topicId).compaction;
   }
 
-  /** As in Kafka: what such a topic has lost, its readers could not know. */
+  /**
+   * Rejects deletion by offset on a compact-only topic, as Kafka does: its readers could not tell
+   * which keys were lost.
+   */
   refuseDeletion(topicId: Uuid, name: string): void {
     if (!this.of(topicId).isOnlyCompacted) return;
     throw new BrokerError(
@@ -80,7 +86,7 @@ export class TopicSettings {
     return describeConfigs(new Map(Object.entries(configs)), this.config);
   }
 
-  /** Refuses what the leader of the metadata partition would refuse. */
+  /** Rejects the same changes that the controller would reject. */
   check(name: string, changes: Readonly<Record<string, string | null>>): void {
     const { image } = this.metadata;
     const topic = image.topic(name);

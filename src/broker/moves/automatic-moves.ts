@@ -1,9 +1,11 @@
 /**
- * Moves that the leader of the metadata partition orders by itself.
+ * Partition moves that the controller starts automatically.
  *
- * - Replicas spread to a broker that joined, if `auto.balance` allows it: once for each broker, and only while nothing else
- *   is going on. So it never undoes what a person ordered, and cannot swing to and fro.
- * - If a broker dies before it has its copy, the copy goes to another one, unless a person named the broker.
+ * - If `auto.balance` is on, replicas are spread to a newly joined broker. This happens once per
+ * broker, and only while the cluster is otherwise quiet, so it never undoes an operator's moves and
+ * cannot oscillate.
+ * - If a target broker dies before it has its copy, another broker is chosen, unless an operator
+ * named that broker.
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -22,14 +24,20 @@ export interface AutomaticMovesModules {
   readonly image: () => MetadataImage;
   /** auto.balance */
   readonly isAutomatic: boolean;
-  /** The request is made from the image in which all earlier changes are. */
+  /** `plan` is called with an image that includes all earlier changes. */
   readonly change: (plan: (image: MetadataImage) => MetadataRequest | undefined) => Promise<void>;
 }
 
 const LOOK_MS = 5000;
-/** All brokers must have been connected for so long. Whoever adds several brokers gets one plan for all of them. */
+/**
+ * All brokers must have been connected for this long, so that several brokers added together get a
+ * single plan.
+ */
 const SETTLED_MS = 30_000;
-/** Longer than a restart with a long recovery. The partition keeps its former replicas meanwhile, so nothing is urgent. */
+/**
+ * Longer than a restart with a slow recovery. The partition keeps its old replicas in the meantime,
+ * so there is no hurry.
+ */
 const LOST_MS = 5 * 60_000;
 
 interface Presence {
@@ -40,9 +48,12 @@ interface Presence {
 export class AutomaticMoves {
   private readonly modules: AutomaticMovesModules;
   private readonly presences = new Map<NodeId, Presence>();
-  /** Undefined until this broker's metadata is as new as that of the others. */
+  /** Undefined until this broker's metadata has caught up. */
   private known: Set<NodeId> | undefined;
-  /** Brokers that joined and that no move has gone to yet. Every broker keeps count, since any may lead next. */
+  /**
+   * Brokers that joined and have not been the target of any move yet. Every broker tracks them,
+   * because any broker may become the controller.
+   */
   private readonly newcomers = new Set<NodeId>();
   private timer: Timer | undefined;
   private isAsking = false;
@@ -73,7 +84,8 @@ export class AutomaticMoves {
     for (const { nodeId } of image.brokers) {
       if (known.has(nodeId)) continue;
       known.add(nodeId);
-      // Later topics are spread over all brokers anyway, unless somebody placed them.
+      // Topics that are created later are spread over all brokers anyway, unless they are assigned
+      // manually.
       if (image.partitionCount > 0) newcomers.add(nodeId);
     }
     if (newcomers.size === 0) return;
@@ -96,7 +108,7 @@ export class AutomaticMoves {
       await this.replaceLost();
       await this.welcome();
     } catch (error) {
-      // The next look tries again.
+      // The next check retries.
       const reason = error instanceof Error ? error.message : String(error);
       this.modules.logger.warn('move-not-ordered', { reason });
     } finally {
@@ -146,7 +158,7 @@ export class AutomaticMoves {
     logger.info('replicas-spread', { joined: [...brokers].join(', ') });
   }
 
-  /** Nothing moves, and no broker is away or about to leave. */
+  /** True if no partition is moving, and no broker is down or about to leave. */
   private isQuiet(image: MetadataImage): boolean {
     return (
       movesOf(image).next().done === true &&

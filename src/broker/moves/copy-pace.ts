@@ -1,7 +1,8 @@
 /**
- * Holds copies to the rate of their moves. All copies that this broker leads share the rate, since it protects the broker's
- * network and disk: however many partitions move, they never take more than the highest of their rates. Only the old log
- * counts (raft/copy-allowance.ts), so a move ends under any load.
+ * Throttles replica copies to the rate of their moves. All copies that this broker leads share the
+ * rate, because it protects the broker's network and disk: however many partitions move, together
+ * they never exceed the highest of their rates. Only the existing log is throttled
+ * (raft/copy-allowance.ts), so a move finishes under any write load.
  */
 import type { CopyRate } from '../../metadata/entities.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -15,7 +16,7 @@ export interface Copy {
 type Learner = Copy & ReturnType<Copy['replica']['raft']['followers']>[number];
 
 const TURN_MS = 20;
-/** What a process that stood still for longer did not copy is not made up for. */
+/** If the process stalls for longer than this, the missed allowance is dropped. */
 const LATE_MS_MAX = 200;
 
 export class CopyPace {
@@ -28,7 +29,7 @@ export class CopyPace {
     this.clock = clock;
   }
 
-  /** All partitions that this broker leads and that move, at each look. */
+  /** Call this at each check, with all moving partitions that this broker leads. */
   update(copies: readonly Copy[]): void {
     this.copies = copies.filter(({ rate }) => rate > 0);
     for (const copy of copies) this.begin(copy);
@@ -37,7 +38,10 @@ export class CopyPace {
     this.schedule();
   }
 
-  /** For a leader that was just elected too, or it would copy at full speed until the next look. */
+  /**
+   * Also call this for a newly elected leader, which would otherwise copy at full speed until the
+   * next check.
+   */
   begin(copy: Copy): void {
     for (const learner of learnersOf([copy])) {
       if (copy.rate === 0 && learner.allowance !== undefined) allow(learner, undefined);

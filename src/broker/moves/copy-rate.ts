@@ -1,7 +1,8 @@
 /**
- * How fast a broker copies for moves that have no rate of their own: its setting `leader.replication.throttled.rate`, unless
- * somebody set another at run time, as `kafka-reassign-partitions --throttle` does. That one is kept in the metadata until it
- * is removed, so it outlives a restart.
+ * A broker's copy rate for moves that have no rate of their own. It is the setting
+ * `leader.replication.throttled.rate`, unless that was overridden at run time, as
+ * `kafka-reassign-partitions --throttle` does. The override is kept in the metadata until it is
+ * removed, so it survives a restart.
  */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { EntriesChange } from '../../metadata/entries.ts';
@@ -11,14 +12,14 @@ import type { NodeId } from '../../model/ids.ts';
 
 const KIND = 'copy-rate';
 
-/** `rate`: as in the setting; undefined: the setting counts again. */
+/** `rate` has the same meaning as the setting. Undefined removes the override. */
 export function copyRateChange(broker: NodeId, rate: number | undefined): EntriesChange {
   const id = { kind: KIND, key: String(broker) };
   if (rate === undefined) return { set: [], removed: [id] };
   return { set: [{ ...id, value: new TextEncoder().encode(String(rate)) }], removed: [] };
 }
 
-/** What was set at run time. */
+/** Returns the run-time override, if there is one. */
 export function copyRateSet(
   image: Pick<MetadataImage, 'entries'>,
   broker: NodeId,

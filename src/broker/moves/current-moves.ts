@@ -1,15 +1,15 @@
-/** The partitions that are moving, with how far they are, through any door that has `administer`. */
+/** Lists the moving partitions and their progress, through any connection that has `administer`. */
 import type { BrokerApi } from '../api.ts';
 import { listMoves } from '../operations.ts';
 import type { MovingPartition } from '../operations/list-moves.ts';
 import { progressOfMove, type MoveProgress } from './move-progress.ts';
 
-/** Each asks the replicas of its partition. */
+/** Limited, because each move needs a request to every replica of its partition. */
 const ASKED_MAX = 20;
 
 export interface MovesNow {
   readonly count: number;
-  /** The first ones only. */
+  /** Only the first `ASKED_MAX` moves. */
   readonly moves: readonly (MovingPartition & MoveProgress)[];
 }
 

@@ -1,4 +1,7 @@
-/** Pauses between attempts. Each is twice as long as the one before, unless that one ended long ago. */
+/**
+ * Exponential backoff per key. Each pause is twice as long as the previous one, unless that one
+ * ended long ago.
+ */
 interface Pause {
   readonly lengthMs: number;
   readonly endsMs: number;
@@ -22,7 +25,7 @@ export class GrowingPauses<Key> {
     return pause !== undefined && nowMs < pause.endsMs;
   }
 
-  /** Forgets pauses that ended as long ago as they lasted. */
+  /** Forgets a pause once its own length has elapsed again since it ended. */
   private forgetOld(nowMs: number): void {
     for (const [key, { lengthMs, endsMs }] of this.pauses) {
       if (nowMs >= endsMs + lengthMs) this.pauses.delete(key);

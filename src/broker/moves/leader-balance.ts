@@ -1,10 +1,11 @@
 /**
- * Spreads leaders again after a fail-over. The preferred leader of a partition is its first replica in the metadata. Any
- * other leader hands over to it when it has been connected and caught up since the last look. Every broker decides only
- * for what it leads. A few partitions move at a time, so that clients hardly notice.
+ * Rebalances leaders after a failover. The preferred leader of a partition is its first replica in
+ * the metadata. Any other leader transfers leadership to it once it has been connected and caught
+ * up since the previous check. Each broker only decides for the partitions that it leads. Only a
+ * few partitions move at a time, so that clients hardly notice.
  *
- * The metadata partition stays where it is: moving one partition spreads nothing, and a topic that is just being created
- * could be refused.
+ * The metadata partition is never rebalanced: moving a single partition does not spread the load,
+ * and could make a concurrent topic creation fail.
  */
 import type { NodeId, Term } from '../../model/ids.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -22,14 +23,23 @@ export interface LeaderBalanceOptions {
 export interface LeaderBalanceModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** All of this broker. */
+  /** All local replicas. */
   readonly replicas: () => Iterable<BalancedReplica>;
   readonly isConnected: (broker: NodeId) => boolean;
-  /** Asks the broker: one whose replica of the metadata has failed would hand the leadership on at once. */
+  /**
+   * Queries the broker, because one whose metadata replica has failed would immediately give up
+   * leadership again.
+   */
   readonly canLead: (broker: NodeId) => Promise<boolean>;
-  /** This broker is to lead nothing for a while, whatever was asked of it before. */
+  /**
+   * True if this broker should lead nothing for now, even partitions that were transferred to it
+   * explicitly.
+   */
   readonly isDraining: () => boolean;
-  /** Undefined if there is none, or if leaders stay where they are (auto.leader.rebalance.enable). */
+  /**
+   * Undefined if there is no preferred leader, or if rebalancing is off
+   * (auto.leader.rebalance.enable).
+   */
   readonly preferredLeader: (id: PartitionId) => NodeId | undefined;
 }
 
@@ -43,20 +53,26 @@ interface Move {
   readonly to: NodeId;
 }
 
-/** Transfers of this broker that are under way together. */
+/** The maximum number of concurrent transfers from this broker. */
 const AT_ONCE = 5;
 const BETWEEN_ROUNDS_MS = 250;
 
 export class LeaderBalance {
-  /** Brokers that could not lead when they were asked last. */
+  /** Brokers that could not lead when they were last queried. */
   readonly unable = new Set<NodeId>();
   private readonly options: LeaderBalanceOptions;
   private readonly modules: LeaderBalanceModules;
-  /** The moves that were possible at the last look, as far as their targets have stayed connected. */
+  /**
+   * The moves that were possible at the previous check, and whose targets have stayed connected
+   * since.
+   */
   private possible = new Map<BalancedReplica, NodeId>();
-  /** Leaderships that were given to this broker by hand, with their terms. */
+  /** Leaderships that were transferred to this broker manually, with their terms. */
   private readonly kept = new WeakMap<BalancedReplica, Term>();
-  /** A move that succeeded starts a pause, too: the preferred leader may lose the partition again at once. */
+  /**
+   * A successful move also starts a backoff, because the preferred leader may lose the partition
+   * again immediately.
+   */
   private readonly pauses = new GrowingPauses<BalancedReplica>();
   private readonly brokerPauses = new GrowingPauses<NodeId>();
   private timer: Timer | undefined;
@@ -78,14 +94,15 @@ export class LeaderBalance {
     this.timer?.cancel();
   }
 
-  /** It may have been away since the last look. */
+  /** A peer that reconnects may have been down since the previous check. */
   peerOpened(peer: NodeId): void {
     for (const [replica, to] of this.possible) if (to === peer) this.possible.delete(replica);
   }
 
   /**
-   * Somebody asked for this broker to lead the partition, perhaps to relieve the preferred leader. A move would undo that
-   * within seconds, so there is none until this broker loses the leadership or restarts.
+   * Call this when an operator chose this broker to lead the partition, perhaps to relieve the
+   * preferred leader. Rebalancing would undo that within seconds, so it is suspended for the
+   * partition until this broker loses leadership or restarts.
    */
   keep(replica: BalancedReplica): void {
     this.kept.set(replica, replica.raft.currentTerm);
@@ -95,7 +112,7 @@ export class LeaderBalance {
     if (!this.stopped) this.timer = this.modules.clock.setTimer(delayMs, then);
   }
 
-  /** Returns the moves that are possible now and were possible at the last look. */
+  /** Returns the moves that are possible now and were also possible at the previous check. */
   private look(): readonly Move[] {
     const { replicas, preferredLeader } = this.modules;
     const before = this.possible;
@@ -127,7 +144,8 @@ export class LeaderBalance {
     if (!replica.isServing || !this.modules.isConnected(to)) return false;
     const isKept = this.kept.get(replica) === replica.raft.currentTerm;
     if (isKept && !this.modules.isDraining()) return false;
-    // Writers wait during a transfer until the new leader has everything.
+    // Require a caught-up target, because producers are blocked during a transfer until the new
+    // leader has the whole log.
     const { electionTicksMin } = replica.options.raft;
     const follower = replica.raft.followers().find(({ nodeId }) => nodeId === to);
     return (
@@ -137,7 +155,7 @@ export class LeaderBalance {
     );
   }
 
-  /** Goes on until nothing is left of `moves`, and then waits for the next look. */
+  /** Works through `moves` in rounds, and then schedules the next check. */
   private async moveSome(moves: readonly Move[]): Promise<void> {
     const nowMs = this.modules.clock.monotonic();
     const ready = moves.filter((move) => this.isReady(move, nowMs));
@@ -146,7 +164,8 @@ export class LeaderBalance {
     const haveMoved = await Promise.all(round.map((move) => this.move(move)));
     for (const to of new Set(round.map((move) => move.to))) {
       const outcomes = haveMoved.filter((_, at) => round[at]!.to === to);
-      // If several fail, the broker has a problem. Further attempts would only stop the writers of more partitions.
+      // If several transfers fail, the target broker has a problem. Further attempts would only
+      // block the producers of more partitions.
       if (outcomes.length > 1 && !outcomes.includes(true)) this.brokerPauses.start(to, nowMs);
     }
     this.after(BETWEEN_ROUNDS_MS, () => void this.moveSome(ready.slice(AT_ONCE)));
@@ -155,7 +174,7 @@ export class LeaderBalance {
   private isReady(move: Move, nowMs: number): boolean {
     const { replica, to } = move;
     if (this.pauses.has(replica, nowMs) || this.brokerPauses.has(to, nowMs)) return false;
-    // Much may have happened since the look.
+    // The situation may have changed since the check.
     return this.possible.get(replica) === to && this.isPossible(move);
   }
 

@@ -1,26 +1,32 @@
-/** How far the move of a partition has come, and what it waits for, as its replicas and the brokers' connections show it. */
+/**
+ * Derives the progress of a partition move, and what it is waiting for, from the replica states and
+ * broker connections.
+ */
 import type { NodeId } from '../../model/ids.ts';
 import type { FollowerProgress, ReplicaDescription, ReplicaState } from '../api.ts';
 
 export interface MovePlaces {
-  /** Where the replicas go. */
+  /** The replicas after the move. */
   readonly target: readonly NodeId[];
-  /** Where they were. */
+  /** The replicas before the move. */
   readonly before: readonly NodeId[];
 }
 
 export interface MoveProgress {
   /** How much of the log the slowest new replica has, by offsets. Undefined while nothing is copied. */
   readonly percent: number | undefined;
-  /** Bytes that the new replicas got from the present leader. */
+  /** Bytes that the new replicas have received from the current leader. */
   readonly copiedBytes?: number;
-  /** What happens, or what it waits for. */
+  /** What the move is doing, or what it is waiting for. */
   readonly state: string;
-  /** It cannot go on before something else changes: a broker returns, a disk gets room. */
+  /**
+   * True if the move cannot continue until something else changes, such as a broker returning or
+   * disk space being freed.
+   */
   readonly isBlocked: boolean;
 }
 
-/** A leader that has not heard a replica for so long cannot reach it. */
+/** A replica that the leader has not heard from for this long counts as unreachable. */
 const SILENT_MS_MAX = 10_000;
 
 export function progressOfMove(

@@ -1,7 +1,8 @@
 /**
- * The leader of a partition brings its members to what the metadata says: new replicas join as learners, copy the log,
- * become voters, and those that are not wanted leave. It looks again and again and keeps no state of its own, so
- * whoever leads next goes on. Once the members are as wanted, it reports that to the metadata.
+ * Makes a partition's Raft membership match its target in the metadata. New replicas join as
+ * learners, copy the log and become voters, and unwanted replicas leave. The leader checks
+ * periodically and keeps no state of its own, so a new leader simply continues. Once the membership
+ * matches, the leader reports that to the controller.
  */
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { ReachedTarget } from '../../metadata/membership-requests.ts';
@@ -20,26 +21,29 @@ export interface PartitionMovesModules {
   readonly logger: Logger;
   readonly host: Host;
   readonly image: () => MetadataImage;
-  /** Resolves when the image has all that was committed before the call. */
+  /** Resolves when the image contains everything that was committed before the call. */
   readonly caughtUp: () => Promise<void>;
-  /** For moves that have none of their own. */
+  /** The rate for moves that have none of their own. */
   readonly defaultRate: () => CopyRate;
-  /** Tells the leader of the metadata partition that these partitions have arrived. */
+  /** Reports to the controller that these partitions have reached their targets. */
   readonly complete: (reached: readonly ReachedTarget[]) => Promise<void>;
 }
 
-/** While something moves. */
+/** The check interval while any partition is moving. */
 const LOOK_MS = 100;
-/** The most partitions that one leader copies at once. The others wait, so that copies that have begun end soon. */
+/**
+ * The maximum number of partitions that one leader copies at once. The others wait, so that running
+ * copies finish quickly.
+ */
 const COPIED_AT_ONCE = 10;
-/** A new learner counts as one that copies for so long, though nobody has heard it yet. */
+/** A new learner counts as copying for this long, even if the leader has not heard from it yet. */
 const BEGINNING_MS = 5000;
 
 export class PartitionMoves {
   private readonly modules: PartitionMovesModules;
   private readonly pace: CopyPace;
   private timer: Timer | undefined;
-  /** When this broker took the latest step of a partition. */
+  /** When this broker last proposed a membership change for each partition. */
   private readonly steppedAtMs = new WeakMap<Replica, number>();
   private isReporting = false;
   private stopped = false;
@@ -58,7 +62,10 @@ export class PartitionMoves {
     return rate ?? this.modules.defaultRate();
   }
 
-  /** After each change of the metadata. A broker that starts replays thousands in a row, so none of them costs a look. */
+  /**
+   * Call this after each metadata change. It only schedules a check, because a starting broker
+   * replays thousands of changes in a row.
+   */
   update(): void {
     if (this.timer !== undefined || this.stopped) return;
     this.timer = this.modules.clock.setTimer(LOOK_MS, () => {
@@ -84,8 +91,9 @@ export class PartitionMoves {
   }
 
   /**
-   * This broker may just replay old metadata, or not hear the latest. A step towards a target that was given up since would
-   * never be taken back.
+   * Catches up with the metadata before acting, because this broker may be replaying old metadata
+   * or missing the latest. A step toward a target that has since been canceled would never be
+   * undone.
    */
   private async lookAndAct(): Promise<void> {
     if (!this.look({ mayAct: false })) return;
@@ -124,7 +132,10 @@ export class PartitionMoves {
     return isDue;
   }
 
-  /** What waits for a broker that is dead, or that has no room, must not hold up the others. */
+  /**
+   * A copy to a broker that is dead or out of disk space does not count, so that it does not block
+   * the other moves.
+   */
   private isCopying(replica: Replica): boolean {
     const { raft, options } = replica;
     if (raft.configuration.learners.length === 0) return false;
@@ -142,7 +153,7 @@ export class PartitionMoves {
     try {
       await this.modules.complete(reached);
     } catch (error) {
-      // The next look reports it again.
+      // The next check reports it again.
       const reason = error instanceof Error ? error.message : String(error);
       this.modules.logger.warn('move-not-reported', { reason });
     } finally {
@@ -151,7 +162,7 @@ export class PartitionMoves {
   }
 }
 
-/** Undefined while there is an obstacle. */
+/** Returns undefined while the next step is blocked. */
 function nextStep({ raft }: Replica, { target }: PartitionMove): Membership | undefined {
   const { voters, learners } = raft.configuration;
   const keepsUp = (learner: ReplicaId): boolean => {

@@ -6,7 +6,10 @@ import type { FollowerProgress, PartitionDescription } from '../api.ts';
 /** Less than an election takes, so the leader cannot have lost its majority meanwhile. */
 const CONTACT_MS_MAX = 1000;
 
-/** True if a majority of the voters, without that broker, is there now and has everything that was committed. */
+/**
+ * True if a majority of the voters, not counting that broker, is reachable and has all committed
+ * entries.
+ */
 export function canSpare(broker: NodeId, { replicas }: PartitionDescription): boolean {
   const leading = replicas.find((replica) => replica.isReachable && replica.role === 'leader');
   if (leading?.isReachable !== true || leading.nodeId === broker) return false;

@@ -1,4 +1,7 @@
-/** What the operations on permissions share: their form in cluster.proto, how they change, and what the audit says. */
+/**
+ * Helpers shared by the ACL operations: conversion from cluster.proto, applying changes, and audit
+ * entries.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { EntriesChange } from '../../metadata/entries.ts';
 import {
@@ -32,7 +35,7 @@ export function aclOf(wire: WireAcl): Acl {
   return { resource, name, pattern, principal, host, operation, permission };
 }
 
-/** Fields that are left out, or empty, are any. */
+/** A missing or empty field matches anything. */
 export function filterOf(wire: WireAcl): AclFilter {
   const filter: Record<string, string> = {};
   for (const [field, value] of Object.entries(wire) as [keyof WireAcl, string][]) {
@@ -52,15 +55,18 @@ export function incomplete(): MalformedBytes {
   return new MalformedBytes('a permission is not complete');
 }
 
-/** Finds the permissions that this broker knows. */
+/** Finds the matching ACLs in this broker's metadata. */
 export function findAcls({ authorizer }: AnsweringBroker, filter: AclFilter): Acl[] {
   return [...authorizer.acls].filter((acl) => passes(acl, filter));
 }
 
-/** This many permissions of any size fit into one change of the metadata. */
+/** This many ACLs of any size fit into one metadata change. */
 const CHANGED_AT_ONCE = 200;
 
-/** The next request to this broker is decided by it, unless the metadata has lost its leader. */
+/**
+ * When this resolves, the change applies to the next request to this broker, unless the metadata
+ * partition has lost its leader.
+ */
 export async function changeAcls(
   { changeEntries, caughtUp }: Pick<AnsweringBroker, 'changeEntries' | 'caughtUp'>,
   acls: readonly Acl[],
@@ -73,7 +79,7 @@ export async function changeAcls(
   await learnOfChange(caughtUp);
 }
 
-/** Above this number of permissions in a request, the audit log has only their count. */
+/** ACLs beyond this number in one request are only counted in the audit log. */
 const ACLS_TOLD_MAX = 100;
 
 export function permissionsChanged(

@@ -1,4 +1,4 @@
-/** What operations use of the broker that carries them out, and what they may ask the others. */
+/** The parts of the executing broker that operations use, including queries to other brokers. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Host } from '../../host/host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
@@ -32,19 +32,22 @@ export interface AnsweringBroker {
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
   readonly scheduling: SchedulerHost;
-  /** Why it is not ready, one sentence each. */
+  /** Why the broker is not ready, one sentence per reason. */
   readonly readiness: () => readonly string[];
-  /** Its own. */
+  /** This broker's own settings. */
   readonly describeSettings: () => readonly ConfigEntry[];
-  /** What lies in its own data directory. */
+  /** The contents of this broker's data directory. */
   readonly describeLogs: () => LogDirectory;
   readonly image: () => MetadataImage;
-  /** Resolves when the image has all that was committed before the call. Rejects if the metadata has no leader. */
+  /**
+   * Resolves when the image contains everything that was committed before the call. Rejects if the
+   * metadata partition has no leader.
+   */
   readonly caughtUp: () => Promise<void>;
-  /** The controller decides it. */
+  /** Submits a change to the controller. */
   readonly changeMetadata: (change: MetadataRequest) => Promise<unknown>;
   readonly changeEntries: (change: EntriesChange) => Promise<void>;
-  /** False: the entries are not as they were, and nothing has changed. */
+  /** Returns false, and changes nothing, if the entries differ from `before`. */
   readonly changeEntriesFrom: (
     change: EntriesChange,
     before: readonly EntryBefore[],
@@ -54,15 +57,15 @@ export interface AnsweringBroker {
   /** Finds this broker's replica. Throws a BrokerError if it has none. */
   readonly replicaOf: (tp: TopicPartition) => Replica;
   readonly describeReplica: (tp: TopicPartition) => Promise<ReplicaState>;
-  /** Works for any leader. */
+  /** Works whichever broker is the leader. */
   readonly deleteRecords: (
     request: TopicPartition & { readonly beforeOffset: number },
   ) => Promise<unknown>;
-  /** Asks the coordinators, whatever the client may see. */
+  /** Queries the coordinators without applying the client's permissions. */
   readonly transaction: <Kind extends 'list' | 'describe'>(
     request: TransactionRequestOf<Kind>,
   ) => Promise<TransactionResponseOf<Kind>>;
-  /** Each of these brokers, or every one of the cluster. */
+  /** Queries the given brokers, or by default all brokers in the cluster. */
   readonly askEach: <Asked, Own>(
     question: BrokerQuestion<Asked, Own>,
     asked: Asked,
@@ -70,13 +73,16 @@ export interface AnsweringBroker {
   ) => Promise<readonly BrokerAnswer<Own>[]>;
 }
 
-/** What only the program around the broker knows. */
+/** Information that only the program hosting the broker has. */
 export interface ProgramView {
   readonly version: string;
   /** Such as `Node.js v24.1.0, linux x64`. */
   readonly runtime: string;
   readonly metricsText: () => Promise<string>;
-  /** Of the disk of the data directory. Undefined if the system does not say. */
+  /**
+   * The space on the disk that holds the data directory. Undefined if the system does not report
+   * it.
+   */
   readonly diskSpace?: () => Promise<{ size: number; available: number } | undefined>;
 }
 
@@ -85,16 +91,19 @@ interface PartitionPlace {
   readonly replicas: readonly NodeId[];
 }
 
-/** What one broker asks another about itself. */
+/** A query that one broker sends to another about that broker's own state. */
 export interface BrokerQuestion<Asked = unknown, Own = unknown> {
   readonly asked: PartialForm<PeerRequest, Asked>;
   readonly own: PartialForm<PeerAnswer, Own>;
-  /** On the broker that is asked. */
+  /** Runs on the queried broker. */
   answer(broker: AnsweringBroker, asked: Asked): Promise<Own>;
-  /** Somebody looks again and again, and does not want to wait for a broker that is slow. */
+  /** True for queries that are polled frequently, and should not wait for a slow broker. */
   readonly isWatched?: boolean;
-  /** For what takes longer than usual. */
+  /** A longer timeout for slow queries. */
   readonly waitMsMax?: number;
-  /** Such as: `keeps no history`. */
+  /**
+   * Completes the error message for a broker that is too old for the query, such as `keeps no
+   * history`.
+   */
   readonly olderVersion?: string;
 }

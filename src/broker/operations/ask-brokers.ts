@@ -1,4 +1,7 @@
-/** Puts the question of an operation to the brokers of a cluster, and names those that do not answer. */
+/**
+ * Sends an operation's query to the brokers of a cluster, and reports the brokers that do not
+ * respond.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { RemoteBroker } from '../forwarding.ts';
@@ -16,10 +19,12 @@ const QUESTIONS: readonly BrokerQuestion[] = [
   appendOnce,
 ];
 const ANSWER_MS_MAX = 1000;
-/** Whoever watches asks several times a second, and wants to see the others meanwhile. */
+/**
+ * Viewers poll several times a second, and one slow broker should not delay the others' results.
+ */
 const WATCHED_MS_MAX = 400;
 
-/** `to`: one of the cluster, or this broker itself. */
+/** `to` is any broker in the cluster, including this one. */
 export function askBroker<Asked, Own>(
   broker: AnsweringBroker,
   to: NodeId,
@@ -43,7 +48,7 @@ async function askThere<Asked, Own>(
   return answer;
 }
 
-/** A broker that takes its time counts as away. */
+/** Treats a slow broker as unreachable. */
 function answeredSoon<Own>(
   answer: Promise<Own>,
   nodeId: NodeId,
@@ -83,7 +88,7 @@ function problemOf(error: unknown, { olderVersion }: BrokerQuestion): string {
     : error.message;
 }
 
-/** For another broker. Undefined: this version does not know the question. */
+/** Handles a query from another broker. Returns undefined if this version does not support it. */
 export async function answerBroker(
   broker: AnsweringBroker,
   request: PeerRequest,

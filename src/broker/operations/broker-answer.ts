@@ -1,17 +1,17 @@
-/** What one of several brokers says, or why it could not be asked. */
+/** One broker's response to a query, or the reason why it could not be queried. */
 export type BrokerAnswer<Own> =
   | { readonly nodeId: number; readonly own: Own }
   | { readonly nodeId: number; readonly problem: string };
 
 export interface SilentBroker {
   readonly nodeId: number;
-  /** Why it could not be asked. */
+  /** Why the broker could not be queried. */
   readonly reason: string;
 }
 
 export const UNREADABLE = 'Its answer cannot be read.';
 
-/** What the brokers know that have answered, each with its id. */
+/** Returns the responses of the brokers that responded, each with its broker id. */
 export function saidIn<Own>(
   answers: readonly BrokerAnswer<Own>[],
 ): { readonly nodeId: number; readonly own: Own }[] {
@@ -24,7 +24,9 @@ export function silentIn(answers: readonly BrokerAnswer<unknown>[]): SilentBroke
   );
 }
 
-/** cluster.proto has a message for each, with the id and the problem under these names. */
+/**
+ * cluster.proto has one message per query type. Each of them has the fields `nodeId` and `problem`.
+ */
 export function answersToWire<Own, Said extends object>(
   answers: readonly BrokerAnswer<Own>[],
   sayOwn: (own: Own) => Said,
@@ -39,7 +41,7 @@ interface WireOfBroker {
   readonly problem?: string | null;
 }
 
-/** `ownOf`: undefined if it cannot be read. */
+/** `ownOf` returns undefined if the response cannot be parsed. */
 export function answersFromWire<Wire extends WireOfBroker, Own>(
   wire: readonly Wire[] | null | undefined,
   ownOf: (wire: Wire) => Own | undefined,

@@ -1,4 +1,4 @@
-/** What lies on the disk of one broker: all of its replicas, whether it leads them or not. */
+/** The disk usage of one broker, covering all of its replicas, whether it leads them or not. */
 import type { LogDirectory } from '../../model/log-directory.ts';
 import type { BrokerQuestion } from './answering-broker.ts';
 import { answersFromWire, answersToWire } from './broker-answer.ts';
@@ -7,7 +7,7 @@ import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn, type Empty } from './wire-form.ts';
 
 export interface BrokerDisk extends LogDirectory {
-  /** Of the whole disk, other files included. Null if the system does not say. */
+  /** The space of the whole disk, including other files. Null if the system does not report it. */
   readonly space: { readonly size: number; readonly available: number } | null;
 }
 

@@ -1,4 +1,4 @@
-/** The settings of one broker, as it has them itself. */
+/** The settings of one broker, as reported by that broker. */
 import { CHANGES_AT_RUN_TIME } from '../broker-configs.ts';
 import type { ConfigEntry } from '../api.ts';
 import type { BrokerQuestion } from './answering-broker.ts';
@@ -8,7 +8,7 @@ import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn, type Empty } from './wire-form.ts';
 
 export interface BrokerSetting extends ConfigEntry {
-  /** It can change without a restart. */
+  /** True if the setting can be changed without a restart. */
   readonly changesAtRunTime: boolean;
 }
 

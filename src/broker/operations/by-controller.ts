@@ -1,6 +1,6 @@
 /**
- * Changes of which brokers belong to the cluster and where partitions lie: the controller decides them, and metadata/ knows what
- * they are. They share the field `change` of ClusterRequest.
+ * Operations that change cluster membership or partition placement. They are defined in metadata/
+ * and decided by the controller, and they share the `change` field of ClusterRequest.
  */
 import {
   decodeMetadataRequest,
@@ -14,7 +14,7 @@ import { DONE } from './wire-form.ts';
 
 type ChangeOf<Kind extends MetadataRequest['kind']> = Omit<MetadataRequestOf<Kind>, 'kind'>;
 
-/** `detailsOf`: for the audit. Undefined: nothing was changed. */
+/** `detailsOf` returns the details for the audit log, or undefined if nothing was changed. */
 export function byController<Kind extends MetadataRequest['kind']>(
   kind: Kind,
   detailsOf: (change: ChangeOf<Kind>) => AuditDetails | undefined,

@@ -1,10 +1,16 @@
-/** Changes of users, quotas and the configs of groups. They are decided on the broker that was asked, from the entries that it knows. */
+/**
+ * Changes to users, quotas and group configs. The broker that receives the request computes the
+ * change from its own copy of the entries.
+ */
 import { entriesBefore, type EntriesChange } from '../../metadata/entries.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { AnsweringBroker } from './answering-broker.ts';
 import { untilTaken } from './until-taken.ts';
 
-/** When it resolves, this broker knows of the change, unless the metadata has lost its leader. */
+/**
+ * When this resolves, the change is visible on this broker, unless the metadata partition has lost
+ * its leader.
+ */
 export async function changeEntries(
   {
     image,

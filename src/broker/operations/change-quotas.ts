@@ -7,7 +7,7 @@ import { operation, type AuditedChange } from './operation.ts';
 import { quotaChangeFromWire, quotaToWire } from './quota-form.ts';
 import { DONE, requestIn } from './wire-form.ts';
 
-/** All or none. */
+/** Applies all changes or none. */
 export const changeQuotas = operation({
   name: 'change-quotas',
   needs: 'alter-configs',

@@ -9,14 +9,17 @@ import { operation, type AuditedChange } from './operation.ts';
 import { answerIn, requestIn } from './wire-form.ts';
 
 interface ChangeUsersRequest extends UsersChange {
-  /** What is wrong with one user keeps back no other. Not there: all or none. */
+  /**
+   * If true, an invalid change for one user does not block the others. By default, all changes are
+   * applied or none.
+   */
   readonly each?: boolean;
 }
 
-/** This many users always fit into one record of the metadata. */
+/** This many users always fit into one metadata record. */
 const USERS_AT_ONCE = 500;
 
-/** Gives those that could not be changed, if each is for itself. */
+/** If `each` is set, returns the users that could not be changed. */
 export const changeUsers = operation({
   name: 'change-users',
   needs: 'alter',
@@ -83,7 +86,7 @@ async function changeEach(
   return refused;
 }
 
-/** Nothing of the password. */
+/** The audit entry contains nothing about the password. */
 function changed(what: 'set' | 'remove', { user, mechanism }: UserId): AuditedChange {
   return ['user-changed', { operation: what, resource: showUser(user), mechanism }];
 }

@@ -1,15 +1,15 @@
-/** How the compaction of a partition goes, as operators see it. */
+/** The compaction status of a partition, as shown to operators. */
 import type { CleanEverywhere, CompactionStatus } from '../../partition/compaction-progress.ts';
 import type { Replica } from '../../partition/replica.ts';
 
-/** It travels as JSON. Dates are milliseconds since 1970. */
+/** Sent as JSON. Timestamps are in epoch milliseconds. */
 export interface CompactionView extends Pick<
   CompactionStatus,
   'oldestDirtyMs' | 'lastPassMs' | 'obstacle'
 > {
   /** The part of closed segments that no pass has covered yet, from 0 to 1. */
   readonly dirtyShare: number;
-  /** Deletions of keys stay until this replica is compacted, too. */
+  /** Tombstones are kept until this replica has been compacted too. */
   readonly waitsFor?: CleanEverywhere['waitsFor'];
 }
 
@@ -27,7 +27,7 @@ export function compactionOf({
   };
 }
 
-/** Undefined if it waits for nothing. */
+/** Describes what compaction is waiting for, or returns undefined if it is not waiting. */
 export function showWait(
   { obstacle, waitsFor }: CompactionView,
   showTime: (ms: number) => string,

@@ -5,7 +5,7 @@ import { aclOf, changeAcls, permissionsChanged } from './acls.ts';
 import { operation } from './operation.ts';
 import { DONE, requestIn } from './wire-form.ts';
 
-/** Adds permissions. Those that exist already stay. */
+/** Adds ACLs. An ACL that already exists is left as it is. */
 export const createAcls = operation({
   name: 'create-acls',
   needs: 'alter',

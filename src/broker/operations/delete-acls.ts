@@ -4,7 +4,7 @@ import { aclOf, changeAcls, filterOf, findAcls, permissionsChanged } from './acl
 import { operation } from './operation.ts';
 import { answerIn, requestIn } from './wire-form.ts';
 
-/** Gives what each filter deleted. */
+/** Returns the ACLs that each filter deleted. */
 export const deleteAcls = operation({
   name: 'delete-acls',
   needs: 'alter',

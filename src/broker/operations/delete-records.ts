@@ -1,4 +1,7 @@
-/** Deletes the beginning of partitions, whoever leads them: to empty a topic, for instance. */
+/**
+ * Deletes records from the start of partitions, for example to empty a topic. The partitions may be
+ * led by any broker.
+ */
 import { idFromWire, idToWire } from '../../metadata/wire.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -18,12 +21,12 @@ export interface PartitionEnd {
 
 export interface DeleteRecordsRequest {
   readonly topic: string;
-  /** Another topic of this name is refused with UNKNOWN_TOPIC_ID. */
+  /** If the topic has a different id, the request is rejected with UNKNOWN_TOPIC_ID. */
   readonly topicId: Uuid;
   readonly partitions: readonly PartitionEnd[];
 }
 
-/** Why the records of one partition are still there, or some of them. */
+/** Why some or all of a partition's records were not deleted. */
 export interface KeptRecords {
   readonly partition: number;
   readonly reason: string;
@@ -33,7 +36,7 @@ const DELETED_AT_ONCE = 32;
 /** Above this number of partitions in a request, the audit log has only their count. */
 const TOLD_MAX = 20;
 
-/** Each partition is for itself. Gives those that could not be done. */
+/** Each partition succeeds or fails independently. Returns the partitions that failed. */
 export const deleteRecords = operation({
   name: 'delete-records',
   needs: 'delete',
@@ -95,7 +98,7 @@ async function deleteFrom(
   { partition, beforeOffset }: PartitionEnd,
 ): Promise<KeptRecords | undefined> {
   try {
-    // The partitions before it took their time.
+    // Check again: the topic may have been recreated while earlier partitions were being processed.
     refuseAnother(broker, request);
     await broker.deleteRecords({ topic: request.topic, partition, beforeOffset });
     return undefined;

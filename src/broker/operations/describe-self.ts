@@ -1,4 +1,7 @@
-/** What the broker that is asked says of itself: its version, clock, settings and metrics, and where clients are sent. */
+/**
+ * The responding broker's description of itself: its version, clock, settings and metrics, and the
+ * addresses advertised to clients.
+ */
 import { listenersOf as settingsOfListeners } from '../../config/listeners.ts';
 import { nodeId, type NodeId } from '../../model/ids.ts';
 import { listenersOf, type ListenerKind } from '../../model/listeners.ts';
@@ -8,7 +11,7 @@ import { operation } from './operation.ts';
 import { answerIn, requestIn } from './wire-form.ts';
 
 interface SelfRequest {
-  /** What the names of the wanted metrics begin with; none come without it. */
+  /** Name prefixes of the metrics to return. If empty, no metrics are returned. */
   readonly metrics: readonly string[];
 }
 
@@ -19,7 +22,7 @@ export interface SelfDescription {
   readonly runtime: string;
   /** The broker's clock. */
   readonly timeMs: number;
-  /** Why it is not ready; empty when it is. */
+  /** Why the broker is not ready. Empty if it is ready. */
   readonly notReady: readonly string[];
   readonly settings: readonly BrokerSetting[];
   /** The addresses that all brokers of the cluster advertise. */
@@ -99,7 +102,7 @@ export const describeSelf = operation({
   },
 });
 
-/** Listeners of one name have the same protocol on all brokers, as far as this one knows. */
+/** Assumes that listeners with the same name use the same protocol on all brokers. */
 function addressesOf({ config, image }: AnsweringBroker): AdvertisedAddress[] {
   const gateways = ['http', 'kafka'] as const;
   return image().brokers.flatMap((broker) =>

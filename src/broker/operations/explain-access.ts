@@ -1,4 +1,4 @@
-/** Whether somebody may do something, and why. */
+/** Reports whether a principal may perform an operation, and why. */
 import type { AccessAnswer, AccessQuestion } from '../guard/acl/access-question.ts';
 import { aclOf, filterOf, incomplete } from './acls.ts';
 import { operation } from './operation.ts';

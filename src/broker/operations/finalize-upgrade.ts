@@ -1,4 +1,4 @@
 import { byController } from './by-controller.ts';
 
-/** From then on no broker of an older version can take part. */
+/** After this, brokers of an older version can no longer take part in the cluster. */
 export const finalizeUpgrade = byController('finalize-upgrade', () => ({}));

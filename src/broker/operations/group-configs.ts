@@ -1,4 +1,7 @@
-/** The configs of groups (metadata/group-configs.ts). The settings of the broker that is asked are the bounds. */
+/**
+ * Operations on group configs (metadata/group-configs.ts). The settings of the responding broker
+ * define the allowed ranges.
+ */
 import { checkGroupId } from '../../group/validate.ts';
 import { checkedGroupConfigs, describeGroupConfigs } from '../../metadata/check-group-configs.ts';
 import {
@@ -21,9 +24,9 @@ interface OfGroup {
 }
 
 export interface GroupConfigsChange extends OfGroup {
-  /** Null: back to the default. */
+  /** `null` resets a key to its default. */
   readonly changes: Readonly<Record<string, string | null>>;
-  /** What is not named goes back to its default. */
+  /** If true, all keys that are not in `changes` are reset to their defaults. */
   readonly replacesAll?: boolean;
   readonly validateOnly?: boolean;
 }
@@ -32,7 +35,7 @@ function groupOf({ groupId }: OfGroup): Resource {
   return { kind: 'group', name: groupId };
 }
 
-/** Any group id has configs, whether there is such a group or not. */
+/** Works for any group id, whether the group exists or not. */
 export const groupConfigs = operation({
   name: 'group-configs',
   needs: 'describe-configs',
@@ -54,7 +57,7 @@ export const groupConfigs = operation({
   },
 });
 
-/** The ids of the groups that set a config. */
+/** Lists the ids of the groups that override at least one config. */
 export const listConfiguredGroups = operation({
   name: 'list-configured-groups',
   needs: 'describe-configs',
@@ -67,7 +70,7 @@ export const listConfiguredGroups = operation({
   execute: async (broker) => groupsWithConfigs(await latestImage(broker)),
 });
 
-/** All or none. */
+/** Applies all changes or none. */
 export const changeGroupConfigs = operation({
   name: 'change-group-configs',
   needs: 'alter-configs',

@@ -1,4 +1,4 @@
-/** What has happened to a consumer group. The events come from the brokers that have coordinated it. */
+/** The history of a consumer group. The events come from the brokers that have coordinated it. */
 import type { BrokerApi } from '../api.ts';
 import {
   askAll,
@@ -13,7 +13,7 @@ import { requestIn } from './wire-form.ts';
 
 interface GroupHistoryRequest {
   readonly groupId: string;
-  /** The moment that the history should explain. */
+  /** Selects the events around this time. */
   readonly atMs: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What all brokers remember of a partition or a group. */
+/** The merged history of a partition or group from all brokers. */
 import { decodeEvent, type BrokerEvent } from '../diagnostics/history/event.ts';
 import type { HistoryQuestion } from '../diagnostics/history/history-reader.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
@@ -15,7 +15,7 @@ import { answerIn } from './wire-form.ts';
 export interface JoinedHistory {
   /** The events of all brokers, the oldest first. */
   readonly events: readonly BrokerEvent[];
-  /** What these brokers know is missing. */
+  /** Brokers that could not be queried. Their events are missing. */
   readonly notAsked: readonly SilentBroker[];
 }
 
@@ -47,7 +47,7 @@ export const HISTORIES = answerIn(
   (answers) => ({ brokers: answersToWire(answers, (events) => ({ events: [...events] })) }),
 );
 
-/** This broker remembers also before it knows the others. */
+/** Always includes this broker, which has a history even before it knows the other brokers. */
 export function askAll(
   { self, image, askEach }: AnsweringBroker,
   question: HistoryQuestion,
@@ -66,7 +66,7 @@ export function joined(answers: readonly BrokerAnswer<Events>[]): JoinedHistory 
   return { events: events.toSorted((a, b) => a.atMs - b.atMs), notAsked: silentIn(answers) };
 }
 
-/** Undefined stands for no time; dates before 1970 have no events. */
+/** Undefined is sent as null. Times before 1970 have no events, and are clamped to 0. */
 export function timeToWire(atMs: number | undefined): number | null {
   return atMs === undefined ? null : Math.max(0, atMs);
 }

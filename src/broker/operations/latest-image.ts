@@ -2,9 +2,9 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import type { AnsweringBroker } from './answering-broker.ts';
 
 /**
- * Who has just changed something through another broker sees it here. A command that waits for the end of its moves
- * would otherwise find none, and go on too early. Without a leader of the metadata nothing changes, and what is known here
- * still helps.
+ * Catches up first, so that a client sees a change that it has just made through another broker.
+ * Otherwise a command that waits for its moves to finish would find none and continue too early.
+ * Without a metadata leader nothing can change, so the local image is still useful.
  */
 export async function latestImage({ image, caughtUp }: AnsweringBroker): Promise<MetadataImage> {
   await caughtUp().catch(() => undefined);

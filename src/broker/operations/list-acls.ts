@@ -12,7 +12,7 @@ export const listAcls = operation({
     (acls) => ({ acls }),
   ),
   execute: async (broker, filter) => {
-    // Whoever has just changed something through another broker finds it.
+    // Catch up, so that a client sees a change that it has just made through another broker.
     await broker.caughtUp();
     return findAcls(broker, filter);
   },

@@ -1,4 +1,4 @@
-/** The brokers of the cluster, also those that were removed. */
+/** Lists the brokers of the cluster, including removed ones. */
 import { uuidToBytes } from '../../base/uuid.ts';
 import type { BrokerState } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -11,12 +11,12 @@ import { answerIn, emptyIn } from './wire-form.ts';
 export interface BrokerEntry {
   readonly nodeId: NodeId;
   readonly state: BrokerState;
-  /** The highest level of the metadata that it understands. */
+  /** The highest metadata level that the broker supports. */
   readonly level: number;
-  /** Including those that it gets or gives away. */
+  /** The number of replicas, including those that are moving to or from the broker. */
   readonly replicas: number;
   readonly directoryId: Uuid;
-  /** For the other brokers. */
+  /** The host that other brokers connect to. */
   readonly host: string;
   readonly peerPort: number;
   /** broker.rack */
@@ -24,7 +24,7 @@ export interface BrokerEntry {
 }
 
 export interface BrokerList {
-  /** What all brokers understand, and what may be written therefore. */
+  /** The cluster's metadata level. All brokers support it, so its records may be written. */
   readonly level: number;
   readonly brokers: readonly BrokerEntry[];
 }

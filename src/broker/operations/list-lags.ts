@@ -1,4 +1,4 @@
-/** Replicas that have not synced all that their leader has, as the leaders know it. */
+/** Lists the replicas that lag behind their leader, as seen by the leaders. */
 import type { Uuid } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { logEndOffset } from '../../partition/vocabulary.ts';
@@ -21,7 +21,7 @@ const ownLags: BrokerQuestion<Empty, ReplicaLags> = {
     lagsOf(host.allReplicas(), (id) => image().topicById(id)?.name),
 };
 
-/** One for each broker that answers. */
+/** Returns one entry for each broker that responds. */
 export const listLags = operation({
   name: 'list-lags',
   needs: 'describe',
@@ -56,7 +56,8 @@ export function lagsOf(
 
 function behindOf({ logEndOffset: end, raft }: Pick<Replica, 'logEndOffset' | 'raft'>) {
   return raft.followers().flatMap(({ nodeId, match, ticksSinceHeard }) => {
-    // A new leader does not know what a broker has that was gone before its term.
+    // A new leader does not know the position of a follower that has been down since before its
+    // term.
     if (!Number.isFinite(ticksSinceHeard)) return [];
     const lag = end - logEndOffset(match);
     return lag > 0 ? [[String(nodeId), lag] as const] : [];

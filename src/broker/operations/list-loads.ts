@@ -1,4 +1,4 @@
-/** What goes through each broker at this moment. */
+/** Reports the current load on each broker. */
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi, BrokerDescription } from '../api.ts';
 import type { RecentTraffic, TrafficBySecond } from '../diagnostics/traffic/recent-traffic.ts';
@@ -8,9 +8,9 @@ import { listBrokers, type BrokerEntry } from './list-brokers.ts';
 import { operation } from './operation.ts';
 import { answerIn, emptyIn, readJson, textIn, type Empty } from './wire-form.ts';
 
-/** Why a replica takes no records. */
+/** Why a replica rejects writes. */
 export interface LeaderBlocker {
-  /** The partition as people write it: `topic/0`. */
+  /** The partition's display name, such as `topic/0`. */
   readonly partition: string;
   readonly reason: string;
 }
@@ -21,14 +21,14 @@ export interface UncompactedPartition extends LeaderBlocker {
 }
 
 export interface Load {
-  /** Partitions that this broker leads, the cluster's own ones included. */
+  /** The number of partitions that this broker leads, including internal ones. */
   readonly leads: number;
-  /** One is enough: a full disk is the same for all partitions on it. */
+  /** One example is enough, because a full disk affects all partitions on it alike. */
   readonly obstacle?: LeaderBlocker;
-  /** A partition that cannot be compacted. The others go on. */
+  /** A partition that cannot be compacted. Compaction of the others continues. */
   readonly uncompacted?: UncompactedPartition;
   readonly traffic: TrafficBySecond;
-  /** The clock of the broker. Older versions leave it out. */
+  /** The broker's wall-clock time. Older versions omit it. */
   readonly timeMs?: number;
 }
 
@@ -67,7 +67,7 @@ function loadOf(
   for (const replica of replicas) {
     if (replica.isLeader) leads += 1;
     const reason = replica.obstacle;
-    // One that has failed is out of sync, and named for that.
+    // A failed replica is already reported as out of sync.
     if (reason !== undefined && replica.role !== 'failed')
       obstacle ??= { partition: replica.options.name, reason };
     const why = replica.compaction.status?.obstacle;
@@ -83,7 +83,7 @@ function loadOf(
 export interface BrokerAtWork extends BrokerDescription, Partial<Load> {
   readonly state: BrokerEntry['state'] | undefined;
   readonly replicas: number | undefined;
-  /** Why it could not be asked for its load. */
+  /** Why the broker's load could not be queried. */
   readonly problem?: string;
 }
 

@@ -1,4 +1,4 @@
-/** The partitions whose replicas are on their way to other brokers. */
+/** Lists the partitions whose replicas are moving to other brokers. */
 import type { CopyRate } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ratePart } from '../../metadata/moves.ts';
@@ -9,7 +9,7 @@ import { operation } from './operation.ts';
 import { answerIn, emptyIn } from './wire-form.ts';
 
 export interface MovingPartition extends TopicPartition {
-  /** Every broker that has or gets a copy. */
+  /** Every broker that has or is getting a replica. */
   readonly replicas: readonly NodeId[];
   /** In order; the first is the preferred leader. */
   readonly target: readonly NodeId[];

@@ -13,7 +13,7 @@ export const listQuotas = operation({
     (quotas) => ({ quotas: quotas.map(quotaToWire) }),
   ),
   execute: async ({ image, caughtUp }) => {
-    // Whoever has just changed something through another broker finds it.
+    // Catch up, so that a client sees a change that it has just made through another broker.
     await caughtUp();
     return readQuotas(image());
   },

@@ -3,7 +3,7 @@ import { idFromWire, idToWire } from '../guard/users/user-wire.ts';
 import { operation } from './operation.ts';
 import { answerIn, emptyIn } from './wire-form.ts';
 
-/** Tells nothing of their passwords. */
+/** Reveals nothing about the passwords. */
 export const listUsers = operation({
   name: 'list-users',
   needs: 'describe',
@@ -20,7 +20,7 @@ export const listUsers = operation({
     }),
   ),
   execute: async ({ image, caughtUp }) => {
-    // Whoever has just changed something through another broker finds it.
+    // Catch up, so that a client sees a change that it has just made through another broker.
     await caughtUp();
     return usersIn(image());
   },

@@ -1,4 +1,4 @@
-/** How much there is in topics, as the leaders of their partitions say. */
+/** The sizes of topics, as reported by their partition leaders. */
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../api.ts';
 import type { AnsweringBroker, BrokerQuestion } from './answering-broker.ts';
@@ -15,35 +15,38 @@ import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
 
 export interface LogSizesRequest {
-  /** Undefined: all topics, each with its sum. */
+  /** If undefined, returns the totals of all topics. */
   readonly topic: string | undefined;
 }
 
 export interface PartitionSize {
   readonly partition: number;
   readonly startOffset: number;
-  /** Exclusive: of what is committed. */
+  /** The end of the committed records (exclusive). */
   readonly endOffset: number;
-  /** On the disk of the leader. */
+  /** The size on the leader's disk. */
   readonly sizeBytes: number;
-  /** Absent: the topic is not compacted, or its leader runs an older version. */
+  /** Absent if the topic is not compacted, or if its leader runs an older version. */
   readonly compaction?: CompactionView;
-  /** Its leader knows of transactions here, whose markers and aborted records take offsets. */
+  /**
+   * Set if the leader knows of transactions in this partition. Their markers and aborted records
+   * take up offsets.
+   */
   readonly hasTransactions?: true;
 }
 
-/** The sum of a topic's partitions that one broker leads. */
+/** The totals for those partitions of a topic that one broker leads. */
 export interface TopicSize {
   readonly topic: string;
   readonly partitions: number;
   readonly records: number;
-  /** Records that were ever written: how fast it grows is the rate. */
+  /** The total number of records ever written. Its growth is the write rate. */
   readonly written: number;
   readonly sizeBytes: number;
   readonly hasTransactions?: true;
 }
 
-/** The sizes of what one broker leads. */
+/** The sizes of the partitions that one broker leads. */
 type OwnSizes = readonly (PartitionSize | TopicSize)[];
 
 const ownSizes: BrokerQuestion<LogSizesRequest, OwnSizes> = {
@@ -86,7 +89,7 @@ export const logSizes = operation({
 
 export interface LogSizes<Size> {
   readonly sizes: readonly Size[];
-  /** The sizes of what these brokers lead are missing. */
+  /** Brokers that could not be queried. The partitions that they lead are missing. */
   readonly notAsked: readonly SilentBroker[];
 }
 

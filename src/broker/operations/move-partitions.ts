@@ -3,14 +3,19 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import { byController } from './by-controller.ts';
 
 export interface MoveOptions {
-  /** For people, at most 200 characters. */
+  /** A human-readable reason of at most 200 characters. */
   readonly reason: string;
-  /** Undefined: running moves keep theirs, and new ones follow the setting of each leading broker. */
+  /**
+   * If undefined, running moves keep their rate, and new moves use the setting of each leader's
+   * broker.
+   */
   readonly rate?: CopyRate;
   readonly validateOnly?: boolean;
 }
 
-/** All or none. It is answered when it is decided; copying takes its time. */
+/**
+ * Starts all moves or none. Responds once the moves are decided, without waiting for the copies.
+ */
 export const movePartitions = byController('move-partitions', ({ moves, reason, validateOnly }) =>
   validateOnly === true
     ? undefined

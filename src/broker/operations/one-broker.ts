@@ -1,4 +1,4 @@
-/** For questions about one broker, which any other may be asked. */
+/** Helpers for queries about one broker. Any broker can handle such a query. */
 import { BrokerError } from '../../model/errors.ts';
 import { nodeId, type NodeId } from '../../model/ids.ts';
 import type { BrokerAnswer } from './broker-answer.ts';
@@ -15,7 +15,7 @@ export function nodeToWire({ nodeId: id }: OfNode): { nodeId: number } {
   return { nodeId: id };
 }
 
-/** What that broker says; throws a BrokerError if it does not. */
+/** Returns that broker's response. Throws a BrokerError if it did not respond. */
 export function onlyAnswer<Own>(answers: readonly BrokerAnswer<Own>[]): Own {
   const [answer] = answers;
   if (answer !== undefined && 'own' in answer) return answer.own;

@@ -1,6 +1,7 @@
 /**
- * The transactions that are open in partitions, as their leaders say, and whether a coordinator will end them. The broker
- * judges that itself: a client sees only the transactional ids that it may describe, and would take the others for hanging.
+ * Lists the transactions that are open in partitions, as reported by their leaders, and whether a
+ * coordinator will end them. The broker determines that itself, because a client only sees the
+ * transactional ids that it may describe, and would mistake the others for hanging.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -13,12 +14,14 @@ import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
 
 export interface OpenInPartition extends TopicPartition, ProducerIdentity {
-  /** Readers of committed records do not get beyond it. */
+  /** Read-committed consumers cannot read past this offset. */
   readonly firstOffset: number;
   readonly openMs: number;
-  /** The offsets from the first one to the end of the log. */
+  /** The number of offsets from `firstOffset` to the end of the log. */
   readonly waiting: number;
-  /** No coordinator will end it. Absent also while the coordinators cannot say. */
+  /**
+   * Set if no coordinator will end the transaction. Absent while the coordinators are unavailable.
+   */
   readonly isHanging?: true;
 }
 
@@ -28,7 +31,10 @@ interface Scope {
 }
 
 interface Question extends Scope {
-  /** Only about these producers, and only from leaders that a majority confirms. Empty: about all, without that. */
+  /**
+   * If not empty, only these producers are reported, and only by leaders that have confirmed their
+   * leadership. If empty, all producers are reported without confirmation.
+   */
   readonly suspects: readonly number[];
 }
 
@@ -38,11 +44,13 @@ export const OPEN_PHASES: readonly TransactionPhase[] = [
   'PrepareAbort',
 ];
 
-/** Of each broker, the oldest ones. */
+/** Each broker reports at most this many transactions, oldest first. */
 const SHOWN_MAX = 2000;
-/** The coordinators are asked for the partitions of so many transactions, the oldest first. */
+/**
+ * The coordinators are asked for the partitions of at most this many transactions, oldest first.
+ */
 const DESCRIBED_MAX = 100;
-/** Most transactions end sooner, and are not worth a question of their own. */
+/** Most transactions end sooner than this, and are not worth a separate request. */
 const DESCRIBED_AFTER_MS = 1000;
 
 const ownOpen: BrokerQuestion<Question, readonly OpenInPartition[]> = {
@@ -83,8 +91,10 @@ export const openTransactions = operation({
 });
 
 /**
- * A coordinator knows a transaction before a partition takes its first record, and until the marker is committed there. So
- * one that a partition has both before and after the coordinators deny it cannot be one that has just begun or ended.
+ * Finds hanging transactions. A coordinator knows a transaction from before a partition accepts its
+ * first record until the marker is committed there. So if a partition reports a transaction both
+ * before and after the coordinators deny it, the transaction cannot be one that has just begun or
+ * ended.
  */
 async function judged(
   broker: AnsweringBroker,
@@ -121,7 +131,10 @@ function nameOf(one: OpenInPartition): string {
   return `${showTopicPartition(one)} ${one.producerId} ${one.firstOffset}`;
 }
 
-/** Those that belong to no open transaction of a coordinator. None if one of the coordinators does not answer. */
+/**
+ * Returns the entries that belong to no open transaction of any coordinator. Returns none if a
+ * coordinator does not respond.
+ */
 async function deniedAmong(
   { transaction }: AnsweringBroker,
   open: readonly OpenInPartition[],
@@ -144,7 +157,7 @@ async function deniedAmong(
     const partitionsOf = new Map(
       described.map((one) => [one.producerId, new Set(one.partitions.map(showTopicPartition))]),
     );
-    // The producer may have gone on to other transactions, which leave this partition out.
+    // The producer may have moved on to another transaction that does not include this partition.
     return open.filter(
       (one) =>
         !ids.has(one.producerId) ||

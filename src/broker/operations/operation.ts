@@ -1,7 +1,7 @@
 /**
- * What an administrator can ask of a cluster. Each operation is one object in a file of its own, and ../operations.ts lists
- * them all. `BrokerApi.ask` takes the object and a request: in the process of the broker as they are, and over a socket as
- * parts of cluster.proto.
+ * Defines admin operations. Each operation is one object in its own file, and ../operations.ts
+ * lists them all. `BrokerApi.ask` takes the object and a request. Within the broker's process they
+ * are passed directly, and over a socket they are encoded as cluster.proto messages.
  */
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
@@ -14,19 +14,19 @@ const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 
 export interface Definition<Request, Answer> {
   readonly name: string;
-  /** What a client must be allowed to do, as in Kafka. */
+  /** The permission that the client needs, as in Kafka. */
   readonly needs: Right;
-  /** To what. Undefined: to the cluster. */
+  /** The resource on which the permission is needed. The default is the cluster. */
   subjectOf?(request: NoInfer<Request>): Resource;
   readonly request: PartialForm<WireRequest, Request>;
   readonly answer: WireForm<WireAnswer, Answer>;
   /** Adds the limits of the caller's token to the request, for operations on single records. */
   restrict?(request: NoInfer<Request>, access: Access): NoInfer<Request>;
-  /** What was changed, for the audit. Undefined: nothing ever is. */
+  /** Returns the changes for the audit log. Undefined for read-only operations. */
   changesIn?(request: NoInfer<Request>, answer: NoInfer<Answer>): readonly AuditedChange[];
-  /** On the broker that was asked, once it is clear that the client may ask. */
+  /** Runs on the broker that received the request, after authorization. */
   execute(broker: AnsweringBroker, request: NoInfer<Request>): Promise<NoInfer<Answer>>;
-  /** What that one asks the other brokers. */
+  /** The query that this broker sends to the other brokers. */
   readonly question?: BrokerQuestion;
 }
 
@@ -36,11 +36,14 @@ export interface Operation<Request = unknown, Answer = unknown> extends Definiti
   Request,
   Answer
 > {
-  /** For a client: `administer` carries bytes to a broker and back. */
+  /**
+   * Runs the operation from a client. `administer` sends the encoded request to a broker and
+   * returns its response.
+   */
   askOver(administer: Administer, request: Request): Promise<Answer>;
 }
 
-/** Takes a ClusterRequest, and gives a ClusterResponse. */
+/** Takes an encoded ClusterRequest and returns an encoded ClusterResponse. */
 export type Administer = (request: Uint8Array) => Promise<Uint8Array>;
 
 export function operation<Request, Answer>(

@@ -1,4 +1,4 @@
-/** What has happened to a partition, and who led it when. */
+/** The history of a partition, including which broker led it when. */
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
 import { topicOf } from '../guard/access.ts';
 import type { BrokerApi } from '../api.ts';
@@ -20,7 +20,7 @@ import { operation } from './operation.ts';
 import { requestIn } from './wire-form.ts';
 
 interface PartitionHistoryRequest extends TopicPartition {
-  /** Asks for the events around this time. Undefined: for the latest ones. */
+  /** Selects the events around this time. Undefined selects the latest events. */
   readonly atMs: number | undefined;
 }
 
@@ -43,7 +43,10 @@ export const describePartitionHistory = operation({
 });
 
 export interface PartitionHistory extends TopicPartition, JoinedHistory {
-  /** The answer for the time that was asked for, if one was. Without a leadership, nobody led. */
+  /**
+   * The leadership at the requested time, if a time was given. `leadership` is undefined if there
+   * was no leader.
+   */
   readonly at?: { readonly atMs: number; readonly leadership: Leadership | undefined };
   readonly leaderships: readonly Leadership[];
 }

@@ -1,4 +1,4 @@
-/** Quotas as parts of cluster.proto. */
+/** Converts quotas to and from the messages in cluster.proto. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import {
   isQuotaLimit,

@@ -1,4 +1,4 @@
-/** The Raft group of a partition at this moment: how each of its servers sees itself. */
+/** The current state of a partition's Raft group, as reported by each of its servers. */
 import type { SeenMessage } from '../../host/message-tap.ts';
 import type { NodeId, Term } from '../../model/ids.ts';
 import type { FollowerProgress, ReplicaState } from '../../model/replica-state.ts';
@@ -13,7 +13,7 @@ import { answersFromWire, answersToWire } from './broker-answer.ts';
 import { operation } from './operation.ts';
 import { answerIn, readJson, requestIn, textIn } from './wire-form.ts';
 
-/** It travels as JSON, so what is unknown is null. */
+/** Sent as JSON, so unknown values are null. */
 export interface RaftServerState extends Omit<
   ReplicaState,
   'votedFor' | 'leader' | 'followers' | 'fault'
@@ -22,9 +22,9 @@ export interface RaftServerState extends Omit<
   readonly leader: NodeId | null;
   /** False for a learner. */
   readonly isVoter: boolean;
-  /** A server that leads has no timer. */
+  /** Null on the leader, which has no election timer. */
   readonly electionTimer: { readonly elapsedMs: number; readonly timeoutMs: number } | null;
-  /** The answers that a candidate has so far, its own vote included. */
+  /** The vote responses that a candidate has received so far, including its own vote. */
   readonly votes: readonly { readonly nodeId: NodeId; readonly isGranted: boolean }[];
   /** The terms of its log with the offset at which each begins, the oldest first. */
   readonly epochs: readonly { readonly term: Term; readonly startOffset: number }[];
@@ -34,7 +34,10 @@ export interface RaftServerState extends Omit<
     readonly lastContactMs: number | null;
   })[];
   readonly office: LeaderTerm | null;
-  /** The latest that it has sent, the oldest first. Kept only while somebody looks, so the first answer has none. */
+  /**
+   * The messages that the server sent most recently, oldest first. They are only recorded while the
+   * group is being watched, so the first response has none.
+   */
   readonly messages: readonly SeenMessage[];
 }
 
@@ -78,7 +81,7 @@ function serverStateOf(
   { host, leaderTerms, config }: AnsweringBroker,
 ): RaftServerState {
   const { raft, isLeader } = replica;
-  // A quiet replica rests, and its timers with it. A look rouses it.
+  // An idle replica suspends its timers. Watching it wakes it up.
   const messages = host.messages.look(replica.key);
   const { ticksElapsed, ticks, votes } = raft.election();
   const { runs } = raft.describe();
@@ -111,11 +114,14 @@ export type RaftServer =
 export interface RaftGroup extends TopicPartition {
   /** In the order of its replicas: the first is the preferred leader. */
   readonly servers: readonly RaftServer[];
-  /** The latest that these servers have sent to each other, the oldest first. */
+  /** The most recent messages between these servers, oldest first. */
   readonly messages: readonly SeenMessage[];
 }
 
-/** The most messages shown of all servers together: a busy group sends thousands a second. */
+/**
+ * The maximum number of messages shown for all servers together. A busy group sends thousands per
+ * second.
+ */
 const MESSAGES_MAX = 100;
 
 export async function raftGroup(

@@ -1,6 +1,6 @@
 import { byController } from './by-controller.ts';
 
-/** Before a new broker starts for the first time, so that the others let it in. */
+/** Registers a new broker before its first start, so that the other brokers accept it. */
 export const registerBroker = byController('register-broker', ({ broker }) => ({
   resource: `broker ${broker.nodeId}`,
 }));

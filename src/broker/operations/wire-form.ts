@@ -1,4 +1,4 @@
-/** How requests and answers travel inside the messages of cluster.proto and peer.proto. */
+/** Maps requests and responses to the messages of cluster.proto and peer.proto. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { flotilla } from '../../protocol/generated/cluster.js';
 import type { flotilla as peer } from '../../protocol/generated/peer.js';
@@ -9,13 +9,18 @@ export type WireAnswer = flotilla.cluster.v1.ClusterResponse.$Properties;
 export type PeerRequest = peer.peer.v1.ForwardRequest.$Properties;
 export type PeerAnswer = peer.peer.v1.ForwardResponse.$Properties;
 
-/** Both ways. Reading throws MalformedBytes. */
+/**
+ * Converts a value to and from its wire form. `fromWire` throws MalformedBytes for invalid input.
+ */
 export interface WireForm<Wire, Value> {
   toWire(value: Value): Wire;
   fromWire(wire: Wire): Value;
 }
 
-/** A form for messages of several kinds: `fromWire` gives undefined for those of another kind. */
+/**
+ * Like `WireForm`, for messages of several kinds: `fromWire` returns undefined for a message of
+ * another kind.
+ */
 export interface PartialForm<Wire, Value> {
   toWire(value: Value): Wire;
   fromWire(wire: Wire): Value | undefined;
@@ -35,7 +40,7 @@ export function requestIn<Name extends keyof WireRequest, Request>(
   };
 }
 
-/** An answer in a field of ClusterResponse. */
+/** A response in a field of ClusterResponse. */
 export function answerIn<Name extends keyof WireAnswer, Answer>(
   name: Name,
   fromWire: (field: Field<WireAnswer, Name>) => Answer,
@@ -61,7 +66,7 @@ export function emptyIn(name: keyof WireRequest): PartialForm<WireRequest, Empty
   );
 }
 
-/** The answer to most changes. */
+/** The empty response that most changes return. */
 export const DONE: WireForm<WireAnswer, void> = answerIn(
   'changed',
   () => undefined,
@@ -72,7 +77,10 @@ type TextField = {
   [Name in keyof PeerAnswer]-?: string extends NonNullable<PeerAnswer[Name]> ? Name : never;
 }[keyof PeerAnswer];
 
-/** What another broker says, as JSON in a field of ForwardResponse. Undefined if it cannot be read. */
+/**
+ * Another broker's response, as JSON in a field of ForwardResponse. Decodes to undefined if it
+ * cannot be parsed.
+ */
 export function textIn<Own>(
   name: TextField,
   isExpected?: (own: Own) => boolean,
@@ -83,7 +91,7 @@ export function textIn<Own>(
   };
 }
 
-/** Undefined if the text is no JSON, or not what is expected. */
+/** Returns undefined if the text is not JSON, or does not have the expected shape. */
 export function readJson<Value>(
   text: string | null | undefined,
   isExpected: (value: Value) => boolean = (value) => typeof value === 'object',

@@ -1,6 +1,7 @@
 /**
- * Makes the replicas of this broker those that the metadata names: opens new ones, removes those of deleted topics and of
- * partitions that moved away, hands changed settings on. One step at a time, always towards the latest image.
+ * Reconciles the local replicas with the metadata: opens new replicas, removes those of deleted
+ * topics and of partitions that moved away, and applies changed settings. It takes one step at a
+ * time, always toward the latest image.
  */
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -11,7 +12,10 @@ import type { Logger } from '../../platform/logger.ts';
 import { lacksRoom } from '../../storage/disk/room.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
-/** Each opens files; a broker with thousands of partitions must not run out of them at start. */
+/**
+ * Each replica opens files, and a broker with thousands of partitions must not run out of file
+ * descriptors at startup.
+ */
 const AT_ONCE = 16;
 
 const RETRY_MS = 5000;
@@ -20,7 +24,10 @@ interface Opened {
   readonly id: PartitionId;
   readonly topic: string;
   readonly self?: ReplicaId;
-  /** Its log could not be opened, because the disk was full, or not be removed: to be tried again. */
+  /**
+   * True if a retry is needed, because the log could not be opened on a full disk, or could not be
+   * removed.
+   */
   isToRepeat: boolean;
 }
 
@@ -39,7 +46,7 @@ export class Assignment {
   private readonly host: Host;
   private readonly clock: Clock;
   private readonly logger: Logger;
-  /** What this broker should have now, in a stable order. */
+  /** The replicas that this broker should have now, in a stable order. */
   private readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;
   private readonly metadata: () => MetadataSpan;
   private readonly hasTopic: (topicId: Uuid) => boolean;
@@ -57,7 +64,7 @@ export class Assignment {
     image: {
       readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;
       readonly metadata: () => MetadataSpan;
-      /** Whether the metadata has it now. */
+      /** True if the topic is in the current metadata. */
       readonly hasTopic: (topicId: Uuid) => boolean;
     },
   ) {
@@ -69,13 +76,16 @@ export class Assignment {
     this.hasTopic = image.hasTopic;
   }
 
-  /** From now on the metadata here is as new as that of the others: a topic that it does not have is deleted. */
+  /**
+   * Call this when the local metadata has caught up. From then on, a topic that is not in it counts
+   * as deleted.
+   */
   caughtUp(): void {
     this.isCurrent = true;
     this.update();
   }
 
-  /** Resolves at once; the work follows. */
+  /** Returns immediately. The work runs asynchronously. */
   update(): void {
     this.isStale = true;
     if (this.running !== undefined || this.stopped) return;
@@ -93,14 +103,16 @@ export class Assignment {
 
   private async run(): Promise<void> {
     while (this.isStale && !this.stopped) {
-      // Records are applied many at a time: the image is looked at behind them, not in between.
+      // Records are applied in bursts. Yield, so that the image is read after a burst and not in
+      // the middle of one.
       await Promise.resolve();
       this.isStale = false;
       if (this.isCurrent && !this.hasTakenLeftovers) await this.takeLeftovers();
       const wanted = this.wanted();
       const { inTheWay, others } = this.unwanted(wanted);
       for (const some of groupsOf(inTheWay)) await this.closeAll(some);
-      // A hard state that fails says so itself, and what is buried stays so.
+      // Errors can be ignored: the hard state store reports its own failures, and tombstoned
+      // partitions stay tombstoned.
       await this.host
         .forgetDeleted(this.metadata(), ({ topicId }) => this.isCurrent && !this.hasTopic(topicId))
         .catch(() => undefined);
@@ -110,19 +122,23 @@ export class Assignment {
       for (const some of groupsOf(specs)) await Promise.all(some.map((spec) => this.open(spec)));
       for (const some of groupsOf(others)) {
         await this.closeAll(some);
-        // A topic that was deleted can have had thousands of partitions, and a new one should not wait for them.
+        // A deleted topic may have had thousands of partitions, and a new topic should not have to
+        // wait for their removal.
         if (this.isStale && !this.stopped) break;
       }
     }
   }
 
-  /** Once: what an earlier process has left is closed as if it had just become unwanted. */
+  /**
+   * Runs once. Replicas left over from an earlier process are closed as if they had just become
+   * unwanted.
+   */
   private async takeLeftovers(): Promise<void> {
     try {
       const wanted = this.wanted();
       for (const replica of await this.host.replicasLeft(wanted)) {
         const key = partitionKey(replica.id);
-        // Its topic may be that of the metadata, which is never among the others.
+        // Skip the metadata partition, which is never among the wanted replicas.
         if (this.opened.has(key) || replica.id.topicId === METADATA_PARTITION.topicId) continue;
         this.opened.set(key, { ...replica, isToRepeat: false });
       }
@@ -133,7 +149,10 @@ export class Assignment {
     }
   }
 
-  /** In the way is what has to go before its successor, or a new topic of the same name, gets the directory. */
+  /**
+   * `inTheWay` are the replicas that must be removed before their successor, or a new topic with
+   * the same name, can use the directory.
+   */
   private unwanted(wanted: ReadonlyMap<PartitionKey, PartitionSpec>): {
     readonly inTheWay: readonly Opened[];
     readonly others: readonly Opened[];
@@ -198,7 +217,7 @@ export class Assignment {
       else await this.host.leaveReplica(opened);
       this.logger.info(isDeleted ? 'partition-deleted' : 'replica-left', { partition });
     } catch (error) {
-      // Unless it is wanted again by then.
+      // Retry later, unless the replica is wanted again by then.
       this.opened.set(partitionKey(opened.id), { ...opened, isToRepeat: true });
       this.tryAgainLater();
       this.logger.error('partition-not-deleted', {

@@ -1,6 +1,6 @@
 /**
- * Compacts the logs of this broker, one at a time and in rounds: each log that is due gets one pass, the dirtiest first. A log
- * that cannot be compacted says why, and the others do not wait for it.
+ * Compacts this broker's logs one at a time, in rounds. Each log that is due gets one pass per
+ * round, dirtiest first. A log that cannot be compacted reports why, and does not block the others.
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import type { Position } from '../../model/position.ts';
@@ -24,7 +24,7 @@ export interface CompactionOptions {
   readonly backoffMs: number;
   readonly memoryBytes: number;
   readonly bytesPerSecond: number;
-  /** The least time between two passes over one log. */
+  /** The minimum time between two passes over one log. */
   readonly swapIntervalMs: number;
 }
 
@@ -36,24 +36,27 @@ export interface CompactionModules {
   readonly skippedTime: Pick<SkippedTime, 'since'>;
   /** Resolves when this broker has all metadata that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
-  /** Undefined if the topic is not compacted, or may not be yet. */
+  /** Undefined if the topic is not compacted, or compaction is not allowed yet. */
   readonly settingsOf: (replica: Replica) => CompactionSettings | undefined;
 }
 
-/** As many pauses as when nothing is due. */
+/** The backoff after a failed pass, as a multiple of `backoffMs`. */
 const FAILURE_PAUSES = 20;
 
 const UNCONFIRMED =
   "it cannot confirm the topic's config with the controller; compaction resumes when it can";
 
-/** What is remembered of a replica between two looks. Monotonic times. */
+/** Per-replica state that is kept between checks. Times are on the monotonic clock. */
 interface Known {
   end: Position;
-  /** When it had this end for the first time. */
+  /** When the log was first seen with this end. */
   sinceMs: number;
   pausesUntilMs: number;
   obstacle: string | undefined;
-  /** The last pass found no room for all keys. So another one goes on there, however little is left. */
+  /**
+   * True if the last pass could not fit all keys into memory. Another pass then continues from that
+   * point, however little is left.
+   */
   isHalfDone: boolean;
   /** The last pass failed on damage, and the first attempt to repair it failed too. */
   awaitsRepair?: boolean;
@@ -103,7 +106,10 @@ export class Compaction {
     }
   }
 
-  /** Looks at all logs, and tells each how dirty it is. The dirtiest comes first. */
+  /**
+   * Checks all logs, updates their compaction status, and returns those that are due, dirtiest
+   * first.
+   */
   private dueLogs(): Candidate[] {
     return Array.from(this.modules.replicas(), (replica) => this.lookAt(replica))
       .flatMap((candidate) => (candidate?.need.isDue === true ? [candidate] : []))
@@ -130,7 +136,7 @@ export class Compaction {
       cleanEverywhere: replica.compaction.cleanEverywhere.offset,
       idleMs: nowMs - known.sinceMs,
     });
-    // Nothing is to be done any more that could fail again.
+    // Clear the old failure, because no work is left that could fail again.
     if (!need.isDue) known.obstacle = undefined;
     if (known.awaitsRepair && replica.repairs.obstacle === undefined) {
       known.awaitsRepair = false;
@@ -234,7 +240,7 @@ export class Compaction {
   }
 }
 
-/** Retention or a client has deleted what the pass was to read. */
+/** True if retention or a client has deleted the records that the pass was about to read. */
 function isGone(error: unknown): boolean {
   return error instanceof LogDamage && error.kind === 'gone';
 }

@@ -1,6 +1,7 @@
 /**
- * Kafka's DeleteRecords: moves the start of the log on every reachable replica, on the leader first. A replica that is
- * offline learns of it when it comes back (deletion-spread.ts); as in Kafka, the request does not wait for it.
+ * Kafka's DeleteRecords: advances the log start offset on every reachable replica, leader first. An
+ * offline replica learns of the deletion when it comes back (deletion-spread.ts). As in Kafka, the
+ * request does not wait for it.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type NodeId, type Offset } from '../../model/ids.ts';
@@ -11,7 +12,7 @@ import type { DeleteRecordsRequest } from '../local-api.ts';
 /** The leader may still be committing what it has just acknowledged, and a follower learns of it with the next heartbeat. */
 const COMMIT_MS_MAX = 2000;
 
-/** Works on any replica. Returns the new start of its log. */
+/** Works on any replica. Returns its new log start offset. */
 export async function deleteRecordsOf(replica: Replica, before: Offset): Promise<Offset> {
   if (before > replica.highWatermark) {
     await replica.waiters.wait(offset(before - 1), COMMIT_MS_MAX);
@@ -24,9 +25,9 @@ export interface DeletionPlaces {
   readonly leader: NodeId;
   /** Brokers that have a replica and are reachable. */
   readonly others: readonly NodeId[];
-  /** Up to here, the records are committed. */
+  /** The end of the committed records. */
   readonly end: Offset;
-  /** The end of the leader's log: what acks=1 has acknowledged may not be committed yet. */
+  /** The leader's log end offset. Records acknowledged with acks=1 may not be committed yet. */
   readonly logEnd: () => Promise<Offset>;
   readonly deleteOn: (nodeId: NodeId, before: Offset) => Promise<Offset>;
 }

@@ -1,8 +1,10 @@
 /**
- * Deletes records on replicas that were away when the records were deleted. A leader says it with each AppendEntries
- * (partition/replicated-deletion.ts). But a leader may have been away itself, and older versions do not listen to that. So every
- * broker that knows of a deletion, leader or not, tells each replica, until the log there starts as late. The later
- * start of two replicas is right. Retention is not announced, because each replica does it by its own clock.
+ * Propagates record deletions to replicas that were offline when the records were deleted. A leader
+ * includes the deletion in each AppendEntries (partition/replicated-deletion.ts), but the leader
+ * may have been offline itself, and older versions ignore that field. So every broker that knows of
+ * a deletion, leader or not, notifies each replica until that replica's log start has caught up. If
+ * two replicas differ, the later log start wins. Retention is not propagated, because each replica
+ * applies it by its own clock.
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -22,7 +24,10 @@ export interface DeletionSpreadModules {
   readonly logger: Logger;
   readonly host: Host;
   readonly image: () => MetadataImage;
-  /** On the replica of another broker, which may have committed less so far; gives where its log starts then. */
+  /**
+   * Deletes records on another broker's replica, which may not have committed that far yet. Returns
+   * its new log start offset.
+   */
   readonly deleteThere: (
     peer: NodeId,
     tp: TopicPartition & { readonly topicId: Uuid },
@@ -33,14 +38,14 @@ export interface DeletionSpreadModules {
 const LOOK_MS = 1000;
 
 interface KnownStart {
-  /** The directory of the replica. A later replica on the same broker may have the records again. */
+  /** The replica's directory id. A later replica on the same broker may have the records again. */
   readonly directoryId: Uuid;
   readonly logStart: Offset;
 }
 
 export class DeletionSpread {
   private readonly modules: DeletionSpreadModules;
-  /** For each broker, where the logs of its replicas start, as it has said since it connected. */
+  /** For each broker, the log start offsets that it has reported since it connected. */
   private readonly known = new Map<NodeId, Map<PartitionKey, KnownStart>>();
   private timer: Timer | undefined;
 
@@ -48,7 +53,10 @@ export class DeletionSpread {
     this.modules = modules;
   }
 
-  /** Until `stop`: replicas open, and deletions come, at any time. */
+  /**
+   * Checks periodically until `stop`, because replicas can open and deletions can arrive at any
+   * time.
+   */
   start(): void {
     this.timer = this.modules.clock.setTimer(LOOK_MS, () => {
       this.start();
@@ -60,7 +68,7 @@ export class DeletionSpread {
     this.timer?.cancel();
   }
 
-  /** The peer may have been away, so nothing is known about it. */
+  /** The peer may have been down, so forget everything that is known about it. */
   peerOpened(peer: NodeId): void {
     this.known.set(peer, new Map());
     this.tell(peer);
@@ -94,8 +102,8 @@ export class DeletionSpread {
     } catch (error) {
       known.delete(key);
       const about = { peer, partition: showTopicPartition(tp) };
-      // Nobody waits for this, and the next look tries again. But an error that is not a refusal is a bug, so it is
-      // logged as a warning.
+      // No caller waits for this, and the next check retries. Anything other than a BrokerError is
+      // a bug, so it is logged as a warning.
       if (!(error instanceof BrokerError)) logger.warn('deletion-not-told', { ...about, error });
       else logger.debug('deletion-not-told', { ...about, reason: error.message });
     }

@@ -1,4 +1,4 @@
-/** Entries that a replica of one broker cannot read any more, from the replicas of others. */
+/** Fetches entries that the local replica can no longer read from the replicas on other brokers. */
 import { BrokerError } from '../../model/errors.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore } from '../../model/position.ts';
@@ -36,7 +36,7 @@ export async function gatherElsewhere(
   throw isDeleted ? new BrokerError('OFFSET_OUT_OF_RANGE') : fault;
 }
 
-/** For another broker: what the replica here has, whether it leads or not. */
+/** Serves another broker's request from the local replica, whether it leads or not. */
 export async function entriesHere(
   host: Host,
   id: PartitionId,

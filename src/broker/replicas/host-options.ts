@@ -1,4 +1,4 @@
-/** What the settings of a broker mean for its replicas and their links. */
+/** Derives the options for the replicas and peer links from the broker's settings. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { HostLimits, HostOptions } from '../../host/host.ts';
 import { PEER_HEADER_BYTES_MAX } from '../../protocol/peer-frame.ts';
@@ -35,14 +35,15 @@ export function hostOptions(
       waitersPerPartitionMax: 10_000,
       peerBufferedBytesMax: 2 * config.peerFrameMaxBytes,
       peerFrameBytesMax: Math.floor(config.peerFrameMaxBytes / 4),
-      // With a header before it.
+      // A maximum-size frame plus its header.
       peerWholeBytesMax: config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX,
       forwardedMax: 20_000,
       tunnelsMax: config.connectionsMax,
       snapshotEveryBytes: 4 * 1024 * 1024,
       producerCheckpointBytes: 64 * 1024 * 1024,
       tailCacheBytes: 4 * 1024 * 1024,
-      // V8 lets the heap grow with what lives, so each byte here can cost the process three.
+      // V8 grows the heap in proportion to live data, so each cached byte can cost the process
+      // three.
       cacheBytesMax: 16 * 1024 * 1024,
       ...limits,
     },

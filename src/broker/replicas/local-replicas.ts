@@ -1,6 +1,7 @@
 /**
- * Runs requests on the replicas of this broker, whoever sent them: clients through `Broker`, other brokers that forward
- * requests, and Kafka clients, which find the leader themselves. Nothing here forwards.
+ * Runs requests on this broker's replicas. They come from clients through `Broker`, from other
+ * brokers that forward them, and from Kafka clients, which find the leader themselves. Nothing in
+ * this file forwards.
  */
 import type { Host } from '../../host/host.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -258,8 +259,9 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   /**
-   * The metadata partition tells its voters apart by the directories of their brokers, so a damaged one must not begin anew
-   * under the same id. While the others lead, another broker can take over.
+   * Returns advice for a lost metadata log. The metadata partition identifies its voters by their
+   * brokers' directory ids, so a damaged replica must not start over under the same id. As long as
+   * the partition has a leader, a new broker can replace this one.
    */
   private remedyFor(key: PartitionKey): string {
     const { host } = this.modules;

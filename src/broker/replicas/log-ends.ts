@@ -1,7 +1,8 @@
 /**
- * Knows where logs begin and how far they are committed. Metrics need this without waiting. For partitions with a
- * replica here, the answer is at most a heartbeat behind the leader. For others it is what their leader said some
- * seconds ago, and each question causes a new request to the leader.
+ * Provides log start offsets and high watermarks without waiting, as metrics require. For a
+ * partition with a local replica, the value is at most one heartbeat behind the leader. For other
+ * partitions it is what the leader reported a few seconds ago, and a lookup triggers a refresh in
+ * the background.
  */
 import {
   partitionKey,
@@ -12,14 +13,14 @@ import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Clock } from '../../platform/clock.ts';
 
-/** The first record that is left, or the high watermark. */
+/** The log start offset, or the high watermark. */
 export type LogEnd = 'earliest' | 'latest';
 
 export interface LogEndsModules {
   readonly clock: Clock;
   readonly host: Host;
   readonly metadata: { readonly image: MetadataImage };
-  /** Asks the leader, wherever it is. */
+  /** Queries the partition leader, which may be another broker. */
   readonly offsetAt: (tp: TopicPartition, end: LogEnd) => Promise<number | undefined>;
 }
 
@@ -31,7 +32,10 @@ interface Remembered {
 }
 
 const REFRESH_MS = 5000;
-/** An end that nobody wanted for this long is forgotten, and leaders are no longer asked for it. */
+/**
+ * An offset that has not been requested for this long is dropped from the cache, and no longer
+ * refreshed.
+ */
 const FORGET_MS = 60_000;
 const REMEMBERED_MAX = 2000;
 const ASKED_AT_ONCE = 16;
@@ -46,7 +50,7 @@ export class LogEnds {
     this.modules = modules;
   }
 
-  /** Undefined if no replica here knows it. */
+  /** Returns undefined if there is no healthy local replica. */
   known(tp: TopicPartition, end: LogEnd): number | undefined {
     const { metadata, host } = this.modules;
     const topic = metadata.image.topic(tp.topic);
@@ -79,7 +83,7 @@ export class LogEnds {
   private refreshIfDue(nowMs: number): void {
     if (this.refreshing !== undefined || nowMs - this.refreshedAtMs < REFRESH_MS) return;
     this.refreshedAtMs = nowMs;
-    // Runs after the scrape, so that one request covers everything that the scrape wanted.
+    // Runs after the scrape, so that one refresh covers everything that the scrape requested.
     this.refreshing = Promise.resolve()
       .then(() => this.refresh(nowMs))
       .finally(() => {
@@ -101,7 +105,7 @@ export class LogEnds {
     try {
       one.offset = await this.modules.offsetAt(one.tp, one.end);
     } catch {
-      // An old figure would look as if the group kept up.
+      // A stale value would make the group appear to be caught up.
       one.offset = undefined;
     }
   }

@@ -1,4 +1,4 @@
-/** Produce, fetch and list offsets on a local replica that leads. Nothing here forwards. */
+/** Produce, fetch and list offsets on a local leader replica. Nothing in this file forwards. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
@@ -66,14 +66,14 @@ export function serviceLimitsOf({ fetchMaxBytes }: BrokerConfig): PartitionServi
   return { fetchBytesMax: fetchMaxBytes, waitMsMax: 300_000, timeoutMsMax: 300_000 };
 }
 
-/** What is known of a batch that has passed the checks. */
+/** A batch that has passed validation. */
 interface Checked {
   readonly header: BatchHeader;
   readonly trace: BatchTrace | undefined;
   readonly transactionalId?: string;
 }
 
-/** A batch in the log, without its bytes, and what its receipt is to say. */
+/** An appended batch, without its bytes, and the data for its receipt. */
 interface Written {
   readonly appended: Appended;
   readonly lastOffsetDelta: number;
@@ -83,7 +83,7 @@ interface Written {
   readonly trace: BatchTrace | undefined;
 }
 
-/** Counts for the meter. */
+/** Counts fetches for metrics. */
 export interface FetchObserver {
   fetched(bytes: number, records: number): void;
 }
@@ -104,9 +104,10 @@ export class PartitionService {
   }
 
   /**
-   * Appends in the order of the calls: the append happens before the first await, except for batches that look like
-   * retries or begin a transaction. While the commit is awaited, nothing here refers to the batch: a function that waits keeps its arguments in
-   * memory, and the leader may be cut off.
+   * Appends in call order: the append happens before the first await, except for batches that look
+   * like retries or begin a transaction. Nothing refers to the batch while the commit is awaited,
+   * because a suspended function keeps its arguments in memory, and the wait can be long if the
+   * leader is cut off.
    */
   produce(
     replica: Replica,
@@ -280,7 +281,7 @@ export class PartitionService {
   }
 }
 
-/** A deposed leader would answer with old data, so this confirms the leadership first. */
+/** A deposed leader would return stale data, so this confirms leadership first. */
 async function confirmedEnd(replica: Replica, isStable = false): Promise<Offset> {
   const end = highWatermark(await replica.confirmLeadership());
   return isStable ? offset(Math.min(end, replica.lastStableOffset)) : end;
@@ -295,7 +296,7 @@ async function recordFrom(
   const start = Math.max(from, replica.log.logStartOffset);
   const wanted = { offset: start, bytesMax: 1, readUncommitted: !isStable };
   const [batch] = (await readKnownCommitted(replica, wanted))?.batches ?? [];
-  // Compaction may have left none, or the rest is markers and aborted records.
+  // Compaction may have removed all records, or the rest of the log is markers and aborted records.
   if (batch === undefined || recordsCountAt(batch) === 0) {
     const reached = batch === undefined ? offset(start) : endOffsetOf(batch);
     return listed(replica, reached < end ? reached : undefined);
@@ -305,7 +306,8 @@ async function recordFrom(
 }
 
 /**
- * A record this late exists for every timestamp up to some point and for none after it. Binary search finds that point.
+ * Finds the record with the highest timestamp by binary search. A timestamp lookup finds a record
+ * for every timestamp up to the highest one, and for none after it.
  */
 async function findLatest(replica: Replica, end: Offset): Promise<FoundRecord | undefined> {
   let latest = await findCommitted(replica, 0, end);
@@ -321,8 +323,9 @@ async function findLatest(replica: Replica, end: Offset): Promise<FoundRecord | 
 }
 
 /**
- * With acks=1 only the leader counts. If there is no other replica, the answer waits until the batch is synced: then the record
- * can be read and deleted as soon as the producer has the answer, as in Kafka.
+ * With acks=1 only the leader counts. If there is no other replica, the response waits until the
+ * batch is synced, so that the record can be read and deleted as soon as the producer has the
+ * response, as in Kafka.
  */
 function waitsForSync(replica: Replica, acks: ProduceRequest['acks']): boolean {
   return acks === -1 || (acks === 1 && replica.raft.configuration.voters.length === 1);
@@ -346,15 +349,16 @@ function sequenceOf(header: BatchHeader): Append['sequence'] {
   return { producerId, producerEpoch, baseSequence, count: lastOffsetDelta + 1 };
 }
 
-/** Another leader may give a different answer to these errors. */
+/** Errors that another leader might not return for the same batch. */
 const REFUSED_BY_SEQUENCE: ReadonlySet<string> = new Set<ErrorName>([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'INVALID_PRODUCER_EPOCH',
 ]);
 
 /**
- * A deposed leader that does not know it yet could reject a batch that the new leader would accept, and a producer may
- * give up for good after such an error. So confirm the leadership before rejecting.
+ * A leader that does not know yet that it is deposed could reject a batch that the new leader would
+ * accept, and a producer may give up permanently after such an error. So confirm leadership before
+ * rejecting.
  */
 async function confirmRefusal(replica: Replica, error: unknown): Promise<void> {
   if (error instanceof BrokerError && REFUSED_BY_SEQUENCE.has(error.errorName)) {
@@ -414,7 +418,7 @@ function receiptOf(replica: Replica, sent: Written): ProduceReceipt {
   };
 }
 
-/** acks 0 promises nothing, so the result contains nothing. */
+/** acks=0 guarantees nothing, so the receipt has no meaningful offsets. */
 export function receiptOfNothing(leaderEpoch: ProduceReceipt['leaderEpoch']): ProduceReceipt {
   return {
     baseOffset: offset(0),
@@ -435,10 +439,11 @@ function listed(replica: Replica, found: ListedOffset['offset']): ListedOffset {
 }
 
 /**
- * Checks that the last record the reader saw lies where the log has its epoch; otherwise the reader has records of
- * another log. If the log has the epoch but ends it earlier, the records after that point were truncated. If the log
- * does not have the epoch at all, it has none of the records that the reader saw. (!) The reader may have seen no
- * record of its epoch: a reader that starts at the end named by a new leader has the epoch of that leader.
+ * Checks that the reader's last record lies within the range of its epoch in this log. Otherwise
+ * the reader has records from a different log. If this log has the epoch but ends it earlier, the
+ * records after that point were truncated. If it does not have the epoch at all, it has none of the
+ * records that the reader saw. Note that the reader may not have seen any record of its epoch: a
+ * reader that starts at the end offset reported by a new leader has that leader's epoch.
  */
 function refuseWhenTruncated(replica: Replica, request: FetchRequest): void {
   const { lastFetchedEpoch, offset: next } = request;

@@ -1,4 +1,4 @@
-/** A replica as the doors show it. */
+/** Describes a replica's state for clients. */
 import { isInSync } from '../../partition/in-sync.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { logEndOffset, positionPair } from '../../partition/vocabulary.ts';

@@ -1,7 +1,8 @@
 /**
- * Replaces replicas of this broker whose log is damaged or lost. Such a replica no longer knows what it acknowledged, so it
- * must not vote again. It asks the metadata for a successor: an empty replica with an id of its own, which learns from the leader
- * and votes once it has everything (partition-moves.ts).
+ * Replaces local replicas whose log is damaged or lost. Such a replica no longer knows what it
+ * acknowledged, so it must never vote again. The broker asks the controller for a successor: an
+ * empty replica with a new id, which copies the log from the leader and becomes a voter once it has
+ * caught up (partition-moves.ts).
  */
 import type { Host } from '../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -24,13 +25,19 @@ export interface ReplicaRenewalModules {
   readonly logger: Logger;
   readonly host: Host;
   readonly image: () => MetadataImage;
-  /** Asks the partition's replicas, once its leader has confirmed that it leads. Rejects without one. */
+  /**
+   * Queries the partition's replicas after its leader has confirmed its leadership. Rejects if
+   * there is no leader.
+   */
   readonly describe: (tp: TopicPartition) => Promise<PartitionDescription>;
   readonly renew: (tp: TopicPartition, reason: string) => Promise<void>;
 }
 
 const LOOK_MS = 5000;
-/** A disk that damages one log after the other must not copy all day. */
+/**
+ * The minimum time between replacements of one replica, so that a disk that keeps damaging logs
+ * does not cause endless copying.
+ */
 const AGAIN_MS = 10 * 60_000;
 
 export class ReplicaRenewal {
@@ -67,7 +74,10 @@ export class ReplicaRenewal {
     }
   }
 
-  /** Saves most questions: without a leader there is no majority without this replica. */
+  /**
+   * A cheap check that avoids most requests: if there is no leader, the other replicas do not form
+   * a majority.
+   */
   private mayRenew(key: PartitionKey): boolean {
     const { clock, host, self } = this.modules;
     const leader = host.leadership.get(key)?.leader;
@@ -81,7 +91,8 @@ export class ReplicaRenewal {
     this.renewedAtMs.set(key, clock.monotonic());
     const partition = showTopicPartition(tp);
     try {
-      // The old files go with the replica, and a disk that failed to read once may still have them.
+      // Replacing the replica deletes its files, and after a transient read error they may still
+      // hold records that are needed.
       if (!canSpare(self, await describe(tp))) {
         this.renewedAtMs.delete(key);
         return;

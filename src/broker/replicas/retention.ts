@@ -84,7 +84,8 @@ export class Retention {
       if (this.stopped) return;
       const settings = settingsOf(replica);
       if (settings === undefined) continue;
-      // The assignment passes new settings to the log too, but it may still be busy with other replicas.
+      // `Assignment` also passes new settings to the log, but it may still be busy with other
+      // replicas.
       replica.log.configure(settings);
       try {
         const { producers, commitIndex } = replica;

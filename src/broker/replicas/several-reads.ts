@@ -1,6 +1,7 @@
 /**
- * Reads several partitions in one long poll, once or again and again. A reader looks only at partitions where something
- * may have happened: one at whose end it is costs nothing until its high watermark moves or its leader changes.
+ * Reads several partitions in one long poll, either once or repeatedly. A reader only checks
+ * partitions that may have changed. A partition in which it has reached the end costs nothing until
+ * the high watermark moves or the leader changes.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/ids.ts';
@@ -35,7 +36,7 @@ export interface SeveralReadsModules {
   /** Throws for a partition that this broker cannot serve. */
   readonly replicaOf: (read: PartitionRead) => Replica;
   readonly clock: Clock;
-  /** Undefined: the reader may read everything. */
+  /** If undefined, the reader may read everything. */
   readonly rights?: ReaderRights | undefined;
 }
 
@@ -45,17 +46,23 @@ interface Poll {
   readonly looked: Set<Place>;
   /** The size of all records that were found. */
   bytes: number;
-  /** There is an error, or more than fits: waiting makes the answer no better. */
+  /**
+   * True after an error, or if more is available than fits. Waiting longer would not improve the
+   * response.
+   */
   isOver: boolean;
 }
 
 const NOTHING_YET = new BrokerError('NOT_LEADER_OR_FOLLOWER');
 
-/** A partition of a reader. There are very many, so it also is what waits there. */
+/**
+ * A reader's position in one partition. There can be very many, so the same object also serves as
+ * the partition's waiter.
+ */
 class Place implements FollowedPartition, Waiter {
   read: PartitionRead;
   outcome: ReadOutcome = NOTHING_YET;
-  /** Undefined if `outcome` is why there is none. */
+  /** Undefined if the lookup failed, in which case `outcome` is the error. */
   replica: Replica | undefined;
   after = offset(0);
   private waitsAt: Replica | undefined;
@@ -74,7 +81,10 @@ class Place implements FollowedPartition, Waiter {
     return this.waitsAt !== undefined;
   }
 
-  /** If too many wait there already, it does not, and the reader looks again with its next read. */
+  /**
+   * If the partition already has too many waiters, this does not wait, and the reader checks again
+   * in its next read.
+   */
   waitFor(after: Offset): void {
     this.after = after;
     if (this.replica!.waiters.enter(this)) this.waitsAt = this.replica;
@@ -114,10 +124,13 @@ export async function readSeveral(
 export class SeveralReads implements StandingReader {
   private readonly modules: SeveralReadsModules;
   private readonly places = new Set<Place>();
-  /** Something may have happened there since the reader looked. In the order of their turns. */
+  /**
+   * The partitions that may have changed since the reader last checked them, in the order in which
+   * they will be read.
+   */
   private readonly due = new Set<Place>();
   private wake: () => void = () => undefined;
-  /** The version of the client's rights. */
+  /** The version of the client's permissions. */
   private version: unknown;
   private isStopped = false;
   private readonly happened = (place: Place): void => {
@@ -153,12 +166,13 @@ export class SeveralReads implements StandingReader {
   async read(limits: ReadLimits): Promise<readonly FoundPartition[]> {
     const looked = [...(await this.poll(limits))];
     const found = looked.map(({ read, outcome }) => ({ read, outcome }));
-    // The records belong to the answer now. The next read may be long in coming, or never come.
+    // Drop the references to the records, which belong to the response now. The next read may come
+    // much later, or never.
     for (const place of looked) place.outcome = NOTHING_YET;
     return found;
   }
 
-  /** Returns the places that it has looked at. */
+  /** Returns the partitions that it has checked. */
   async poll(limits: ReadLimits): Promise<ReadonlySet<Place>> {
     const { clock } = this.modules;
     const deadlineMs = clock.monotonic() + limits.waitMsMax;
@@ -169,7 +183,7 @@ export class SeveralReads implements StandingReader {
       const leftMs = deadlineMs - clock.monotonic();
       if (isEnough(poll) || leftMs <= 0 || limits.signal.aborted || this.isStopped) break;
       if (this.due.size === 0) await this.untilDue(leftMs, limits.signal);
-      // When the time is up, what is known is the answer.
+      // At the deadline, return what has been found so far.
     } while (this.due.size > 0);
     for (const place of poll.looked) this.recheck(place);
     this.lookAgain(poll.looked);
@@ -191,7 +205,7 @@ export class SeveralReads implements StandingReader {
     for (const place of this.places) this.due.add(place);
   }
 
-  /** The client may have lost the right while it waited. */
+  /** The client may have lost the permission while the read was waiting. */
   private recheck(place: Place): void {
     if (bytesOf(place.outcome) === 0) return;
     try {
@@ -205,7 +219,7 @@ export class SeveralReads implements StandingReader {
     const places = [...this.due];
     this.due.clear();
     for (const place of places) {
-      // What was found there before counts no longer.
+      // The partition's earlier result is about to be replaced.
       if (poll.looked.has(place)) poll.bytes -= bytesOf(place.outcome);
       this.find(place);
     }
@@ -236,7 +250,8 @@ export class SeveralReads implements StandingReader {
     let isFull = false;
     for (const place of places) {
       const left = granted - poll.bytes;
-      // Whoever comes after the end of the room is first another time. Until then its records are not read for nothing.
+      // Once the byte budget is used up, skip reading the remaining partitions. They go first in a
+      // later read.
       const withoutRecords: ReadOutcome | undefined = isFull
         ? stateAt(place.replica!, place.read.offset)
         : undefined;
@@ -263,7 +278,10 @@ export class SeveralReads implements StandingReader {
     place.waitFor(after);
   }
 
-  /** With the next read, because nothing tells of it. Whoever got nothing comes first. */
+  /**
+   * Queues partitions for the next read if no notification would trigger that. Partitions that got
+   * no records go first.
+   */
   private lookAgain(looked: ReadonlySet<Place>): void {
     const served: Place[] = [];
     for (const place of looked) {
@@ -298,7 +316,7 @@ async function untilAllServe(places: readonly Place[]): Promise<void> {
   if (waits.length > 0) await Promise.allSettled(waits);
 }
 
-/** Undefined if there are records to read. */
+/** Returns the outcome if it needs no read, or undefined if there are records to read. */
 function foundAtOnce({ replica, read, outcome }: Place): ReadOutcome | undefined {
   if (replica === undefined) return outcome;
   try {
@@ -310,7 +328,10 @@ function foundAtOnce({ replica, read, outcome }: Place): ReadOutcome | undefined
   }
 }
 
-/** `isFirst`: nothing was read before it, so a batch that is larger than the room is given nevertheless. */
+/**
+ * `isFirst` is true if nothing has been read yet. In that case a batch is returned even if it
+ * exceeds the byte budget.
+ */
 async function readOne(
   { replica, read }: Place,
   room: number,
@@ -336,13 +357,13 @@ function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Ar
   return end === -1 ? batches : batches.slice(0, end);
 }
 
-/** Where the log of the reader and this one part, if they do (KIP-595). */
+/** Returns the point where the reader's log diverges from this one, if it does (KIP-595). */
 function divergenceOf(replica: Replica, read: PartitionRead): Divergence | undefined {
   const { lastFetchedEpoch, offset: next } = read;
   if (lastFetchedEpoch === undefined) return undefined;
   const end = endOfEpoch(replica, lastFetchedEpoch);
   if (end === undefined) throw new BrokerError('UNKNOWN_LEADER_EPOCH');
-  // Retention has removed what comes next, and the read says so.
+  // Retention has removed the next record, which the read itself reports.
   if (next < replica.log.logStartOffset) return undefined;
   if (end.epoch === lastFetchedEpoch && end.endOffset >= next) return undefined;
   return { divergingEpoch: end.epoch, endOffset: end.endOffset };

@@ -1,12 +1,13 @@
 /**
- * A wall clock can be wrong by weeks, and whatever is deleted by its age would go at once: records, and the offsets of
- * groups. So time that the clock skipped counts for no age until a day later. Then somebody has corrected the clock, or
- * the time has truly passed: this broker was off, or its machine slept.
+ * Protects age-based deletion from jumps of the wall clock. A clock can be wrong by weeks, and
+ * records and group offsets would then expire immediately. So time that the clock skipped does not
+ * count toward any age until a day later. By then either the clock has been corrected, or the time
+ * has really passed because the broker was down or its machine was suspended.
  *
- *   stamped ---- lived through ---- | skipped: not counted yet | ---- lived through ---- now
+ *   timestamp ---- running ---- | skipped: not counted yet | ---- running ---- now
  *
- * The file `clock` has the date until which this broker was running, and what it skipped lately. An older version that ran
- * meanwhile leaves an old date there, and then things are deleted a day later.
+ * The file `clock` stores when this broker was last running, and its recent skips. If an older
+ * version ran in between, the stored time is stale, and deletions are delayed by a day.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -17,17 +18,19 @@ import { LatestState } from '../../storage/latest-state.ts';
 
 export const CLOCK_FILE = 'clock';
 const HEADER = 'flotilla-clock 1';
-/** Clocks are corrected by less all the time, and brokers restart. */
+/**
+ * Smaller jumps are ignored, because clock corrections and broker restarts cause them routinely.
+ */
 const SKIP_MS_MIN = 5 * 60_000;
 const DOUBTED_MS = 24 * 60 * 60_000;
 const STORE_EVERY_MS = 60_000;
-/** More of them become one. */
+/** Beyond this number, the oldest skips are merged. */
 const SKIPS_MAX = 16;
 
 interface Skip {
   readonly fromMs: number;
   readonly toMs: number;
-  /** For how long this broker has been running since. */
+  /** How long this broker has been running since the skip. */
   readonly agoMs: number;
 }
 
@@ -69,7 +72,7 @@ export class SkippedTime {
     return new SkippedTime(directory, file ?? { dateMs: modules.clock.now(), skips: [] }, modules);
   }
 
-  /** How much of the time from this date until now does not count for an age. */
+  /** Returns how much of the time since `dateMs` must be excluded when an age is computed. */
   readonly since = (dateMs: number): number => {
     this.look();
     let skippedMs = 0;
@@ -89,7 +92,7 @@ export class SkippedTime {
     const expectedMs = this.dateMs + passedMs;
     this.skips = this.skips
       .map((skip) => ({ ...skip, agoMs: skip.agoMs + passedMs }))
-      // A clock that was set back has not skipped it after all.
+      // Drop skips that are a day old, and those that were undone by setting the clock back.
       .filter(({ agoMs, toMs }) => agoMs < DOUBTED_MS && toMs <= nowMs + SKIP_MS_MIN);
     const hasSkipped = nowMs - expectedMs > SKIP_MS_MIN;
     if (hasSkipped) {
@@ -111,7 +114,10 @@ export class SkippedTime {
   }
 }
 
-/** Counts what lies between the two oldest as skipped, too. */
+/**
+ * Merges the two oldest skips if there are too many. The time between them then counts as skipped
+ * too.
+ */
 function bounded(skips: readonly Skip[]): readonly Skip[] {
   if (skips.length <= SKIPS_MAX) return skips;
   const [first, second, ...others] = skips as [Skip, Skip, ...Skip[]];

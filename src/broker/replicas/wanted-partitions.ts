@@ -1,6 +1,7 @@
 /**
- * The replicas that this broker should have, as the metadata says. Every change of the metadata asks for them, and thousands of
- * partitions may move in many small changes, so what is known of a topic is kept while the topic stays as it is.
+ * Computes from the metadata which replicas this broker should have. This runs on every metadata
+ * change, and thousands of partitions may move in many small changes, so the result is cached per
+ * topic until the topic changes.
  */
 import type { PartitionSpec } from '../../host/host.ts';
 import type { Topic } from '../../metadata/entities.ts';
@@ -27,7 +28,7 @@ export interface WantedPartitionsModules {
 export class WantedPartitions {
   private readonly self: NodeId;
   private readonly modules: WantedPartitionsModules;
-  /** A topic of the image is never changed in place. */
+  /** Safe to cache, because a topic in the image is never mutated. */
   private readonly known = new WeakMap<Topic, ReadonlyMap<PartitionKey, PartitionSpec>>();
 
   constructor(self: NodeId, modules: WantedPartitionsModules) {
@@ -62,7 +63,7 @@ export class WantedPartitions {
       if (own === undefined) continue;
       const id = { topicId, partition };
       const first = moved?.get(partition)?.first ?? replicas;
-      // A replica that came later learns from the leader who else is there.
+      // A replica that was added later learns the membership from the leader.
       const voters = first.some((one) => isSameReplica(one, own)) ? first : [];
       specs.set(partitionKey(id), {
         id,

@@ -22,7 +22,7 @@ import { refuseWhenTooFewInSync } from '../replicas/partition-service.ts';
 
 export interface AppendRequest extends TopicPartition, PartitionId {
   readonly fromOffset: number;
-  /** Empty: only check that the partition accepts writes. */
+  /** If empty, the request only checks that the partition accepts writes. */
   readonly batch: Uint8Array;
 }
 

@@ -19,7 +19,7 @@ interface Progress {
   pausedUntilMs: number;
 }
 
-/** Each holds a batch in memory. */
+/** Limits concurrent deliveries, because each one holds a batch in memory. */
 const DELIVERIES_MAX = 32;
 /** Due times follow the wall clock, which may be set while a timer runs. */
 const SLEEP_MS_MAX = 10_000;
@@ -38,7 +38,7 @@ export class Dispatcher {
   private readonly modules: DispatcherModules;
   private readonly delivery: Delivery;
   private readonly progress = new Map<Target, Progress>();
-  /** At most one for each target. */
+  /** Deliveries that are waiting for a slot, at most one per target. */
   private readonly waiting: (() => void)[] = [];
   private deliveries = 0;
 

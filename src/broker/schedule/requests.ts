@@ -12,12 +12,18 @@ export interface ScheduledMessage {
 
 interface TopicRequest {
   readonly topic: string;
-  /** Set by the guard, never by a client: the caller is limited to keys with one of these prefixes. */
+  /**
+   * Limits the caller to keys with one of these prefixes. Set by the authorization layer, never by
+   * a client.
+   */
   readonly keyPrefixes?: readonly string[] | undefined;
 }
 
 interface ChangeRequest extends TopicRequest {
-  /** Random, and the same in every retry, so that the change is applied once. Empty: retries are not detected. */
+  /**
+   * Random, and the same in every retry, so that the change is applied only once. If empty, retries
+   * are not detected.
+   */
   readonly requestId: string;
 }
 

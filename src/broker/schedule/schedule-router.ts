@@ -112,7 +112,10 @@ function divide<Item>(
   return [...parts];
 }
 
-/** Rejects only when every part has ended, so that none overtakes the caller's next request. */
+/**
+ * Rejects only after all parts have settled, so that none is still in flight when the caller sends
+ * its next request.
+ */
 async function allSettled<Result>(parts: readonly Promise<Result>[]): Promise<Result[]> {
   await Promise.allSettled(parts);
   return Promise.all(parts);

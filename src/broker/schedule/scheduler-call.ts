@@ -1,4 +1,4 @@
-/** Forwards the part of a request to the leader of its partition of the internal topic. */
+/** Forwards one part of a request to the leader of its partition of the internal topic. */
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { guarded } from '../../protocol/client-frame.ts';
 import type { BrokerQuestion } from '../operations/answering-broker.ts';

@@ -18,7 +18,7 @@ export interface Change {
 }
 
 export const COMMIT_MS_MAX = 5000;
-/** The broker serves no requests while it indexes this much. */
+/** The chunk size for replay. The broker serves no requests while it indexes one chunk. */
 const REPLAY_BYTES = 128 * 1024;
 
 export class SchedulerLog {
@@ -82,7 +82,7 @@ export class SchedulerLog {
     }
   }
 
-  /** Yields the record of each place in log order, or undefined if compaction has removed it. */
+  /** Yields the record at each offset in log order, or undefined if compaction has removed it. */
   async *read<Place extends { readonly offset: number }>(
     places: readonly Place[],
   ): AsyncGenerator<readonly [Place, RecordView | undefined]> {

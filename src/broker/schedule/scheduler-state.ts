@@ -9,7 +9,7 @@ export interface Target {
   readonly topicId: string;
   readonly partition: number;
   readonly heap: DueHeap;
-  /** Where its claim is in the log. A target has at most one. */
+  /** The log offset of the target's claim. A target has at most one claim. */
   claimOffset: number | undefined;
 }
 

@@ -46,7 +46,7 @@ export class Scheduler {
     this.log = new SchedulerLog(replica, modules.clock);
     this.loaded = new Signal(modules.clock);
     this.state = this.emptyState();
-    // The replica is still in the middle of its change of role.
+    // Defer loading, because the replica is still in the middle of its role change.
     void Promise.resolve().then(() => this.load());
   }
 
@@ -179,7 +179,10 @@ export class Scheduler {
     return cancelled;
   }
 
-  /** Calls `change` with the ids whose pending records have a key outside the prefixes, in a turn in which that is true. */
+  /**
+   * Calls `change` with the ids whose pending records have a key outside the prefixes. The call
+   * happens in the same turn as the last check, so the set is still accurate.
+   */
   private async withForeignIds<Result>(
     keys: ReadonlyMap<string, Uint8Array>,
     keyPrefixes: readonly string[] | undefined,

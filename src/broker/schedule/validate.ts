@@ -117,7 +117,7 @@ export function rejectionOf(
   );
 }
 
-/** An upper bound of its size in a batch. */
+/** An upper bound on the message's size in a batch. */
 export function messageBytesMax({ key, value, headers }: ScheduledMessage): number {
   return recordBytesMax({ key, value, headers, timestampMs: 0 });
 }

@@ -1,4 +1,7 @@
-/** One fetch in one partition: first the records that are due again, then new ones. */
+/**
+ * Acquires records for one fetch in one partition: first the records that are due for redelivery,
+ * then new ones.
+ */
 import type { OpenBatch } from '../../record/open-batch.ts';
 import type { Delivery, Lease } from '../../share/delivery.ts';
 import type { Portion } from '../../share/portion.ts';
@@ -14,11 +17,14 @@ export interface Acquisition {
   /** Where the log ends for this group. */
   readonly end: number;
   readonly nowMs: () => number;
-  /** False when the holder or the partition has gone during a read. */
+  /** Returns false if the holder disconnected or the partition was closed during a read. */
   readonly isWanted: () => boolean;
 }
 
-/** Aborted transactions may be huge. The next fetch goes on. */
+/**
+ * Limits the reads per fetch, because aborted transactions can be huge. The next fetch continues
+ * from there.
+ */
 const READS_MAX = 64;
 const LARGE_BATCH_BYTES = 256 * 1024;
 
@@ -27,13 +33,16 @@ export class FetchedRecords {
   readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];
   private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
 
-  /** Its last batch has more records, and would be costly to read again. Ask this after `finish`. */
+  /**
+   * True if the last batch has more records and would be expensive to read again. Only valid after
+   * `finish`.
+   */
   get leavesLargeBatch(): boolean {
     const { batch, offsets } = this.parts.at(-1)!;
     return batch.heldBytes > LARGE_BATCH_BYTES && offsets.at(-1)! + 1 < batch.endOffset;
   }
 
-  /** A batch that was read twice is the same one. */
+  /** Compares by base offset, because the same batch may have been read twice. */
   has(batch: OpenBatch): boolean {
     return this.parts.at(-1)?.batch.baseOffset === batch.baseOffset;
   }
@@ -52,7 +61,10 @@ export class FetchedRecords {
   }
 }
 
-/** No other acquisition may run in this partition meanwhile. Acknowledgements and time-outs may. */
+/**
+ * No other acquisition may run in this partition at the same time. Acknowledgements and timeouts
+ * may.
+ */
 export async function acquire(what: Acquisition, haul: FetchedRecords): Promise<void> {
   const { delivery, reader, portion, readCommitted, end } = what;
   let reads = 0;
@@ -78,7 +90,7 @@ export async function acquire(what: Acquisition, haul: FetchedRecords): Promise<
   }
 }
 
-/** False: the batch has records left. */
+/** Returns false if the batch has records left. */
 function takeNew(what: Acquisition, haul: FetchedRecords, batch: OpenBatch): boolean {
   const { delivery, portion } = what;
   for (;;) {
@@ -91,7 +103,7 @@ function takeNew(what: Acquisition, haul: FetchedRecords, batch: OpenBatch): boo
   return true;
 }
 
-/** A batch counts with its whole size, since cutting it may fail. */
+/** A batch counts with its full size, because trimming it may fail. */
 function take(
   { delivery, portion, lease, nowMs }: Acquisition,
   haul: FetchedRecords,

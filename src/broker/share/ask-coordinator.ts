@@ -1,6 +1,7 @@
 /**
- * Brings a call to the coordinator of a share group. A coordinator that goes silent would hold the call until its time-out, and
- * with it all acknowledgements of the group. So the call fails as soon as another one is elected.
+ * Sends a call to the coordinator of a share group. An unresponsive coordinator would block the
+ * call until its timeout, and with it all of the group's acknowledgements. So the call fails as
+ * soon as another coordinator is elected.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -13,7 +14,7 @@ import {
 import type { GroupRouter } from '../coordinator/group-router.ts';
 
 export interface CoordinatorAccess {
-  /** Forwards the call if need be. */
+  /** Forwards the call if necessary. */
   anywhere(this: void, groupId: string, call: CoordinatorCall): Promise<CoordinatorAnswer>;
   here(this: void, groupId: string, call: CoordinatorCall): Promise<CoordinatorAnswer>;
 }

@@ -1,4 +1,4 @@
-/** How the leader of a partition takes over its delivery to a share group. */
+/** Loads or initializes the delivery state when a partition leader starts serving a share group. */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { findCommitted } from '../../partition/reader.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -9,15 +9,23 @@ import { decodeDelivery, type StoredDelivery } from '../../share/stored-delivery
 export interface Begun {
   readonly token: string;
   readonly stored: StoredDelivery;
-  /** The coordinator does not have it. It must before the first delivery, or the next leader would find another `latest`. */
+  /**
+   * True if the coordinator does not have this state yet. It must be stored before the first
+   * delivery, or the next leader would resolve `latest` to a different offset.
+   */
   readonly isNew: boolean;
-  /** Later than the state: a position beyond it is one that the log never had. */
+  /**
+   * Read after the state was loaded, so a stored position beyond it is one that the log never had.
+   */
   readonly logEnd: number;
 }
 
 interface Beginning {
   readonly open: () => Promise<Opened>;
-  /** With every change that was committed before the fetch came: a wrong start would skip records for good. */
+  /**
+   * Must include every change that was committed before the fetch arrived, because a wrong start
+   * offset would skip records permanently.
+   */
   readonly currentConfig: () => Promise<GroupConfig['share']>;
   readonly nowMs: number;
 }
@@ -26,7 +34,8 @@ export async function begin(
   replica: Replica,
   { open, currentConfig, nowMs }: Beginning,
 ): Promise<Begun> {
-  // A deposed leader must not take the token from its successor again and again.
+  // Confirm leadership first, so that a deposed leader does not keep taking the token from its
+  // successor.
   const endBefore = highWatermark(await replica.confirmLeadership());
   const { token, state, begins } = await open();
   const logEnd = highWatermark(await replica.confirmLeadership());

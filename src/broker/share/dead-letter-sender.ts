@@ -1,4 +1,7 @@
-/** Brings a batch of dead letters to their topic. The broker writes with its own rights, so the topic has to agree. */
+/**
+ * Produces a batch of dead letters to their topic. The broker writes with its own permissions, so
+ * the topic has to opt in.
+ */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';

@@ -1,6 +1,7 @@
 /**
- * Writes the dead letters of one share partition, at least once: a record is stored as archiving before its letter is written,
- * and as finished after that. A letter that fails is tried for ever. A full queue is better than a lost record.
+ * Writes the dead letters of one share partition, at least once. A record is stored as archiving
+ * before its dead letter is written, and as finished afterward. A failed write is retried forever,
+ * because a full queue is better than a lost record.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -21,9 +22,9 @@ export interface LetterSource extends TopicPartition {
   readonly delivery: Delivery;
   readonly isOpen: () => boolean;
   readonly destination: () => Promise<GroupConfig['share']['deadLetters']>;
-  /** Undefined if the log does not have it any more. */
+  /** Returns undefined if the log no longer has the record. */
   readonly recordAt: (offset: number) => Promise<RecordView | undefined>;
-  /** Resolves when the batch is on a majority. */
+  /** Resolves when the batch is committed on a majority. */
   readonly post: (topic: string, batch: Uint8Array) => Promise<void>;
   readonly changed: () => void;
   readonly failed: (obstacle: string) => void;
@@ -37,7 +38,7 @@ const OWN_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADE
 const encoder = new TextEncoder();
 
 export class DeadLetters {
-  /** Why the last letter failed, as a sentence. */
+  /** Why the last dead letter could not be written, as a sentence. */
   obstacle: string | undefined;
   private readonly source: LetterSource;
   private isRunning = false;
@@ -56,7 +57,7 @@ export class DeadLetters {
   private async run(): Promise<void> {
     const { delivery, clock, isOpen } = this.source;
     for (let failures = 0; isOpen();) {
-      // One at a time after a failure: it may be the fault of one letter.
+      // After a failure, write one at a time, because a single dead letter may be the cause.
       const due = first(delivery.letters(), failures === 0 ? LETTERS_MAX : 1);
       if (due.length === 0) break;
       try {
@@ -74,11 +75,11 @@ export class DeadLetters {
     this.isRunning = false;
   }
 
-  /** Returns the offsets of those that it has written. */
+  /** Returns the offsets of the records whose dead letters were written. */
   private async write(due: readonly (readonly [number, Unfinished])[]): Promise<number[]> {
     const { source } = this;
     const destination = await source.destination();
-    // The group has no dead letters after all, or an operator has turned them off.
+    // The group has no dead letter topic after all, or an operator has removed the setting.
     if (destination === undefined) {
       for (const [offset] of due) source.delivery.drop(offset);
       return [];
@@ -137,7 +138,7 @@ function letterOf(
     key,
     value: encoder.encode(String(said[what as keyof typeof said])),
   }));
-  // A letter that was put back has such headers from last time.
+  // A dead letter that was put back into the queue still has these headers from the previous time.
   const kept = record?.headers.filter(({ key }) => !OWN_HEADERS.has(key)) ?? [];
   const [key, value] = [record?.key ?? null, record?.value ?? null];
   return { key, value, headers: [...kept, ...own], timestampMs: Math.floor(clock.now()) };

@@ -1,4 +1,4 @@
-/** Assembles the parts of share groups with the settings of this broker. */
+/** Wires up the share group components with this broker's settings. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Host } from '../../host/host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
@@ -59,7 +59,8 @@ export function hostShares(
     sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),
     ended: countEndings(modules.meter),
     lost: countLosses(modules.meter),
-    // With a last batch of any size, the answer must fit into a frame between brokers.
+    // The response must fit into one frame between brokers, even if its last batch has the maximum
+    // size.
     fetchBytesMax: Math.min(config.fetchMaxBytes, config.peerFrameMaxBytes / 8),
     fetched: (batches) => {
       for (const batch of batches) modules.fetches.fetched(batch.length, recordsCountAt(batch));

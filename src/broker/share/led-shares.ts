@@ -43,12 +43,15 @@ interface Holder {
   readonly broker: NodeId;
   readonly stamp: number;
   turn: number;
-  /** Where it may hold records. */
+  /** The partitions in which this holder may hold records. */
   readonly partitions: Set<SharePartition>;
   readonly ended: Listeners;
-  /** The serials of its acquisitions that are under way and wanted. */
+  /** The serials of this holder's acquisitions that are in flight and not canceled. */
   readonly running: Set<number>;
-  /** It holds nothing after this time, unless it comes again or renews. */
+  /**
+   * The holder may be removed after this time if it holds no records. Fetches and renewals extend
+   * it.
+   */
   usedUntilMs: number;
 }
 
@@ -56,7 +59,7 @@ const PARTITIONS_MAX = 50_000;
 const HOLDERS_MAX = 100_000;
 const SWEEP_MS = 5000;
 const IDLE_MS_MAX = 60_000;
-/** Well below the time for which the broker with the connection waits for an acquisition. */
+/** Well below the acquisition timeout of the broker that holds the client's connection. */
 const STORE_LOCKS_MS_MAX = 500;
 const NOTHING = { batches: [], acquired: [] };
 
@@ -126,7 +129,8 @@ export class LedShares implements ShareLeader {
       sources.set(partitions.at(-1)!, partition!);
       if (haul.leavesLargeBatch) this.turns.stay(groupId, tp);
     }
-    // Quick jobs do not wait for the write: they are done before another leader could deliver them again.
+    // Fast jobs do not wait for their locks to be stored, because they finish before another leader
+    // could redeliver the records.
     if (request.keepsLocks && !request.aheadMax) partitions = await onceStored(partitions, sources);
     const isTold = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
@@ -145,7 +149,8 @@ export class LedShares implements ShareLeader {
     const eligibleBroker = eligibleBrokerOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(eligibleBroker);
-    // The caller has just found nothing. If that repeats, the event loop must get its turn.
+    // The caller has just found nothing. Sleep briefly, so that a repeat of that cannot starve the
+    // event loop.
     if (partitions.some((partition) => partition.hasNewsFor(eligibleBroker)))
       return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
@@ -208,7 +213,10 @@ export class LedShares implements ShareLeader {
     });
   }
 
-  /** A broker that is lost cannot report the end of its connections. */
+  /**
+   * Releases the records held through lost brokers, which cannot report that their connections
+   * ended.
+   */
   releaseThrough(isLost: (broker: NodeId) => boolean): void {
     for (const [key, holder] of this.holders) if (isLost(holder.broker)) this.end(key, holder);
   }
@@ -313,8 +321,9 @@ export class LedShares implements ShareLeader {
 }
 
 /**
- * Waits until the locks are stored, so that the next leader does not deliver the records to another member. If only the
- * coordinator is slow, work goes on; records of a partition that this broker no longer leads are left out.
+ * Waits until the locks are stored, so that the next leader does not deliver the records to another
+ * member. If the coordinator is merely slow, the records are returned anyway. Records of a
+ * partition that this broker no longer leads are left out.
  */
 async function onceStored(
   fetched: readonly FetchedPartition[],

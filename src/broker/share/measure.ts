@@ -1,4 +1,4 @@
-/** What the leader of a partition adds to a share group's stored progress, for operators. */
+/** Adds the partition leader's live state to a share group's stored progress, for operators. */
 import type { Replica } from '../../partition/replica.ts';
 import type { Delivery } from '../../share/delivery.ts';
 import {
@@ -12,7 +12,7 @@ import type { SharePartition } from './share-partition.ts';
 interface Leader {
   readonly replica: Replica;
   readonly nowMs: number;
-  /** Undefined if no member fetches from it. */
+  /** Undefined if no member is fetching from the partition. */
   readonly open: SharePartition | undefined;
 }
 

@@ -1,9 +1,12 @@
-/** The batches that share partitions have read last, so that a fetch of a few records neither reads nor decompresses. */
+/**
+ * Caches the batches that share partitions read most recently, so that a fetch of a few records
+ * needs neither a read nor decompression.
+ */
 import { readNow } from '../../partition/reader.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { OpenBatch } from '../../record/open-batch.ts';
 
-/** What one read found from an offset on. */
+/** The consecutive batches that one read returned, starting at `from`. */
 interface Stretch {
   readonly reader: BatchReader;
   readonly from: number;
@@ -14,12 +17,12 @@ interface Stretch {
 
 const BYTES_MAX = 32 * 1024 * 1024;
 const READ_BYTES = 128 * 1024;
-/** Besides its bytes. */
+/** The memory overhead per batch, in addition to its bytes. */
 const BATCH_OVERHEAD_BYTES = 200;
-/** New records, retries and dead letters are in different places. */
+/** New records, redeliveries and dead letters are read at different offsets. */
 const STRETCHES_MAX = 3;
 
-/** The memory that all readers of a broker share. The oldest stretch goes first. */
+/** The cache budget that all readers of a broker share. The oldest stretch is evicted first. */
 export class RecentBatches {
   private readonly stretches = new Set<Stretch>();
   private bytes = 0;
@@ -30,7 +33,7 @@ export class RecentBatches {
       this.grow(stretch, bytes.length + BATCH_OVERHEAD_BYTES);
   }
 
-  /** Keeps this stretch whatever its size: somebody is about to use it. */
+  /** Never evicts this stretch, however large it is, because it is about to be used. */
   grow(stretch: Stretch, bytes: number): void {
     if (!this.stretches.has(stretch)) return;
     stretch.bytes += bytes;
@@ -49,7 +52,7 @@ export class RecentBatches {
 export class BatchReader {
   private readonly replica: Replica;
   private readonly recent: RecentBatches;
-  /** The one that was used last is the last. */
+  /** Most recently used last. */
   private readonly stretches = new Set<Stretch>();
 
   constructor(replica: Replica, recent: RecentBatches) {
@@ -57,7 +60,10 @@ export class BatchReader {
     this.recent = recent;
   }
 
-  /** The first batch that ends behind `offset`, if it is in memory. The reader gets no records between the two. */
+  /**
+   * Returns the first batch that ends after `offset`, if it is cached. There are no readable
+   * records between the offset and that batch.
+   */
   known(offset: number, readCommitted: boolean): OpenBatch | undefined {
     for (const stretch of this.stretches) {
       const { from, batches } = stretch;
@@ -70,7 +76,10 @@ export class BatchReader {
     return undefined;
   }
 
-  /** As `known`, from the log. Undefined at its end. Throws BrokerErrors. */
+  /**
+   * Like `known`, but reads from the log. Returns undefined at the end of the log. Throws
+   * BrokerErrors.
+   */
   async read(from: number, readCommitted: boolean): Promise<OpenBatch | undefined> {
     const wanted = { offset: from, bytesMax: READ_BYTES, readUncommitted: !readCommitted };
     const found = await readNow(this.replica, wanted);

@@ -1,4 +1,7 @@
-/** The calls of share-leader.ts on their one hop to another broker, as LeaderCall and LeaderAnswer of delivery.proto. */
+/**
+ * Forwards the calls of share-leader.ts to another broker, encoded as LeaderCall and LeaderAnswer
+ * (delivery.proto).
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { plainBytes } from '../../base/plain-bytes.ts';
 import { nodeId } from '../../model/ids.ts';
@@ -17,9 +20,12 @@ const { LeaderCall, LeaderAnswer } = flotilla.delivery.v1;
 type WireCall = flotilla.delivery.v1.LeaderCall.$Properties;
 type WireAnswer = flotilla.delivery.v1.LeaderAnswer.$Properties;
 
-/** For what waits for nothing. A silent leader holds up a worker this long. */
+/**
+ * The timeout for calls that do not wait for anything. An unresponsive leader blocks a worker for
+ * this long.
+ */
 const QUICK_MS = 1000;
-/** The leader waits for the coordinator. */
+/** Longer, because the leader waits for the coordinator. */
 const ACKNOWLEDGE_MS = 5000;
 const NO_BYTES = new Uint8Array();
 
@@ -53,7 +59,7 @@ export function remoteLeader(
   };
 }
 
-/** Calls the leader before it returns, so the calls of a broker keep their order. */
+/** Calls the leader synchronously, so that the calls from one broker stay in order. */
 export async function answerLeaderCall(
   leader: ShareLeader,
   bytes: Uint8Array,

@@ -1,4 +1,7 @@
-/** What the broker that has a client's connection asks of a broker that leads partitions. That may be itself. */
+/**
+ * The interface between the broker that holds a client's connection and a broker that leads
+ * partitions. Both may be the same broker.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type {
@@ -10,18 +13,21 @@ import type {
   Problem,
 } from '../../share/requests.ts';
 
-/** A member on one connection: the broker that has the connection, and its number for the two. */
+/**
+ * Identifies a member on one connection: the broker that holds the connection, and the number that
+ * it assigned to this member and connection.
+ */
 export interface WorkerId {
   readonly broker: NodeId;
   readonly worker: number;
 }
 
 export interface WorkerFetch extends WorkerId {
-  /** Counts the worker's acquisitions. */
+  /** The sequence number of this acquisition within the worker. */
   readonly serial: number;
   /** See share/portion.ts. */
   readonly takesLast: boolean;
-  /** With `partitions`. */
+  /** Must have `partitions` set. */
   readonly request: FetchRequest;
 }
 
@@ -30,19 +36,28 @@ export type WorkerAcknowledge = AcknowledgeRequest & { readonly from?: WorkerId 
 
 export interface Acquired {
   readonly response: FetchResponse;
-  /** It is one record, at its last attempt, that may have killed its consumers. */
+  /**
+   * True if the response is a single record on its last attempt, which may have crashed its earlier
+   * consumers.
+   */
   readonly isLast: boolean;
 }
 
 export interface ShareLeader {
   /** Does not wait for records. */
   acquire(fetch: WorkerFetch): Promise<Acquired>;
-  /** Resolves when `acquire` may find something, or after `waitMsMax`. A worker may wait at many leaders, as this locks nothing. */
+  /**
+   * Resolves when `acquire` may find something, or after `waitMsMax`. This locks nothing, so a
+   * worker may wait at many leaders at once.
+   */
   ready(fetch: WorkerFetch): Promise<void>;
   acknowledge(request: WorkerAcknowledge): Promise<AcknowledgeResponse>;
-  /** Everything of the worker, or of one acquisition whose answer was lost, even if that still runs. */
+  /**
+   * Releases all of the worker's records. With `serial`, releases only the records of that
+   * acquisition, whose response was lost, even if it is still running.
+   */
   release(worker: WorkerId, serial?: number): Promise<void>;
-  /** Adds what only the leader knows, in the same order. */
+  /** Adds the information that only the leader has. The result is in the order of `stored`. */
   measure(
     groupId: string,
     stored: readonly PartitionProgress[],

@@ -1,10 +1,11 @@
 /**
- * One partition for one share group, on its leader and for one term: the delivery, and what it needs of the world. It opens the
- * stored state, hands out records, has each change stored, and writes dead letters.
+ * One partition for one share group, on the partition's leader and for one term. It connects the
+ * delivery state machine to the rest of the broker: it loads the stored state, hands out records,
+ * has each change stored, and writes dead letters.
  *
- *   opening --> open --> closed: another leader, a reset, or nobody asks any more
+ *   opening --> open --> closed (after a leader change, a reset, or a period without fetches)
  *
- * A closed one has forgotten the locks that were not stored. The next fetch makes a new one.
+ * Closing discards the locks that were not stored. The next fetch creates a new instance.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -47,7 +48,7 @@ export interface SharePartitionModules {
   readonly askCoordinator: AskCoordinator;
   readonly writes: StateWrites;
   readonly recent: RecentBatches;
-  /** Numbers that rise, to tell which of two things happened first. */
+  /** Returns increasing numbers, which are used to tell which of two events happened first. */
   readonly nextStamp: () => number;
   readonly sendDeadLetters: (
     topic: string,
@@ -58,9 +59,12 @@ export interface SharePartitionModules {
   readonly lost: (how: Loss, count: number) => void;
 }
 
-/** What a fetch brings along. */
+/** The properties of a fetch that determine which records it can receive. */
 export interface Taker {
-  /** When its holder came to this broker. An operator may have reset the group before that. */
+  /**
+   * When the fetch's holder first contacted this broker. An operator may have reset the group
+   * before that.
+   */
   readonly stamp: number;
   readonly takesLast: boolean;
   readonly prefersCommitted: boolean;
@@ -68,10 +72,10 @@ export interface Taker {
 
 const STORE_MS_MAX = 5000;
 const REOPEN_MS = 200;
-/** Locks that end within this time end together. */
+/** Locks that expire within this time of each other are expired together. */
 const TIMER_MS_MIN = 5;
 const UNFINISHED_MAX_WHEN_FULL = 50;
-/** Each takes about 15 bytes in every write of the state. */
+/** Each delayed record takes about 15 bytes in every write of the state. */
 const DELAYED_MAX = 10_000;
 const LOSS_EVENTS = { dropped: 'share-record-dropped', removed: 'share-records-removed' } as const;
 const REFUSALS: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION']);
@@ -79,9 +83,9 @@ const REFUSALS: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'PO
 export class SharePartition implements Writer {
   readonly place: SharePlace;
   readonly groupId: string;
-  /** Undefined while it opens. */
+  /** Undefined while the partition is opening. */
   delivery: Delivery | undefined;
-  /** Why the coordinator does not open it. */
+  /** Why the coordinator rejected opening the partition. */
   refusal: BrokerError | undefined;
   usedAtMs: number;
   private readonly replica: Replica;
@@ -92,11 +96,14 @@ export class SharePartition implements Writer {
   private readonly acknowledgers = new Listeners();
   private letters: DeadLetters | undefined;
   private token = '';
-  /** The token counted at some time after this stamp was taken. */
+  /** The token was valid at some time after this stamp was taken. */
   private confirmedStamp = 0;
-  /** This broker knows the configs that the group had when the first fetch came. */
+  /** True once this broker has the configs that the group had when the first fetch arrived. */
   private knowsConfig = false;
-  /** A member has asked for it. It then holds for all members, since they share one position. */
+  /**
+   * True if any member has asked for read-committed. It then applies to all members, because they
+   * share one position.
+   */
   private prefersCommitted = false;
   private isCoordinatorFull = false;
   private writeFault: string | undefined;
@@ -122,7 +129,7 @@ export class SharePartition implements Writer {
     return !this.isClosed && replica.isLeader && replica.raft.currentTerm === this.term;
   }
 
-  /** Nothing would be lost if it closed. */
+  /** True if closing the partition would lose nothing. */
   get isAtRest(): boolean {
     const { delivery } = this;
     if (delivery === undefined) return true;
@@ -130,7 +137,7 @@ export class SharePartition implements Writer {
     return isStored && !delivery.hasLetters && delivery.deadlineMs === Number.POSITIVE_INFINITY;
   }
 
-  /** What holds it up, as a sentence. */
+  /** Why delivery is blocked, as a sentence. */
   get obstacle(): string | undefined {
     const { delivery } = this;
     const limit = this.isCoordinatorFull
@@ -142,7 +149,7 @@ export class SharePartition implements Writer {
     );
   }
 
-  /** Whether a fetch would find something: records, an error, or that this one has closed. */
+  /** True if a fetch would find something: records, an error, or that this instance has closed. */
   hasNewsFor(eligibleBroker: Taker): boolean {
     const { delivery, end } = this;
     if (!this.isCurrent || this.refusal !== undefined) return true;
@@ -158,26 +165,35 @@ export class SharePartition implements Writer {
     return false;
   }
 
-  /** Call this for each fetch. A leader that hands out nothing writes nothing, and would never learn of a reset. */
+  /**
+   * Call this for each fetch. Otherwise a leader that hands out no records would write nothing, and
+   * never learn of a reset.
+   */
   visit({ stamp, prefersCommitted }: Taker): void {
     this.prefersCommitted ||= prefersCommitted;
     this.usedAtMs = this.modules.clock.monotonic();
     if (this.confirmedStamp < stamp) this.confirm();
   }
 
-  /** Asks the coordinator whether the token still counts. */
+  /** Asks the coordinator whether the token is still valid. */
   confirm(): void {
     if (this.delivery !== undefined) this.modules.writes.add(this);
   }
 
-  /** Calls `wake` when there is news for the taker. Returns how to stop. */
+  /**
+   * Calls `wake` when `hasNewsFor` becomes true for this receiver. Returns a function that stops
+   * watching.
+   */
   watch(eligibleBroker: Taker, wake: () => void): () => void {
     const stop = this.readers.add({ hasNews: () => this.hasNewsFor(eligibleBroker), wake });
     this.watchLog();
     return stop;
   }
 
-  /** Acquisitions take turns, so that two of them do not read the same records. Throws BrokerErrors. */
+  /**
+   * Acquisitions run one at a time, so that two of them never read the same records. Throws
+   * BrokerErrors.
+   */
   acquire(
     fetch: { portion: Portion; lease: Lease; isWanted: () => boolean },
     haul: FetchedRecords,
@@ -190,7 +206,7 @@ export class SharePartition implements Writer {
       try {
         await acquire({ ...fetch, delivery, reader, end, readCommitted, nowMs, isWanted }, haul);
       } catch (error) {
-        // Retention was faster. The next fetch begins at the new start.
+        // Retention deleted the records first. The next fetch begins at the new log start.
         if (!(error instanceof BrokerError) || error.errorName !== 'OFFSET_OUT_OF_RANGE')
           throw error;
       } finally {
@@ -202,7 +218,7 @@ export class SharePartition implements Writer {
     return done;
   }
 
-  /** Takes effect before it returns, and resolves when that is stored. */
+  /** Takes effect synchronously, and resolves when the change is stored. */
   async acknowledge(
     memberId: string,
     acknowledgements: readonly Acknowledgement[],
@@ -227,7 +243,10 @@ export class SharePartition implements Writer {
     );
   }
 
-  /** Resolves with whether the coordinator has stored all changes so far, when it has or after `msMax`. */
+  /**
+   * Resolves with true once the coordinator has stored all changes so far, or with false if that
+   * has not happened within `msMax`.
+   */
   async stored(msMax: number): Promise<boolean> {
     const delivery = this.delivery!;
     const { version } = delivery;
@@ -292,7 +311,8 @@ export class SharePartition implements Writer {
     const { topicId, partition } = place;
     const open = () =>
       modules.askCoordinator(groupId, { kind: 'open', topicId, partition }) as Promise<Opened>;
-    // A group that has begun need not wait for the metadata, which may have no leader.
+    // Do not await the config yet. A group that has stored state does not need the metadata, which
+    // may have no leader.
     const config = this.currentConfig();
     config.catch(() => undefined);
     try {
@@ -311,7 +331,7 @@ export class SharePartition implements Writer {
       this.letters = this.lettersOf(delivery);
       if (begun.isNew) delivery.version += 1;
       if (delivery.version === 0) this.confirmedStamp = stamp;
-      // Somebody may have come meanwhile.
+      // A new holder may have arrived while the partition was opening.
       this.confirm();
       this.changed();
     } catch (error) {
@@ -370,7 +390,7 @@ export class SharePartition implements Writer {
     };
   }
 
-  /** Call this after each change of the delivery. */
+  /** Call this after each change of the delivery state. */
   private changed(): void {
     const { delivery, modules } = this;
     if (this.isClosed) return this.reader.clear();
@@ -396,12 +416,15 @@ export class SharePartition implements Writer {
     if (this.readers.size > 0) this.watchLog();
   }
 
-  /** If too many wait on the partition, the readers find new records when their time is up. */
+  /**
+   * If the partition has too many waiters, the readers only find new records when their wait times
+   * out.
+   */
   private watchLog(): void {
     if (this.waiter !== undefined || this.isClosed) return;
     const wake = (): void => {
       this.waiter = undefined;
-      // The replica is still walking over its waiters.
+      // Defer, because the replica is still iterating over its waiters.
       void Promise.resolve().then(() => this.tellReaders());
     };
     const waiter = { after: this.replica.highWatermark, isReader: true, wake };

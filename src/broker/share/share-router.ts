@@ -1,8 +1,8 @@
 /**
- * Requests of share groups, for every door.
+ * Routes share group requests from all gateways.
  *
- *   route    finds the coordinator or the leaders, and sends the request at most one hop
- *   handle   answers it from the replicas here
+ *   route    finds the coordinator or the leaders, and forwards the request at most once
+ *   handle   serves the request from the local replicas
  */
 import { checkGroupId } from '../../group/validate.ts';
 import type { GroupConfig } from '../../metadata/group-configs.ts';
@@ -48,7 +48,7 @@ const WORKERS_OF_CONNECTION_MAX = 1000;
 /** A renewal needs no write, so a healthy leader responds at once. */
 const RENEW_MS_MAX = 1000;
 const WAIT_MS_MAX = 300_000;
-/** The answer says how long the locks last. */
+/** Longer lock durations are capped. The response reports the actual duration. */
 const LOCK_MS_MAX = 86_400_000;
 
 export class ShareRouter {
@@ -187,7 +187,7 @@ export class ShareRouter {
     return { kind: 'offsets', partitions };
   }
 
-  /** Asks each leader once, before it returns. The answers are in the order of `asked`. */
+  /** Sends one request to each leader, synchronously. The responses are in the order of `asked`. */
   private async atLeaders<Asked extends SharedPartition, Answer>(
     asked: readonly Asked[],
     how: {

@@ -1,7 +1,8 @@
 /**
- * Brings the states of this broker's share partitions to their coordinators. One write is under way for each group, and the next
- * carries all that has changed meanwhile, so load makes writes larger and not more. A write has whole states, and may be
- * repeated: a new coordinator costs no locks.
+ * Writes the states of this broker's share partitions to their coordinators. Each group has at most
+ * one write in flight, and the next write carries everything that changed in the meantime, so load
+ * makes writes larger rather than more frequent. A write contains complete states and can be
+ * retried, so a coordinator failover loses no locks.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type {
@@ -16,27 +17,33 @@ export type AskCoordinator = (groupId: string, call: CoordinatorCall) => Promise
 
 export interface Writer {
   readonly groupId: string;
-  /** Undefined: it is closed. */
+  /** Returns undefined if the writer is closed. */
   prepareWrite(): PreparedWrite | undefined;
 }
 
 export interface PreparedWrite {
   readonly write: StateWrite;
   done(isTaken: boolean, isCoordinatorFull: boolean): void;
-  /** The write will be tried again. */
+  /** The write will be retried. */
   failed(error: unknown): void;
 }
 
-/** With one more state of the largest kind, it still fits into a batch of the coordinator. */
+/**
+ * A write of this size plus one more state of the maximum size still fits into one coordinator
+ * batch.
+ */
 const WRITE_BYTES_MAX = 128 * 1024;
-/** The key of a record, at most. */
+/** An upper bound on the size of a record's key. */
 const KEY_BYTES = 900;
 const RETRY_MS = 100;
 
 export class StateWrites {
   private readonly clock: Clock;
   private readonly ask: AskCoordinator;
-  /** The groups that have a write under way, and who waits for the next. */
+  /**
+   * The groups that have a write in flight, each with the writers that are waiting for the next
+   * write.
+   */
   private readonly waiting = new Map<string, Set<Writer>>();
 
   constructor(clock: Clock, ask: AskCoordinator) {
@@ -53,7 +60,7 @@ export class StateWrites {
   }
 
   private async run(groupId: string, writers: Set<Writer>): Promise<void> {
-    // The other partitions of the same request come along.
+    // Yield, so that the other partitions of the same request join this write.
     await Promise.resolve();
     while (writers.size > 0) {
       const prepared = take(writers);

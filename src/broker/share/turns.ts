@@ -1,7 +1,8 @@
 /**
- * Where a fetch begins among its partitions. Each begins elsewhere, so that a busy partition starves no other. But the large
- * batches of many partitions do not fit into memory together, and each fetch of a few records would read and decompress one
- * again. So all fetches of a group stay with such a batch for a moment.
+ * Chooses the partition at which a fetch starts. The start rotates, so that a busy partition cannot
+ * starve the others. However, the large batches of many partitions do not all fit into memory, so
+ * each fetch of a few records would read and decompress one again. To avoid that, all fetches of a
+ * group briefly stick to the partition that has such a batch.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -17,7 +18,7 @@ export class Turns {
     this.clock = clock;
   }
 
-  /** A number that counts round through `wanted`. */
+  /** Returns a start index, to be taken modulo the length of `wanted`. */
   first(groupId: string, wanted: readonly TopicPartition[], holder: { turn: number }): number {
     const stay = this.stays.get(groupId);
     const isMeant = ({ topic, partition }: TopicPartition): boolean =>
@@ -26,7 +27,7 @@ export class Turns {
     return at === -1 ? (holder.turn += 1) : at;
   }
 
-  /** A stay is never prolonged. */
+  /** Makes the group's fetches stick to this partition. An existing stay is never extended. */
   stay(groupId: string, tp: TopicPartition): void {
     if (this.stays.has(groupId)) return;
     this.stays.set(groupId, tp);

@@ -1,4 +1,4 @@
-/** The ways in which the parts of share groups wait. */
+/** Waiting primitives for the share group code. */
 import type { Clock, Timer } from '../../platform/clock.ts';
 
 export function sleep(clock: Clock, ms: number): Promise<void> {
@@ -7,7 +7,10 @@ export function sleep(clock: Clock, ms: number): Promise<void> {
   });
 }
 
-/** Resolves when `listen` calls back, or after `msMax`. `listen` returns how to stop listening, and does not call back at once. */
+/**
+ * Resolves when `listen` calls back, or after `msMax`. `listen` must return a function that stops
+ * listening, and must not call back synchronously.
+ */
 export function until(
   clock: Clock,
   msMax: number,
@@ -31,7 +34,7 @@ export class Listeners {
     return this.listeners.size;
   }
 
-  /** Returns how to remove it. */
+  /** Returns a function that removes the listener. */
   readonly add = (listener: () => void): (() => void) => {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
@@ -44,7 +47,7 @@ export class Listeners {
 
 interface Reader {
   readonly hasNews: () => boolean;
-  /** It stops waiting before this returns. */
+  /** The reader must stop waiting before this returns. */
   readonly wake: () => void;
 }
 
@@ -53,8 +56,9 @@ const WAVE_GROWTH = 4;
 const WAVE_MS = 5;
 
 /**
- * The workers that wait for the records of one partition, the first come first. Each that wakes looks through all its partitions,
- * so one record must not wake hundreds. But one that wakes may not come. So ever larger waves follow while there is news.
+ * The workers that are waiting for the records of one partition, in arrival order. A woken worker
+ * scans all its partitions, so one record must not wake hundreds of them. But a woken worker may
+ * never fetch, so workers are woken in growing waves for as long as records are available.
  */
 export class Readers {
   private readonly clock: Clock;
@@ -69,7 +73,7 @@ export class Readers {
     return this.readers.size;
   }
 
-  /** Returns how to remove it. */
+  /** Returns a function that removes the reader. */
   add(reader: Reader): () => void {
     this.readers.add(reader);
     return () => void this.readers.delete(reader);

@@ -1,6 +1,7 @@
 /**
- * A member of a share group on one connection to this broker. It must never get more records than it asked for, wherever they
- * are led. So it waits at all leaders at once, which locks nothing, and acquires at one at a time.
+ * A share group member on one connection to this broker. It must never get more records than it
+ * asked for, whichever brokers lead the partitions. So it waits at all leaders at once, which locks
+ * nothing, and acquires from one leader at a time.
  */
 import type { NodeId } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -23,9 +24,12 @@ export interface WorkerModules {
   ) => ReadonlyMap<NodeId, readonly SharedPartition[]>;
 }
 
-/** After so long the worker looks again for topics, partitions and leaders. */
+/** The interval at which the worker refreshes its topics, partitions and leaders. */
 const LOOK_AGAIN_MS = 1000;
-/** A wait at a leader costs it work for each partition. It ends sooner with news, or when the leader's partitions change. */
+/**
+ * Long, because each wait costs the leader work for every partition. The wait ends early when there
+ * is something to fetch, or when the leader's partitions change.
+ */
 const WAIT_AT_LEADER_MS = 10_000;
 const AFTER_ERROR_MS = 200;
 const RELEASE_TRIES = 10;
@@ -33,16 +37,19 @@ const RELEASE_TRIES = 10;
 export class Worker {
   readonly id: WorkerId;
   private readonly modules: WorkerModules;
-  /** Where it may hold records. */
+  /** The leaders at which this worker may hold records. */
   private readonly asked = new Set<NodeId>();
-  /** The leaders that had nothing, and will say when that changes. The wait outlasts the fetch that began it. */
+  /**
+   * The leaders that had no records, and will report when that changes. Such a wait outlives the
+   * fetch that started it.
+   */
   private readonly awaited = new Map<NodeId, { readonly partitions: readonly SharedPartition[] }>();
   private readonly news = new Listeners();
   private serial = 0;
-  /** The record that it holds at its last attempt, and that may kill it. */
+  /** The record that this worker holds on its last attempt, and that may crash it. */
   private last:
     (TopicPartition & { readonly offset: number; readonly untilMs: number }) | undefined;
-  /** Where the answer to its latest fetch comes from. */
+  /** The acquisition that supplies the response to the latest fetch. */
   private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
   private keepsLocks = false;
   private hasEnded = false;
@@ -52,7 +59,7 @@ export class Worker {
     this.modules = modules;
   }
 
-  /** From `request.partitions`, which this broker must lead. An error ends the wait. */
+  /** Fetches from `request.partitions`, which this broker must lead. An error ends the wait. */
   async fetchHere(request: FetchRequest): Promise<readonly FetchedPartition[]> {
     const { clock, leaderAt } = this.modules;
     const { broker } = this.id;
@@ -61,7 +68,7 @@ export class Worker {
       const found = await this.acquire(broker, request);
       const waitMsMax = Math.min(deadlineMs - clock.monotonic(), LOOK_AGAIN_MS);
       if (found.length > 0 || waitMsMax <= 0 || this.hasEnded) return found;
-      // The next acquisition names the partition that has failed.
+      // Ignore errors here: the next acquisition reports which partition failed.
       await leaderAt(broker)
         .ready(this.fetchOf({ ...request, waitMsMax }))
         .catch(() => sleep(clock, 1));
@@ -69,7 +76,10 @@ export class Worker {
     return [];
   }
 
-  /** From `topics`. Errors are returned only when the wait is over without records. */
+  /**
+   * Fetches from all partitions of `topics`. Errors are only returned if the wait ends without
+   * records.
+   */
   async fetchAnywhere(
     asked: FetchRequest,
     topics: readonly string[],
@@ -123,22 +133,27 @@ export class Worker {
     );
     if (!isOver) return;
     this.last = undefined;
-    // The leaders wait for records of other kinds.
+    // Restart the waits, because the current ones exclude the records that this worker can accept
+    // again now.
     this.awaited.clear();
     this.news.call();
   }
 
-  /** A member that stops responding may be busy with a job that blocks its event loop. If it keeps its locks, they run their full time. */
+  /**
+   * A member that stops responding may be busy with a job that blocks its event loop. If it keeps
+   * its locks, they last for their full duration.
+   */
   async fallSilent(): Promise<void> {
     if (this.keepsLocks) this.asked.clear();
     await this.end();
   }
 
-  /** Resolves when the leaders that can be reached have released its records. */
+  /** Resolves when all reachable leaders have released this worker's records. */
   async end(ignoresLastFetch = false): Promise<void> {
     this.hasEnded = true;
     this.news.call();
-    // Calls keep their order, so these records are back before the others lose an attempt.
+    // Calls stay in order, so these records are returned without penalty before the general release
+    // costs the others an attempt.
     if (ignoresLastFetch && this.latest) void this.release(this.latest.leader, this.latest.serial);
     await Promise.all(Array.from(this.asked, (leader) => this.release(leader)));
   }
@@ -172,7 +187,7 @@ export class Worker {
     }
   }
 
-  /** After an error it only pauses. */
+  /** Starts a wait at the leader. After an error it only backs off instead. */
   private await(leader: NodeId, request: FetchRequest, hasFailed: boolean): void {
     if (this.hasEnded) return;
     const { clock, leaderAt } = this.modules;
@@ -187,7 +202,10 @@ export class Worker {
     });
   }
 
-  /** Resolves after the first try. A leader that loses this broker releases everything by itself. */
+  /**
+   * Resolves after the first attempt. A leader that loses its connection to this broker releases
+   * everything by itself.
+   */
   private async release(leader: NodeId, serial?: number, tries = RELEASE_TRIES): Promise<void> {
     const { clock, leaderAt } = this.modules;
     try {

@@ -1,7 +1,9 @@
 /**
- * One term of a transaction coordinator. It decides at once (transaction/decisions.ts) and runs ahead of its log. An answer
- * leaves when the state that it rests on is committed, and markers leave when their Prepare record is. If the leadership is
- * lost or an append fails, the office ends. The next one starts from the image, and finishes every Prepare.
+ * The transaction coordinator for one leadership term. It decides immediately
+ * (transaction/decisions.ts), so its state runs ahead of its log. A response is sent once the state
+ * that it depends on is committed, and markers are sent once their Prepare record is committed. If
+ * leadership is lost or an append fails, the coordinator shuts down. The next one starts from the
+ * image, and completes every prepared transaction.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
@@ -20,11 +22,14 @@ import { Signal } from './signal.ts';
 import { TransactionLog } from './transaction-log.ts';
 
 export interface ActiveTransactionCoordinatorOptions {
-  /** How long a request waits for its commit, and for the markers of the transaction before. */
+  /** How long a request waits for its commit, and for the markers of the previous transaction. */
   readonly waitMsMax: number;
   /** transactional.id.expiration.ms */
   readonly expirationMs: number;
-  /** Above it no new id is taken: the snapshot must fit into a frame between brokers. */
+  /**
+   * Above this size no new id is accepted, because the snapshot must fit into one frame between
+   * brokers.
+   */
   readonly stateBytesMax: number;
 }
 
@@ -33,9 +38,9 @@ export interface ActiveTransactionCoordinatorModules {
   readonly logger: Logger;
   readonly mark: MarkerDeliveryModules['mark'];
   readonly takeProducerId: () => Promise<ProducerIdentity>;
-  /** How much of the time since a date does not count for an age. */
+  /** Returns how much of the time since `dateMs` must be excluded when an age is computed. */
   readonly skippedSince: (dateMs: number) => number;
-  /** For the meter. */
+  /** Counts ended transactions for metrics. */
   readonly counted: (ending: 'commit' | 'abort' | 'time-out') => void;
 }
 
@@ -51,12 +56,12 @@ interface Ending {
 }
 
 const WAITING_MAX = 20_000;
-/** A look at all open transactions comes at most this often. */
+/** The minimum interval between scans of all open transactions. */
 const SWEEP_MS_MIN = 100;
 const EXPIRY_CHECK_MS_MAX = 600_000;
-/** The broker answers nobody meanwhile. */
+/** Limits the ids expired in one scan, because the scan blocks the broker. */
 const EXPIRED_AT_ONCE = 1000;
-/** Beyond it an open transaction takes no more partitions either. */
+/** Beyond this multiple of `stateBytesMax`, open transactions cannot add partitions either. */
 const GROWTH_MAX = 2;
 
 export class ActiveTransactionCoordinator {
@@ -66,9 +71,9 @@ export class ActiveTransactionCoordinator {
   private readonly options: ActiveTransactionCoordinatorOptions;
   private readonly modules: ActiveTransactionCoordinatorModules;
   private readonly log: TransactionLog;
-  /** Setting the wall clock ends no transaction. */
+  /** A steady clock, so that changing the wall clock does not time out any transaction. */
   private readonly dates: { now(): number };
-  /** As they will be when all decisions are committed. */
+  /** The states as they will be once all decisions are committed. */
   private readonly states: Map<string, TransactionState>;
   /** When each ongoing transaction times out. */
   private readonly deadlines = new Map<string, number>();
@@ -78,7 +83,7 @@ export class ActiveTransactionCoordinator {
   private waiting = 0;
   private hasEnded = false;
 
-  /** The image has applied everything in the log of this leader. */
+  /** The image must have applied this leader's entire log. */
   constructor(
     replica: Replica,
     image: TransactionImage,
@@ -113,8 +118,8 @@ export class ActiveTransactionCoordinator {
   }
 
   /**
-   * Decides before it returns. `isProvenLater`: an answer that changes nothing need not confirm the leadership, because the
-   * caller finds out if it is outdated.
+   * Makes the decision synchronously. With `isProvenLater`, a response that changes nothing skips
+   * the leadership confirmation, because the caller detects a stale response itself.
    */
   async decide<Answer>(
     transactionalId: string,
@@ -130,7 +135,8 @@ export class ActiveTransactionCoordinator {
         if (step instanceof BrokerError || step.kind === 'answer') {
           await this.log.settled(transactionalId, deadlineMs);
           const isRefusal = step instanceof BrokerError;
-          // A deposed coordinator's refusal would end a producer that is well.
+          // Confirm leadership first: a rejection from a deposed coordinator would be fatal for a
+          // healthy producer.
           if (isRefusal || (step.state === undefined && !isProvenLater)) await this.confirm();
           if (isRefusal) throw step;
           return step.answer;
@@ -168,18 +174,21 @@ export class ActiveTransactionCoordinator {
     );
   }
 
-  /** Those that are ongoing or ending. */
+  /** Lists the transactions that are ongoing or ending. */
   listOpen(): TransactionListing[] {
     const ids = [...this.deadlines.keys(), ...this.endings.keys()];
     return ids.map((id) => this.listingOf(id, this.states.get(id)!));
   }
 
-  /** The image has applied this batch. */
+  /** Call this after the image has applied the batch. */
   applied(batch: Uint8Array): void {
     this.log.applied(batch);
   }
 
-  /** Waiting clients must ask again: their requests may or may not take effect. */
+  /**
+   * Fails all pending requests so that their clients retry. The requests may or may not take
+   * effect.
+   */
   end(): void {
     this.hasEnded = true;
     this.sweep?.timer.cancel();
@@ -197,7 +206,7 @@ export class ActiveTransactionCoordinator {
   ): Step<Answer> | BrokerError {
     if (this.hasEnded) throw new BrokerError('NOT_COORDINATOR');
     const nowMs = this.dates.now();
-    // Its timer may be late, and a transaction must not commit after its time.
+    // The timer may be late, and a transaction must not commit after its timeout.
     this.timeOutIfDue(transactionalId, nowMs);
     const before = this.states.get(transactionalId);
     let step: Step<Answer>;
@@ -233,7 +242,7 @@ export class ActiveTransactionCoordinator {
     this.log.write(transactionalId, state);
   }
 
-  /** Notes what the office has to do for this state. */
+  /** Tracks the work that this state requires: markers to deliver, or a timeout to enforce. */
   private keep(transactionalId: string, state: TransactionState): void {
     if (isEnding(state)) {
       this.endings.set(transactionalId, {
@@ -300,11 +309,11 @@ export class ActiveTransactionCoordinator {
     this.sweep = { dueMs, timer };
   }
 
-  /** Returns false if more are left. */
+  /** Removes expired transactional ids. Returns false if some are left. */
   private forgetUnused(nowMs: number): boolean {
     if (this.log.obstacle !== undefined) return false;
     const { clock, skippedSince } = this.modules;
-    // The wall clock may have been ahead when the office began.
+    // The wall clock may have been ahead when this coordinator became active.
     const unusedSinceMs = Math.min(nowMs, clock.now()) - this.options.expirationMs;
     let count = 0;
     for (const [transactionalId, state] of this.states) {
@@ -335,7 +344,7 @@ export class ActiveTransactionCoordinator {
     if (this.hasEnded) throw new BrokerError('NOT_COORDINATOR');
   }
 
-  /** Never 0: some clients name that id when they have none. */
+  /** Never returns 0, because some clients send that id when they have none. */
   private async freshProducerId(): Promise<number> {
     try {
       const { producerId } = await this.modules.takeProducerId();

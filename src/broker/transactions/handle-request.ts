@@ -1,4 +1,4 @@
-/** One request to one transaction coordinator, on its broker. */
+/** Handles one request on the transaction coordinator's broker. */
 import { unreachable } from '../../base/invariant.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -36,13 +36,14 @@ export interface HandlerModules {
   readonly metadata: { readonly image: MetadataImage };
   /** Resolves when this broker's metadata has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
-  /** The partition of `__consumer_offsets` that has this group. */
+  /** The group's partition of `__consumer_offsets`. */
   readonly partitionOfGroup: (groupId: string) => Promise<PartitionId>;
 }
 
 /**
- * The end of a transaction is answered when its markers are written, so that the producer can read what it has committed.
- * The outcome is certain before, so a partition without a leader delays the answer only this long.
+ * The response to the end of a transaction waits until its markers are written, so that the
+ * producer can read what it has committed. The outcome is already certain by then, so a partition
+ * without a leader delays the response by at most this long.
  */
 const MARKERS_MS_MAX = 1000;
 
@@ -74,7 +75,8 @@ export async function handleRequest(
         id,
         (state, at) =>
           addsPartition ? add(state, request, [partition], at) : verify(state, request, partition),
-        // The partition knows the number of the last transaction that has ended there.
+        // The partition can detect a stale response, because it knows the number of the last
+        // transaction that ended there.
         { isProvenLater: true },
       );
       return { kind: 'admit', transactionNumber };
@@ -120,7 +122,7 @@ async function addPartitions(
   }
   const isUnknown = (tp: TopicPartition): boolean =>
     modules.metadata.image.replicas(tp) === undefined;
-  // The client may have asked a broker with newer metadata.
+  // The client may have used a broker with newer metadata.
   if (partitions.some(isUnknown)) {
     await modules.metadataCaughtUp().catch((error: unknown) => {
       throw asCoordinatorError(error);

@@ -1,4 +1,4 @@
-/** Assembles the parts of transactions with the settings of this broker. */
+/** Wires up the transaction components with this broker's settings. */
 import type { BrokerConfig } from '../../config/values.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -39,7 +39,7 @@ export interface TransactionHostingModules extends Pick<
 
 /** How long a decision or a marker waits for its commit. */
 const COMMIT_MS_MAX = 5000;
-/** Loading, a producer id and the markers come on top of it. */
+/** The commit timeout, plus time for loading, allocating a producer id and writing the markers. */
 const ANSWER_MS_MAX = 8000;
 
 export function hostTransactions(

@@ -1,4 +1,7 @@
-/** Brings the marker of one decided transaction to each of its partitions. It repeats until all have it, or the office ends. */
+/**
+ * Delivers the marker of one decided transaction to each of its partitions. It retries until all
+ * partitions have the marker, or the coordinator shuts down.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { TransactionMarker } from '../../model/transactions.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -7,13 +10,19 @@ import { Signal } from './signal.ts';
 
 export interface MarkerDeliveryModules {
   readonly clock: Clock;
-  /** Resolves when the marker is committed there, or the topic is gone. */
+  /** Resolves when the marker is committed in the partition, or the topic is deleted. */
   readonly mark: (partition: TransactionPartition, marker: TransactionMarker) => Promise<void>;
-  /** For an error that is no refusal. The marker is sent again all the same. */
+  /**
+   * Called for an unexpected error, that is, anything but a BrokerError. The marker is retried
+   * regardless.
+   */
   readonly failed: (error: unknown) => void;
 }
 
-/** Requests between brokers have a bound, which one transaction must not use up. */
+/**
+ * The number of in-flight requests between brokers is limited, and one transaction must not use
+ * them all.
+ */
 const AT_ONCE = 128;
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 250;
@@ -23,7 +32,10 @@ export class MarkerDelivery {
   readonly missing: Set<TransactionPartition>;
   private readonly marker: TransactionMarker;
   private readonly modules: MarkerDeliveryModules;
-  /** Those whose turn is next. One that fails goes to the end, so that it holds up no other. */
+  /**
+   * The partitions to send to next. A partition that fails goes to the back, so that it does not
+   * block the others.
+   */
   private readonly queue: TransactionPartition[];
   private readonly stopped: Signal;
   private isStopped = false;

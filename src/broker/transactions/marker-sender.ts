@@ -1,4 +1,4 @@
-/** Brings the marker of a transaction to the leader of a partition, and writes it there. */
+/** Sends a transaction marker to the leader of a partition, and writes it there. */
 import type { Host } from '../../host/host.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -29,7 +29,7 @@ export interface MarkerSenderOptions {
   readonly self: NodeId;
   /** How long a marker waits while an election is in progress. */
   readonly leaderWaitMs: number;
-  /** How long it waits for its commit. */
+  /** How long a marker waits for its commit. */
   readonly commitMsMax: number;
 }
 
@@ -39,7 +39,7 @@ export interface MarkerSenderModules {
   readonly lookup: LeaderLookup;
   readonly metadata: MetadataPartition;
   readonly metadataCaughtUp: () => Promise<void>;
-  /** For a partition of `__consumer_offsets` that this broker leads. */
+  /** Writes the marker to a partition of `__consumer_offsets` that this broker leads. */
   readonly markGroups: (partition: PartitionId, marker: TransactionMarker) => Promise<void>;
 }
 
@@ -54,11 +54,11 @@ export class MarkerSender {
     this.places = new PartitionPlaces(modules);
   }
 
-  /** For a coordinator. Resolves when the marker is committed, or the topic is gone. */
+  /** Called by a coordinator. Resolves when the marker is committed, or the topic is deleted. */
   async deliver(partition: TransactionPartition, marker: TransactionMarker): Promise<void> {
     const { metadata, metadataCaughtUp } = this.modules;
     const isUnknown = (): boolean => metadata.image.topicById(partition.topicId) === undefined;
-    // The topic may be new, and the metadata here late.
+    // The topic may be new, and the local metadata may lag behind.
     if (isUnknown()) await metadataCaughtUp();
     if (!isUnknown()) await this.answer({ kind: 'mark', partition, marker }, true);
   }

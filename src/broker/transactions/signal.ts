@@ -1,9 +1,12 @@
-/** Something that happens once. Each caller waits for it until a deadline of its own, and leaves nothing behind. */
+/**
+ * A one-time event. Each caller waits with its own deadline, and a wait that times out leaks
+ * nothing.
+ */
 import type { Clock } from '../../platform/clock.ts';
 
 export class Signal {
   private readonly clock: Clock;
-  /** Undefined when it has happened. */
+  /** Undefined once the signal has fired. */
   private waiting: Set<() => void> | undefined = new Set();
 
   constructor(clock: Clock) {

@@ -1,6 +1,7 @@
 /**
- * Holds the first batch of a transaction back until its coordinator has admitted it to the partition
- * (partition/transactions/admissions.ts). Later batches of the producer wait behind it: they would be out of order otherwise.
+ * Holds back the first batch of a transaction until the coordinator has admitted the transaction to
+ * the partition (partition/transactions/admissions.ts). Later batches of the same producer queue
+ * behind it, because they would otherwise be out of order.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -9,7 +10,10 @@ import type { AdmitRequest } from '../../transaction/requests.ts';
 
 export type Question = Omit<AdmitRequest, 'kind'>;
 
-/** Asks the coordinator, wherever it is. Resolves with the number of the transaction. */
+/**
+ * Asks the transaction coordinator, which may be another broker. Resolves with the transaction
+ * number.
+ */
 export type Admit = (question: Question) => Promise<number>;
 
 interface Held {
@@ -20,14 +24,14 @@ interface Held {
   readonly refuse: (error: unknown) => void;
 }
 
-/** Several elections. */
+/** Long enough for several elections. */
 const ASK_MS_MAX = 5000;
 const PAUSE_MS = 20;
 
 export class TransactionGate {
   private readonly clock: Clock;
   private readonly admit: Admit;
-  /** The batches that wait, by producer. The doors bound their number. */
+  /** The waiting batches, by producer id. The gateways bound their number. */
   private readonly held = new WeakMap<Replica, Map<number, Held[]>>();
 
   constructor(clock: Clock, admit: Admit) {
@@ -35,7 +39,10 @@ export class TransactionGate {
     this.admit = admit;
   }
 
-  /** Calls `append` before it returns if the producer is admitted, and otherwise in the turn that admits it. */
+  /**
+   * Calls `append` synchronously if the producer is already admitted, and otherwise in the turn in
+   * which it is admitted.
+   */
   pass<T>(
     replica: Replica,
     question: Question,
@@ -65,8 +72,9 @@ export class TransactionGate {
         if (replica.producers?.admissions.has(question) !== true) await this.ask(replica, lane[0]!);
         lane.shift()!.pass();
       } catch (error) {
-        // The batches behind it would leave a gap. But a final refusal says nothing about a batch that came after the
-        // question: it may belong to the next transaction.
+        // Reject the queued batches too, because they would leave a sequence gap. But a
+        // non-retriable error does not apply to batches that arrived after the request was sent,
+        // which may belong to the next transaction.
         let left = error instanceof BrokerError && error.retriable ? lane.length : askedFor;
         for (; left > 0 && isSameWriter(lane[0]!.question, question); left -= 1) {
           lane.shift()!.refuse(error);
@@ -91,7 +99,7 @@ export class TransactionGate {
       }
       if (this.clock.monotonic() >= deadlineMs) {
         replica.refuseUnlessReadable();
-        // Every producer sends its batch again after this error.
+        // All producers retry the batch after this error.
         throw new BrokerError(
           'NOT_ENOUGH_REPLICAS',
           `The coordinator has not confirmed the transaction: ${reason}`,
@@ -106,7 +114,7 @@ function isSameWriter(a: Question, b: Question): boolean {
   return a.producerEpoch === b.producerEpoch && a.transactionalId === b.transactionalId;
 }
 
-/** Producers expect only this one of the two errors in answer to a write. */
+/** Producers expect INVALID_PRODUCER_EPOCH, not PRODUCER_FENCED, in a produce response. */
 function inWordsOfWrites(error: unknown): unknown {
   const isFenced = error instanceof BrokerError && error.errorName === 'PRODUCER_FENCED';
   return isFenced ? new BrokerError('INVALID_PRODUCER_EPOCH', error.message) : error;

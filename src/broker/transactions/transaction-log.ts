@@ -1,6 +1,7 @@
 /**
- * Writes the decisions of a coordinator to its partition. All changes of one turn of the event loop share a batch, in which
- * each transactional id has one record: a send to a hundred partitions asks a hundred times, and each record lists them all.
+ * Writes a coordinator's decisions to its partition. All changes in one turn of the event loop
+ * share a batch, with one record per transactional id. This matters because a send to a hundred
+ * partitions causes a hundred requests, and each record lists all partitions.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term } from '../../model/ids.ts';
@@ -16,27 +17,30 @@ import { Signal } from './signal.ts';
 export interface TransactionLogModules {
   readonly clock: Clock;
   readonly replica: Replica;
-  /** Called before anybody is answered. */
+  /** Called before any response is sent. */
   readonly committed: (transactionalId: string, state: TransactionState) => void;
-  /** The decisions are ahead of the log, and may never become true. */
+  /** Called when the decisions are ahead of the log and may never be committed. */
   readonly failed: (reason: string) => void;
 }
 
-/** The changes of one turn. Undefined: the id has expired. */
+/** The changes of one turn. An undefined state means that the id has expired. */
 interface Write {
   readonly states: Map<string, TransactionState | undefined>;
   readonly done: Signal;
 }
 
 const BATCH_BYTES = 1024 * 1024;
-/** How long a change that nobody waits for waits for company. The next transaction usually replaces it before. */
+/**
+ * How long a change that no request waits for is held back for batching. The next transaction
+ * usually replaces it before then.
+ */
 const LINGER_MS = 100;
 
 export class TransactionLog {
   private readonly modules: TransactionLogModules;
   private readonly term: Term;
   private next: Write | undefined;
-  /** In log order. Each ends with the batch at its offset. */
+  /** The writes in flight, in log order. `lastBatch` is the offset of a write's last batch. */
   private readonly underWay: (Write & { readonly lastBatch: Offset })[] = [];
   private readonly lastWriteOf = new Map<string, Write>();
   private readonly lingering = new Map<string, TransactionState>();
@@ -48,7 +52,7 @@ export class TransactionLog {
     this.term = modules.replica.raft.currentTerm;
   }
 
-  /** Why the log would not take a decision now. */
+  /** Why the log would reject a decision right now. */
   get obstacle(): BrokerError | undefined {
     const { replica } = this.modules;
     return refusalOfAppend(replica, replica.options.uncommittedBytesMax / 2);
@@ -64,7 +68,9 @@ export class TransactionLog {
     this.lastWriteOf.set(transactionalId, this.next);
   }
 
-  /** For a state that the next coordinator would reach by itself. */
+  /**
+   * Delays the write. Only use this for a state that the next coordinator would reach by itself.
+   */
   writeLater(transactionalId: string, state: TransactionState): void {
     this.lingering.set(transactionalId, state);
     this.lingerTimer ??= this.modules.clock.setTimer(LINGER_MS, () => {
@@ -77,7 +83,10 @@ export class TransactionLog {
     });
   }
 
-  /** Resolves when what was written for this id is committed. Rejects with a BrokerError if that stays unknown. */
+  /**
+   * Resolves when the writes for this id are committed. Rejects with a BrokerError if their outcome
+   * is unknown.
+   */
   async settled(transactionalId: string, deadlineMs: number): Promise<void> {
     const write = this.lastWriteOf.get(transactionalId);
     const isDone = write === undefined || (await write.done.until(deadlineMs));
@@ -89,7 +98,7 @@ export class TransactionLog {
     );
   }
 
-  /** The image has applied this batch. */
+  /** Call this after the image has applied the batch. */
   applied(batch: Uint8Array): void {
     const [first] = this.underWay;
     if (first === undefined || baseOffsetAt(batch) < first.lastBatch) return;

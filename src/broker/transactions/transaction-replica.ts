@@ -1,4 +1,7 @@
-/** One replica of a partition of `__transaction_state`: the image of its log, and on the leader the coordinator. */
+/**
+ * One replica of a `__transaction_state` partition. Every replica builds an image from the log, and
+ * the leader also runs the coordinator.
+ */
 import type { Host } from '../../host/host.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { StateMachine } from '../../partition/state-machine.ts';

@@ -1,9 +1,10 @@
 /**
- * Requests about transactions, for every door. A transactional id lives in one partition of `__transaction_state`, and the
- * leader of that partition coordinates it. Markers go to the leader of the partition that they are for.
+ * Routes transaction requests from all gateways. A transactional id belongs to one partition of
+ * `__transaction_state`, and the leader of that partition is its coordinator. A marker goes to the
+ * leader of its target partition.
  *
- *   route    finds that leader, and sends the request at most one hop
- *   handle   answers it from a replica here
+ *   route    finds the responsible leader, and forwards the request at most once
+ *   handle   serves the request from a local replica
  */
 import type { Host } from '../../host/host.ts';
 import type { Topic } from '../../metadata/entities.ts';
@@ -47,7 +48,7 @@ export interface TransactionRouterOptions {
   readonly self: NodeId;
   /** How long a request waits while an election is in progress. */
   readonly leaderWaitMs: number;
-  /** The longest time that a coordinator may need. */
+  /** The longest time that a coordinator may take to respond. */
   readonly answerMsMax: number;
 }
 
@@ -83,7 +84,7 @@ export class TransactionRouter {
     return replica;
   }
 
-  /** Whether the whole cluster knows transactions. */
+  /** True if the whole cluster supports transactions. */
   get isEnabled(): boolean {
     return this.modules.metadata.image.level >= TRANSACTIONS_LEVEL;
   }
@@ -107,14 +108,20 @@ export class TransactionRouter {
     return (await this.answer(request, true)) as TransactionResponseOf<Kind>;
   }
 
-  /** For clients that find coordinators and leaders themselves. A list covers only the ids that are coordinated here. */
+  /**
+   * Handles a request locally, for clients that find coordinators and leaders themselves. A list
+   * covers only the ids that this broker coordinates.
+   */
   async handle<Kind extends TransactionRequestKind>(
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponseOf<Kind>> {
     return (await this.answer(request, false)) as TransactionResponseOf<Kind>;
   }
 
-  /** Handles a request that another broker forwarded. `partition` is that of `__transaction_state`, unless it is a marker. */
+  /**
+   * Handles a request that another broker forwarded. `partition` is the partition of
+   * `__transaction_state`, and is ignored for markers.
+   */
   async handleForwarded(partition: number, bytes: Uint8Array): Promise<Uint8Array> {
     const request = decodeTransactionRequest(bytes);
     if (request.kind === 'mark' || request.kind === 'abort-hanging') {
@@ -140,7 +147,7 @@ export class TransactionRouter {
     return mayForward ? this.routeTo(partition, request) : this.handleHere(partition, request);
   }
 
-  /** Without the topic no id is known, and only a producer that starts creates it. */
+  /** If the topic does not exist, no id is known. Only an `init` request creates the topic. */
   private async topicFor({ kind }: OfOneId): Promise<Topic> {
     const topic = kind === 'init' ? await this.ensureTopic() : await this.modules.topic.find();
     if (topic !== undefined) return topic;
@@ -152,7 +159,7 @@ export class TransactionRouter {
 
   private async ensureTopic(): Promise<Topic> {
     const { topic, metadata } = this.modules;
-    // Looking for it also brings the level up to date.
+    // `find` also catches up with the metadata, so the level checked below is current.
     const known = await topic.find();
     if (known !== undefined) return known;
     requireLevel(metadata.image, TRANSACTIONS_LEVEL, 'Transactions work');
@@ -188,7 +195,10 @@ export class TransactionRouter {
     }
   }
 
-  /** Waits for a coordinator that is loading: it takes a moment, and some clients give up at the error. */
+  /**
+   * Waits for a loading coordinator, because loading only takes a moment and some clients give up
+   * on that error.
+   */
   private async handleHere(
     id: PartitionId,
     request: CoordinatorRequest,

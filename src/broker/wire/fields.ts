@@ -1,4 +1,7 @@
-/** The pieces of which the other files here are made. What is out of range is a BrokerError INVALID_REQUEST. */
+/**
+ * Field conversions shared by the other files in this folder. A value that is out of range throws
+ * INVALID_REQUEST.
+ */
 import { isUuidText } from '../../base/uuid.ts';
 import { BrokerError } from '../../model/errors.ts';
 import {
@@ -14,20 +17,20 @@ import {
   type Uuid,
 } from '../../model/ids.ts';
 
-/** proto3 has no "absent" of its own: what was not set is null or undefined. */
+/** A proto3 field that was not set may be either null or undefined. */
 export type Maybe<T> = T | null | undefined;
 
 export function invalid(what: string): BrokerError {
   return new BrokerError('INVALID_REQUEST', what);
 }
 
-/** An int32 field; protobufjs would cut other numbers down without a word. */
+/** Checks an int32 field, because protobufjs would silently truncate other numbers. */
 export function int32(value: number, what: string): number {
   if (value !== (value | 0)) throw invalid(`${what} must be a 32-bit integer, not ${value}.`);
   return value;
 }
 
-/** A uint32 field that holds a number of bytes or ms: never negative, and what is greater is the greatest. */
+/** Clamps a number of bytes or milliseconds to the range of a uint32 field. */
 export function clampedUint32(value: number, what: string): number {
   if (Number.isNaN(value)) throw invalid(`${what} must be a number.`);
   return Math.min(Math.max(Math.floor(value), 0), 0xffff_ffff);
@@ -76,7 +79,7 @@ export function uuidOf(value: Maybe<string>): Uuid {
   return uuid(value);
 }
 
-/** The enums of flotilla.proto are dense and start at 0, so a list of our words is the dictionary. */
+/** The enums of flotilla.proto are dense and start at 0, so an array of names maps each value. */
 export function wordOf<T>(words: readonly T[], value: Maybe<number>, what: string): T {
   const word = words[value ?? 0];
   if (word === undefined) throw invalid(`${value} is not a known ${what}.`);

@@ -1,4 +1,7 @@
-/** Operations that come over a socket, as bytes of cluster.proto. Within the process of a broker they stay objects. */
+/**
+ * Decodes and runs operations that arrive over a socket as cluster.proto messages. Within the
+ * broker's process, operations are passed as objects.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { decodeMetadataRequest } from '../../metadata/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -16,7 +19,7 @@ interface Asked {
   readonly request: unknown;
 }
 
-/** Takes a ClusterRequest, and gives a ClusterResponse. */
+/** Takes an encoded ClusterRequest and returns an encoded ClusterResponse. */
 export async function administer(
   broker: Pick<BrokerApi, 'ask'>,
   bytes: Uint8Array,
@@ -26,7 +29,10 @@ export async function administer(
   return ClusterResponse.encode(operation.answer.toWire(answer)).finish();
 }
 
-/** Such a request counts against the quota of producers. A malformed one is rejected by `administer`. */
+/**
+ * A schedule request counts against the producer quota. A malformed request is rejected later by
+ * `administer`.
+ */
 export function isScheduleRequest(bytes: Uint8Array): boolean {
   try {
     return ClusterRequest.decode(bytes).scheduleRecords != null;

@@ -1,4 +1,7 @@
-/** A ProduceTrace as a message of flotilla.proto, and back. Both have the same names and units; what is absent is left out. */
+/**
+ * Converts a ProduceTrace to and from its flotilla.proto message. Both use the same names and
+ * units, and absent fields are omitted.
+ */
 import type { ProduceTrace } from '../../model/produce-trace.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 

@@ -1,4 +1,6 @@
-/** Descriptions of partitions and their replicas as messages of flotilla.proto, and back. See requests.ts. */
+/**
+ * Converts partition and replica descriptions to and from flotilla.proto messages. See requests.ts.
+ */
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type {
   FollowerProgress,

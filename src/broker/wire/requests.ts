@@ -1,7 +1,8 @@
 /**
- * The requests of BrokerApi as messages of flotilla.proto, and back. Every door that speaks protobuf uses these: the
- * WebSocket session, the client connection, and a broker that forwards to another. `fromWire` doubts what it
- * reads only as far as the types of BrokerApi go; the rest is for the broker to judge.
+ * Converts BrokerApi requests to and from flotilla.proto messages. Used by everything that speaks
+ * protobuf: the WebSocket session, the client connection, and forwarding between brokers.
+ * `fromWire` only validates its input as far as the types of BrokerApi require. All other
+ * validation is up to the broker.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -25,7 +26,7 @@ import {
   type Maybe,
 } from './fields.ts';
 
-/** A request of this many names would describe every topic of the largest cluster. */
+/** Enough names to describe every topic of the largest cluster. */
 export const NAMES_MAX = 10_000;
 
 const ACKS: readonly Acks[] = [-1, 1, 0];

@@ -1,4 +1,4 @@
-/** The results of BrokerApi as messages of flotilla.proto, and back. See requests.ts. */
+/** Converts BrokerApi results to and from flotilla.proto messages. See requests.ts. */
 import { BrokerError, errorNameOf, ERRORS, type LogRange } from '../../model/errors.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type {
@@ -85,7 +85,7 @@ export const produceReceipt = {
   },
 };
 
-/** Without the batches, which travel as they are. */
+/** Excludes the batches, which are sent unchanged next to the header. */
 export const fetchHeader = {
   toWire(result: FetchResult): flotilla.v1.FetchResponse.$Properties {
     const { highWatermark, logStartOffset, leaderEpoch, lastStableOffset = null } = result;

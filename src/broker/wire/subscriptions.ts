@@ -36,19 +36,24 @@ export interface SubscribeRequest {
   readonly partition: TopicPartition;
   readonly from: SubscriptionFrom;
   readonly credit: Credit;
-  /** The client wants to know when no leader answers. */
+  /** True if the client wants to be notified when no leader responds. */
   readonly tellStalls: boolean;
-  /** With what the key of a record must begin. Undefined: every record will do. */
+  /**
+   * Only records whose key starts with this prefix are delivered. If undefined, all records are.
+   */
   readonly keyPrefix?: Uint8Array | undefined;
-  /** Also the records of open and aborted transactions. */
+  /** If true, the records of open and aborted transactions are delivered too. */
   readonly readUncommitted?: boolean | undefined;
 }
 
-/** What a reader is told with its start and with every push. */
+/** The state that a reader receives when its subscription starts, and with every push. */
 export interface ReadState {
   readonly continuity: Continuity;
   readonly highWatermark: Offset;
-  /** The first offset of the earliest open transaction. Undefined: there is none below the high watermark. */
+  /**
+   * The first offset of the earliest open transaction. Undefined if no transaction is open below
+   * the high watermark.
+   */
   readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
@@ -117,7 +122,7 @@ function startFromWire(wire: flotilla.v1.SubscribeRequest.$Properties): Subscrip
 }
 
 export interface Start {
-  /** The offset of the next record that will come. */
+  /** The offset of the next record to be delivered. */
   readonly startOffset: Offset;
   readonly topicId: Uuid;
 }

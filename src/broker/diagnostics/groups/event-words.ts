@@ -1,8 +1,8 @@
-/** What has happened to a group, in words. */
+/** Formats the events in a group's history as text. */
 import type { HistoryEvent } from '../history/event.ts';
 import { counted } from './finding.ts';
 
-/** `showTime` writes a point in time as the reader wants it. */
+/** `showTime` formats a timestamp. */
 export function groupEventWords(event: HistoryEvent, showTime: (ms: number) => string): string {
   const { kind, memberId, members = 0, offsets = 0, reason } = event;
   switch (kind) {

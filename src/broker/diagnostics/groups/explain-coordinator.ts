@@ -1,11 +1,20 @@
-/** A member that is silent because its coordinator died, and not by its own fault. */
+/**
+ * Explains a member that went silent because its coordinator failed over, not because of a problem
+ * of its own.
+ */
 import { leadershipAt, type Leadership } from '../history/leaderships.ts';
 import { clockTime, type Finding } from './finding.ts';
 
-/** A new coordinator counts all members as heard when it has read its log. */
+/**
+ * A new coordinator resets the last heartbeat time of all members once it has loaded its log. This
+ * is the time allowed for loading.
+ */
 const TAKING_OVER_MS = 3000;
 
-/** `offices`: who has coordinated the group, the oldest first. `atMs`: when the member was missed. */
+/**
+ * `offices` lists the group's coordinators, oldest first. `atMs` is when the member was found to be
+ * missing.
+ */
 export function explainTakeover(
   who: string,
   offices: readonly Leadership[],

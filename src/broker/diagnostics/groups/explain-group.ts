@@ -1,6 +1,7 @@
 /**
- * Why a group does not read, or that all is well. It takes what is known and asks nobody, so every case has a test. The
- * findings stand in the order in which they help: what is wrong now, then what is good to know.
+ * Explains why a group is not consuming, or reports that it is healthy. It works only from the
+ * given facts and sends no requests, so every case can be tested. Findings are ordered by
+ * usefulness: current problems first, then notices.
  */
 import { shellOperand } from '../../../base/shell-word.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
@@ -57,13 +58,16 @@ function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
   return partitions.reduce((sum, { lag = 0 }) => sum + lag, 0);
 }
 
-/** A record that came just after the last sign of life may have been on its way to the handler. */
+/**
+ * A record written within this time after the member's last heartbeat may already have been on its
+ * way to the handler.
+ */
 const ON_ITS_WAY_MS = 10_000;
 
 function wasAllReadAt({ partitions }: GroupView, ms: number): boolean {
   if (partitions.length === 0) return false;
   return partitions.every(({ lag, heldAt, unreadSinceMs, committedAtMs = 0 }) => {
-    // Others have read since.
+    // Other members have consumed the partition since then.
     if (committedAtMs > ms) return false;
     if (lag === 0 || heldAt !== undefined) return true;
     return unreadSinceMs !== undefined && unreadSinceMs > ms + ON_ITS_WAY_MS;
@@ -88,7 +92,7 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
   ];
 }
 
-/** Each loss alone looks harmless, because the client comes back. */
+/** Reports repeated member losses. Each loss alone looks harmless, because the client rejoins. */
 function lostAgain(losses: readonly Loss[], { nowMs, view }: GroupFacts): Finding[] {
   const recent = losses.filter(({ removed }) => {
     return removed.loss !== 'left' && nowMs - removed.atMs < STORM_MS;
@@ -113,7 +117,8 @@ function storm({ events, nowMs, view }: GroupFacts): Finding[] {
     ({ kind, atMs }) => kind === 'rebalance-began' && nowMs - atMs < STORM_MS,
   );
   if (recent.length < STORM_REBALANCES) return [];
-  // With the new protocol, a rolling restart of a large group does that, and stops nobody.
+  // With the new protocol, a rolling restart of a large group causes this many rebalances without
+  // stopping consumption.
   const isHarmless = view.group.type === 'consumer';
   const effect = isHarmless
     ? 'which stops only the partitions that move'
@@ -150,7 +155,7 @@ function spare({ group, partitions }: GroupView): Finding[] {
   ];
 }
 
-/** The group reads, but not fast enough. */
+/** Reports a group that is consuming, but not fast enough. */
 function pace(facts: GroupFacts): Finding[] {
   const growing = facts.view.partitions.filter(
     ({ trend, heldAt }) => trend === 'growing' && heldAt === undefined,

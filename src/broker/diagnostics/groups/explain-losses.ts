@@ -1,13 +1,14 @@
 /**
- * Why members are gone, from the history of the group. It says only what the events support: a connection that was closed
- * is a process that ended, silence with an open connection may be a lost network or a handler that blocks.
+ * Explains from a group's history why members were removed. It reports only what the events
+ * support: a closed connection means that the process exited, while silence on an open connection
+ * may be a network failure or a blocking handler.
  */
 import type { BrokerEvent } from '../history/event.ts';
 import type { Leadership } from '../history/leaderships.ts';
 import { explainTakeover } from './explain-coordinator.ts';
 import { clockTime, memberAt, showDuration, type Finding } from './finding.ts';
 
-/** Older losses do not explain why a consumer is silent now, unless nobody has come since. */
+/** Older losses do not explain why a consumer is silent now, unless no member has joined since. */
 const RECENT_MS = 3_600_000;
 const LOSSES_MAX = 5;
 const SLOW_NEXT =
@@ -15,7 +16,7 @@ const SLOW_NEXT =
 
 export interface Loss {
   readonly removed: BrokerEvent;
-  /** What came from it later, after it had been silent. */
+  /** The event of the member sending a request again after its silence. */
   readonly returned: BrokerEvent | undefined;
   readonly connectionEnded: BrokerEvent | undefined;
   /** The event of the same client joining again from the same host. */
@@ -25,14 +26,17 @@ export interface Loss {
 export interface LossContext {
   readonly nowMs: number;
   readonly hasMembers: boolean;
-  /** Nobody is left, and there are records to read. */
+  /** True if the group has no members left and there are records to read. */
   readonly isMissed: boolean;
-  /** All that the group reads was read when this member fell silent. */
+  /**
+   * True if the group had consumed all its records at the given time, which is when the member went
+   * silent.
+   */
   readonly wasAllReadAt: (ms: number) => boolean;
   readonly offices: readonly Leadership[];
 }
 
-/** The latest first. `events`: the oldest first. */
+/** Returns the losses, newest first. `events` must be oldest first. */
 export function lossesOf(events: readonly BrokerEvent[]): Loss[] {
   const losses = events.flatMap((removed, at): Loss[] => {
     if (removed.kind !== 'member-removed') return [];
@@ -66,7 +70,7 @@ export function explainLosses(losses: readonly Loss[], context: LossContext): Fi
   });
   const clients = new Set<string>();
   const findings = relevant.flatMap((loss) => {
-    // The latest says enough about a client that is lost again and again.
+    // For a client that is lost repeatedly, the latest loss is enough.
     const client = JSON.stringify([loss.removed.clientId, loss.removed.clientHost]);
     if (loss.successor !== undefined && clients.has(client)) return [];
     clients.add(client);

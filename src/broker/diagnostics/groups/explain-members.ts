@@ -1,4 +1,4 @@
-/** What is wrong with members that are still in the group. */
+/** Explains problems of members that are still in the group. */
 import { shellOperand } from '../../../base/shell-word.ts';
 import type { GroupMemberDescription, MemberSigns } from '../../../group/requests.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
@@ -19,7 +19,7 @@ import { missingOf } from './reconciling.ts';
 
 /** Clients commit every 5 s or after each batch; a healthy one is seldom later than that. */
 const STUCK_MS = 15_000;
-/** A rebalance takes a moment. */
+/** A normal rebalance finishes within this time. */
 const REBALANCE_MS = 5000;
 /** Some clients send a heartbeat only every 5 s, whatever their settings say. */
 const SILENT_MS_MIN = 8000;
@@ -92,7 +92,7 @@ function explainAbsence(
 ): Finding | undefined {
   const { who, heardAtMs, sessionTimeoutMs } = member;
   const silentMs = nowMs - heardAtMs;
-  // A request that waits for others counts as a sign of life.
+  // A member with a request that is waiting for other members counts as alive.
   if (silentMs <= Math.max(SILENT_MS_MIN, sessionTimeoutMs / 2) || silentMs > sessionTimeoutMs) {
     return undefined;
   }
@@ -123,7 +123,7 @@ function explainAwaited(
   };
 }
 
-/** With the new protocol nobody waits for the member, except for the partitions that it has to give back. */
+/** With the new protocol, a slow member only blocks the partitions that it has to revoke. */
 function explainKeeping(
   { awaitedSinceMs: sinceMs, who, rebalanceTimeoutMs }: Present,
   { group }: GroupView,
@@ -179,7 +179,7 @@ function explainStanding(member: Present, nowMs: number): Finding | undefined {
   };
 }
 
-/** Since when there has been something to read, and a reader that has not gone on. */
+/** Returns the time since which records have been available and the member has made no progress. */
 function waitingSince(
   { committedAtMs = 0, unreadSinceMs = 0 }: PartitionView,
   joinedAtMs: number,

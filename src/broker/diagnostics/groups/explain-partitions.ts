@@ -1,4 +1,4 @@
-/** What is wrong with the partitions that a group reads, and with its offsets. */
+/** Explains problems with the partitions that a group reads, and with its offsets. */
 import { shellOperand } from '../../../base/shell-word.ts';
 import type { Quota } from '../../../model/quotas.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
@@ -39,7 +39,7 @@ export function explainPartitions(
   return findings.filter((one) => one !== undefined);
 }
 
-/** Each says nearly the same. */
+/** These findings are nearly identical, so only a few are shown. */
 const MISPLACED_MAX = 5;
 
 function leaderless(partitions: readonly PartitionView[]): Finding | undefined {
@@ -55,16 +55,16 @@ function leaderless(partitions: readonly PartitionView[]): Finding | undefined {
   };
 }
 
-/** The group stands where the log has nothing any more, or not yet. */
+/** Reports a committed offset that is before the log start or beyond the log end. */
 function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding | undefined {
   const { topic, partition, offset, start, end, committedAtMs } = one;
   if (offset === undefined || start === undefined || end === undefined) return undefined;
-  // A share group has no choice: it goes on with what the log has.
+  // A share group has no reset policy to apply: it continues with the records that remain.
   if (one.delivery !== undefined) return undefined;
   const name = showTopicPartition(one);
   const at = committedAtMs === undefined ? '' : ` at ${clockTime(committedAtMs, nowMs)}`;
   const seek = `npx flotilla group seek ${shellOperand(groupId, `-t ${topic} -p ${partition} --to start`)}`;
-  // A group at 0 begins with the first record that is left: the coordinator sees to that.
+  // For offset 0, the coordinator returns the log start offset instead.
   if (offset > 0 && offset < start) {
     return {
       kind: 'offset-deleted',

@@ -1,4 +1,7 @@
-/** Why a share group does not finish its records, or that all is well. Its members own no partitions and commit no offsets. */
+/**
+ * Explains why a share group is not finishing its records, or reports that it is healthy. Its
+ * members own no partitions and commit no offsets.
+ */
 import { shellOperand } from '../../../base/shell-word.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { explainPartitions } from './explain-partitions.ts';
@@ -16,13 +19,13 @@ import {
 import type { GroupFacts } from './group-facts.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
 
-/** A member with room for a record gets it at once. */
+/** A member with free capacity gets a record immediately, so a wait this long is suspicious. */
 const WAITING_MS = 15_000;
 const RECENT_MS = 600_000;
-/** Each says nearly the same. */
+/** These findings are nearly identical, so only a few are shown. */
 const SILENT_MAX = 5;
 
-/** Not sorted by level. */
+/** The findings are not sorted by level. */
 export function explainQueue(facts: GroupFacts): Finding[] {
   const { view, nowMs } = facts;
   return [
@@ -88,7 +91,7 @@ function silent({ group, signs }: GroupView, nowMs: number): Finding[] {
   });
 }
 
-/** Records wait that nothing but the members holds up. */
+/** Reports waiting records that are held up only by the members. */
 function notFetched(view: GroupView, nowMs: number): Finding[] {
   const { group, signs, partitions } = view;
   if (group.members.length === 0 || signs === undefined) return [];

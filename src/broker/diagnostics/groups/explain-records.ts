@@ -1,4 +1,4 @@
-/** What is wrong with the records that a share group has delivered and not finished. */
+/** Explains problems with records that a share group has delivered but not finished. */
 import { shellOperand } from '../../../base/shell-word.ts';
 import { createDeadLetterTopic } from '../../../model/dead-letter-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -9,13 +9,16 @@ import { recordsIn } from './queue-view.ts';
 
 type Range = UnfinishedRecords & TopicPartition;
 
-/** Half of the lock that Kafka's clients get by default. */
+/** Half of the default lock duration for Kafka clients. */
 const HELD_LONG_MS = 15_000;
-/** One failure is what retries are for. */
+/** A single failure is normal, and is handled by a retry. */
 const FAILURES_MIN = 2;
-/** Each says nearly the same. */
+/** These findings are nearly identical, so only a few are shown. */
 const HOLDERS_MAX = 5;
-/** The leaders name an obstacle in a sentence (share/share-partition.ts); these tell which one it is. */
+/**
+ * Leaders report why delivery is blocked as free text (share/share-partition.ts). These patterns
+ * classify that text.
+ */
 const LETTERS_FAIL = /^Dead letters of /;
 const LOCKS_TAKEN = /share\.partition\.max\.record\.locks/;
 
@@ -84,7 +87,9 @@ function otherBlocker({ partitions: all }: GroupView): Finding[] {
   ];
 }
 
-/** Busy members may take all locks, and give them back at once. That only limits their pace. */
+/**
+ * Busy members may take all locks and release them right away, which only limits their throughput.
+ */
 function locksTaken(view: GroupView): Finding[] {
   const full = heldUpBy(view, LOCKS_TAKEN);
   if (full.length === 0) return [];
@@ -136,7 +141,10 @@ function failures({ rules }: GroupView, failing: readonly Range[]): Finding[] {
   ];
 }
 
-/** A job may take long. One that has used half of its lock, or has renewed it, is more likely to hang. */
+/**
+ * Reports members that have held records for a long time. A job may simply be slow, but one that
+ * has used half of its lock duration, or has renewed the lock, is more likely to be stuck.
+ */
 function longHolders({ group }: GroupView, ranges: readonly Range[]): Finding[] {
   const long = ranges.filter(({ heldMs = 0 }) => heldMs >= HELD_LONG_MS);
   const byMember = new Map<string, Range[]>();

@@ -1,10 +1,13 @@
-/** Jobs that left their topic before a share group had finished them, and topics in which that can happen at any time. */
+/**
+ * Reports records that were removed from their topic before a share group finished them, and
+ * compacted topics, where that can happen at any time.
+ */
 import { shellOperand } from '../../../base/shell-word.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { counted, showPartitions, type Finding } from './finding.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
 
-/** After this, an operator has had time to hear of a removal. */
+/** Long enough for an operator to notice a removal. */
 const REPORTED_FOR_MS = 24 * 3_600_000;
 
 export function explainRemovals({ partitions }: GroupView, nowMs: number): Finding[] {
@@ -28,7 +31,10 @@ function removed(all: readonly PartitionView[], nowMs: number): Finding[] {
   ];
 }
 
-/** The leader counts them when a member fetches. Until then, the group's position lies before the start of the log. */
+/**
+ * The leader only counts removed records when a member fetches. Until then, the group's position is
+ * before the log start offset.
+ */
 function removedIn({ delivery, start = 0 }: PartitionView, nowMs: number): number {
   const { removed: known, nextOffset = start, records = [] } = delivery ?? {};
   const waiting = records

@@ -1,17 +1,20 @@
-/** Open transactions that keep a group from going on. Its consumers can do nothing about them. */
+/** Reports open transactions that block a group. Its consumers can do nothing about them. */
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
 import { OVERDUE_MS, type TransactionView } from '../health/transaction-view.ts';
 import { wordsFor } from '../health/transaction-words.ts';
 import { showDuration, showPartitions, type Finding } from './finding.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
 
-/** Each says nearly the same. */
+/** These findings are nearly identical, so only a few are shown. */
 const NAMED_MAX = 5;
 
 export interface TransactionFacts {
-  /** Those that the client may see. Asked for only if the group waits for one. */
+  /**
+   * The transactions that the client is allowed to see. Only requested if the group is waiting for
+   * one.
+   */
   readonly transactions?: readonly TransactionView[];
-  /** The partition of `__consumer_offsets` that has the group. */
+  /** The group's partition of `__consumer_offsets`. */
   readonly offsetsPartition?: number | undefined;
 }
 
@@ -28,7 +31,7 @@ export function explainTransactions(
   const pending = partitions.filter(({ isUnstable }) => isUnstable).map(showTopicPartition);
   const unexplained = new Map(held.map((one) => [showTopicPartition(one), one]));
   const findings = transactions.flatMap((view): Finding[] => {
-    // Retention may have removed its first records.
+    // Retention may have removed the first records of the transaction.
     const names = view.holds
       .filter((one) => one.firstOffset <= (unexplained.get(showTopicPartition(one))?.heldAt ?? -1))
       .map(showTopicPartition);
@@ -51,7 +54,10 @@ export function explainTransactions(
   return [...findings.slice(0, NAMED_MAX), ...unnamed([...unexplained.values()], nowMs)];
 }
 
-/** For a client that may not see the transactions. The time of a record is that of its producer, so this raises no alarm. */
+/**
+ * The fallback for a client that is not allowed to see the transactions. Record timestamps are set
+ * by the producer, so this is only a notice.
+ */
 function unnamed(held: readonly PartitionView[], nowMs: number): Finding[] {
   const old = held.filter(({ unreadSinceMs = nowMs }) => nowMs - unreadSinceMs >= OVERDUE_MS);
   if (old.length === 0) return [];

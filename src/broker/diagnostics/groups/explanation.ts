@@ -1,4 +1,4 @@
-/** Asks a cluster for everything that may explain why a group does not read. */
+/** Collects everything from the cluster that may explain why a group is not consuming. */
 import { BrokerError } from '../../../model/errors.ts';
 import type { BrokerApi } from '../../api.ts';
 import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
@@ -19,11 +19,11 @@ import { viewGroup, type Asking as Viewing, type GroupView } from './group-view.
 export interface GroupExplanation {
   readonly groupId: string;
   readonly state: string;
-  /** Nobody has to do anything. */
+  /** True if no action is needed. */
   readonly isWell: boolean;
-  /** What matters most comes first. */
+  /** Most important first. */
   readonly findings: readonly Finding[];
-  /** What these brokers know is missing. */
+  /** Brokers that could not be queried. Their information is missing. */
   readonly notAsked: readonly SilentBroker[];
 }
 
@@ -70,7 +70,7 @@ async function factsOf(
     offices,
     transactions,
     offsetsPartition,
-    // Without an answer of the coordinator, the history is the only clock of the cluster.
+    // Without a response from the coordinator, the history is the only source of cluster time.
     nowMs: view.signs?.atMs ?? lastEventMs,
   };
 }
@@ -90,7 +90,10 @@ async function coordinatorsOf(
   return (await partitionHistory(broker, { topic: GROUPS_TOPIC, partition })).leaderships;
 }
 
-/** A client that may not describe the cluster is told of the transactions in so many of its topics. */
+/**
+ * For a client that may not describe the cluster, transactions are looked up per topic, in at most
+ * this many topics.
+ */
 const TOPICS_MAX = 5;
 
 async function transactionsBefore(

@@ -1,14 +1,17 @@
-/** One thing that is known about a group, and what to do about it. */
+/** One observation about a group, and what to do about it. */
 export interface Finding {
-  /** A name for programs; it keeps its meaning. */
+  /** A stable, machine-readable identifier. */
   readonly kind: string;
-  /** 'problem': somebody should do something. 'notice': good to know. 'fine': this is as it should be. */
+  /**
+   * 'problem' needs action, 'notice' is informational, and 'fine' means that the group works as
+   * expected.
+   */
   readonly level: 'problem' | 'notice' | 'fine';
   /** Whole sentences, with the evidence. Times are in UTC, such as 14:03:12Z. */
   readonly text: string;
   /** The next step. Undefined if there is nothing to do. */
   readonly next?: string;
-  /** A command line that belongs to the next step. */
+  /** A command that helps with the next step. */
   readonly command?: string;
   readonly atMs?: number;
   readonly memberId?: string;
@@ -20,10 +23,13 @@ const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-/** More partitions are counted instead of named. */
+/** Any further partitions are only counted, not listed. */
 const NAMED_MAX = 4;
 
-/** The time of day in UTC, and the date unless it is less than half a day away. Pages look for this form, and show local time. */
+/**
+ * Formats the time of day in UTC, and adds the date unless the time is within half a day of now.
+ * Console pages recognize this format and convert it to local time.
+ */
 export function clockTime(ms: number, nowMs: number): string {
   const [date, time] = new Date(ms).toISOString().split('T') as [string, string];
   const shown = `${time.slice(0, 8)}Z`;
@@ -51,7 +57,7 @@ export function counted(value: number, noun: string): string {
   return `${value.toLocaleString('en-US')} ${noun}${value === 1 ? '' : 's'}`;
 }
 
-/** `host` is an address as clients of groups have it, with a slash before it. */
+/** `host` is the client address in the format of group descriptions, with a leading slash. */
 export function memberAt(memberId: string, host: string | undefined): string {
   return host === undefined || host === ''
     ? `Member ${memberId}`

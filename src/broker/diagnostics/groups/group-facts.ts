@@ -1,4 +1,4 @@
-/** All that an explanation of a group rests on. */
+/** All the inputs to the explanation of a group. */
 import type { BrokerEvent } from '../history/event.ts';
 import type { Leadership } from '../history/leaderships.ts';
 import type { ClusterContext } from './explain-partitions.ts';
@@ -8,7 +8,7 @@ import type { GroupView } from './group-view.ts';
 export interface GroupFacts extends ClusterContext, TransactionFacts {
   readonly nowMs: number;
   readonly view: GroupView;
-  /** The oldest first. */
+  /** Oldest first. */
   readonly events: readonly BrokerEvent[];
   /** The brokers that have coordinated the group, the oldest first. */
   readonly offices: readonly Leadership[];

@@ -1,7 +1,8 @@
 /**
- * Everything that is known of one consumer group, through any door: its members, and for each partition where the group
- * stands, how far the log goes, and whether the group comes closer. Where nothing is committed, a member that is assigned
- * the partition has all of its records before it. A share group stands at its first record that is not finished.
+ * Collects the state of one consumer group through the broker API: its members and, for each
+ * partition, the committed offset, the log end and the lag trend. For an assigned partition without
+ * a committed offset, all records count as lag. The position of a share group is its first
+ * unfinished record.
  */
 import { trendOf, type LagSample, type LagTrend } from '../../../group/lag-trend.ts';
 import type {
@@ -19,42 +20,53 @@ import { deliveryIn, rulesIn, sharesOf, type DeliveryView, type QueueRules } fro
 
 export interface GroupView {
   readonly group: GroupDescription;
-  /** Undefined if the coordinator cannot say. */
+  /** Undefined if the coordinator cannot provide this information. */
   readonly signs: GroupResponseOf<'inspect'> | undefined;
   readonly partitions: readonly PartitionView[];
-  /** Of a share group, if the client may read its configs. */
+  /** Only set for a share group, and only if the client may read its configs. */
   readonly rules?: QueueRules | undefined;
 }
 
 export interface PartitionView extends CommittedOffset {
   readonly committedAtMs: number | undefined;
-  /** Undefined if its leader did not answer, as are the next three. */
+  /**
+   * Undefined if the partition leader did not respond. The same applies to the next three fields.
+   */
   readonly start: number | undefined;
   readonly end: number | undefined;
   readonly lag: number | undefined;
   /** When the first unread record was written. */
   readonly unreadSinceMs: number | undefined;
-  /** The group has read all that lies before the open transaction at this offset. */
+  /**
+   * The offset of an open transaction that blocks the group. The group has read everything before
+   * it.
+   */
   readonly heldAt?: number;
   readonly trend: LagTrend | undefined;
   readonly samples: readonly LagSample[];
   readonly memberId: string | undefined;
-  /** Why its leader did not answer. */
+  /** Why the partition leader did not respond. */
   readonly fault: ErrorName | undefined;
-  /** In share groups. */
+  /** Only set for share groups. */
   readonly delivery?: DeliveryView;
 }
 
 export type Asking = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> & Partial<ShareApi>;
 type Placed = CommittedOffset & Pick<PartitionView, 'memberId' | 'delivery'>;
 
-/** Each asks the leader of its partition. */
+/** The number of partition leaders queried concurrently. */
 const ASKED_AT_ONCE = 32;
-/** Beyond it committed offsets are shown without lag. */
+/** Beyond this many partitions, committed offsets are shown without their lag. */
 const ENDS_MAX = 2000;
-/** The age of the first unread record is looked up for so many partitions with the largest lags. */
+/**
+ * The age of the first unread record is looked up for this many partitions, those with the highest
+ * lag.
+ */
 const AGES_MAX = 64;
-/** And for those with at most this lag: it may consist of markers and aborted records alone. */
+/**
+ * The age is also looked up for partitions with at most this lag, because it may consist only of
+ * markers and aborted records.
+ */
 const SMALL_LAG = 100;
 /** A client that commits without being a member counts as a reader for this long after each commit. */
 const COMMITS_SHOW_READER_MS = 60_000;
@@ -104,7 +116,7 @@ async function viewQueue(broker: Asking, group: GroupDescription): Promise<Group
   return { group, signs, rules, partitions: await withAges(broker, measured, readsAll) };
 }
 
-/** An older coordinator does not know the question. */
+/** Returns undefined if the coordinator is too old to support the request. */
 function inspect(broker: Asking, groupId: string): Promise<GroupResponseOf<'inspect'> | undefined> {
   return unlessRefused(broker.group<'inspect'>({ kind: 'inspect', groupId }));
 }
@@ -118,7 +130,7 @@ async function unlessRefused<T>(asked: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** What the last members read, and never committed. */
+/** Returns the partitions that the most recent members read but never committed. */
 function notCommitted(
   offsets: readonly CommittedOffset[],
   trails: readonly TopicPartition[] = [],
@@ -189,7 +201,7 @@ function measure(
   const isRead =
     place.memberId !== undefined ||
     (group.type === 'share' && group.members.length > 0) ||
-    // While it rebalances, nobody knows who will read what.
+    // During a rebalance, the assignment is not known yet.
     group.state !== (group.members.length === 0 ? 'Empty' : 'Stable') ||
     (nowMs !== undefined && nowMs - (committedAtMs ?? 0) < COMMITS_SHOW_READER_MS);
   const trend = isRead ? trendOf(samples) : 'unread';
@@ -212,7 +224,10 @@ async function withAges(
   return partitions.map((one) => changed.get(one) ?? one);
 }
 
-/** Looks at what lies before the group. Without `isWanted`, only where a transaction is open: it may need the disk. */
+/**
+ * Inspects the records that the group has not read yet. This may read from disk, so without
+ * `isWanted` it is only done for partitions with an open transaction.
+ */
 async function withUnread(
   broker: Asking,
   one: PartitionView,
@@ -227,7 +242,7 @@ async function withUnread(
   });
   if (!isWanted && stable >= end) return one;
   const at = { kind: 'record', from } as const;
-  // Only a reader of uncommitted records gets beyond an open transaction.
+  // Only a read-uncommitted consumer can get past an open transaction.
   const readCommitted = !readsAll && from <= stable;
   const next = await broker.listOffsets({ topic, partition, at, readCommitted });
   if (next.offset !== undefined) return { ...one, unreadSinceMs: next.timestampMs };
@@ -235,7 +250,7 @@ async function withUnread(
     const first = await offsetAt(broker, one, { kind: 'record', from: stable });
     return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
   }
-  // What retention has removed before the group read it stays a lag.
+  // Records that retention removed before the group read them still count as lag.
   if (from > (offset ?? from)) return one;
   const samples = one.samples.map((sample) =>
     sample.lag === one.lag ? { ...sample, lag: 0 } : sample,

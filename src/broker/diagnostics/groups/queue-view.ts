@@ -1,4 +1,7 @@
-/** What is known of a share group beside what all groups have: its rules, and the records that are not finished. */
+/**
+ * The parts of a group view that are specific to share groups: the delivery rules and the
+ * unfinished records.
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import type { GroupConfigEntry } from '../../../model/group-configs.ts';
 import type { OffsetRange, PartitionProgress, UnfinishedRecords } from '../../../share/requests.ts';
@@ -6,10 +9,10 @@ import type { ShareApi } from '../../api.ts';
 
 export interface QueueRules {
   readonly attemptsMax: number;
-  /** For each partition. */
+  /** Per partition. */
   readonly locksMax: number;
   readonly readCommitted: boolean;
-  /** Undefined: the group drops the records that it gives up. */
+  /** If undefined, the group drops the records that it gives up on. */
   readonly deadLetterTopic: string | undefined;
 }
 
@@ -19,11 +22,14 @@ export interface DeliveryView extends Pick<
 > {
   /** How many delivered records are not finished. */
   readonly unfinished: number;
-  /** The first ranges of those. */
+  /** The first few ranges of unfinished records. */
   readonly records: readonly UnfinishedRecords[];
 }
 
-/** Every door and connection has `share`; the types of most tools do not say so. */
+/**
+ * Every gateway and connection implements `share`, but the types that most tools use do not declare
+ * it.
+ */
 export function sharesOf(broker: Partial<ShareApi> & object): ShareApi {
   if (broker.share !== undefined) return broker as ShareApi;
   throw new BrokerError('UNSUPPORTED_VERSION', 'This connection knows no share groups.');
@@ -41,7 +47,7 @@ export function rulesIn(entries: readonly GroupConfigEntry[]): QueueRules {
 
 export function deliveryIn(progress: PartitionProgress): DeliveryView {
   const { nextOffset, obstacle, removed, isCompacted, records = [] } = progress;
-  // The coordinator counts what is stored, and an acquisition is not stored.
+  // The coordinator only counts stored state, and acquisitions are not stored.
   const unfinished = Math.max(progress.unfinished, recordsIn(records));
   return { nextOffset, unfinished, records, obstacle, removed, isCompacted };
 }

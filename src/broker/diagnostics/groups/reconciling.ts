@@ -1,10 +1,14 @@
-/** How far the members of a group with the new consumer protocol have come towards their target. */
+/**
+ * Reports how far the members of a group with the new consumer protocol have converged on their
+ * target assignment.
+ */
 import type { AssignedTopic, ConsumerDetails } from '../../../group/requests.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 
 /**
- * 'behind': its epoch is older than the target. It stays so until the member has given partitions back, or else until its
- * next heartbeat. 'waiting': others still have partitions of its target.
+ * 'behind': the member's epoch is older than the target's. This lasts until the member has revoked
+ * its partitions or, if it has none to revoke, until its next heartbeat. 'waiting': other members
+ * still own some of its target partitions.
  */
 export type MemberProgress = 'stable' | 'behind' | 'waiting';
 
@@ -25,7 +29,10 @@ function namesOf(topics: readonly AssignedTopic[]): string[] {
   );
 }
 
-/** `orders/0-3,7 refunds/1`: a member may have thousands. */
+/**
+ * Formats an assignment as ranges, such as `orders/0-3,7 refunds/1`, because a member may have
+ * thousands of partitions.
+ */
 export function showAssignment(topics: readonly AssignedTopic[]): string {
   const shown = topics.map(({ topic, partitions }) => {
     const runs: [number, number][] = [];

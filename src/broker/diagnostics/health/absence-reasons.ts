@@ -1,4 +1,4 @@
-/** Why brokers are away, and what brings each of them back. */
+/** Explains why brokers are unreachable, and how to bring each of them back. */
 import { isLoopback } from '../../../config/hosts.ts';
 import type { Host } from '../../../host/host.ts';
 import type { BrokerRegistration } from '../../../metadata/entities.ts';
@@ -18,7 +18,7 @@ export function absenceReasons(
   for (const { nodeId, host } of away) {
     if (absences.has(nodeId)) continue;
     const insecurity = peers.insecurityOf(nodeId);
-    // People run the command on that machine.
+    // Name the host, because the command has to be run on that machine.
     const place = isLoopback(host) ? '' : ` on ${host}`;
     const text = `Broker ${nodeId}${place} cannot be reached`;
     reasons.push(

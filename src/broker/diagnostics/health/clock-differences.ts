@@ -1,11 +1,11 @@
-/** Which broker has a clock that differs from those of the others, by when each of them says it is. */
+/** Detects clock skew between brokers by comparing the times that they report. */
 import type { NodeId } from '../../../model/ids.ts';
 import type { Reason } from './unhealthy-partitions.ts';
 
-/** Smaller differences harm little, and `flotilla doctor` names them. */
+/** Smaller differences do little harm, and `flotilla doctor` reports them. */
 const APART_MS_MAX = 60_000;
 
-/** An answer took its time, so a difference smaller than that is none. */
+/** A time that falls between the request and the response counts as no difference. */
 export function clockAheadMs(
   timeMs: number,
   { askedMs, answeredMs }: { readonly askedMs: number; readonly answeredMs: number },
@@ -13,7 +13,10 @@ export function clockAheadMs(
   return timeMs > answeredMs ? timeMs - answeredMs : Math.min(timeMs - askedMs, 0);
 }
 
-/** `ahead`: of the clock of whoever asked, which may itself be the one that is wrong. */
+/**
+ * `ahead` is relative to the clock of the requesting broker, which may itself be the one that is
+ * wrong.
+ */
 export function clockReasons(ahead: ReadonlyMap<NodeId, number>): Reason[] {
   const ordered = [...ahead].toSorted(([, a], [, b]) => a - b);
   const [usual, usualMs] = ordered[(ordered.length - 1) >> 1] ?? [];

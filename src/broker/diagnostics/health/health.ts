@@ -1,4 +1,4 @@
-/** Is the cluster well, as this broker sees it; each reason is one sentence. */
+/** Computes cluster health from this broker's point of view. Each reason is one sentence. */
 import { shellOperand } from '../../../base/shell-word.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import {
@@ -32,24 +32,27 @@ interface Asked {
   readonly nodeId: NodeId;
 }
 
-/** What other brokers are asked. */
+/** The queries that the health check sends to other brokers. */
 export interface HealthQuestions extends ReplicaQuestions {
-  /** The command that starts this broker again, for people. */
+  /** The command that restarts the given broker, to show in messages. */
   readonly startOf: (nodeId: NodeId) => string;
-  /** Why a replica does not take part. */
+  /** Why a replica is not taking part in replication. */
   readonly faultOf: (nodeId: NodeId, tp: TopicPartition) => Promise<string | undefined>;
-  /** Why the replica of the metadata partition has failed. Undefined also when the broker does not answer. */
+  /**
+   * Why the broker's replica of the metadata partition has failed. Also undefined if the broker
+   * does not respond.
+   */
   readonly metadataFaultOf: (nodeId: NodeId) => Promise<string | undefined>;
-  /** Undefined when the broker does not answer. */
+  /** Undefined if the broker does not respond. */
   readonly stateOf: (nodeId: NodeId) => Promise<BrokerState | undefined>;
-  /** Why this broker is not ready, the cause first. */
+  /** Why this broker is not ready, root cause first. */
   readonly notReady: () => readonly string[];
 }
 
 export interface BrokerState {
-  /** Why a partition that it leads takes no records. */
+  /** Why a partition that the broker leads rejects writes. */
   readonly obstacle?: LeaderBlocker | undefined;
-  /** Why a partition there cannot be compacted. */
+  /** Why a partition on the broker cannot be compacted. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly clockAheadMs?: number | undefined;
 }
@@ -64,13 +67,14 @@ export async function clusterHealthOf(
     .filter((broker) => !host.peers.isConnected(broker.nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId);
   const unwell = unhealthyPartitions(image, host);
-  // Whoever is told how to start the brokers that are away needs no other command first.
+  // If brokers are down, the command to start them is the only one that the operator needs at
+  // first.
   const isExplained = away.length > 0;
   const reasons = withoutLeader(unwell, { isExplained });
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
-    // A broker that knows no cluster yet has no more to say than why.
+    // A broker that has no cluster metadata yet can only report why it has none.
     const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
     const isCause = text === NO_METADATA && !isExplained;
     reasons.push({ text, ...(isCause && { command: SHOW_METADATA }) });
@@ -107,7 +111,7 @@ export async function clusterHealthOf(
   };
 }
 
-/** A replica of the metadata does not heal by itself, so its broker says what helps. */
+/** A metadata replica does not repair itself, so its broker reports how to fix it. */
 function metadataFaults(brokers: readonly Asked[], questions: HealthQuestions): Promise<Reason[]> {
   return reasonsOf(brokers, async (nodeId) => {
     const fault = await questions.metadataFaultOf(nodeId);
@@ -117,7 +121,10 @@ function metadataFaults(brokers: readonly Asked[], questions: HealthQuestions): 
   });
 }
 
-/** A leader counts as in sync when its disk is full, too, and stays in office for the readers. */
+/**
+ * Queries each broker's state, because a leader with a full disk still counts as in sync, and
+ * remains the leader to serve reads.
+ */
 async function stateReasons(
   brokers: readonly Asked[],
   { stateOf }: HealthQuestions,
@@ -126,7 +133,7 @@ async function stateReasons(
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     const { obstacle, uncompacted, clockAheadMs } = (await stateOf(nodeId)) ?? {};
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
-    // A full disk says why nothing is compacted either.
+    // A full disk also explains why compaction fails.
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
@@ -158,12 +165,18 @@ function compactionReason(
   return { text, command: `npx flotilla topic describe ${shellOperand(topic)}` };
 }
 
-/** As in "the disk is full; free some room there". */
+/**
+ * True if the reason includes a fix after a semicolon, as in "the disk is full; free some room
+ * there".
+ */
 function saysWhatHelps(reason: string): boolean {
   return reason.includes('; ');
 }
 
-/** Keeps one replica per broker that is out of sync: a fault of a disk is the same for all replicas on it. */
+/**
+ * Keeps one out-of-sync replica per broker as an example, because a disk failure affects all
+ * replicas on the disk alike.
+ */
 class OutOfSync {
   private readonly examples = new Map<NodeId, TopicPartition>();
   private readonly away: ReadonlySet<NodeId>;
@@ -173,7 +186,7 @@ class OutOfSync {
     this.away = new Set(away);
   }
 
-  /** Somebody knows already why it does not answer, or what is wrong there. */
+  /** True if another reason already explains why the broker is unreachable or unhealthy. */
   isExplained(nodeId: NodeId): boolean {
     return this.away.has(nodeId) || this.explained.has(nodeId);
   }

@@ -1,22 +1,27 @@
-/** Tells the log when a broker is ready after its start, and what it waits for when that takes long. */
+/**
+ * Logs when a broker becomes ready after startup, and what it is waiting for if that takes long.
+ */
 import type { Clock, Timer } from '../../../platform/clock.ts';
 import type { Logger } from '../../../platform/logger.ts';
 
 export interface ReadinessLogModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Why it is not ready; empty when it is. */
+  /** Why the broker is not ready. Empty if it is ready. */
   readonly readiness: () => readonly string[];
-  /** The sentence for a person, who may also wait for it with a pattern. */
+  /** The human-readable ready message. Users may also wait for it by matching a pattern. */
   readonly sentence: string;
 }
 
 const LOOK_MS = 100;
-/** An election and the registration take less, unless brokers are missing. */
+/**
+ * The delay before the first warning. An election and the registration take less time, unless
+ * brokers are missing.
+ */
 const PATIENCE_MS = 10_000;
 const REASONS_MAX = 5;
 
-/** Returns what ends it. */
+/** Returns a function that stops the logging. */
 export function startReadinessLog(modules: ReadinessLogModules): () => void {
   const { clock, logger, readiness, sentence } = modules;
   const startedMs = clock.monotonic();
@@ -32,7 +37,7 @@ export function startReadinessLog(modules: ReadinessLogModules): () => void {
     }
     if (nowMs >= remindAtMs) {
       logger.warn('broker-not-ready', { reasons: reasons.slice(0, REASONS_MAX) });
-      // Remind less and less often.
+      // Repeat the warning at increasing intervals.
       remindAtMs = nowMs + 2 * (nowMs - startedMs);
     }
     timer = clock.setTimer(LOOK_MS, look);

@@ -1,4 +1,6 @@
-/** Why a broker is not ready, one sentence each; none when it is. */
+/**
+ * Lists the reasons why a broker is not ready, one sentence each. The list is empty if it is ready.
+ */
 import type { Host } from '../../../host/host.ts';
 import { partitionKey } from '../../../model/topic-partition.ts';
 import type { LeaderLookup } from '../../leaders/leader-lookup.ts';
@@ -10,7 +12,7 @@ export interface ReadinessModules {
   readonly lookup: Pick<LeaderLookup, 'known'>;
   readonly wanted: Pick<WantedPartitions, 'all'>;
   readonly isRegistered: boolean;
-  /** Its own calls to other brokers are without TLS. */
+  /** True if this broker connects to other brokers without TLS. */
   readonly callsPlain: boolean;
 }
 
@@ -35,7 +37,8 @@ export function readinessOf({
   const fault = host.failures.of(partitionKey(METADATA_PARTITION));
   if (fault !== undefined)
     reasons.push(`The metadata partition has failed on this broker: ${fault}.`);
-  // A replica that has to vote shows it, too; but until then, or once that is deleted, nobody would know.
+  // A replica would also report this failure, but only once it has to vote, and only until it is
+  // deleted.
   const { votesFault, votesBlocker, filesBlocker, diskBlocker } = host;
   if (votesFault !== undefined)
     reasons.push(`This broker cannot store its votes: ${votesFault}; restart it.`);
@@ -46,7 +49,7 @@ export function readinessOf({
   for (const [key, spec] of wanted.all) {
     const name = `${spec.topic}/${spec.id.partition}`;
     const damage = host.failures.of(key);
-    // One sentence says it for all.
+    // The disk problem has already been reported once for all partitions.
     if (damage !== undefined && damage === diskBlocker) continue;
     if (damage !== undefined) reasons.push(`${name} has failed on this broker: ${damage}.`);
     else if (host.replica(key) === undefined) reasons.push(`${name} is still opening.`);

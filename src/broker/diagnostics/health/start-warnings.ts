@@ -1,4 +1,4 @@
-/** What a broker logs at its start because its settings are accepted, but may not do what somebody expects. */
+/** Logs startup warnings for settings that are valid but may not do what the operator expects. */
 import { ignoredThreads } from '../../../config/ignored-threads.ts';
 import { isLoopback } from '../../../config/hosts.ts';
 import { idleProtection } from '../../../config/idle-protection.ts';
@@ -38,7 +38,10 @@ export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   if (config.threads > 1) logger.warn('threads-ignored', ignoredThreads(config.threads));
 }
 
-/** Clients of other machines come in and are then sent to their own, unless somebody has chosen that address. */
+/**
+ * Warns if a listener accepts remote clients but advertises a loopback address, which would send
+ * them to their own machine. An explicitly configured address causes no warning.
+ */
 export function warnOfLocalAddresses(
   config: BrokerConfig,
   endpoint: Endpoint,

@@ -1,4 +1,7 @@
-/** The open transactions of a cluster, through any door: what the coordinators know, joined with what the partitions have. */
+/**
+ * Lists the open transactions of a cluster through the broker API, by joining the coordinators'
+ * state with that of the partitions.
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { TransactionListing, TransactionPhase } from '../../../transaction/requests.ts';
@@ -11,29 +14,32 @@ import {
 } from '../../operations/open-transactions.ts';
 
 export interface TransactionView {
-  /** Undefined if only partitions have told of it. */
+  /** Undefined if only partitions reported the transaction. */
   readonly transactionalId: string | undefined;
-  /** 'Hanging': no coordinator will end it. 'Unknown': its coordinator is away, or the client may not see its id. */
+  /**
+   * 'Hanging': no coordinator will end the transaction. 'Unknown': its coordinator is unavailable,
+   * or the client may not see its id.
+   */
   readonly state: TransactionPhase | 'Hanging' | 'Unknown';
   readonly producerId: number;
   readonly producerEpoch: number | undefined;
-  /** Undefined if it is not open. */
+  /** Undefined if the transaction is not open. */
   readonly openMs: number | undefined;
   readonly timeoutMs: number | undefined;
-  /** While it ends, only those that still lack their marker. */
+  /** While the transaction is ending, only the partitions that still lack their marker. */
   readonly partitions: readonly TopicPartition[];
-  /** Where it has records, and so holds readers back. */
+  /** The partitions in which the transaction has records, and therefore blocks readers. */
   readonly holds: readonly OpenInPartition[];
-  /** It hangs, or has been open for so long that readers notice it. */
+  /** True if the transaction is hanging, or has been open long enough for readers to notice. */
   readonly isOverdue: boolean;
 }
 
 export interface TransactionsView {
-  /** Those that hang first, then the oldest. */
+  /** Hanging transactions first, then oldest first. */
   readonly transactions: readonly TransactionView[];
-  /** How many more there are. */
+  /** The number of transactions left out. */
   readonly omitted: number;
-  /** What these brokers lead is missing. */
+  /** Brokers that could not be queried. The partitions that they lead are missing. */
   readonly notAsked: readonly SilentBroker[];
   /** Why the transactional ids are missing, if they are. */
   readonly coordinatorsProblem: string | undefined;
@@ -41,15 +47,21 @@ export interface TransactionsView {
 
 type Asking = Pick<BrokerApi, 'ask' | 'transaction'>;
 
-/** As long as a consumer may stand still before its group's explanation says so. */
+/**
+ * The same as the time for which a consumer may make no progress before its group's explanation
+ * reports it.
+ */
 export const OVERDUE_MS = 15_000;
 const SHOWN_MAX = 500;
-/** Each asks a coordinator. */
+/** The number of concurrent requests to coordinators. */
 const DESCRIBED_AT_ONCE = 50;
-/** One that only a partition has told of, and that is younger, has most likely ended between the two questions. */
+/**
+ * A younger transaction that only a partition reported has most likely ended between the two
+ * requests.
+ */
 const UNKNOWN_AFTER_MS = 1000;
 
-/** With `topic`, only those that have records in it. */
+/** If `topic` is set, returns only the transactions that have records in it. */
 export async function viewTransactions(broker: Asking, topic?: string): Promise<TransactionsView> {
   const answers = await broker.ask(openTransactions, { topic });
   const open = saidIn(answers).flatMap(({ own }) => own);
@@ -99,7 +111,10 @@ interface Listed {
 
 const NONE_LISTED: Listed = { listed: [], coordinatorsProblem: undefined };
 
-/** Readers wait most of all while a coordinator is away, so that must not hide what the partitions say. */
+/**
+ * Readers are most likely to be blocked while a coordinator is down, so a coordinator error must
+ * not hide what the partitions report.
+ */
 async function listOpen(broker: Asking): Promise<Listed> {
   try {
     const found = await broker.transaction({ kind: 'list', phases: OPEN_PHASES, producerIds: [] });
@@ -173,7 +188,8 @@ async function withDetails(
       .catch(orElse(undefined));
     if (now === undefined) return view;
     const { producerEpoch, timeoutMs, partitions } = now;
-    // If it has gone on since the list, these are the partitions of another moment.
+    // If the transaction has progressed since it was listed, these partitions belong to a different
+    // state.
     const isSame = now.phase === view.state && (now.openMs ?? 0) >= (view.openMs ?? 0);
     return isSame ? { ...view, producerEpoch, timeoutMs, partitions } : { ...view, timeoutMs };
   };

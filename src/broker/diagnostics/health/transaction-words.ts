@@ -1,4 +1,7 @@
-/** What an operator is told about a transaction that holds readers back: the same in `doctor`, `explain` and the console. */
+/**
+ * The operator-facing text for a transaction that blocks readers. Shared by `doctor`, `explain` and
+ * the console.
+ */
 import { shellOperand, shellWord } from '../../../base/shell-word.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { counted, showDuration, showPartitions } from '../groups/finding.ts';
@@ -10,7 +13,10 @@ export interface TransactionWords {
   readonly command: string;
 }
 
-/** Such as `npx flotilla txn abort pay`. An id may look like an option. */
+/**
+ * Builds a command such as `npx flotilla txn abort pay`. The id needs escaping because it may look
+ * like an option.
+ */
 export function commandOn(verb: 'abort' | 'describe', transactionalId: string): string {
   return `npx flotilla txn ${verb} ${shellOperand(transactionalId)}`;
 }

@@ -1,4 +1,4 @@
-/** Partitions without a leader, or with fewer replicas in sync than they should have, and what to say of them. */
+/** Finds and describes partitions that have no leader or are under-replicated. */
 import { shellOperand } from '../../../base/shell-word.ts';
 import type { Host } from '../../../host/host.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
@@ -14,7 +14,7 @@ import { progressOfMove } from '../../moves/move-progress.ts';
 
 export interface Reason {
   readonly text: string;
-  /** Helps, or says more. */
+  /** A command that fixes the problem or shows details. */
   readonly command?: string;
 }
 
@@ -22,7 +22,10 @@ export interface ReplicaQuestions {
   readonly replicasOf: (tp: TopicPartition) => Promise<readonly ReplicaDescription[]>;
 }
 
-/** What people miss first: nobody can write there, or read what is new. `isExplained`: the next reasons say why. */
+/**
+ * Reports leaderless partitions, which users notice first: they accept no writes and serve no new
+ * records. `isExplained` is true if the following reasons give the cause.
+ */
 export function withoutLeader(
   unwell: readonly UnhealthyPartition[],
   { isExplained }: { readonly isExplained: boolean },
@@ -42,7 +45,10 @@ export function withoutLeader(
   return [{ text, ...command }];
 }
 
-/** Names the partitions of a broker that is known to be away or at fault in one sentence, and all others one by one. */
+/**
+ * Reports under-replicated partitions. Those of a broker that is known to be down or failing share
+ * one sentence, and all others are listed individually.
+ */
 export async function withoutCopies(
   unwell: readonly UnhealthyPartition[],
   isExplained: (broker: NodeId) => boolean,
@@ -80,7 +86,7 @@ function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): Reason 
   };
 }
 
-/** Says of a partition that moves or heals why it does so, and how far it is. */
+/** Explains why a partition is being moved or repaired, and how far that has progressed. */
 export class Moves {
   private readonly image: MetadataImage;
   private readonly host: Host;

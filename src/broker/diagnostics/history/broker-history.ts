@@ -1,4 +1,7 @@
-/** What this broker remembers. Groups have files of their own: clients that join all the time push out only each other. */
+/**
+ * This broker's event history. Group events go to separate files, so that clients that rejoin
+ * constantly cannot push out partition events.
+ */
 import type { GroupEvent } from '../../../group/outcome.ts';
 import type { Replica } from '../../../partition/replica.ts';
 import type { ReplicaWatcher } from '../../../partition/replica-options.ts';
@@ -32,7 +35,7 @@ export class BrokerHistory {
     this.replicas = new ReplicaEvents({ clock, files: this.partitions, next });
   }
 
-  /** For what happens to the whole broker. */
+  /** Records an event that concerns the whole broker. */
   tell(kind: 'broker-started' | 'broker-stopping'): void {
     this.partitions.add(encodeEvent({ atMs: this.now(), kind }));
   }
@@ -41,7 +44,7 @@ export class BrokerHistory {
     this.groups.add(encodeEvent({ atMs: this.now(), ...fieldsOf(event) }));
   }
 
-  /** Writes what waits. */
+  /** Flushes pending events. */
   async close(): Promise<void> {
     await Promise.all([this.partitions.close(), this.groups.close()]);
   }

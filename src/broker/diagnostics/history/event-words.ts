@@ -1,4 +1,4 @@
-/** What the events of a partition say, behind "Broker 2 ...". */
+/** Formats a partition event as text that follows "Broker 2 ...". */
 import type { HistoryEvent } from './event.ts';
 
 export function wordsOfEvent(event: HistoryEvent): string {

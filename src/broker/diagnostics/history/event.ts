@@ -1,6 +1,7 @@
 /**
- * One thing that happened on a broker, as its history keeps it (docs/formats/files.md#history). The fields that an event
- * has depend on its kind. A newer broker may know more kinds and fields: those are shown, and these are left out.
+ * An event in a broker's history (docs/formats/files.md#history). Which fields are set depends on
+ * the kind. A newer broker may write additional kinds and fields: unknown kinds are shown, and
+ * unknown fields are dropped.
  */
 export interface HistoryEvent {
   readonly atMs: number;
@@ -11,18 +12,18 @@ export interface HistoryEvent {
   readonly role?: string;
   readonly leader?: number;
   readonly reason?: string;
-  /** The vote that the broker has given in `term`. */
+  /** The broker that this broker voted for in `term`. */
   readonly votedFor?: number;
-  /** The leader that the broker followed until it asked for votes. */
+  /** The leader that the broker followed before it started campaigning. */
   readonly formerLeader?: number;
   /** How the connection to that leader ended. */
   readonly connection?: string;
-  /** The broker that was to take over. */
+  /** The target of a leadership transfer. */
   readonly to?: number;
   readonly outcome?: string;
   readonly voters?: readonly number[];
   readonly learners?: readonly number[];
-  /** The offsets that a truncation took out of the log, the second one exclusive. */
+  /** The range of offsets that a truncation removed. `endOffset` is exclusive. */
   readonly startOffset?: number;
   readonly endOffset?: number;
   readonly groupId?: string;
@@ -30,20 +31,25 @@ export interface HistoryEvent {
   readonly clientId?: string;
   readonly clientHost?: string;
   readonly generationId?: number;
-  /** How many there are, or how many it concerns. */
+  /**
+   * This field and the next two are counts: either the total, or the number affected by the event.
+   */
   readonly members?: number;
   readonly partitions?: number;
   readonly offsets?: number;
-  /** The offsets of the group go then, or later. */
+  /** The earliest time at which the group's offsets expire. */
   readonly expireAtMs?: number;
-  /** Why a member is gone, in one word (group/outcome.ts), and when something came from it for the last time. */
+  /**
+   * A one-word reason why a member was removed (group/outcome.ts). `heardAtMs` is the time of its
+   * last request.
+   */
   readonly loss?: string;
   readonly heardAtMs?: number;
   /** When the member's connection ended. `connection` then says how: 'closed' by the member, or 'silent'. */
   readonly connectionEndedAtMs?: number;
 }
 
-/** An event, and the broker that has it in its history. */
+/** An event, with the broker that recorded it. */
 export interface BrokerEvent extends HistoryEvent {
   readonly nodeId: number;
 }
@@ -85,7 +91,7 @@ export function encodeEvent(event: HistoryEvent): string {
   return JSON.stringify(event);
 }
 
-/** Undefined if the text is no event. Fields of a wrong type are left out. */
+/** Returns undefined if the text is not a valid event. Fields of the wrong type are dropped. */
 export function decodeEvent(text: string): HistoryEvent | undefined {
   const value = parse(text);
   if (typeof value !== 'object' || value === null) return undefined;
@@ -101,7 +107,7 @@ export function decodeEvent(text: string): HistoryEvent | undefined {
   return event as HistoryEvent;
 }
 
-/** What a `Date` can hold. */
+/** True if the value is in the range of a `Date`. */
 function isTime(ms: number): boolean {
   return Number.isSafeInteger(ms) && ms >= 0 && ms <= 8.64e15;
 }

@@ -1,21 +1,21 @@
-/** Finds in the history of this broker what is about one partition or group. */
+/** Searches this broker's history for the events of one partition or group. */
 import { BrokerError } from '../../../model/errors.ts';
 import type { EventFiles } from '../../../storage/event-files.ts';
 import { decodeEvent, type HistoryEvent } from './event.ts';
 
-/** About one partition (a PartitionKey) or one consumer group. */
+/** Either one partition (a PartitionKey) or one consumer group. */
 export type HistorySubject = { readonly partition: string } | { readonly groupId: string };
 
 export type HistoryQuestion = HistorySubject & {
-  /** Asks for the events around this time; undefined for the latest ones. */
+  /** Selects the events around this time. Undefined selects the latest events. */
   readonly atMs: number | undefined;
 };
 
 export type HistoryFiles = Readonly<Record<'partitions' | 'groups', Pick<EventFiles, 'read'>>>;
 
-/** Each reads all files, one after another. */
+/** The limit on concurrent queries, each of which reads all history files in sequence. */
 const QUESTIONS_MAX = 16;
-/** On each side of the time that is asked for. */
+/** The limit applies to each side of the requested time. */
 const EVENTS_MAX = 200;
 
 export class HistoryReader {
@@ -26,7 +26,7 @@ export class HistoryReader {
     this.files = files;
   }
 
-  /** The events as they are in the files, the oldest first. */
+  /** Returns the events as they are stored in the files, oldest first. */
   async read(question: HistoryQuestion): Promise<readonly string[]> {
     if (this.questions >= QUESTIONS_MAX) {
       throw new BrokerError(

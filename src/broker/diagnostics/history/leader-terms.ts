@@ -1,4 +1,4 @@
-/** Since when the replicas of this broker lead, and why the leader before them does not lead any more. */
+/** Tracks when each local replica became leader, and why the previous leader lost leadership. */
 import type { NodeId } from '../../../model/ids.ts';
 import type { PartitionKey } from '../../../model/topic-partition.ts';
 import type { Clock } from '../../../platform/clock.ts';
@@ -7,7 +7,7 @@ import { closedConnections, handedOver, heardNothing, steppedDown } from './reas
 
 export interface LeaderTerm {
   readonly sinceMs: number;
-  /** One sentence. Undefined if nobody led before, as far as this broker knows. */
+  /** One sentence. Undefined if this broker knows of no previous leader. */
   readonly reason?: string;
 }
 
@@ -44,7 +44,7 @@ export class LeaderTerms {
       return;
     }
     this.leaderTerms.delete(key);
-    // Once there is another leader, the past does not matter.
+    // Once another broker is the leader, the old reason no longer matters.
     if (leader !== undefined) this.reasons.delete(key);
     const reason = reasonOf(self, change);
     if (reason !== undefined) this.reasons.set(key, reason);

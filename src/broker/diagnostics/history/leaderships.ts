@@ -1,6 +1,7 @@
 /**
- * Who led a partition when, and why that ended: what the events of all brokers say together. Each broker has its own
- * clock, so times of different brokers are compared only where nothing better is known.
+ * Reconstructs a partition's leadership history from the events of all brokers: which broker led
+ * when, and why its leadership ended. Each broker has its own clock, so timestamps from different
+ * brokers are only compared as a last resort.
  */
 import type { BrokerEvent } from './event.ts';
 import { closedConnections, handedOver, heardNothing, steppedDown } from './reasons.ts';
@@ -9,16 +10,16 @@ export interface Leadership {
   readonly nodeId: number;
   readonly term: number;
   readonly fromMs: number;
-  /** Undefined while it lasts. */
+  /** Undefined for the current leadership. */
   readonly untilMs: number | undefined;
-  /** One sentence on why it ended. */
+  /** One sentence on why the leadership ended. */
   readonly reason: string | undefined;
 }
 
 type Beginning = Pick<Leadership, 'nodeId' | 'term' | 'fromMs'>;
 type End = Pick<Leadership, 'untilMs' | 'reason'>;
 
-/** `events`: the oldest first. */
+/** `events` must be oldest first. */
 export function leadershipsOf(events: readonly BrokerEvent[]): Leadership[] {
   const beginnings = beginningsOf(events);
   return beginnings.map((leadership, at) => ({
@@ -27,7 +28,7 @@ export function leadershipsOf(events: readonly BrokerEvent[]): Leadership[] {
   }));
 }
 
-/** The one that led at this time. */
+/** Returns the leadership that was current at this time. */
 export function leadershipAt(
   leaderships: readonly Leadership[],
   atMs: number,
@@ -36,7 +37,10 @@ export function leadershipAt(
   return last === undefined || atMs < (last.untilMs ?? Infinity) ? last : undefined;
 }
 
-/** The beginning of each leadership, by term. The leader's own event counts more than those of its followers. */
+/**
+ * Returns the start of each leadership, ordered by term. The leader's own event takes precedence
+ * over those of its followers.
+ */
 function beginningsOf(events: readonly BrokerEvent[]): Beginning[] {
   const byTerm = new Map<number, Beginning & { readonly isOwn: boolean }>();
   for (const { kind, term, leader, role, atMs } of events) {
@@ -90,7 +94,9 @@ function ownReason({ kind, nodeId, reason }: BrokerEvent): string | undefined {
   return steppedDown(nodeId, reason);
 }
 
-/** Says the last one that stopped following this leader: its connection had closed. */
+/**
+ * True if the last follower to stop following this leader reported that the connection had closed.
+ */
 function hasHungUp({ nodeId, term }: Beginning, events: readonly BrokerEvent[]): boolean {
   const missed = events.findLast(
     (event) =>
@@ -99,7 +105,7 @@ function hasHungUp({ nodeId, term }: Beginning, events: readonly BrokerEvent[]):
   return missed?.connection === 'closed';
 }
 
-/** What made the next leader ask for votes. */
+/** Finds the event that made the next leader start its campaign. */
 function campaignOf(
   next: Beginning,
   { term }: Beginning,

@@ -1,4 +1,4 @@
-/** Why a leadership ended, in sentences for people. */
+/** Human-readable reasons why a leadership ended. */
 
 export function closedConnections(leader: number): string {
   return `Broker ${leader} closed its connections.`;
@@ -12,7 +12,7 @@ export function handedOver(leader: number, to: number): string {
   return `Broker ${leader} handed over to broker ${to}.`;
 }
 
-/** Undefined if a leader that stepped down for this reason does not know itself why. */
+/** Returns undefined if this step-down reason does not reveal the cause. */
 export function steppedDown(leader: number, reason: string | undefined): string | undefined {
   if (reason === 'quorum-lost') return `Broker ${leader} lost contact with the majority.`;
   if (reason === 'disk-stalled') return `The disk of broker ${leader} did not answer.`;

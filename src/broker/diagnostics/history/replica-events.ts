@@ -1,4 +1,7 @@
-/** Writes into the history what the replicas of this broker do: their roles, members, transfers and truncations. */
+/**
+ * Records the events of local replicas in the history: role changes, membership changes, leadership
+ * transfers and truncations.
+ */
 import type { NodeId } from '../../../model/ids.ts';
 import type { LogEntry } from '../../../model/log-entry.ts';
 import type { PartitionKey } from '../../../model/topic-partition.ts';
@@ -14,7 +17,7 @@ import { LeaderTerms } from './leader-terms.ts';
 export interface ReplicaEventsModules {
   readonly clock: Clock;
   readonly files: Pick<EventFiles, 'add' | 'forget'>;
-  /** Sees the same afterwards. */
+  /** The next watcher in the chain, which receives the same calls afterward. */
   readonly next?: ReplicaWatcher<Replica> | undefined;
 }
 
@@ -22,7 +25,10 @@ type Details = Omit<HistoryEvent, 'atMs' | 'partition'>;
 
 export class ReplicaEvents implements ReplicaWatcher<Replica> {
   private readonly modules: ReplicaEventsModules;
-  /** A server without a majority campaigns again and again: that is one event. */
+  /**
+   * The last role event of each partition, for deduplication. A replica without a majority
+   * campaigns repeatedly, which is recorded as one event.
+   */
   private readonly roles = new Map<PartitionKey, string>();
   readonly leaderTerms: LeaderTerms;
 
@@ -55,7 +61,7 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
         return this.appended(replica, effect.entries);
       case 'truncate': {
         const startOffset = effect.to.nextOffset;
-        // The log has not been told yet.
+        // The log has not been truncated yet.
         const endOffset = replica.log.lastPosition.nextOffset;
         return this.add(replica, { kind: 'truncated', term, startOffset, endOffset });
       }
@@ -92,7 +98,7 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
       role,
       reason,
       ...(leader === undefined ? {} : { leader }),
-      // A vote that was given since belongs to the next event.
+      // A vote that was cast in a later term belongs to the next event.
       ...(votedFor === undefined || currentTerm !== term ? {} : { votedFor }),
       ...(former && { formerLeader: former.nodeId, connection: former.connection }),
     };

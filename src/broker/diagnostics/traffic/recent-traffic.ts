@@ -1,15 +1,15 @@
-/** What went through this broker in each of the last seconds, as the leader of partitions. */
+/** Per-second counts of the recent traffic on the partitions that this broker leads. */
 import type { Clock } from '../../../platform/clock.ts';
 
 export interface Traffic {
   readonly bytesIn: number;
   readonly recordsIn: number;
-  /** What consumers read; copies for followers are not in it. */
+  /** Bytes read by consumers. Replication traffic is not included. */
   readonly bytesOut: number;
   readonly recordsOut: number;
 }
 
-/** Traffic by seconds since 1970: each new second adds an entry and removes the oldest. */
+/** Traffic keyed by Unix time in seconds. Each new second adds an entry and removes the oldest. */
 export type TrafficBySecond = Readonly<Record<string, Traffic>>;
 
 interface Second {
@@ -23,7 +23,7 @@ const NOTHING: Traffic = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 
 
 export class RecentTraffic {
   private readonly clock: Pick<Clock, 'now'>;
-  /** One more than is shown: the last one is not over. */
+  /** One more slot than is reported, because the current second is incomplete. */
   private readonly seconds: Second[] = Array.from({ length: TRAFFIC_SECONDS + 1 }, () => ({
     at: -1,
     traffic: { ...NOTHING },
@@ -45,7 +45,7 @@ export class RecentTraffic {
     traffic.recordsOut += records;
   }
 
-  /** The traffic of whole seconds, the oldest first. */
+  /** Returns the traffic of completed seconds, oldest first. */
   latest(): TrafficBySecond {
     const now = Math.floor(this.clock.now() / MS);
     const shown: [string, Traffic][] = [];

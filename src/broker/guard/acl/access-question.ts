@@ -1,9 +1,9 @@
 import type { Acl, AclOperation, AclResource } from '../../../model/acl.ts';
 
-/** Whether somebody may do it, and why. */
+/** A query for whether a principal may perform an operation, and why. */
 export interface AccessQuestion {
   readonly principal: string;
-  /** The address of the client. Undefined: only the rules that count everywhere. */
+  /** The client's address. If undefined, only the rules that apply to all hosts are considered. */
   readonly host?: string;
   readonly operation: AclOperation;
   readonly resource: AclResource;
@@ -12,8 +12,8 @@ export interface AccessQuestion {
 
 export interface AccessAnswer {
   readonly isAllowed: boolean;
-  /** The ACL that decides. */
+  /** The ACL that determines the result. */
   readonly acl?: Acl;
-  /** Set if no ACL is asked. */
+  /** Set if the principal is trusted without consulting any ACL. */
   readonly trustedAs?: 'super-user' | 'anonymous';
 }

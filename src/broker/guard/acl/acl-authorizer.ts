@@ -1,4 +1,7 @@
-/** Decides by the ACLs in the metadata. Asked for each produce and fetch, so its answer is a lookup most of the time. */
+/**
+ * Authorizes requests against the ACLs in the metadata. It runs for every produce and fetch, so
+ * most decisions are a cache lookup.
+ */
 import { CLUSTER_NAME, showUser, USER_PREFIX, type Acl } from '../../../model/acl.ts';
 import type { BrokerConfig } from '../../../config/values.ts';
 import { superUsersOf } from '../../../config/super-users.ts';
@@ -11,11 +14,11 @@ import { AclRules, type EntrySource } from './acl-rules.ts';
 import { notGranted, refusal, targetOf } from './refusal.ts';
 
 export interface AclAuthorizerOptions {
-  /** `User:alice`: they may do everything. */
+  /** Principals such as `User:alice` that may do everything. */
   readonly superUsers: readonly string[];
-  /** Whether a client that its listener did not ask who it is may do everything. */
+  /** True if clients on a listener without authentication may do everything. */
   readonly trustsAnonymous: boolean;
-  /** Told what is refused. */
+  /** Records denied requests. */
   readonly audit?: Pick<Audit, 'tell'>;
 }
 
@@ -74,7 +77,7 @@ export class AclAuthorizer implements Authorizer {
     return this.rules.all;
   }
 
-  /** For people who want to know why. */
+  /** Explains a decision to an operator. */
   explain({ principal, host = '', operation, resource, name }: AccessQuestion): AccessAnswer {
     if (this.superUsers.has(principal)) return { isAllowed: true, trustedAs: 'super-user' };
     if (this.trustsAnonymous && principal === showUser(ANONYMOUS)) {
@@ -86,7 +89,7 @@ export class AclAuthorizer implements Authorizer {
     const rules = this.rules.of({ name: user, host });
     let acl = rules.decidedBy(operation, resource, name);
     if (operation === 'create' && resource === 'topic') {
-      // Who may create on the cluster may create any topic.
+      // Create permission on the cluster allows creating any topic.
       const ofCluster = rules.decidedBy(operation, 'cluster', CLUSTER_NAME);
       if (ofCluster?.permission === 'allow') acl = ofCluster;
     }
@@ -102,7 +105,10 @@ export class AclAuthorizer implements Authorizer {
     return this.rules.of(principal).decidedBy(operation, resource.kind, nameOf(resource));
   }
 
-  /** Whoever writes asks how large a record may be, and goes on without an answer: no reason for an alarm. */
+  /**
+   * Producers routinely ask for a topic's maximum record size and continue without it, so this
+   * denial is not worth an audit warning.
+   */
   private isUsual(principal: Principal, operation: Operation, resource: Resource): boolean {
     const asksForLimits = operation === 'describe-configs' && resource.kind === 'topic';
     return asksForLimits && this.allows(principal, 'write', resource);

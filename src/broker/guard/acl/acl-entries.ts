@@ -1,4 +1,7 @@
-/** ACLs as entries of the metadata. An ACL is what it says, so its key has all of it, and the value is empty. */
+/**
+ * Stores ACLs as metadata entries. An ACL is identified by all of its fields, so they form the key,
+ * and the value is empty.
+ */
 import {
   ACL_OPERATIONS,
   ACL_PATTERNS,
@@ -18,7 +21,9 @@ export function aclEntry(acl: Acl): Entry {
   return { kind: ACL_KIND, key, value: NOTHING };
 }
 
-/** Undefined if a later version wrote it, in words that this one does not know. */
+/**
+ * Returns undefined if a newer version wrote the ACL with values that this version does not know.
+ */
 export function aclOfKey(key: string): Acl | undefined {
   const fields = JSON.parse(key) as string[];
   const [resource, name, pattern, principal, host, operation, permission] = fields;

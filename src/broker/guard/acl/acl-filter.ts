@@ -1,6 +1,6 @@
 import { WILDCARD, type Acl, type AclFilter } from '../../../model/acl.ts';
 
-/** Tells whether an entry passes, by the rules of Kafka's filters. */
+/** True if the ACL matches the filter, following the rules of Kafka's ACL filters. */
 export function passes(acl: Acl, filter: AclFilter): boolean {
   const { resource, principal, host, operation, permission } = filter;
   return (

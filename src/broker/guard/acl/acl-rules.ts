@@ -1,4 +1,4 @@
-/** The ACLs of the metadata, ordered by the client that they are about. Read again after a change. */
+/** Indexes the ACLs in the metadata by principal. The index is rebuilt after each change. */
 import { showUser, WILDCARD, type Acl } from '../../../model/acl.ts';
 import { ACL_KIND, aclOfKey } from './acl-entries.ts';
 import { usualAddress } from '../../../model/ip-address.ts';
@@ -14,20 +14,20 @@ export interface EntrySource {
 
 type Client = Pick<Principal, 'name' | 'host'>;
 
-/** Beyond it they are forgotten and made again. */
+/** The cache of per-client rules is cleared when it reaches this size. */
 const CLIENTS_MAX = 10_000;
 const EVERYONE = showUser(WILDCARD);
 
 export class AclRules {
   private readonly source: () => EntrySource;
   private readVersion: object | undefined;
-  /** The entries by their keys, so that a change costs little where there are many. */
+  /** Parsed ACLs by entry key, so that a change stays cheap when there are many ACLs. */
   private acls: ReadonlyMap<string, Acl> = new Map();
   private byPrincipal = new Map<string, Acl[]>();
   private readonly clients = new Map<string, ClientRules>();
-  /** The rules of each session, which need no text to look up. */
+  /** Caches the rules per session object, which avoids building a string key for each lookup. */
   private ofPrincipals = new WeakMap<Client, ClientRules>();
-  /** Only then does a decision depend on where the client is. */
+  /** True if any ACL names a host. Only then does a decision depend on the client's address. */
   private haveHosts = false;
 
   constructor(source: () => EntrySource) {
@@ -55,7 +55,7 @@ export class AclRules {
     return rules;
   }
 
-  /** Another one after each change. */
+  /** A new object after each change of the ACLs. */
   get version(): object {
     return this.source().entriesVersion(ACL_KIND);
   }

@@ -3,7 +3,10 @@ import { KEY_LENGTH_MAX } from '../../../metadata/change-entries.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { aclEntry } from './acl-entries.ts';
 
-/** Throws a BrokerError for what Kafka refuses as well. A topic or user need not exist. */
+/**
+ * Throws a BrokerError for an ACL that Kafka would also reject. The topic or user does not need to
+ * exist.
+ */
 export function checkAcl(acl: Acl): void {
   const { resource, name, principal, host } = acl;
   if (resource === 'cluster' && name !== CLUSTER_NAME) {

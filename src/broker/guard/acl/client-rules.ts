@@ -1,6 +1,7 @@
 /**
- * What the ACLs let one client do, as Kafka's authorizer decides it: a denial wins, and what no ACL speaks of is not
- * allowed. All operations on a resource are decided at once, as bits, and remembered.
+ * Evaluates the ACLs of one client in the same way as Kafka's authorizer: deny wins, and anything
+ * without a matching ACL is denied. All operations on a resource are evaluated at once and cached
+ * as a bit mask.
  */
 import {
   ACL_OPERATIONS,
@@ -10,14 +11,17 @@ import {
   type AclResource,
 } from '../../../model/acl.ts';
 
-/** Beyond it the decisions are forgotten: a client may name any number of things that do not exist. */
+/**
+ * The cache is cleared at this size, because a client can name any number of resources that do not
+ * exist.
+ */
 const REMEMBERED_MAX = 20_000;
 
 const { read, write, alter, 'alter-configs': alterConfigs } = ACL_OPERATIONS;
 const { delete: deletion, describe, 'describe-configs': describeConfigs } = ACL_OPERATIONS;
 const ALL = -1;
 
-/** Operations that a permission includes. A denial includes nothing. */
+/** The operations that an allow ACL implies. A deny ACL implies nothing. */
 const IMPLIED = new Map<number, number>([
   ...[read, write, deletion, alter].map((operation) => [operation, 1 << describe] as const),
   [alterConfigs, 1 << describeConfigs],
@@ -32,7 +36,7 @@ interface OfResource {
 export class ClientRules {
   private readonly byResource = new Map<AclResource, OfResource>();
 
-  /** `acls`: those for this client. */
+  /** `acls` are the ACLs that apply to this client. */
   constructor(acls: Iterable<Acl>) {
     for (const acl of acls) {
       const { literal, prefixed } = this.of(acl.resource);
@@ -46,7 +50,7 @@ export class ClientRules {
     return has(this.allowed(resource, name), operation);
   }
 
-  /** The bit of each allowed operation is set, as Kafka's answers have them. */
+  /** Returns a bit mask of the allowed operations, in the format of Kafka's responses. */
   allowed(resource: AclResource, name: string): number {
     const { remembered } = this.of(resource);
     const known = remembered.get(name);
@@ -61,7 +65,7 @@ export class ClientRules {
     return allowed & ~denied;
   }
 
-  /** Whether there can be a resource of this kind that the client may do it to. */
+  /** True if the operation is allowed on at least one possible resource of this type. */
   allowsSomewhere(operation: AclOperation, resource: AclResource): boolean {
     const { literal, prefixed } = this.of(resource);
     if (this.deniesAll(operation, resource)) return false;
@@ -70,12 +74,12 @@ export class ClientRules {
       (acl) =>
         acl.permission === 'allow' &&
         has(bitsOf(acl), operation) &&
-        // Names that begin so are denied as well, if the beginning is.
+        // A deny ACL on the same or a shorter prefix covers all names with this prefix.
         !prefixed.some((other) => denies(other, operation) && acl.name.startsWith(other.name)),
     );
   }
 
-  /** The ACL that decides; undefined if none speaks of it. */
+  /** Returns the ACL that determines the result, or undefined if none matches. */
   decidedBy(operation: AclOperation, resource: AclResource, name: string): Acl | undefined {
     const about = [...this.about(resource, name)];
     return (

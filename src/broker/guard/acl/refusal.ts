@@ -7,7 +7,7 @@ import type { Operation, Resource } from '../access.ts';
 export interface Refused {
   readonly operation: Operation;
   readonly resource: Resource;
-  /** An ACL denies it, so that another permission would not help. */
+  /** True if an ACL explicitly denies the operation, so adding a permission would not help. */
   readonly isDenied: boolean;
 }
 
@@ -19,10 +19,13 @@ const ERROR_NAMES: Readonly<Record<Resource['kind'], ErrorName>> = {
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
 };
 
-/** Beyond it a part of the line would be cut off on its way, and what is left could mean something else. */
+/**
+ * A longer command would be truncated on its way to the client, and the remainder could mean
+ * something else.
+ */
 const LINE_LENGTH_MAX = 400;
 
-/** Does not depend on whether the resource exists. */
+/** Builds the authorization error. It does not reveal whether the resource exists. */
 export function refusal(principal: Principal, refused: Refused): BrokerError {
   const { operation, resource, isDenied } = refused;
   const errorName = ERROR_NAMES[resource.kind];
@@ -38,12 +41,18 @@ export function refusal(principal: Principal, refused: Refused): BrokerError {
   return new BrokerError(errorName, `${user} may not ${operation} ${target}; ${next}`);
 }
 
-/** A client may have this name, or ask for this group; but a permission for it would be one for all. */
+/**
+ * A user or group may literally be named `*`, but the suggested ACL would then be a wildcard that
+ * applies to all.
+ */
 function meansMore({ name }: Principal, resource: Resource): boolean {
   return name === WILDCARD || ('name' in resource && resource.name === WILDCARD);
 }
 
-/** The user may have the right, but has logged in with a token for less. */
+/**
+ * The error for a user who may have the permission, but logged in with a token that does not grant
+ * it.
+ */
 export function notGranted(operation: Operation, resource: Resource): BrokerError {
   const errorName = ERROR_NAMES[resource.kind];
   const target = resource.kind === 'cluster' ? 'the cluster' : targetOf(resource);
@@ -55,7 +64,7 @@ export function notGranted(operation: Operation, resource: Resource): BrokerErro
   );
 }
 
-/** Writes a resource as a command takes it. */
+/** Formats a resource as command-line arguments. */
 export function targetOf(resource: Resource): string {
   if (resource.kind === 'cluster') return 'cluster';
   return resource.kind === 'any-topic'

@@ -1,8 +1,8 @@
-/** Permissions as people type them: `User:alice read topic orders`. */
+/** Formats ACLs in command-line syntax: `User:alice read topic orders`. */
 import { shellWord } from '../../../base/shell-word.ts';
 import { WILDCARD, type Acl } from '../../../model/acl.ts';
 
-/** Writes an entry as the commands that add and remove it take it. */
+/** Formats an ACL as arguments for the commands that add and remove it. */
 export function showAcl(acl: Acl): string {
   const { pattern, permission, host } = acl;
   return [

@@ -3,7 +3,7 @@ import type { QuotaChange } from '../../../model/quotas.ts';
 
 export const NAME_LENGTH_MAX = 500;
 
-/** Throws a BrokerError. The user and the client need not exist. */
+/** Throws a BrokerError if the quota is invalid. The user and the client do not need to exist. */
 export function checkQuota({ user, clientId, limits }: QuotaChange): void {
   if (user === undefined && clientId === undefined) {
     throw refused('A quota is for a user, a client id, or both.');

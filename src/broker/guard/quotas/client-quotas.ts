@@ -1,7 +1,7 @@
 /**
- * Counts what clients use of this broker, and says how long each is to wait. As in Kafka, the most exact quota counts: one
- * for user and client id before one for the user, and that before one for the client id. All connections that it is for
- * share it.
+ * Tracks each client's usage of this broker and computes its throttle time. As in Kafka, the most
+ * specific quota applies: user and client id first, then user, then client id. All connections that
+ * match a quota share it.
  */
 import type { Quota, QuotaEntity, QuotaLimit } from '../../../model/quotas.ts';
 import { grantedRate } from '../../../model/grants.ts';
@@ -23,7 +23,7 @@ export interface QuotaClient {
   readonly grants?: readonly Grant[] | undefined;
 }
 
-/** What a client has used and time has not yet made up for. */
+/** A client's outstanding usage, which drains over time at the quota's rate. */
 interface Account {
   debt: number;
   atMs: number;
@@ -35,15 +35,18 @@ interface Found {
 }
 
 const SECOND_MS = 1000;
-/** What a client may use at once without waiting, in seconds of its quota. */
+/** The burst that a client may use without being throttled, in seconds of its quota. */
 const BURST_S = 1;
-/** Kafka's for requests. For bytes it is less than clients wait for an answer. */
+/**
+ * The maximum throttle time. The value for requests is Kafka's. The value for bytes is below the
+ * clients' request timeout.
+ */
 const WAIT_MS_MAX: Readonly<Record<QuotaLimit, number>> = {
   producer_byte_rate: 10_000,
   consumer_byte_rate: 10_000,
   request_percentage: 1000,
 };
-/** Beyond it they are forgotten: a client may call itself anything. */
+/** Accounts are cleared at this size, because a client can choose any client id. */
 const ACCOUNTS_MAX = 10_000;
 
 export class ClientQuotas {
@@ -52,7 +55,7 @@ export class ClientQuotas {
   private version: object | undefined;
   private quotas = new Map<string, Quota>();
   private accounts = new Map<string, Account>();
-  /** The quotas found for each client, because every request asks. Null: no quota. */
+  /** Caches the quotas of each client, because every request needs them. Null means no quota. */
   private found = new Map<string, Partial<Record<QuotaLimit, Found | null>>>();
 
   constructor(source: () => QuotaSource, clock: Pick<Clock, 'monotonic'>) {
@@ -65,7 +68,10 @@ export class ClientQuotas {
     return this.quotas.size > 0;
   }
 
-  /** Bytes, or milliseconds of the thread. Returns for how many milliseconds the client is to wait. */
+  /**
+   * Records usage, in bytes or in milliseconds of thread time. Returns the throttle time in
+   * milliseconds.
+   */
   use(client: QuotaClient, limit: QuotaLimit, amount: number): number {
     this.refresh();
     if (amount <= 0) return 0;
@@ -76,7 +82,10 @@ export class ClientQuotas {
     );
   }
 
-  /** What a client may take at once. It cannot make up for more by waiting, so more would be for nothing. */
+  /**
+   * The most that a client may use at once. Throttling could not compensate for more, so the excess
+   * would be free.
+   */
   atOnce(client: QuotaClient, limit: QuotaLimit): number {
     this.refresh();
     const rates = [this.find(client, limit), this.granted(client, limit)].map(
@@ -103,7 +112,7 @@ export class ClientQuotas {
   }
 
   private find({ user, clientId: whole }: QuotaClient, limit: QuotaLimit): Found | undefined {
-    // No quota names a longer one, and the rest would only take memory.
+    // No quota can name a longer client id, and the rest would only waste memory.
     const clientId = whole.slice(0, NAME_LENGTH_MAX + 1);
     const key = `${user.length} ${user} ${clientId}`;
     let known = this.found.get(key);

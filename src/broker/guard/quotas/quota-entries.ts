@@ -1,4 +1,4 @@
-/** Quotas as entries of the metadata. */
+/** Stores quotas as metadata entries. */
 import type { EntriesChange } from '../../../metadata/entries.ts';
 import {
   isQuotaLimit,
@@ -26,7 +26,7 @@ export function readQuotas(source: Source): Quota[] {
   }));
 }
 
-/** Limits that are not named stay. */
+/** Limits that a change does not mention are kept. */
 export function changeOfQuotas(source: Source, changes: readonly QuotaChange[]): EntriesChange {
   const entries = new Map(source.entries(QUOTA_KIND));
   for (const change of changes) {
@@ -44,7 +44,7 @@ export function changeOfQuotas(source: Source, changes: readonly QuotaChange[]):
   return { set: changed.filter((one) => !isEmpty(one)), removed: changed.filter(isEmpty) };
 }
 
-/** A later version may know more limits. */
+/** Ignores unknown limits, which a newer version may have written. */
 function limitsOf(value: Uint8Array): Partial<Record<QuotaLimit, number>> {
   const limits = JSON.parse(new TextDecoder().decode(value)) as Record<string, number>;
   return Object.fromEntries(Object.entries(limits).filter(([name]) => isQuotaLimit(name)));

@@ -1,4 +1,4 @@
-/** The users as those who log clients in need them. */
+/** Provides the users in the metadata to the authentication code. */
 import type { MetadataImage } from '../../../metadata/image.ts';
 import {
   SCRAM_MECHANISMS,
@@ -24,10 +24,13 @@ export interface MetadataUsersModules {
 export class MetadataUsers implements Users {
   private readonly modules: MetadataUsersModules;
   private readonly noSecretYet: Uint8Array;
-  /** Strangers ask for them, and to find one may take a look at all users. */
+  /**
+   * Cached, because unauthenticated connections trigger these lookups, and finding a sample may
+   * scan all users.
+   */
   private readonly samples = new Map<ScramMechanism, ScramCredential | undefined>();
   private version: object | undefined;
-  /** Called when a user is removed, by the name of the user. */
+  /** Callbacks to run when a user is removed, by user name. */
   private readonly watchers = new Map<string, Set<() => void>>();
   private watchedVersion: object | undefined;
 
@@ -36,7 +39,10 @@ export class MetadataUsers implements Users {
     this.noSecretYet = modules.randomBytes(SECRET_BYTES);
   }
 
-  /** It comes with the first user. Until then nobody is there who could be told apart. */
+  /**
+   * The secret is created with the first user. Until then a random one is enough, because there are
+   * no real users to tell apart from unknown ones.
+   */
   get secret(): Uint8Array {
     return secretOf(this.modules.image()) ?? this.noSecretYet;
   }
@@ -56,7 +62,8 @@ export class MetadataUsers implements Users {
 
   onRemoved(user: string, removed: () => void): () => void {
     const watchers = this.watchers.get(user) ?? new Set();
-    // Each call is one of its own, whatever function it brings.
+    // Wrap the callback, so that each registration is distinct even if the same function is passed
+    // twice.
     const tell = (): void => removed();
     this.watchers.set(user, watchers.add(tell));
     return () => {

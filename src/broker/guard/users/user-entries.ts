@@ -1,4 +1,4 @@
-/** The users as entries of the metadata: one for each mechanism of a user. */
+/** Stores users as metadata entries, one per user and SCRAM mechanism. */
 import type { EntriesChange, Entry, EntryId } from '../../../metadata/entries.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -25,7 +25,7 @@ const SECRET: EntryId = { kind: 'secret', key: 'users' };
 export const SECRET_BYTES = 32;
 const SALT_BYTES = { min: 8, max: 255 } as const;
 
-/** The mechanism has no space. */
+/** The key is unambiguous, because a mechanism name contains no space. */
 function keyOf({ user, mechanism }: UserId): string {
   return `${mechanism} ${user}`;
 }
@@ -63,7 +63,7 @@ export function secretOf(image: Entries): Uint8Array | undefined {
   return image.entries(SECRET.kind).get(SECRET.key);
 }
 
-/** What a request wants of each of its users. */
+/** Splits a request into one change per user. */
 export function byUser({ set, removed }: UsersChange): ReadonlyMap<string, UsersChange> {
   const users = new Map<string, { set: UserCredential[]; removed: UserId[] }>();
   const of = (user: string) => {
@@ -76,7 +76,10 @@ export function byUser({ set, removed }: UsersChange): ReadonlyMap<string, Users
   return users;
 }
 
-/** The changes of several users as one. What is wrong with one user keeps back no other. */
+/**
+ * Combines the changes of several users into one. An invalid change for one user does not block the
+ * others.
+ */
 export function entriesOfEach(
   image: Entries,
   changes: readonly UsersChange[],
@@ -97,7 +100,7 @@ export function entriesOfEach(
   return { change: entriesOfChange(image, done, randomBytes), refusals };
 }
 
-/** Throws a BrokerError if it cannot be done. */
+/** Throws a BrokerError if the change is invalid. */
 function checkChange(image: Entries, { set, removed }: UsersChange): void {
   const ids = [...set, ...removed];
   if (new Set(ids.map(keyOf)).size < ids.length) {
@@ -111,7 +114,7 @@ function checkChange(image: Entries, { set, removed }: UsersChange): void {
   throw new BrokerError('RESOURCE_NOT_FOUND', what);
 }
 
-/** Throws a BrokerError if it cannot be done. */
+/** Throws a BrokerError if the change is invalid. */
 export function entriesOfChange(
   image: Entries,
   change: UsersChange,
@@ -122,7 +125,7 @@ export function entriesOfChange(
   const entries = set.map((one): Entry => {
     return { kind: USER_KIND, key: keyOf(one), value: encodeCredential(one.credential) };
   });
-  // With the first user comes the secret from which the salts of unknown users are made.
+  // The first user also creates the secret from which salts for unknown users are derived.
   const needsSecret = set.length > 0 && secretOf(image) === undefined;
   const secret = needsSecret ? [{ ...SECRET, value: randomBytes(SECRET_BYTES) }] : [];
   return {

@@ -1,4 +1,4 @@
-/** Names of users, and what the metadata keeps of a password, as parts of cluster.proto. */
+/** Converts user ids and stored SCRAM credentials to and from the messages in cluster.proto. */
 import { MalformedBytes } from '../../../base/byte-reader.ts';
 import {
   isScramMechanism,
