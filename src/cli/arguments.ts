@@ -1,10 +1,13 @@
-/** Parsers of what people type after an option. They throw what commander turns into a usage error. */
+/**
+ * Parsers for option values. They throw InvalidArgumentError, which commander reports as a usage
+ * error.
+ */
 import { InvalidArgumentError } from 'commander';
 import { isUuidText } from '../base/uuid.ts';
 import { NODE_ID_MAX } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
-/** From here on the limit is the computer's, not the command's, and is not worth words. */
+/** An upper bound this large is only a technical limit, so error messages omit it. */
 const NO_LIMIT = 0x7fff_ffff;
 
 export function parseInteger(low: number, high: number): (text: string) => number {
@@ -36,7 +39,7 @@ export function collectName(text: string, collected: readonly string[] = []): st
   return [...collected, text];
 }
 
-/** `demo/0`. A topic name holds no slash. */
+/** Parses `demo/0`. A topic name cannot contain a slash. */
 export function parseTopicPartition(text: string): TopicPartition {
   const match = /^([^/]+)\/(\d{1,10})$/.exec(text);
   if (match === null)
@@ -69,7 +72,10 @@ export interface VoterArgument {
   readonly directoryId: string | undefined;
 }
 
-/** `1@10.0.0.1:9081:DIRECTORY-ID,2@...`, or without directory ids; an IPv6 host stands in brackets. */
+/**
+ * Parses `1@10.0.0.1:9081:DIRECTORY-ID,2@...`. Directory ids are optional, and IPv6 hosts go in
+ * brackets.
+ */
 export function parseVoters(text: string): VoterArgument[] {
   const voters = text.split(',').map(parseVoter);
   if (new Set(voters.map((voter) => voter.nodeId)).size < voters.length) {
@@ -82,7 +88,7 @@ export function parseVoters(text: string): VoterArgument[] {
   return voters;
 }
 
-/** `1@10.0.0.1:9081,2@...` */
+/** Parses broker addresses without directory ids: `1@10.0.0.1:9081,2@...`. */
 export function parsePlaces(text: string): VoterArgument[] {
   const places = parseVoters(text);
   if (places.every(({ directoryId }) => directoryId === undefined)) return places;

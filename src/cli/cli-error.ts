@@ -1,4 +1,6 @@
-/** What a command throws to end with one sentence for a person and, where there is one, the next step. */
+/**
+ * Thrown by a command to exit with a one-sentence message and, optionally, a suggested next step.
+ */
 export class CliError extends Error {
   override readonly name = 'CliError';
 

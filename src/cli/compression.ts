@@ -1,4 +1,7 @@
-/** Compressed batches in commands, through the codecs of the client; loaded when the first one is wanted. */
+/**
+ * Compresses and decompresses batches for commands, using the client's codecs, which are loaded on
+ * first use.
+ */
 import { attributesAt, COMPRESSION_MASK } from '../record/batch-header.ts';
 import { COMPRESSION_NAMES, type CompressionName } from '../record/compression.ts';
 import type { CompressionTypes } from '../client/constants.ts';
@@ -15,7 +18,7 @@ export async function compressorOf(name: CompressionName): Promise<Compress | un
   return compress;
 }
 
-/** A plain batch with the same records. */
+/** Returns an uncompressed batch with the same records. */
 export async function decompressed(batch: Uint8Array): Promise<Uint8Array> {
   if ((attributesAt(batch) & COMPRESSION_MASK) === 0) return batch;
   const { decompressBatch, toBytes } = await loadCodecs();

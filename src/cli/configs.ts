@@ -1,4 +1,4 @@
-/** What `topic config` and `group config` have in common. */
+/** Code shared by `topic config` and `group config`. */
 import type { Command } from 'commander';
 import type { ConfigEntry } from '../broker/api.ts';
 import type { GroupConfigEntry } from '../model/group-configs.ts';

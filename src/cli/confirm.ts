@@ -1,4 +1,7 @@
-/** A question before something is gone for good. It is asked only where somebody can answer it: scripts go on as ever. */
+/**
+ * Asks for confirmation before an irreversible action. It prompts only on a terminal, so scripts
+ * are not interrupted.
+ */
 import type { Command } from 'commander';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
@@ -6,7 +9,7 @@ import { CliError } from './cli-error.ts';
 
 export interface ConfirmOptions {
   readonly yes?: boolean;
-  /** What a no means. */
+  /** The message to show if the user declines. */
   readonly refused?: string;
 }
 
@@ -28,7 +31,7 @@ export async function confirm(
   if (yes || input.isTTY !== true || output.isTTY !== true) return;
   const lines = createInterface({ input, output });
   const answer = await new Promise<string>((resolve) => {
-    // Ctrl-C and Ctrl-D close it, and are no yes.
+    // Ctrl-C and Ctrl-D close the prompt and count as no.
     lines.on('close', () => resolve(''));
     lines.question(`${question} [y/N] `, resolve);
   });

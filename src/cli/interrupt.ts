@@ -2,8 +2,9 @@ import { isatty } from 'node:tty';
 import { endBySignal } from '../nodejs/end-by-signal.ts';
 
 /**
- * The first Ctrl-C (or SIGTERM, or a closed terminal) asks to finish; the second ends at once. A process that shows nothing on
- * a terminal outlives it, as `nohup` wants: Node has dropped the signals that it was started to ignore.
+ * The first Ctrl-C, SIGTERM or SIGHUP requests a graceful stop, and the second exits immediately.
+ * SIGHUP is ignored if no output goes to a terminal. That makes `nohup` work, since Node resets
+ * inherited ignored signals at startup.
  */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const STDOUT = 1;
@@ -11,7 +12,7 @@ const STDERR = 2;
 
 export function interruption(): AbortSignal {
   const controller = new AbortController();
-  // Asked now: one that was closed is no terminal any more.
+  // Check now, because a closed terminal is no longer reported as a TTY.
   const hasTerminal = isatty(STDOUT) || isatty(STDERR);
   for (const name of SIGNALS) {
     process.on(name, () => {
@@ -23,7 +24,7 @@ export function interruption(): AbortSignal {
   return controller.signal;
 }
 
-/** The command was told to end before it had anything to show for it. */
+/** The command was interrupted before it had any result. */
 export class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }

@@ -1,4 +1,7 @@
-/** Whether an address that takes no WebSocket is one for Kafka clients: it answers Kafka's first question. */
+/**
+ * Detects whether an address that rejects WebSockets is a Kafka listener, by sending it an
+ * ApiVersions request.
+ */
 import { connect, isIP, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
@@ -6,10 +9,10 @@ import { tlsOptions } from './connect/tls.ts';
 
 const ANSWER_MS_MAX = 500;
 const CORRELATION_ID = 0x666c6f74;
-/** The size of the answer, and its correlation id. */
+/** The size prefix and the correlation id of the response. */
 const ANSWER_BYTES_MIN = 8;
 
-/** The first of these URLs behind which Kafka's protocol is spoken. */
+/** Returns the first of these URLs that speaks the Kafka protocol. */
 export async function findKafkaPort(
   urls: readonly string[],
   answerMsMax = ANSWER_MS_MAX,

@@ -1,6 +1,9 @@
 import { fileURLToPath } from 'node:url';
 
-/** This command itself: compiled, in one piece (config/tooling/bundle-command.mjs), or under tsx. It lies beside this file. */
+/**
+ * The path of the CLI's entry point, which is next to this file whether it is compiled, bundled
+ * (config/tooling/bundle-command.mjs) or run under tsx.
+ */
 export function mainPath(): string {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   return fileURLToPath(new URL(`main.${extension}`, import.meta.url));

@@ -23,10 +23,10 @@ async function main(): Promise<number> {
   }
 }
 
-// Notices go to a reader that may be gone, as in `2>&1 | head`; that ends nothing.
+// Ignore a closed stderr, as in `2>&1 | head`.
 process.stderr.on('error', () => undefined);
 
 const exitCode = await main();
-// Neither a client's open timers nor a write that nobody reads may keep the process alive.
+// Neither a client's pending timers nor a blocked write may keep the process alive.
 if (isOutputPending()) endBySignal();
 else process.exit(exitCode);

@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { uuidToText } from '../base/uuid.ts';
 
-/** Kafka's form of an id. One that begins with a dash would be taken for an option on a command line. */
+/**
+ * Generates an id in Kafka's format. Skips ids that start with a dash, which would be parsed as a
+ * command-line option.
+ */
 export function newId(): string {
   for (;;) {
     const id = uuidToText(randomBytes(16));

@@ -1,4 +1,4 @@
-/** Takes a new password from where nobody else can read it: a terminal without echo, a pipe or a file. */
+/** Reads a new password without exposing it: from a terminal with echo off, a pipe or a file. */
 import { createInterface } from 'node:readline';
 import { Writable, type Readable } from 'node:stream';
 import { readTextFile } from '../nodejs/text-file.ts';
@@ -21,7 +21,7 @@ export async function newPassword(
   throw new CliError('The two passwords differ. Nothing was changed.');
 }
 
-/** Editors and `echo` end a line, which is no part of the password. */
+/** Validates the password, after stripping the trailing newline that editors and `echo` add. */
 function checked(text: string, source: string): string {
   const password = text.replace(/^\uFEFF|\r?\n$/g, '');
   if (password === '') throw new CliError(`${source} is empty.`, 'write the password into it.');
@@ -41,7 +41,7 @@ async function allOf(input: Readable): Promise<string> {
   return text;
 }
 
-/** Empty if it is cancelled. */
+/** Prompts without echo. Returns an empty string if the user cancels. */
 async function askUnseen(question: string, { input, output }: Terminal): Promise<string> {
   const nowhere = new Writable({ write: (_piece, _encoding, done) => done() });
   const lines = createInterface({ input, output: nowhere, terminal: true, historySize: 0 });

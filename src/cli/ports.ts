@@ -3,13 +3,16 @@ import { CliError } from './cli-error.ts';
 
 export interface WantedPort {
   readonly port: number;
-  /** For the sentence when it is taken: `broker 1's clients`. */
+  /** What the port is for, as shown in the error message: `broker 1's clients`. */
   readonly use: string;
   /** How to choose another port, as the end of a sentence. */
   readonly remedy: string;
 }
 
-/** Checks the ports before anything starts. So a port that is in use gives one sentence, and not half a cluster. */
+/**
+ * Checks the ports before anything starts, so that a port in use causes one clear error instead of
+ * a half-started cluster.
+ */
 export async function assertPortsFree(host: string, wanted: readonly WantedPort[]): Promise<void> {
   for (const one of wanted) {
     const fault = await tryPort(host, one.port);

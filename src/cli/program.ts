@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 
 type Register = (program: Command) => void;
 
-/** In the order of the help. Each is loaded only when it is wanted: a broker starts without what clients need. */
+/**
+ * Listed in help order. Each command is loaded lazily, so that a broker starts without loading
+ * client code.
+ */
 const COMMANDS: Readonly<Record<string, () => Promise<Register>>> = {
   dev: async () => (await import('./commands/dev.ts')).registerDev,
   produce: async () => (await import('./commands/produce.ts')).registerProduce,
@@ -35,7 +38,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Register>>> = {
   },
 };
 
-/** For somebody who has just installed it. */
+/** Getting-started text for new users. */
 const FIRST_STEPS = `
 To begin, run this in one terminal:
     npx flotilla dev
@@ -47,8 +50,9 @@ and in the same directory in another one:
 If something is wrong: npx flotilla doctor`;
 
 /**
- * With all commands, or with just the one that `first`, the first argument, names. Throws CommanderError where
- * commander would print and exit: render-error.ts does that for all errors.
+ * Builds the program with only the command named by the first argument, or with all commands if it
+ * names none. Commander throws CommanderError instead of printing and exiting, so that
+ * render-error.ts handles all errors.
  */
 export async function buildProgram(first?: string): Promise<Command> {
   const program = new Command('flotilla')
@@ -65,7 +69,7 @@ export async function buildProgram(first?: string): Promise<Command> {
   return program;
 }
 
-/** Shows how the command is used that `words` begin with. */
+/** Returns the `--help` command line for the subcommand that `words` start with. */
 export function helpCommandFor(program: Command, words: readonly string[]): string {
   const path = ['npx flotilla'];
   let command = program;

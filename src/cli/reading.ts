@@ -1,4 +1,7 @@
-/** What every reading command has in common: `--format`, a table or JSON, and patience with a cluster that is electing. */
+/**
+ * Shared by all read-only commands: the `--format` option, table or JSON output, and retries during
+ * an election.
+ */
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../broker/api.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
@@ -34,7 +37,7 @@ export async function printRows<Row>(
   await writeOutput(format === 'json' ? renderJson(rows) : renderTable(columns, rows));
 }
 
-/** Repeats for a few seconds whatever may pass by itself. */
+/** Retries transient errors for a few seconds. */
 export async function readFromCluster<T>(
   option: BrokerOption,
   read: (broker: BrokerApi) => Promise<T>,
@@ -44,7 +47,7 @@ export async function readFromCluster<T>(
   );
 }
 
-/** Repeats only what was surely not done. */
+/** Retries only if the change definitely did not happen. */
 export async function changeCluster<T>(
   option: BrokerOption,
   change: (broker: BrokerApi) => Promise<T>,

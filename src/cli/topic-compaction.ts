@@ -1,14 +1,14 @@
-/** How the compaction of a topic goes, in the output of `flotilla topic describe`. */
+/** The compaction progress shown by `flotilla topic describe`. */
 import type { BrokerApi, ConfigEntry, TopicDescription } from '../broker/api.ts';
 import { showWait, type CompactionView } from '../broker/operations/compaction-view.ts';
 import { partitionSizes } from '../broker/operations/log-sizes.ts';
 import { showTime } from './history/show-parts.ts';
 import type { Column } from './output/table.ts';
 
-/** Only the partition is there if its leader cannot say more: it is away, or runs an older version. */
+/** Only `partition` is set if the leader is unreachable or runs an older version. */
 interface CompactionRow extends Partial<CompactionView> {
   readonly partition: number;
-  /** In words, for people. */
+  /** A human-readable description of what compaction is waiting for. */
   readonly wait?: string;
 }
 

@@ -6,7 +6,7 @@ import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts
 import { CliError } from './cli-error.ts';
 import { isBrokerError } from './connect/cluster-client.ts';
 
-/** Has its own class, so that the user can be told of a topic with a similar name. */
+/** A separate class, so that the CLI can suggest a topic with a similar name. */
 export class UnknownTopic extends BrokerError {
   readonly topic: string;
 
@@ -17,8 +17,8 @@ export class UnknownTopic extends BrokerError {
 }
 
 /**
- * Returns the topic with all its partitions. Throws if it lacks `partition`. If something is missing, the error is the
- * broker's own, so that the caller can wait for a topic that was created just now.
+ * Returns the topic with all its partitions. A missing topic or `partition` throws a BrokerError,
+ * so that the caller can retry for a topic that was only just created.
  */
 export async function findTopic(
   broker: BrokerApi,
@@ -43,7 +43,10 @@ export async function findTopic(
   return topic;
 }
 
-/** Asks about one partition. If the broker does not know it, the error says what to do, as that of `findTopic` does. */
+/**
+ * Sends a request about one partition. If the partition is unknown, throws the same helpful error
+ * as `findTopic`.
+ */
 export async function askPartition<T>(
   broker: BrokerApi,
   { topic, partition }: TopicPartition,
@@ -58,7 +61,9 @@ export async function askPartition<T>(
   }
 }
 
-/** What was probably meant, instead of an offer to make a topic of the misspelt name. */
+/**
+ * Suggests the closest existing topic, instead of offering to create one with the misspelled name.
+ */
 export async function meantTopic(
   broker: BrokerApi,
   { topic }: UnknownTopic,

@@ -1,13 +1,16 @@
-/** How far a rolling upgrade is, by the levels with which the brokers registered (metadata/level.ts). */
+/**
+ * Derives the progress of a rolling upgrade from the metadata levels that the brokers registered
+ * (metadata/level.ts).
+ */
 import type { BrokerApi } from '../broker/api.ts';
 import { listBrokers } from '../broker/operations.ts';
 import { CliError } from './cli-error.ts';
 
 export interface UpgradeState {
   readonly sentence: string;
-  /** The brokers that have to be upgraded before it can end. */
+  /** The brokers that must be upgraded before the upgrade can be finalized. */
   readonly older: readonly number[];
-  /** Whether all is done but `--finalize`. */
+  /** True if only `--finalize` remains. */
   readonly canFinish: boolean;
 }
 

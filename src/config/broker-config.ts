@@ -1,6 +1,7 @@
 /**
- * The configuration of one broker: a file in YAML with one flat mapping of dotted names, then the environment
- * (`FLOTILLA_CONFIG_HTTP_PORT=8081`), then the command line. A later layer wins, and each value knows its origin.
+ * Resolves a broker's configuration from three layers: a YAML file with a flat mapping of dotted
+ * names, the environment (`FLOTILLA_CONFIG_HTTP_PORT=8081`), and the command line. Later layers
+ * override earlier ones, and the origin of each value is recorded.
  */
 import { isLoopback } from './hosts.ts';
 import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
@@ -19,7 +20,10 @@ export {
   environmentLayer,
 } from './layers.ts';
 
-/** `origin` is the file's name, as messages show it. The layers win over the file, the last most. */
+/**
+ * `origin` is the file name for error messages. `layers` override the file, and later layers
+ * override earlier ones.
+ */
 export function parseBrokerConfig(
   yamlText: string,
   origin: string,
@@ -29,7 +33,7 @@ export function parseBrokerConfig(
   return resolveBrokerConfig([...defaults, yamlLayer(yamlText, origin), ...layers]);
 }
 
-/** Defaults, and over them the layers. */
+/** Applies the layers on top of the defaults. */
 export function resolveBrokerConfig(layers: readonly ConfigLayer[]): BrokerConfig {
   const values = new Map<SettingName, unknown>();
   const origins = new Map<SettingName, string>();
@@ -58,13 +62,13 @@ export function resolveBrokerConfig(layers: readonly ConfigLayer[]): BrokerConfi
   return Object.freeze(resolved);
 }
 
-/** They may have a password in them. */
+/** URL settings that may contain a password. */
 const SECRET_URLS: readonly SettingName[] = [
   'sasl.oauthbearer.jwks.endpoint.url',
   'schema.registry.url',
 ];
 
-/** Writes a setting for people, who may show it to others: secrets are left out. */
+/** Formats a setting for display, with secrets removed, because the output may be shared. */
 export function showSetting(config: BrokerConfig, name: SettingName): string {
   const text = showValue(configValue(config, name));
   return SECRET_URLS.includes(name) ? showUrl(text) : text;
@@ -100,7 +104,7 @@ function rejectUnknownNames(layers: readonly ConfigLayer[]): void {
   if (unknown.length > 0) throw new ConfigError(adviceOn(unknown));
 }
 
-/** What no single setting can say. */
+/** Validates constraints that involve several settings. */
 function checkTogether(config: BrokerConfig): void {
   refuseUnknownPeers(config);
   checkListeners(config);
@@ -123,8 +127,9 @@ function refuseUnknownPeers({ peerHost, peerSsl, allowUnauthenticated, origins }
 }
 
 /**
- * A batch comes to a broker in one frame, and goes to its replicas in one: the setting that bounds it first. A client over
- * a WebSocket may send less than a Kafka client.
+ * Returns the setting that limits the size of a batch, which must fit in one frame from the client
+ * and in one frame to each replica. The limit for WebSocket clients may be lower than the one for
+ * Kafka clients.
  */
 export function batchFrameSetting(config: BrokerConfig): SettingName {
   const { frameMaxBytes, socketRequestMaxBytes, peerFrameMaxBytes } = config;
@@ -134,7 +139,10 @@ export function batchFrameSetting(config: BrokerConfig): SettingName {
   return isKafkaMore ? 'socket.request.max.bytes' : 'frame.max.bytes';
 }
 
-/** One lost heartbeat starts no election. Compared in ticks, as the core counts. */
+/**
+ * A single lost heartbeat must not trigger an election. The comparison is in ticks, which is how
+ * the Raft core measures time.
+ */
 function requireRoomForHeartbeats(config: BrokerConfig): void {
   const { raftTickMs, raftHeartbeatMs, raftElectionTimeoutMinMs, origins } = config;
   const ticksOf = (ms: number): number => Math.max(1, Math.round(ms / raftTickMs));

@@ -1,6 +1,7 @@
 /**
- * docs/configuration.md and config/broker.yaml, made from the tables so that they cannot say anything else.
- * `npx tsx config/tooling/generate-configuration-doc.ts` writes them; a test compares.
+ * Generates docs/configuration.md and config/broker.yaml from the settings tables, so that they
+ * stay in sync. `npx tsx config/tooling/generate-configuration-doc.ts` writes the files, and a test
+ * checks that they are up to date.
  */
 import { rangeOf, type Setting, showValue } from './setting.ts';
 import { SETTING_GROUPS, SETTING_NAMES, SETTINGS } from './settings.ts';
@@ -77,7 +78,7 @@ function describeAll(
   ];
 }
 
-/** The defaults, each as a comment: a file to start from. */
+/** A template file with every default commented out. */
 export function brokerYaml(): string {
   const lines = [
     '# The settings of a broker with their defaults. To change one, remove the "# " in front of it.',

@@ -1,10 +1,10 @@
-/** What an address of a listener means, without asking anybody. */
+/** Classifies listener addresses without a DNS lookup. */
 
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }
 
-/** Every address of the machine: a place to listen, and none to call. */
+/** True for a wildcard address, which can be bound but not connected to. */
 export function isAnyAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || /^[0:]+$/.test(host);
 }
@@ -12,7 +12,10 @@ export function isAnyAddress(host: string): boolean {
 const NAME = /^[\p{L}\p{M}\p{N}_.-]+$/u;
 const IPV6 = /^[\da-f]*:[\da-f:.]*(%[\w.-]+)?$/i;
 
-/** Whether it has the form of a name or an address. Docker has names with `_`. */
+/**
+ * True if `host` looks like a host name or IP address. Underscores are allowed, because Docker uses
+ * them in names.
+ */
 export function isHost(host: string): boolean {
   return NAME.test(host) || IPV6.test(host.replace(/^\[(.*)\]$/, '$1'));
 }

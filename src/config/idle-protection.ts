@@ -1,4 +1,7 @@
-/** Settings that protect listeners, where no listener has such a protection: somebody believes to be safe, and is not. */
+/**
+ * Returns the security settings that are set but that no listener uses. They give the operator a
+ * false sense of security.
+ */
 import { authenticates, isEncrypted } from '../model/security-protocol.ts';
 import { listenersOf } from './listeners.ts';
 import type { SettingName } from './settings.ts';

@@ -2,7 +2,7 @@
 
 export interface Replacement {
   readonly name: string;
-  /** What else changes, as the end of a sentence. */
+  /** Any other difference, phrased as the end of a sentence. */
   readonly note?: string;
   /** The number of milliseconds in Kafka's unit. */
   readonly unitMs?: number;
@@ -31,7 +31,10 @@ export const REPLACEMENTS: ReadonlyMap<string, Replacement> = new Map<string, Re
   ['ssl.truststore.location', { name: 'ssl.ca.location', note: PEM }],
 ]);
 
-/** An entry that ends with a dot stands for all names that start with it. No setting of Flotilla does. */
+/**
+ * An entry that ends with a dot matches every name with that prefix. No Flotilla setting has one of
+ * these prefixes.
+ */
 const WITHOUT_REPLACEMENT = `
   add.partitions. allow.everyone.if.no.acl.found alter. authorizer.class.name auto.include.jmx.reporter background.threads
   broker.heartbeat.interval.ms broker.id.generation.enable broker.session.timeout.ms client.quota.callback.class

@@ -1,4 +1,7 @@
-/** Where settings come from besides their defaults: a YAML file, the environment. Names are not checked here. */
+/**
+ * Reads settings from a YAML file and from the environment. The names in a file are validated
+ * elsewhere.
+ */
 import {
   isMap,
   isScalar,
@@ -12,19 +15,21 @@ import { kindOf, type SettingKind } from './setting.ts';
 import { SETTING_NAMES, SETTINGS } from './settings.ts';
 import { adviceOn, type UnknownSetting } from './unknown-settings.ts';
 
-/** One line for the person who wrote the configuration. */
+/** A one-line message for the author of the configuration. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 }
 
-/** Raw values by dotted name: text, or what YAML knows. */
+/** Raw values by dotted name, as strings or YAML values. */
 export interface ConfigLayer {
   /** Where a setting comes from: 'broker.yaml:12', '--data', ... */
   readonly origin: string | ((name: string) => string);
   readonly settings: Readonly<Record<string, unknown>>;
 }
 
-/** Many times what all settings take; the parser takes minutes over megabytes. */
+/**
+ * Far more than all settings need. The parser would take minutes on a file of several megabytes.
+ */
 const FILE_CHARACTERS_MAX = 100_000;
 
 export const DEFAULT_ORIGIN = 'default';
@@ -34,15 +39,15 @@ const DEFAULTS_PREFIX = 'FLOTILLA_DEFAULT_';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The FLOTILLA_CONFIG_ variables of an environment; unknown ones are refused. */
+/** Reads the FLOTILLA_CONFIG_ variables, and rejects unknown ones. */
 export function environmentLayer(environment: Environment): ConfigLayer {
   const origin = (name: string): string => ENVIRONMENT_PREFIX + suffixOf(name);
   return { origin, settings: settingsIn(environment, ENVIRONMENT_PREFIX) };
 }
 
 /**
- * The FLOTILLA_DEFAULT_ variables, with which a container image replaces defaults: a file wins over them, and they are no
- * settings that somebody has made.
+ * Reads the FLOTILLA_DEFAULT_ variables, which let a container image replace defaults. A file
+ * overrides them, and they do not count as explicitly set.
  */
 export function defaultsLayer(environment: Environment): ConfigLayer {
   return { origin: DEFAULT_ORIGIN, settings: settingsIn(environment, DEFAULTS_PREFIX) };
@@ -63,7 +68,7 @@ function settingsIn(environment: Environment, prefix: string): Record<string, un
   return settings;
 }
 
-/** One flat mapping of names to values. A name without a value says nothing. */
+/** Parses a flat mapping of names to values. A name without a value is treated as unset. */
 export function yamlLayer(yamlText: string, file: string): ConfigLayer {
   if (yamlText.length > FILE_CHARACTERS_MAX) {
     throw new ConfigError(`${file} has more than ${FILE_CHARACTERS_MAX} characters.`);
@@ -92,12 +97,15 @@ export function yamlLayer(yamlText: string, file: string): ConfigLayer {
     };
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    // An alias without an anchor, nesting without end: the parser finds them late, and as plain errors.
+    // The parser detects an alias without an anchor, or excessive nesting, only late and throws a
+    // plain Error.
     throw new ConfigError(`${file} cannot be read: ${oneLine((error as Error).message)}.`);
   }
 }
 
-/** Where text is wanted, a number is what was written: the rack 1.10 is not the rack 1.1. */
+/**
+ * Keeps the source text of numbers in string settings, so that rack 1.10 does not become rack 1.1.
+ */
 function numbersAsText(contents: YAMLMap): Record<string, unknown> {
   const texts: Record<string, unknown> = {};
   for (const { key, value } of contents.items) {
@@ -152,12 +160,12 @@ function rejectProperties(text: string, file: string): void {
   throw new ConfigError(`${syntax} ${adviceOn(unknown)}`.trimEnd());
 }
 
-/** What a variable has after its prefix. */
+/** The part of a setting's environment variable after the prefix. */
 function suffixOf(name: string): string {
   return name.toUpperCase().replaceAll('.', '_');
 }
 
-/** How much of a foreign message a sentence shows. */
+/** Maximum length of external text quoted in an error message. */
 const MESSAGE_CHARACTERS_MAX = 200;
 
 export function oneLine(message: string): string {

@@ -1,4 +1,7 @@
-/** Which security protocol a listener has: the one that it is named after, or the one that the settings map its name to. */
+/**
+ * Determines a listener's security protocol, from `listener.security.protocol.map` or else from its
+ * name.
+ */
 import { SECURITY_PROTOCOLS, type SecurityProtocol } from '../model/security-protocol.ts';
 import { isLoopback } from './hosts.ts';
 import { ConfigError, oneLine } from './layers.ts';
@@ -7,20 +10,20 @@ import type { BrokerConfig } from './values.ts';
 
 const MAPPED = /^([a-z][a-z0-9_.-]{0,62}):([a-z_]+)$/i;
 
-/** Names that say what people expect behind them. */
+/** Listener names that imply a protocol. */
 const MEANINGS = new Map<string, SecurityProtocol>([
   ...SECURITY_PROTOCOLS.map((protocol) => [protocol, protocol] as const),
   ['HTTPS', 'SSL'],
   ['WSS', 'SSL'],
 ]);
 
-/** `name`: in upper case. Throws a ConfigError if the map has a fault. */
+/** `name` must be uppercase. Throws a ConfigError if the map is invalid. */
 export function protocolOf(config: BrokerConfig, name: string): SecurityProtocol {
   return protocolMap(config).get(name) ?? MEANINGS.get(name) ?? 'PLAINTEXT';
 }
 
 const SOUNDS_PROTECTED = /SSL|TLS|SASL/;
-/** Shorter names differ in one letter though each is meant: LAN and WAN. */
+/** Shorter names, such as LAN and WAN, often differ by one letter on purpose. */
 const MISSPELT_LETTERS_MIN = 4;
 
 interface Listener {
@@ -29,13 +32,16 @@ interface Listener {
   readonly host: string;
 }
 
-/** Refuses listeners that are open because a name is misspelt, or because nobody has said what protects them. */
+/**
+ * Rejects listeners that would be unprotected because their name is misspelled or missing in the
+ * protocol map.
+ */
 export function refuseOpenByMistake(config: BrokerConfig, listeners: readonly Listener[]): void {
   const protocols = protocolMap(config);
   const open = listeners.filter(
     ({ name }) => !protocols.has(name) && !isProtected(MEANINGS.get(name)),
   );
-  // Behind a proxy on this machine, TLS_PROXY may well be open.
+  // A loopback listener such as TLS_PROXY may intentionally be plaintext behind a local proxy.
   const named = open.find(({ name, host }) => SOUNDS_PROTECTED.test(name) && !isLoopback(host));
   if (named !== undefined) {
     throw fault(
@@ -44,7 +50,7 @@ export function refuseOpenByMistake(config: BrokerConfig, listeners: readonly Li
     );
   }
   for (const [name, protocol] of protocols) {
-    // All brokers may have the same map, also with listeners that only some of them have.
+    // Brokers may share one map, so it can name listeners that this broker does not have.
     if (!isProtected(protocol) || MEANINGS.get(name) === protocol) continue;
     if (listeners.some((one) => one.name === name)) continue;
     const meant = open.find((one) => isMisspelt(name, one.name));
@@ -56,7 +62,7 @@ export function refuseOpenByMistake(config: BrokerConfig, listeners: readonly Li
   }
 }
 
-/** One letter is wrong, missing or too many, or two have changed places. */
+/** True if one letter is wrong, missing or extra, or if two letters are swapped. */
 function isMisspelt(name: string, meant: string): boolean {
   if (Math.min(name.length, meant.length) < MISSPELT_LETTERS_MIN) return false;
   const distance = editDistance(name, meant);
@@ -84,7 +90,7 @@ function protocolMap(config: BrokerConfig): ReadonlyMap<string, SecurityProtocol
     }
     const listener = name.toUpperCase();
     const meant = MEANINGS.get(listener) ?? 'PLAINTEXT';
-    // Whoever reads the name would trust a protection that is not there.
+    // The name would suggest protection that the listener does not have.
     if (meant !== 'PLAINTEXT' && meant !== protocol) {
       throw fault(
         config,

@@ -1,6 +1,7 @@
 /**
- * The listeners for clients as the settings have them: several with names (`listeners`, `http.listeners`), or one for each
- * door (`kafka.port`, `http.port`). What cannot work is refused here, before a broker starts.
+ * Resolves the client listeners from the settings: either named lists (`listeners`,
+ * `http.listeners`), or a single listener per protocol (`kafka.port`, `http.port`). Invalid
+ * combinations are rejected before the broker starts.
  */
 import { type ListenerKind, UNNAMED_LISTENER } from '../model/listeners.ts';
 import type { SecurityProtocol } from '../model/security-protocol.ts';
@@ -16,11 +17,11 @@ export interface ListenerSettings {
   readonly name: string;
   /** SSL means https and wss for HTTP and WebSocket. */
   readonly protocol: SecurityProtocol;
-  /** Where it is bound. */
+  /** The bind address. */
   readonly host: string;
-  /** 0: a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** The address that clients are told instead, if one is set. */
+  /** The address advertised to clients, if one is set. */
   readonly advertised: { readonly host: string; readonly port: number } | undefined;
 }
 
@@ -50,11 +51,11 @@ const LISTENERS_MAX = 16;
 const LISTENER = /^([a-z][a-z0-9_.-]{0,62}):\/\/(\[[0-9a-f:.]+\]|[^\s:/[\]]*):(\d{1,5})$/i;
 const PORT_MAX = 65_535;
 const ANY_ADDRESS = '0.0.0.0';
-/** The end of the sentence that refuses an address beyond loopback. */
+/** The end of the error message for an unauthenticated listener on a non-loopback address. */
 const REACHED_BY_OTHERS =
   'which other machines can reach, but clients do not authenticate there; use SASL_SSL, or SSL with ssl.client.auth: required, or, if you trust the network, set allow.unauthenticated: true';
 
-/** Checked already, since a configuration with a fault in them is refused. None for Kafka clients unless they are set. */
+/** Assumes a validated configuration. There are no Kafka listeners unless they are configured. */
 export function listenersOf(config: BrokerConfig, door: ListenerKind): readonly ListenerSettings[] {
   const names = LISTENER_KINDS[door];
   const bound = boundOf(config, door);
@@ -69,7 +70,7 @@ export function listenersOf(config: BrokerConfig, door: ListenerKind): readonly 
   });
 }
 
-/** All faults of the settings about listeners; throws a ConfigError with one sentence. */
+/** Validates all listener settings. Throws a ConfigError with a one-sentence message. */
 export function checkListeners(config: BrokerConfig): void {
   const places: Place[] = [
     { setting: 'peer.port', name: 'peer.port', host: config.peerHost, port: config.peerPort },
@@ -162,7 +163,7 @@ function refuseDoubleNames(
 }
 
 interface Reached {
-  /** Undefined for the only listener of a door. */
+  /** Undefined for an unnamed listener. */
   readonly name?: string;
   readonly host: string;
   readonly protocol: SecurityProtocol;
@@ -220,7 +221,7 @@ function checkAdvertised(
 
 interface Place {
   readonly setting: SettingName;
-  /** The name as a sentence uses it. */
+  /** The name to use in error messages. */
   readonly name: string;
   readonly host: string;
   readonly port: number;

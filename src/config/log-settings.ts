@@ -1,4 +1,4 @@
-/** The settings of how records are kept on disk; part of `SETTINGS`. */
+/** The settings for storing records on disk; part of `SETTINGS`. */
 import { z } from 'zod';
 import type { Setting } from './setting.ts';
 
@@ -7,7 +7,7 @@ const MIB = 1024 * 1024;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
 const milliseconds = z.int().min(1).max(INT32_MAX);
-/** -1: without limit. */
+/** -1 means no limit. */
 const unlimited = z.int().min(-1);
 
 export const LOG_SETTINGS = {

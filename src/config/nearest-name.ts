@@ -13,7 +13,7 @@ export function nearestName(wanted: string, known: Iterable<string>): string | u
   return nearestDistance <= Math.max(2, lowered.length / 2) ? nearest : undefined;
 }
 
-/** Levenshtein. */
+/** The Levenshtein distance. */
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row += 1) {

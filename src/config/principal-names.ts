@@ -1,11 +1,17 @@
-/** Kafka's `ssl.principal.mapping.rules`: which user the distinguished name in a client's certificate stands for. */
+/**
+ * Implements Kafka's `ssl.principal.mapping.rules`, which map the distinguished name in a client
+ * certificate to a user.
+ */
 
-/** Gives undefined if no rule matches. */
+/** Returns undefined if no rule matches. */
 export type NameMapping = (distinguishedName: string) => string | undefined;
 
 const RULE = /^\s*(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/;
 
-/** `rules`: `RULE:PATTERN/REPLACEMENT/[L|U],...,DEFAULT`; the first that matches decides. Undefined if they have a fault. */
+/**
+ * Parses `RULE:PATTERN/REPLACEMENT/[L|U],...,DEFAULT`. The first matching rule wins. Returns
+ * undefined if the rules are invalid.
+ */
 export function parseNameMapping(rules: string): NameMapping | undefined {
   const mappings: NameMapping[] = [];
   let rest = rules;
@@ -33,7 +39,7 @@ function same(name: string): string {
 function mappingOf(pattern: string, replacement: string, letters = ''): NameMapping | undefined {
   let whole: RegExp;
   try {
-    // Kafka compares with the whole name.
+    // As in Kafka, the pattern must match the whole name.
     whole = new RegExp(`^(?:${pattern})$`);
   } catch {
     return undefined;

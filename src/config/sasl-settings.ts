@@ -1,4 +1,4 @@
-/** What the settings for logins need of each other. */
+/** Validates the dependencies between SASL settings. */
 import { isLoopback } from './hosts.ts';
 import { ConfigError } from './layers.ts';
 import type { SettingName } from './settings.ts';
@@ -30,7 +30,10 @@ export function checkSasl(config: BrokerConfig, listeners: readonly ProtectedLis
 
 const HTTP = /^http:\/\/(?:\[([0-9a-f:]+)\]|([^/:?#@\s]+))(?::\d+)?(?:\/\S*)?$/i;
 
-/** Whoever changes the keys on their way can issue tokens. */
+/**
+ * The keys must come from a secure source, because an attacker who can replace them in transit can
+ * forge tokens.
+ */
 function checkUrl({ saslOauthbearerJwksEndpointUrl: url = '', origins }: BrokerConfig): void {
   const name = 'sasl.oauthbearer.jwks.endpoint.url';
   const [, ipv6, host = ipv6] = HTTP.exec(url) ?? [];
@@ -46,7 +49,7 @@ function checkUrl({ saslOauthbearerJwksEndpointUrl: url = '', origins }: BrokerC
   );
 }
 
-/** Without what may be secret in an address: a password, or a key in the query. */
+/** Removes the credentials and the query string, which may contain secrets. */
 export function showUrl(url: string): string {
   return url.replace(/[?#].*$/s, '').replace(/^(\w+:\/\/)[^/]*@/, '$1');
 }

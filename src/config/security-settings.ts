@@ -1,4 +1,4 @@
-/** The settings that say who a client is and what it may do; part of `SETTINGS`. */
+/** The authentication and authorization settings; part of `SETTINGS`. */
 import { z } from 'zod';
 import { SASL_MECHANISMS } from '../model/sasl-mechanism.ts';
 import type { Setting } from './setting.ts';

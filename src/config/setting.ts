@@ -8,7 +8,7 @@ export interface Setting {
   readonly default: unknown;
   /** The unit of a number: ms, bytes, ... */
   readonly unit?: string;
-  /** Sentences for people. */
+  /** The documentation shown to users. */
   readonly doc: string;
 }
 
@@ -17,10 +17,13 @@ export type ReadSetting =
   /** The end of a sentence: "70000; it must be an integer from 1 to 65535". */
   | { readonly kind: 'fault'; readonly fault: string };
 
-/** Kafka's "no limit" for int64 settings; tools copy it, so it is taken for the largest number that we have. */
+/**
+ * Kafka's "no limit" for int64 settings. Tools copy this value, so it is mapped to the largest safe
+ * integer.
+ */
 const INT64_MAX = 2 ** 63;
 
-/** `raw` is what YAML gave, or text from the environment, a command line or a topic's config. */
+/** `raw` is a YAML value, or text from the environment, the command line or a topic config. */
 export function readSetting(schema: z.ZodType, raw: unknown): ReadSetting {
   const kind = jsonSchema(schema).type;
   const parsed = schema.safeParse(typeof raw === 'string' ? fromText(kind, raw) : clamped(raw));
@@ -52,7 +55,7 @@ interface PlainSchema {
   readonly maximum?: number;
   readonly enum?: readonly string[];
   readonly items?: unknown;
-  /** Describes the form of a text. */
+  /** Describes the expected format. */
   readonly description?: string;
 }
 
@@ -88,7 +91,7 @@ function clamped(raw: unknown): unknown {
 
 const SHOWN_CHARACTERS_MAX = 60;
 
-/** Shortens the given value for a sentence. */
+/** Formats and truncates a value for an error message. */
 function shown(raw: unknown): string {
   const text =
     typeof raw === 'string'
@@ -99,7 +102,7 @@ function shown(raw: unknown): string {
   return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}...`;
 }
 
-/** A value as a config file or a topic config has it. */
+/** Formats a value as it is written in a config file or topic config. */
 export function showValue(value: unknown): string {
   if (value === undefined) return '';
   // Kafka's largest int64, which is how "no limit" is written.
@@ -108,7 +111,6 @@ export function showValue(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** What kind of value it is. */
 export type SettingKind = 'integer' | 'number' | 'boolean' | 'array' | 'string';
 
 /** Whether every value fits into 32 bits. */

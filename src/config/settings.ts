@@ -1,6 +1,6 @@
 /**
- * Every setting of a broker, in the order in which the documentation has them. Kafka's name where Kafka has the
- * setting; the unit stands last in a name of ours too.
+ * All broker settings, in documentation order. A setting that Kafka also has keeps Kafka's name.
+ * Flotilla's own names follow Kafka's convention of ending with the unit.
  */
 import { z } from 'zod';
 import { GROUP_KIND_SETTINGS } from './group-settings.ts';
@@ -13,9 +13,9 @@ const INT32_MAX = 0x7fff_ffff;
 const text = z.string().min(1);
 const port = z.int().min(0).max(65_535);
 const milliseconds = z.int().min(1).max(INT32_MAX);
-/** For times that Kafka has as int64. */
+/** For durations that are int64 in Kafka. */
 const longMilliseconds = z.int().min(0);
-/** -1: without limit. */
+/** -1 means no limit. */
 const unlimited = z.int().min(-1);
 /** The value that Kafka writes for "no limit". */
 const NO_LIMIT = 2_147_483_647;
@@ -506,7 +506,7 @@ export type SettingName = keyof typeof SETTINGS;
 
 export const SETTING_NAMES = Object.keys(SETTINGS) as SettingName[];
 
-/** How the documentation groups them: a title, and the setting with which its group begins. */
+/** The sections of the documentation, each with its title and first setting. */
 export const SETTING_GROUPS: readonly { readonly title: string; readonly first: SettingName }[] = [
   { title: 'Identity and data directory', first: 'node.id' },
   { title: 'Listeners', first: 'http.host' },

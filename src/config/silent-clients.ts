@@ -1,6 +1,7 @@
 /**
- * Listeners that ask for a certificate and also let in who shows none. Such a client has the permissions of `User:ANONYMOUS`,
- * which may be none; whoever relies on more must hear of it.
+ * Finds listeners that request a client certificate but also accept clients without one. Those
+ * clients get only the permissions of `User:ANONYMOUS`, which may be none, so an operator who
+ * expects more needs a warning.
  */
 import { showUser } from '../model/acl.ts';
 import { ANONYMOUS } from '../model/principal.ts';
@@ -8,7 +9,10 @@ import { listenersOf } from './listeners.ts';
 import { superUsersOf } from './super-users.ts';
 import type { BrokerConfig } from './values.ts';
 
-/** The names of the listeners. None if the settings say what anonymous clients may do. */
+/**
+ * Returns the listener names, or none if the settings explicitly define what anonymous clients may
+ * do.
+ */
 export function listenersOfSilentClients(config: BrokerConfig): readonly string[] {
   const { anonymousAccess, sslClientAuth, superUsers } = config;
   if (sslClientAuth !== 'requested' || anonymousAccess === 'acl') return [];

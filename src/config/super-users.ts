@@ -1,6 +1,9 @@
 import type { Logger } from '../platform/logger.ts';
 
-/** The setting `super.users`: as Kafka has it, with semicolons, since names from certificates have commas; or a list. */
+/**
+ * Parses `super.users`, which is either a list or, as in Kafka, a string separated by semicolons,
+ * because certificate names contain commas.
+ */
 export function superUsersOf(value: string | readonly string[]): readonly string[] {
   const users = typeof value === 'string' ? value.split(';') : value;
   return users.map((user) => user.trim()).filter((user) => user !== '');

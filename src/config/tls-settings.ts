@@ -1,4 +1,4 @@
-/** What the settings for TLS need of each other. */
+/** Validates the dependencies between TLS settings. */
 import type { ListenerKind } from '../model/listeners.ts';
 import { authenticates, isEncrypted, type SecurityProtocol } from '../model/security-protocol.ts';
 import { ConfigError } from './layers.ts';
@@ -6,7 +6,7 @@ import { parseNameMapping } from './principal-names.ts';
 import type { SettingName } from './settings.ts';
 import type { BrokerConfig } from './values.ts';
 
-/** Whether a client of such a listener must show who it is. */
+/** True if clients of a listener with this protocol must authenticate. */
 export function knowsItsClients(config: BrokerConfig, protocol: SecurityProtocol): boolean {
   return authenticates(protocol) || (protocol === 'SSL' && config.sslClientAuth === 'required');
 }

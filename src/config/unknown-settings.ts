@@ -1,4 +1,7 @@
-/** Says what to do about names that are not settings. Many come from a Kafka broker, and are not typos. */
+/**
+ * Gives advice on unknown setting names. Many are not typos, but come from a Kafka broker's
+ * configuration.
+ */
 import { isKafkaOnly, type Replacement, REPLACEMENTS } from './kafka-settings.ts';
 import { nearestName } from './nearest-name.ts';
 import { SETTING_NAMES } from './settings.ts';
@@ -6,12 +9,14 @@ import { SETTING_NAMES } from './settings.ts';
 export interface UnknownSetting {
   /** The dotted name. */
   readonly name: string;
-  /** How the message refers to it: the name with its place in a file, or an environment variable. */
+  /**
+   * How the message refers to the setting: by name with file and line, or by environment variable.
+   */
   readonly label: string;
   readonly value: unknown;
 }
 
-/** How the user writes a setting where the unknown ones were found. */
+/** The syntax for settings in the source that had the unknown names. */
 export interface Notation {
   readonly nameOf: (setting: string) => string;
   readonly separator: string;
@@ -20,7 +25,10 @@ export interface Notation {
 const YAML: Notation = { nameOf: (setting) => setting, separator: ': ' };
 const LISTED_MAX = 50;
 
-/** One line about all of them. It quotes no values, since these may be passwords. */
+/**
+ * Returns one line of advice for all unknown names. It quotes no values, because they may be
+ * passwords.
+ */
 export function adviceOn(unknown: readonly UnknownSetting[], notation = YAML): string {
   const listed = unknown.slice(0, LISTED_MAX);
   const kafkaOnly = listed.filter(({ name }) => isKafkaOnly(name));

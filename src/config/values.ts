@@ -1,4 +1,4 @@
-/** A configuration as the code reads it: every setting with its value, and where that came from. */
+/** The resolved configuration that the code uses: the value and origin of every setting. */
 import type { z } from 'zod';
 import type { SettingName, SETTINGS } from './settings.ts';
 

@@ -1,4 +1,4 @@
-/** Commands for a terminal, so that they reach the cluster whose page shows them. */
+/** Adapts suggested CLI commands so that they connect to the cluster that served this page. */
 import { withBroker } from '../model/advised-command.ts';
 
 const DEFAULT_ADDRESSES = ['127.0.0.1:8081', 'localhost:8081'];
@@ -6,7 +6,7 @@ const DEFAULT_ADDRESSES = ['127.0.0.1:8081', 'localhost:8081'];
 /** The parts of a URL that are used here. */
 type Page = Pick<URL, 'host' | 'pathname' | 'protocol'>;
 
-/** Names the broker of this page, unless the command finds it by itself. */
+/** Adds `--broker` with this page's address, unless that is the CLI's default. */
 export function forThisCluster(line: string, page: Page): string {
   if (DEFAULT_ADDRESSES.includes(page.host)) return line;
   const path = page.pathname.replace(/\/$/, '');

@@ -1,4 +1,4 @@
-/** Whether what the page shows is what the broker has now. */
+/** Shows whether the page is connected to the broker, and so whether its data is live. */
 import { Button } from './components/button.tsx';
 import { Age } from './components/time.tsx';
 import { link, openNow } from './live/link.ts';
@@ -19,7 +19,10 @@ export function ConnectionState() {
   );
 }
 
-/** Says that the broker is away, and which others there are: their pages show the same cluster. */
+/**
+ * Shows a banner when the broker is down or stopping, with links to the consoles of the other
+ * brokers.
+ */
 export function Interruption() {
   const now = link.value;
   const cluster = useView<ClusterView>('/v1/cluster').value.value;

@@ -1,4 +1,4 @@
-/** What the search offers for a text, the closest names first. */
+/** Finds the search suggestions for a text, best matches first. */
 export interface Found {
   readonly kind: 'page' | 'topic' | 'partition' | 'group' | 'broker';
   readonly name: string;
@@ -33,7 +33,7 @@ function* everything(wanted: string, { topics, groups, brokers, pages }: Names):
   for (const { name, partitions } of topics) {
     const address = `/topics/${encodeURIComponent(name)}`;
     yield { kind: 'topic', name, address };
-    // Only when somebody writes the number: there can be many.
+    // There can be many partitions, so offer them only once the user has typed a slash.
     if (!wanted.includes('/')) continue;
     for (const { partition } of partitions) {
       yield { kind: 'partition', name: `${name}/${partition}`, address: `${address}/${partition}` };
@@ -47,7 +47,7 @@ function* everything(wanted: string, { topics, groups, brokers, pages }: Names):
   }
 }
 
-/** Undefined if the name does not have the text. */
+/** Undefined if the name does not contain the text. */
 function rankOf(name: string, wanted: string): number | undefined {
   if (name === wanted) return 0;
   const at = name.indexOf(wanted);

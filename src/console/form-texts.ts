@@ -1,4 +1,7 @@
-/** What stands in the fields of a form, by their names; empty where there is no such field. */
+/**
+ * Returns a function that gets a form field's value by name, or an empty string if there is no such
+ * field.
+ */
 export function textsIn(form: HTMLFormElement): (name: string) => string {
   const data = new FormData(form);
   return (name) => {

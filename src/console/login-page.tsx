@@ -1,4 +1,4 @@
-/** For listeners that want a login. A login by certificate or cookie needs no page. */
+/** The login form for listeners that require one. Certificate and cookie logins do not need it. */
 import { useSignal } from '@preact/signals';
 import { Button } from './components/button.tsx';
 import { brokerUrl, link, logIn } from './live/link.ts';
@@ -55,7 +55,10 @@ export function LoginPage() {
   );
 }
 
-/** The broker keeps the token as a cookie if it can, so that this page can be loaded again without a login. */
+/**
+ * The broker stores the token in a cookie if it can, so that reloading the page does not require
+ * another login.
+ */
 async function logInWith(token: string): Promise<void> {
   const headers = { authorization: `Bearer ${token}` };
   await fetch(new URL('v1/login', brokerUrl), { method: 'POST', headers }).catch(() => undefined);

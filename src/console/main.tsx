@@ -1,4 +1,4 @@
-/** The console's first module: connects, and shows the page of the address. */
+/** The console's entry point. Connects to the broker and renders the page for the current URL. */
 import { render } from 'preact';
 import { open } from './live/link.ts';
 import { Shell } from './shell.tsx';

@@ -3,9 +3,9 @@ import type { ComponentType } from 'preact';
 import type { Names } from './path-names.ts';
 
 export interface PageEntry {
-  /** The path, with `:names` that the page gets as its properties. */
+  /** The path pattern. The page receives its `:name` parameters as props. */
   readonly path: string;
-  /** The page's word in the navigation. Pages without one are reached by links. */
+  /** The page's label in the navigation. Pages without one are reached through links. */
   readonly inNavigation: string | undefined;
   readonly load: () => Promise<ComponentType<never>>;
 }

@@ -1,4 +1,4 @@
-/** The names that stand in the path of a page. */
+/** Extracts the named parameters from a page's path. */
 
 /** `{ topic: string; partition: string }` for `/topics/:topic/:partition`. */
 export type Names<Pattern extends string> = Pattern extends `${string}:${infer Name}/${infer Rest}`
@@ -7,7 +7,7 @@ export type Names<Pattern extends string> = Pattern extends `${string}:${infer N
     ? Readonly<Record<Name, string>>
     : object;
 
-/** Undefined if the path does not have this pattern. */
+/** Returns undefined if the path does not match the pattern. */
 export function namesIn(pattern: string, of: string): Readonly<Record<string, string>> | undefined {
   const [wanted, given] = [pattern.split('/'), of.split('/')];
   if (wanted.length !== given.length) return undefined;

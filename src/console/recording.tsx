@@ -1,4 +1,7 @@
-/** The first module of the page that `flotilla sim open` serves: it plays a recording, and there is no broker. */
+/**
+ * The entry point of the page that `flotilla sim open` serves. It plays a recording and needs no
+ * broker.
+ */
 import { render } from 'preact';
 import type { GroupRecording } from '../raft/recording.ts';
 import { RecordingPlayer } from './learn/recording-player.tsx';

@@ -1,4 +1,4 @@
-/** Addresses behind the `#`: `#/topics/orders/0?tab=replicas`. */
+/** Hash-based routing: `#/topics/orders/0?tab=replicas`. */
 import { computed, signal } from '@preact/signals';
 
 const hash = signal(location.hash);
@@ -9,12 +9,18 @@ export const path = computed(() => hash.value.replace(/^#/, '').split('?')[0] ||
 
 const query = computed(() => new URLSearchParams(hash.value.split('?')[1]));
 
-/** What stands behind the question mark: for tabs, filters and whatever else a link should keep. */
+/**
+ * Reads a query parameter. These hold tabs, filters and any other state that a link should
+ * preserve.
+ */
 export function parameter(name: string): string | undefined {
   return query.value.get(name) ?? undefined;
 }
 
-/** Undefined takes it away. The page stays, and the step back of the browser leads to the page before. */
+/**
+ * Sets a query parameter, or removes it if `value` is undefined. It adds no history entry, so Back
+ * still goes to the previous page.
+ */
 export function setParameter(name: string, value: string | undefined): void {
   const next = new URLSearchParams(query.peek());
   if (value === undefined) next.delete(name);
@@ -24,7 +30,7 @@ export function setParameter(name: string, value: string | undefined): void {
   hash.value = location.hash;
 }
 
-/** A link to a page, with names of users encoded: `` href`/groups/${groupId}` ``. */
+/** Builds a link to a page, URL-encoding the interpolated names: `` href`/groups/${groupId}` ``. */
 export function href(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
   return `#${String.raw({ raw: parts }, ...names.map((name) => encodeURIComponent(name)))}`;
 }

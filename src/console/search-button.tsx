@@ -1,4 +1,4 @@
-/** Opens the search, also with `/` and Ctrl+K. What it needs is loaded with the first search. */
+/** Opens the search dialog on click, `/` or Ctrl+K. The dialog's code is loaded on first use. */
 import { useSignal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useEffect } from 'preact/hooks';
@@ -8,7 +8,7 @@ export function SearchButton() {
     undefined,
   );
   const isOpen = useSignal(false);
-  /** Typed while the search was loading. */
+  /** The keys typed while the dialog was loading. */
   const typed = useSignal('');
   const open = (): void => {
     typed.value = '';

@@ -11,7 +11,7 @@ import type { ClusterView, GroupsView, TopicsView } from './shapes.ts';
 
 const SHOWN_MAX = 12;
 
-/** `first`: what was typed before it was there. */
+/** `first` is the text that was typed while the dialog was loading. */
 export function Search({
   first,
   onClose,

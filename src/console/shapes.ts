@@ -1,10 +1,10 @@
-/** What the JSON views of HTTP hold, in the types of the broker that makes them. */
+/** The response types of the HTTP JSON views, derived from the broker's types. */
 import type { GroupListing } from '../group/requests.ts';
 import type { ClusterDescription, ClusterHealth, TopicDescription } from '../broker/api.ts';
 import type { MovesNow } from '../broker/moves/current-moves.ts';
 import type { BrokerAtWork } from '../broker/operations/list-loads.ts';
 
-/** A value as JSON has it: what may be undefined is null, and always there. */
+/** The JSON form of a type, in which undefined becomes null. */
 export type Shown<T> = T extends string | number | boolean
   ? T
   : T extends undefined

@@ -1,4 +1,4 @@
-/** What is around every page: navigation, search, and how the connection is. */
+/** The frame around every page: navigation, search and connection status. */
 import { useSignal, useSignalEffect } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { Failure, Loading } from './components/states.tsx';
@@ -38,7 +38,7 @@ export function Shell() {
   );
 }
 
-/** The address behind the `#` is that of the page, so this link cannot change it. */
+/** The URL hash is used for routing, so the skip link moves the focus without changing it. */
 function skip(event: Event): void {
   event.preventDefault();
   document.getElementById('content')!.focus();
@@ -94,7 +94,7 @@ function CurrentPage() {
     );
   }
   if (failure.value !== undefined) {
-    // After an upgrade of the broker, the files of this page may have other names.
+    // After a broker upgrade, the page's script files may have different names.
     const message = `A part of the console did not load (${failure.value}). Load the page again.`;
     return <Failure error={{ name: 'NETWORK_EXCEPTION', message }} />;
   }

@@ -1,4 +1,4 @@
-/** The rows of a table as its filter and the title that was clicked want them. */
+/** Filters a table's rows and sorts them by the selected column. */
 export type SortValue = string | number | null | undefined;
 
 export interface Sorting {
@@ -13,7 +13,7 @@ interface Sortable<Row> {
 /** `orders-9` comes before `orders-10`. */
 const COLLATOR = new Intl.Collator('en', { numeric: true });
 
-/** Without a sorting the rows keep their order. What is not known comes last, either way. */
+/** Without a sort column, the rows keep their order. Unknown values always come last. */
 export function sortedRows<Row>(
   rows: readonly Row[],
   columns: readonly Sortable<Row>[],

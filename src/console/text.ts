@@ -1,4 +1,7 @@
-/** Numbers, sizes and times as the console writes them, in English everywhere. */
+/**
+ * Formats numbers, sizes and times for the console, always in English regardless of the browser's
+ * locale.
+ */
 const WHOLE = new Intl.NumberFormat('en');
 const SHORT = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
@@ -9,14 +12,16 @@ const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const ONE_DAY = 24 * HOUR;
 
-/** What is not known, in a table. */
+/** The placeholder for an unknown value. */
 export const UNKNOWN = '–';
 
 export function count(value: number | null | undefined): string {
   return value === null || value === undefined ? UNKNOWN : WHOLE.format(value);
 }
 
-/** `≤ 12,345` where some offsets have no message: compaction has removed it, or a transaction took the offset. */
+/**
+ * Formats `≤ 12,345` if some offsets may have no message, because of compaction or transactions.
+ */
 export function countOfMessages(most: number | null, hasGaps: boolean): string {
   return hasGaps && most !== null && most > 0 ? `≤ ${count(most)}` : count(most);
 }
@@ -79,17 +84,20 @@ const MARKS: Readonly<Record<number, string>> = {
 const DELETE = 0x7f;
 const CONTROL_PICTURES = 0x2400;
 const LINE_END = '\n';
-/** Joiners inside of an emoji belong to it. */
+/** Matches invisible characters, except for joiners inside an emoji. */
 const INVISIBLE =
   /([\p{Cc}\u00ad\u061c\u200b\u200c\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\u{e0000}-\u{e007f}]|(?<!\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]*)\u200d)/u;
 
 export interface TextPart {
   readonly text: string;
-  /** What the character is, if it would be invisible or change the order of the others. */
+  /** The name of the character, if it is invisible or would reorder the text. */
   readonly mark?: string;
 }
 
-/** A text of a user in parts, so that nothing in it is invisible or lets the rest look like something else. */
+/**
+ * Splits user-supplied text into parts, marking characters that are invisible or could disguise the
+ * rest.
+ */
 export function visibleParts(text: string, keepsLines = false): TextPart[] {
   const parts: TextPart[] = [];
   for (const part of text.split(INVISIBLE)) {

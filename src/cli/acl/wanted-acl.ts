@@ -1,4 +1,4 @@
-/** A permission as people type it: `User:alice read topic orders`, `alice alter cluster`. */
+/** Parses an ACL from the command line: `User:alice read topic orders`, `alice alter cluster`. */
 import { isIP } from 'node:net';
 import { InvalidArgumentError } from 'commander';
 import { nearestName } from '../../config/nearest-name.ts';
@@ -26,7 +26,7 @@ export function parsePrincipal(text: string): string {
   return `${USER_PREFIX}${name}`;
 }
 
-/** Names would have to be looked up for each client. */
+/** Accepts only IP addresses: host names would require a DNS lookup for each client. */
 export function parseHost(text: string): string {
   if (isIP(text) > 0) return text.toLowerCase();
   throw new InvalidArgumentError('It must be an IP address, such as 10.0.0.1.');

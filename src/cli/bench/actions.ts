@@ -116,7 +116,10 @@ export function benchOptions(
   };
 }
 
-/** With the native checksum, which builds and checks batches, and the codec that foreign records may need. */
+/**
+ * Installs the native checksum, used to build and verify batches, and the codec that other
+ * producers' records may need.
+ */
 export async function nodeModules(flags: LoginFlags = {}): Promise<ConsumeModules & BenchModules> {
   await installNatives();
   const connector = new Connector(flags);

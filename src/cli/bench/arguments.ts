@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 
-/** The number of its sending stands in each record, as two uint32 (e2e.ts). */
+/** Each record carries its sequence number as two uint32 values (see e2e.ts). */
 export const E2E_RECORD_BYTES_MIN = 8;
 
 const UNITS: Readonly<Record<string, number>> = {
@@ -12,7 +12,7 @@ const UNITS: Readonly<Record<string, number>> = {
   mib: 1024 * 1024,
 };
 
-/** `100`, `16KiB`, `1MiB`; K and M are binary too. */
+/** Parses `100`, `16KiB` or `1MiB`. K and M are also binary units. */
 export function parseBytes(low: number, high: number): (text: string) => number {
   return (text) => {
     const match = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(text.trim());

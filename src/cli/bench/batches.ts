@@ -2,26 +2,31 @@ import { SeededRandom } from '../../base/seeded-random.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { round } from './result-line.ts';
 
-/** Ready-made batches of one shape, sent in turn; nothing is built on the timed path. */
+/**
+ * Prebuilt batches of equal size that are sent round-robin, so nothing is built during the
+ * measurement.
+ */
 export interface BatchSet {
   readonly batches: readonly Uint8Array[];
   readonly recordsPerBatch: number;
   /** The size of the first batch. The others differ only in the content of their values. */
   readonly batchBytes: number;
-  /** What building one took: a real producer pays it too, this benchmark does not. */
+  /** Time to build one batch. A real producer pays this cost, but the benchmark excludes it. */
   readonly buildMicros: number;
 }
 
 export interface BatchShape {
   readonly recordBytes: number;
-  /** The batch, its header included, is filled up to this; it has one record at least. */
+  /** Maximum batch size, including the header. A batch always has at least one record. */
   readonly batchBytes: number;
 }
 
-/** Equal to the number of frames of `ceil`, so that caches help both alike. */
+/**
+ * Matches the number of frames in the `ceil` baseline, so that both benefit equally from caches.
+ */
 const BATCHES = 8;
 
-/** Without keys, values random: compression of any layer gains nothing. */
+/** Records have no keys and random values, so that compression at any layer gains nothing. */
 export function buildBatches(shape: BatchShape, timestampMs: number): BatchSet {
   const random = new SeededRandom(20);
   const recordsPerBatch = countFitting(shape, timestampMs);

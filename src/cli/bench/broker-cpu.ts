@@ -6,8 +6,8 @@ import { tlsOptions } from '../connect/tls.ts';
 const TIMEOUT_MS = 2000;
 
 /**
- * CPU time of all brokers so far, in microseconds, as their /metrics say; undefined when one of them does not. Time
- * per batch is the figure that a busy disk or a busy machine disturbs least.
+ * Total CPU time of all brokers in microseconds, read from /metrics. Undefined if any broker does
+ * not report it. CPU time per batch is the figure least affected by a busy disk or machine.
  */
 export async function brokerCpuMicros(
   webSocketUrls: Iterable<string>,
@@ -31,7 +31,7 @@ async function readCpuSeconds(webSocketUrl: string): Promise<number | undefined>
   }
 }
 
-/** Not with `fetch`, which takes no certificates. */
+/** Does not use `fetch`, which has no option for certificates. */
 function read(url: URL): Promise<string> {
   const get = url.protocol === 'https:' ? getOverTls : getPlain;
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** The options of `flotilla bench`; what they do is loaded only when it runs (actions.ts). */
+/** Defines the options of `flotilla bench`. The implementation (actions.ts) is loaded lazily. */
 import { Command, Option } from 'commander';
 import { parseCount, parseInteger, parsePartition } from '../arguments.ts';
 import { addBrokerOption } from '../connect/broker-urls.ts';

@@ -1,7 +1,8 @@
 /**
- * `flotilla bench consume`: how many records a second come through subscriptions, from the beginning of each partition
- * to what was its end at the start, again and again until the time is over. Batches are counted by their headers: what an
- * application makes of its records is its own cost.
+ * `flotilla bench consume` measures records per second through subscriptions. It repeatedly reads
+ * each partition from the beginning to the end offset it had at the start, until the time is up.
+ * Records are counted from the batch headers and not decoded, because that cost belongs to the
+ * application.
  */
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { Subscription } from '../../client/connection/subscription.ts';
@@ -30,7 +31,7 @@ import {
 type Connected = FlotillaConnection;
 
 export interface ConsumeOptions extends TargetOptions {
-  /** An own topic is filled with so many. */
+  /** Number of records to write if the benchmark creates its own topic. */
   readonly records: number;
   readonly recordBytes: number;
   readonly batchBytes: number;
@@ -48,7 +49,7 @@ export interface ConsumeReport {
   readonly topic: string;
   readonly partitions: number;
   readonly isFromLeader: boolean;
-  /** How often all was read, or begun to be read. */
+  /** Number of passes over the topic, including a partial last one. */
   readonly rounds: number;
   readonly records: number;
   readonly batches: number;
@@ -62,7 +63,7 @@ export interface ConsumeReport {
   readonly machine: MachineReport;
 }
 
-/** What a partition may have on its way to us: enough that the broker never waits for a round trip. */
+/** In-flight limit per partition, large enough that the broker never waits for a round trip. */
 const CREDIT_BYTES = 16 * 1024 * 1024;
 const CREDIT_RECORDS = 1_000_000;
 
@@ -189,7 +190,7 @@ interface Round {
   readonly options: ConsumeOptions;
 }
 
-/** From the earliest record to `end`. */
+/** Reads from the earliest record up to `end`. */
 function readAll(
   topic: string,
   { connection, partition }: Lane<Connected>,

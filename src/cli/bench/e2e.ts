@@ -1,7 +1,8 @@
 /**
- * `flotilla bench e2e`: from the moment a record is due to the moment a consumer has it, over two connections of
- * one process (one clock). One record a batch. Each carries the number of its sending in its value, so that a
- * latency belongs to the right record whatever else the partition holds.
+ * `flotilla bench e2e` measures the time from when a record is due to be sent until a consumer
+ * receives it. Producer and consumer use two connections in one process, so they share a clock.
+ * Each batch has one record, whose value carries a sequence number. That matches each latency to
+ * the right record, even if the partition contains other records.
  */
 import type { Histogram } from 'hdr-histogram-js';
 import { SeededRandom } from '../../base/seeded-random.ts';
@@ -22,7 +23,7 @@ import {
 import { TailReader } from './tail-reader.ts';
 import type { Lane, Target } from './target.ts';
 
-/** One to produce, one to consume: neither waits behind the other's bytes. */
+/** One connection produces and one consumes, so that neither queues behind the other's traffic. */
 export const E2E_CONNECTIONS = 2;
 
 type Done = (error?: unknown) => void;
@@ -118,7 +119,7 @@ class E2eSender implements Sender {
     this.settle(view.getUint32(0) * 0x1_0000_0000 + view.getUint32(4), undefined);
   }
 
-  /** The first of arrival and failure counts; a record of someone else is nobody's. */
+  /** Only the first of arrival and failure counts. Records from other producers are ignored. */
   private settle(number: number, error: unknown): void {
     const entry = this.waiting.get(number);
     if (entry === undefined) return;

@@ -1,4 +1,4 @@
-/** What the commands of `flotilla bench` were given. */
+/** The parsed options of the `flotilla bench` commands. */
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import type { Durability } from './ceil/append-file.ts';
 import type { ClientLeg } from './ceil/replica.ts';
@@ -16,7 +16,7 @@ export interface BenchFlags extends BrokerOption {
   readonly connections?: number;
   readonly warmup: number;
   readonly durability: Durability;
-  /** False after --no-ceil. */
+  /** False if --no-ceil was given. */
   readonly ceil: boolean;
   readonly ceilSeconds: number;
   readonly directory?: string;

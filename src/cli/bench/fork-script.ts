@@ -4,8 +4,8 @@ import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /**
- * Forks a script that lies beside the caller, from `dist/` as from the sources: there the child needs tsx,
- * unless it inherits it from a parent that runs under tsx itself.
+ * Forks a script located next to the caller, either in `dist/` or in the sources. To run from the
+ * sources the child needs tsx, which it inherits if the parent runs under tsx.
  */
 export function forkScript(callerUrl: string, name: string, directory = '.'): ChildProcess {
   const extension = extname(callerUrl);
@@ -15,10 +15,11 @@ export function forkScript(callerUrl: string, name: string, directory = '.'): Ch
     const loader = createRequire(callerUrl).resolve('tsx');
     execArgv.push('--import', pathToFileURL(loader).href);
   }
-  // The child has its own process group, so Ctrl-C reaches only this process, which has to clean up first. The child
-  // ends with the channel.
+  // The child has its own process group, so Ctrl-C reaches only this process, which has to clean up
+  // first. The child exits when the IPC channel closes.
   const stdio: StdioOptions = ['ignore', 'ignore', 'inherit', 'ipc'];
   const child = fork(path, { execArgv, stdio, detached: true });
-  // A message to a child that is gone is an error event here. Its exit says enough.
+  // Sending to a child that has exited emits an error event. Ignore it, because the exit is already
+  // reported.
   return child.on('error', () => undefined);
 }

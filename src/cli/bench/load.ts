@@ -1,14 +1,20 @@
 /**
- * Drives one sender and records when each batch was answered. Two modes:
- * - closed loop: always `inFlight` batches on their way; a latency is from the send to the answer;
- * - open loop (`batchesPerSecond`): batch i is due at start + i / rate, whatever happened to those before it, and
- *   its latency counts from then. A stall is paid for by every batch that should have been sent meanwhile: no
- *   coordinated omission. `inFlight` still bounds what is on its way.
+ * Drives one sender and records the latency of each batch, in one of two modes.
+ *
+ * Closed loop: `inFlight` batches are always in flight, and latency is measured from send to
+ * response.
+ *
+ * Open loop (`batchesPerSecond`): batch i is due at start + i / rate, regardless of earlier
+ * batches, and its latency is measured from that time. A stall therefore counts against every batch
+ * that was due during it, which avoids coordinated omission. `inFlight` still applies as a limit.
  */
 import { build, type Histogram } from 'hdr-histogram-js';
 import type { Clock } from '../../platform/clock.ts';
 
-/** Calls `done` once; with an error when the batch was not acknowledged. May call it before it returns. */
+/**
+ * Calls `done` exactly once, possibly synchronously, with an error if the batch was not
+ * acknowledged.
+ */
 export type Send = (sequence: number, done: (error?: unknown) => void) => void;
 
 export interface LoadOptions {
@@ -17,23 +23,27 @@ export interface LoadOptions {
   readonly batches?: number;
   readonly durationMs?: number;
   readonly batchesPerSecond?: number;
-  /** Ends the load early, in good order: what is on its way is still waited for. */
+  /** Stops the load early, but still waits for the batches in flight. */
   readonly signal?: AbortSignal;
 }
 
 export interface LoadResult {
   readonly batches: number;
-  /** From the first send to the last answer. */
+  /** From the first send to the last response. */
   readonly elapsedMs: number;
   /** Microseconds. */
   readonly latency: Histogram;
-  /** Open loop only: how late the client itself was, in microseconds; part of the latency. */
+  /**
+   * Open loop only: how late the client sent each batch, in microseconds. Included in the latency.
+   */
   readonly lateness: Histogram | undefined;
   readonly failures: number;
   readonly firstFailure: unknown;
 }
 
-/** The number of failures that ends the load: a broken cluster is not measured. */
+/**
+ * The load stops after this many failures, because there is no point in measuring a broken cluster.
+ */
 const FAILURES_MAX = 100;
 
 export function makeHistogram(): Histogram {
@@ -76,7 +86,10 @@ class Load {
     this.lateness = rate === undefined ? undefined : makeHistogram();
   }
 
-  /** Sends all that may be sent now. Reentrant calls (an answer from within `send`) leave it to the outer one. */
+  /**
+   * Sends every batch that may be sent now. A reentrant call (a response from within `send`)
+   * returns immediately and leaves the work to the outer call.
+   */
   readInput(): void {
     if (this.isPumping) return;
     this.isPumping = true;
@@ -114,7 +127,8 @@ class Load {
     if (this.failures >= FAILURES_MAX || signal?.aborted === true) return false;
     if (batches !== undefined && this.issued >= batches) return false;
     if (durationMs === undefined) return true;
-    // In an open loop the schedule decides, so that a stall at the end is still paid for.
+    // In an open loop, compare the scheduled time, so that a stall at the end still shows in the
+    // latencies.
     const at = this.dueAt(this.issued) ?? this.clock.monotonic();
     return at - this.startedAt < durationMs;
   }

@@ -1,6 +1,6 @@
 /**
- * The facts that belong to every figure: the machine, how busy it was before, and the speed of its disk and loopback
- * network in the same run.
+ * Describes the environment of a measurement: the machine, how busy it was beforehand, and the
+ * speed of its disk and loopback network in the same run.
  */
 import { remove } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
@@ -27,7 +27,7 @@ export interface MachineReport {
   readonly cores: number;
   readonly memoryGiB: number;
   readonly loadAverage: readonly number[];
-  /** CPU that was in use before the run, in percent of one core; undefined where /proc/stat is not. */
+  /** CPU usage before the run, in percent of one core. Undefined on systems without /proc/stat. */
   readonly busyBeforePercent: number | undefined;
   /** More than OTHERS_PERCENT_MAX was in use: do not compare this run with others. */
   readonly isDisturbed: boolean;
@@ -60,7 +60,7 @@ export async function describeMachine(directory = tmpdir()): Promise<MachineRepo
   };
 }
 
-/** What all processes together used of the machine during `ms`, in percent of one core. */
+/** CPU usage of all processes over `ms`, in percent of one core. */
 async function busyPercent(ms: number): Promise<number | undefined> {
   const before = await idleTicks();
   if (before === undefined) return undefined;
@@ -74,7 +74,7 @@ async function busyPercent(ms: number): Promise<number | undefined> {
 async function idleTicks(): Promise<{ idle: number; all: number } | undefined> {
   const text = await readFile('/proc/stat', 'utf8').catch(() => undefined);
   if (text === undefined) return undefined;
-  // cpu user nice system idle iowait irq softirq steal; waiting for the disk is not using the CPU.
+  // The columns are: cpu user nice system idle iowait irq softirq steal. iowait counts as idle.
   const ticks = text.split('\n', 1)[0]!.trim().split(/\s+/).slice(1, 9).map(Number);
   return { idle: ticks[3]! + ticks[4]!, all: ticks.reduce((sum, value) => sum + value, 0) };
 }
@@ -82,7 +82,9 @@ async function idleTicks(): Promise<{ idle: number; all: number } | undefined> {
 const SYNC_SAMPLES = 300;
 const SYNC_MS_MAX = 1500;
 
-/** 4 KiB appended and synced, again and again, without a thread between: what the disk itself takes. */
+/**
+ * Measures raw disk latency by repeatedly appending and syncing 4 KiB, bypassing the thread pool.
+ */
 async function rawFdatasync(parent: string): Promise<MachineReport['fdatasync']> {
   const directory = await mkdtemp(join(parent, 'flotilla-sync-'));
   const histogram = makeHistogram();
@@ -107,7 +109,10 @@ async function rawFdatasync(parent: string): Promise<MachineReport['fdatasync']>
   };
 }
 
-/** Node to Node over loopback: this process writes 256 KiB at a time, the other one only counts. */
+/**
+ * Measures loopback throughput between two Node processes. This one writes 256 KiB at a time, and
+ * the other only counts bytes.
+ */
 async function tcpSink(durationMs: number): Promise<number> {
   const sink = forkScript(import.meta.url, 'tcp-sink');
   const reports: SinkReport[] = [];
@@ -118,7 +123,7 @@ async function tcpSink(durationMs: number): Promise<number> {
     });
   reports.push(await next());
   const socket = connect({ port: reports[0]!.port, host: '127.0.0.1', noDelay: true });
-  // The other end is gone, which its exit says.
+  // A socket error means that the sink has exited, which the exit handler reports.
   socket.on('error', () => undefined);
   const block = Buffer.alloc(256 * 1024, 1);
   const endAt = performance.now() + durationMs;

@@ -1,4 +1,7 @@
-/** `flotilla bench produce`: how many records a second, and how long each batch waited for its receipt. */
+/**
+ * `flotilla bench produce` measures records per second and the acknowledgment latency of each
+ * batch.
+ */
 import type { ProduceReceipt } from '../../broker/api.ts';
 import { buildBatches } from './batches.ts';
 import { REQUEST_TIMEOUT_MS, type OpenSender } from './run.ts';

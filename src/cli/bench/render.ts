@@ -1,4 +1,7 @@
-/** A report for a person. Every figure that could mislead stands with what makes it honest; the last line is Kafka's. */
+/**
+ * Renders a human-readable report. Figures that could mislead are printed with their context. The
+ * last line has the format of kafka-producer-perf-test.
+ */
 import type { BenchReport, CeilComparison } from './report.ts';
 import { finalLine, type LatencySummary } from './result-line.ts';
 

@@ -1,4 +1,4 @@
-/** What a benchmark says, as data; `--json` prints exactly this. Lengths of time are in milliseconds. */
+/** The result of a benchmark, exactly as `--json` prints it. Durations are in milliseconds. */
 import type { Acks, ProduceReceipt } from '../../broker/api.ts';
 import type { Durability } from './ceil/append-file.ts';
 import type { CeilReport } from './ceil/measure.ts';
@@ -12,12 +12,12 @@ export interface BenchReport {
     readonly partitions: number;
     readonly replicas: number;
     readonly connectionsPerLeader: number;
-    /** False if another broker takes the batches and forwards them. */
+    /** False if the batches go to another broker, which forwards them. */
     readonly isToLeader: boolean;
   };
   readonly acks: Acks;
   readonly durability: Durability;
-  /** What the receipts vouch for. */
+  /** The durability levels that the produce responses reported. */
   readonly waitedFor: readonly ProduceReceipt['waitedFor'][];
   readonly shape: {
     readonly recordBytes: number;
@@ -34,7 +34,10 @@ export interface BenchReport {
   readonly elapsedMs: number;
   readonly recordsPerSecond: number;
   readonly megabytesPerSecond: number;
-  /** produce: to the receipt; e2e: to the consumer. From the due time in an open loop, else from the send. */
+  /**
+   * Time until the acknowledgment (produce) or until the consumer receives the record (e2e).
+   * Measured from the due time in an open loop, otherwise from the send.
+   */
   readonly latencyMs: LatencySummary;
   /** e2e: from the send to the receipt. */
   readonly receiptMs: LatencySummary | undefined;
@@ -43,7 +46,7 @@ export interface BenchReport {
   readonly failedBatches: number;
   readonly firstFailure: string | undefined;
   readonly client: ClientReport;
-  /** All of them together; undefined when their /metrics cannot be read from here. */
+  /** Total for all brokers. Undefined if their /metrics endpoints are unreachable. */
   readonly brokers: { readonly cpuPercent: number; readonly cpuMicrosPerBatch: number } | undefined;
   readonly ceil: readonly CeilComparison[];
   readonly machine: MachineReport;
@@ -51,7 +54,7 @@ export interface BenchReport {
 
 export interface ClientReport {
   readonly cpuPercent: number;
-  /** Above 90 % the client is what was measured. */
+  /** True above 90 % CPU, where the client is the bottleneck. */
   readonly isLimit: boolean;
   readonly cpuMicrosPerBatch: number;
   /** The time to build one batch. `produce` builds them before the clock starts, `e2e` while it runs. */
@@ -59,11 +62,17 @@ export interface ClientReport {
 }
 
 export interface CeilComparison extends CeilReport {
-  /** Ours by the pipeline's, both as bytes of batches. Says nothing in an open loop, where both do what is asked. */
+  /**
+   * Flotilla's throughput divided by the bare pipeline's, both in batch bytes. Meaningless in an
+   * open loop, where both run at the requested rate.
+   */
   readonly throughputRatio: number;
-  /** Ours by the pipeline's: below 1 we are faster. */
+  /** Flotilla's latency divided by the bare pipeline's. Below 1, Flotilla is faster. */
   readonly p50Ratio: number;
   readonly p99Ratio: number;
-  /** CPU time a batch, all brokers by all replicas: what noise on the machine disturbs least. */
+  /**
+   * CPU time per batch of all brokers, divided by that of all pipeline replicas. This ratio is the
+   * least sensitive to noise on the machine.
+   */
   readonly cpuRatio: number | undefined;
 }

@@ -10,7 +10,7 @@ export interface LatencySummary {
   readonly p999: number;
 }
 
-/** Summarises a histogram in microseconds. All values are zero if nothing was recorded. */
+/** Summarizes a histogram of microseconds. All values are zero if nothing was recorded. */
 export function summarize(histogram: Histogram): LatencySummary {
   // A percentile is the upper edge of its bucket, which may lie above the greatest value.
   const at = (percentile: number): number =>
@@ -34,8 +34,8 @@ export interface Throughput {
 const MEBIBYTE = 1024 * 1024;
 
 /**
- * The last line of kafka-producer-perf-test. MB is 2^20 bytes there, and so here; the percentiles have two
- * decimals where Kafka rounds to whole milliseconds, which would make most of ours 0.
+ * Formats the last line like kafka-producer-perf-test, where MB means 2^20 bytes. Kafka rounds
+ * percentiles to whole milliseconds, which would make most of ours 0, so they have two decimals.
  */
 export function finalLine(throughput: Throughput, latency: LatencySummary): string {
   const { records, bytes, elapsedMs } = throughput;
@@ -52,12 +52,12 @@ export function finalLine(throughput: Throughput, latency: LatencySummary): stri
   ].join(', ');
 }
 
-/** MB of 10^6 bytes: the unit of every figure but the final line. */
+/** Uses MB = 10^6 bytes, like every figure except those in the final line. */
 export function megabytesPerSecond(bytes: number, elapsedMs: number): number {
   return elapsedMs > 0 ? round(bytes / elapsedMs / 1000) : 0;
 }
 
-/** Three digits behind the point are more than a measurement deserves. */
+/** Rounds to three decimals, which is already more precise than the measurements. */
 export function round(value: number): number {
   return Math.round(value * 1000) / 1000;
 }

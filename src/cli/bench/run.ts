@@ -1,4 +1,7 @@
-/** The course of every benchmark: machine, topic, warm-up, measurement, bare pipeline, report. */
+/**
+ * The steps common to all benchmarks: describe the machine, open the topic, warm up, measure, run
+ * the bare pipeline, report.
+ */
 import type { Acks, ProduceReceipt } from '../../broker/api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CliError } from '../cli-error.ts';
@@ -14,20 +17,23 @@ import { openTarget, type Target, type TargetOptions } from './target.ts';
 export interface BenchOptions extends TargetOptions {
   readonly acks: Acks;
   readonly recordBytes: number;
-  /** Default: 16 KiB in a closed loop, and one record a batch in an open one. */
+  /** Default: 16 KiB in a closed loop, and one record per batch in an open loop. */
   readonly batchBytes?: number;
-  /** Default: as many as make 8 MiB, but from 4 to 256. */
+  /** Default: 8 MiB worth of batches, but at least 4 and at most 256. */
   readonly inFlight?: number;
   readonly records?: number;
   readonly durationMs?: number;
   readonly warmupMs: number;
-  /** An open loop at this rate. */
+  /** If set, the load is an open loop at this rate. */
   readonly recordsPerSecond?: number;
-  /** What the brokers run with; a client cannot see it. */
+  /** The brokers' `log.durability`, which a client cannot query. */
   readonly durability: Durability;
-  /** For each leg of the bare pipeline; 0 leaves it out. */
+  /** How long the bare pipeline runs over each transport. 0 skips it. */
   readonly ceilMs: number;
-  /** Where the raw figures and the bare pipeline write: best the file system of the brokers' data. */
+  /**
+   * Where the disk test and the bare pipeline write. Ideally on the same file system as the
+   * brokers' data.
+   */
   readonly directory?: string;
   readonly signal?: AbortSignal;
 }
@@ -36,19 +42,19 @@ export interface BenchModules {
   readonly connect: Connect;
   readonly clock: Clock;
   readonly describeMachine: (directory: string | undefined) => Promise<MachineReport>;
-  /** One line for a person who waits. */
+  /** Prints one line of progress for the user. */
   readonly progress: (line: string) => void;
 }
 
-/** The part in which the two benchmarks differ. */
+/** The part that differs between the produce and e2e benchmarks. */
 export interface Sender {
   readonly send: Send;
   readonly recordsPerBatch: number;
   readonly batchBytes: number;
   readonly batchBuildMicros: () => number;
-  /** The guarantees of the receipts so far. */
+  /** The durability levels that the produce responses have reported so far. */
   readonly waitedFor: ReadonlySet<ProduceReceipt['waitedFor']>;
-  /** The warm-up is over: what was recorded so far does not count. */
+  /** Called when the warm-up ends, to discard what was recorded so far. */
   measurementStarts(): void;
   receipts(): LatencySummary | undefined;
   close(): Promise<void>;
@@ -61,7 +67,7 @@ export type OpenSender = (
 ) => Promise<Sender>;
 
 const IN_FLIGHT_BYTES = 8 * 1024 * 1024;
-/** From here on the client is slower than what it measures. */
+/** Above this CPU usage, the client is the bottleneck. */
 export const CLIENT_IS_LIMIT_PERCENT = 90;
 export const REQUEST_TIMEOUT_MS = 30_000;
 
@@ -94,7 +100,7 @@ export async function runBench(
   }
 }
 
-/** Ctrl-C: what was made is tidied away on the way out. */
+/** Throws after Ctrl-C, so that the callers' `finally` blocks clean up. */
 function refuseIfInterrupted({ signal }: BenchOptions): void {
   if (signal?.aborted !== true) return;
   throw new CliError('It was interrupted before there was anything to report.', undefined, 130);

@@ -7,9 +7,9 @@ import { mayReadAgain } from '../connect/cluster-client.ts';
 
 export interface TailHandlers {
   arrived(value: Uint8Array): void;
-  /** After every answer: something that should have arrived may be overdue. */
+  /** Called after every response, so that the caller can check for overdue records. */
   idle(): void;
-  /** Once; nothing arrives afterwards. */
+  /** Called at most once. No records arrive afterwards. */
   failed(error: unknown): void;
 }
 
@@ -18,7 +18,7 @@ const FETCH_BYTES_MAX = 1024 * 1024;
 const FETCH_WAIT_MS = 250;
 const RETRY_MS = 20;
 
-/** Reads one partition from its present end on, one long poll after the other. */
+/** Reads one partition from its current end with consecutive long polls. */
 export class TailReader {
   private readonly broker: BrokerApi;
   private readonly tp: TopicPartition;
@@ -33,7 +33,9 @@ export class TailReader {
     this.handlers = handlers;
   }
 
-  /** Resolves when it knows where it starts: what is produced after that will arrive. */
+  /**
+   * Resolves once the start offset is known. Every record produced after that will be delivered.
+   */
   async start(): Promise<void> {
     const end = await this.broker.listOffsets({ ...this.tp, at: { kind: 'latest' } });
     this.offset = end.offset ?? 0;
@@ -74,7 +76,7 @@ export class TailReader {
         if (record.offset < this.offset) continue;
         if (record.value !== null) this.handlers.arrived(record.value);
       }
-      // A header without records stands for markers and aborted records.
+      // Advance by the header, because an empty batch can stand in for markers and aborted records.
       this.offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
     }
   }

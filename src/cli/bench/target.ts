@@ -1,4 +1,4 @@
-/** What a benchmark sends to: partitions, each over connections to the broker that leads it. */
+/** The target of a benchmark: a topic's partitions, each with connections to its leader. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, TopicDescription } from '../../broker/api.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
@@ -11,11 +11,11 @@ export interface TargetOptions {
   readonly urls: readonly string[];
   /** Default: a new topic, which is deleted at the end. */
   readonly topic?: string;
-  /** Only this one; else all partitions in turn. */
+  /** Use only this partition. Default: all partitions, round-robin. */
   readonly partition?: number;
   /** The number of partitions of a new topic. */
   readonly partitionCount: number;
-  /** To each leader. */
+  /** Connections per leader. */
   readonly connections: number;
 }
 
@@ -23,9 +23,9 @@ export interface Target<C extends Connection = Connection> {
   readonly topic: string;
   readonly partitions: readonly number[];
   readonly replicas: number;
-  /** Batch i takes lane i modulo their number. */
+  /** Batch i uses `lanes[i % lanes.length]`. */
   readonly lanes: readonly Lane<C>[];
-  /** The CPU time of all brokers so far. Undefined if they do not tell it. */
+  /** Total CPU time of all brokers so far. Undefined if they do not report it. */
   cpuMicros(): Promise<number | undefined>;
   close(): Promise<void>;
 }
@@ -33,7 +33,7 @@ export interface Target<C extends Connection = Connection> {
 export interface Lane<C extends Connection = Connection> {
   readonly partition: number;
   readonly connection: C;
-  /** False if another broker takes the batch and forwards it. */
+  /** False if the batch goes to another broker, which forwards it. */
   readonly isToLeader: boolean;
 }
 
@@ -124,7 +124,10 @@ async function brokerUrls(
   return new Map(cluster.brokers.map((one) => [one.nodeId, brokerUrl(one, cluster, scheme)]));
 }
 
-/** Empty when the leader cannot be reached from here: then any broker forwards. */
+/**
+ * Returns no connections if the leader is unreachable. The benchmark then uses another broker,
+ * which forwards.
+ */
 async function connectTimes<C extends Connection>(
   url: string | undefined,
   times: number,

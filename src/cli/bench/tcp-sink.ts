@@ -1,4 +1,7 @@
-/** Forked by machine.ts: takes one connection, throws away what comes, and reports how much came how fast. */
+/**
+ * Forked by machine.ts. Accepts one connection, discards the data, and reports the byte count and
+ * elapsed time.
+ */
 import { createServer, type AddressInfo } from 'node:net';
 
 export interface SinkReport {

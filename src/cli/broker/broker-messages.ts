@@ -1,4 +1,4 @@
-/** What a broker sends to its parent process over Node's IPC channel. */
+/** Messages that a broker sends to its parent process over Node's IPC channel. */
 export const READY = 'ready';
 /** The cluster rejects this broker, for example because it was removed, so a restart would not help. */
 export const EXCLUDED = 'excluded';

@@ -1,9 +1,9 @@
 /**
- * One broker as a child process. It dies with us, however we die: it stops when its standard input closes, and it
- * stands in a process group of its own, so that Ctrl-C reaches it only through us. It sends READY over Node's own
- * channel when it serves (commands/broker.ts).
+ * Runs one broker as a child process. The child stops when its standard input closes, so it never
+ * outlives this process. It has its own process group, so Ctrl-C reaches only this process. It
+ * sends READY over Node's IPC channel once it is serving (commands/broker.ts).
  *
- *   stopped -> running -> (stopped by us | died by itself) -> running ...
+ *   stopped -> running -> (stopped by us | exited on its own) -> running ...
  */
 import { ensureDirSync } from 'fs-extra/esm';
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -33,11 +33,11 @@ export interface Death {
   /** `was killed by SIGKILL`, `ended with exit code 1`. */
   readonly how: string;
   readonly hasServed: boolean;
-  /** The sentence with which it ended, if there was one. */
+  /** The broker's final error message, if it logged one. */
   readonly sentence: string | undefined;
 }
 
-/** Above this the log is moved to `broker.log.1` when the broker is started. */
+/** A larger log is rotated to `broker.log.1` when the broker starts. */
 const LOG_BYTES_MAX = 16 << 20;
 
 export class BrokerProcess {
@@ -58,7 +58,7 @@ export class BrokerProcess {
     return this.child !== undefined;
   }
 
-  /** Resolves with true when it serves, with false when it ended before that. */
+  /** Resolves with true once the broker is serving, or with false if it exits before that. */
   start(): Promise<boolean> {
     const { args, output, onMessage } = this.options;
     const log = 'logPath' in output ? openLog(output.logPath) : undefined;
@@ -87,12 +87,12 @@ export class BrokerProcess {
         this.options.onDied({ pid: child.pid ?? 0, how, hasServed, sentence });
       };
       child.once('error', (error) => ended(`could not be started (${error.message})`));
-      // Unlike 'exit', this comes after its last output and its last message.
+      // Unlike 'exit', 'close' fires after the child's last output and last message.
       child.once('close', (code, signal) =>
         ended(signal === null ? `ended with exit code ${code}` : `was killed by ${signal}`),
       );
     });
-    // Its death closes the pipe; that is not our error.
+    // The pipe breaks when the child exits, which is not an error in this process.
     child.stdin?.on('error', () => undefined);
     return new Promise((resolve) => {
       child.on('message', (message: BrokerMessage) => {
@@ -105,11 +105,12 @@ export class BrokerProcess {
     });
   }
 
-  /** Gracefully, then by force. */
+  /** Stops the broker gracefully, and kills it after a timeout. */
   async stop(): Promise<void> {
     if (this.child === undefined) return;
     this.isStopping = true;
-    // Not by a signal: systemd sends one to every process of a service, and a second one ends a broker at once.
+    // Close stdin instead of sending a signal. systemd signals every process of a service, and a
+    // second signal would terminate the broker immediately.
     this.child.stdin?.destroy();
     const force = setTimeout(() => this.kill(), this.options.stopMsMax);
     await this.exited;
@@ -142,7 +143,7 @@ function sizeOf(path: string): number {
   }
 }
 
-/** The last `Error: ...` that it wrote since it was started (render-error.ts). */
+/** The last `Error: ...` line that the broker logged since it was started (see render-error.ts). */
 function lastSentence(logPath: string, from: number): string | undefined {
   try {
     const lines = readFileSync(logPath).subarray(from).toString('utf8').split('\n');

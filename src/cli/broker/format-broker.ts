@@ -12,11 +12,14 @@ export interface FormatOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly voters: readonly VoterArgument[];
-  /** Refuses while somebody else uses or formats the directory. */
+  /** Lock the directory, and fail if another process is using or formatting it. */
   readonly locks?: boolean;
 }
 
-/** Makes `directory` the data directory of one broker. It takes its own directory id from its entry among the voters. */
+/**
+ * Formats `directory` as a broker's data directory. The directory id comes from the broker's entry
+ * in the voter list.
+ */
 export async function formatBroker(directory: string, options: FormatOptions): Promise<void> {
   const voters = options.voters.map((voter) => ({
     nodeId: nodeId(voter.nodeId),
@@ -64,7 +67,10 @@ export async function formatBroker(directory: string, options: FormatOptions): P
   }
 }
 
-/** All brokers derive the same id without asking. A directory that is formatted again has another format id. */
+/**
+ * Every broker derives the same id without coordination. A reformatted directory is recognized by
+ * its new format id.
+ */
 function directoryIdOf(clusterId: string, node: number): string {
   const hash = createHash('sha256').update(`${clusterId}/${node}`).digest();
   return uuidToText(hash.subarray(0, 16));

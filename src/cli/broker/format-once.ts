@@ -1,6 +1,6 @@
 /**
- * For a broker that nobody prepares by hand, as in a container: its first start formats the empty data directory, and
- * every later one finds it done and changes nothing.
+ * Automatic formatting for unattended brokers, such as those in containers. The first start formats
+ * the empty data directory, and later starts leave it unchanged.
  */
 import { InvalidArgumentError } from 'commander';
 import { existsSync } from 'node:fs';
@@ -13,13 +13,13 @@ import { newId } from '../new-id.ts';
 import { tell } from '../output/stdout.ts';
 
 export interface FormatOnceOptions {
-  /** Without this, a directory that is not formatted stays as it is. */
+  /** If unset, an unformatted directory is left alone. */
   readonly voters?: readonly VoterArgument[];
-  /** A cluster of one makes its own. */
+  /** Optional for a single-broker cluster, which generates its own id. */
   readonly clusterId?: string;
 }
 
-/** An option of the command wins over its variable. An empty variable says nothing. */
+/** Command-line options override environment variables. An empty variable is treated as unset. */
 export function withEnvironment({ voters, clusterId }: FormatOnceOptions): FormatOnceOptions {
   const [inVoters, inClusterId] = [
     variable('FLOTILLA_VOTERS', parseVoters),

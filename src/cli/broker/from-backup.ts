@@ -1,6 +1,6 @@
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 
-/** host/files/from-backup.ts says what it does. Nobody else may use the directory meanwhile. */
+/** See host/files/from-backup.ts. Holds the directory lock while it runs. */
 export async function fromBackup(directory: string): Promise<MetaProperties> {
   const [{ acceptBackup }, { readMetaProperties }, { NodeDisk }, { lockData }] = await Promise.all([
     import('../../host/files/from-backup.ts'),

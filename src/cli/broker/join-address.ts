@@ -3,8 +3,9 @@ import type { BrokerConfig } from '../../config/values.ts';
 import { CliError } from '../cli-error.ts';
 
 /**
- * The others, and their clients, would look for the new broker on their own machines. `host`: what they would be told.
- * Whoever has set that address, or runs all brokers on one machine, means it.
+ * Rejects advertising a loopback `host` to a cluster on other machines, because its brokers and
+ * clients would try to reach the new broker on their own machines. Loopback is accepted if
+ * `advertised.host` is set explicitly, or if all brokers run on one machine.
  */
 export function refuseLocalAddress(
   { advertisedHost }: Pick<BrokerConfig, 'advertisedHost'>,

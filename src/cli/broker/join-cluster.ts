@@ -1,6 +1,6 @@
 /**
- * Makes this machine a broker of a running cluster: formats its empty directory under the next free id, and tells the cluster,
- * which lets nobody in whom it does not know. All of it can be repeated.
+ * Adds a broker to a running cluster. It formats the empty data directory with the next free node
+ * id and registers it, because the cluster rejects unknown brokers. Every step is safe to repeat.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -32,13 +32,13 @@ import { tell } from '../output/stdout.ts';
 
 interface JoinOptions {
   readonly urls: readonly string[];
-  /** Undefined: the next free one. */
+  /** Default: the next free id. */
   readonly nodeId: number | undefined;
 }
 
 /** How a joining broker reaches the cluster, and what it asks for. */
 interface Admission {
-  /** Undefined: the next free one. */
+  /** Default: the next free id. */
   readonly nodeId: number | undefined;
   /** The host to advertise for listeners that bind to every address, if it is known. */
   readonly voterHost?: string;
@@ -156,7 +156,10 @@ async function formatted(
   return meta;
 }
 
-/** Under another id. Undefined if a broker has worked with this directory: then it must keep its own. */
+/**
+ * Formats the directory again with another id. Returns undefined if a broker has already used the
+ * directory, because it must then keep its id.
+ */
 async function reformatted(
   admission: Admission,
   { disk, directory, config, cluster }: Opened,
@@ -165,7 +168,7 @@ async function reformatted(
   return (await formatUnused(disk, directory, meta)) ? meta : undefined;
 }
 
-/** Under the id that was asked for, or the next free one. */
+/** Uses the requested node id, or the next free one. */
 function newMeta(
   admission: Admission,
   config: BrokerConfig,
@@ -183,7 +186,8 @@ function newMeta(
   const port = config.advertisedPeerPort ?? config.peerPort;
   const contacts = list.brokers.filter(({ state }) => state !== 'removed');
   return {
-    // Until the upgrade is finalised, this broker can go back to the older version too.
+    // Use the cluster's current format, so that this broker can also be downgraded until the
+    // upgrade is finalized.
     formatVersion: formatOfLevel(list.level),
     clusterId,
     nodeId: nodeId(id),

@@ -6,7 +6,7 @@ import { textOf } from '../../base/marked-text.ts';
 import { defaultFlushConcurrency } from '../../nodejs/thread-pool.ts';
 import { startArguments, type LocalOptions } from '../local-brokers/options.ts';
 
-/** The configuration with which `broker start` runs a broker that has these options. */
+/** Returns the configuration that `broker start` uses for these options. */
 export async function readBrokerConfig(options: LocalOptions): Promise<BrokerConfig> {
   const {
     DEFAULT_ORIGIN,

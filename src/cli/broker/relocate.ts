@@ -2,7 +2,7 @@ import { nodeId } from '../../model/ids.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { VoterArgument } from '../arguments.ts';
 
-/** storage/new-addresses.ts says what it does. Nobody else may use the directory meanwhile. */
+/** See storage/new-addresses.ts. Holds the directory lock while it runs. */
 export async function relocate(
   directory: string,
   brokers: readonly VoterArgument[],

@@ -1,6 +1,7 @@
 /**
- * Ends the broker that runs with a data directory, as SIGTERM does, and waits for its end. Whoever started it through npx
- * knows only the pid of npx, which ends at a signal and leaves the broker running.
+ * Sends SIGTERM to the broker that uses a data directory, and waits for it to exit. A user who
+ * started the broker through npx only knows the pid of npx, and signaling npx leaves the broker
+ * running.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '../cli-error.ts';
@@ -9,7 +10,7 @@ const LOOK_MS = 100;
 /** The time that systemd gives a broker to stop (config/systemd/flotilla.service). */
 const STOP_MS_MAX = 60_000;
 
-/** Gives false if no broker runs there. */
+/** Returns false if no broker is using the directory. */
 export async function stopBroker(
   directory: string,
   { msMax = STOP_MS_MAX } = {},

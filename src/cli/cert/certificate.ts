@@ -1,6 +1,6 @@
 /**
- * Creates an authority (CA) and certificates that it signs, for trying TLS: X.509 version 3 with keys on the curve P-256,
- * which Node, OpenSSL, Java and browsers accept.
+ * Creates a certificate authority (CA) and certificates signed by it, for trying out TLS. They are
+ * X.509 v3 with P-256 keys, which Node, OpenSSL, Java and browsers accept.
  */
 import {
   type BaseBlock as Node,
@@ -44,7 +44,10 @@ export interface CertificateRequest extends Validity {
   readonly name: string;
   /** The host names and addresses at which clients reach the owner; empty for users. */
   readonly hosts: readonly string[];
-  /** A broker also calls other brokers. A user's certificate cannot stand for a broker. */
+  /**
+   * A broker's certificate is also a client certificate, for connecting to peers. A user's
+   * certificate cannot be used as a broker's.
+   */
   readonly owner: 'broker' | 'user';
 }
 
@@ -196,7 +199,7 @@ function tagged(tagNumber: number, value: Buffer): Node {
   return new Primitive({ idBlock: { tagClass: 3, tagNumber }, valueHex: bytes(value) });
 }
 
-/** The library takes only buffers of their own. */
+/** Copies the bytes, because the library needs a standalone ArrayBuffer. */
 function bytes(value: Buffer): ArrayBuffer {
   return new Uint8Array(value).buffer;
 }

@@ -1,4 +1,7 @@
-/** The files of `flotilla cert dev`: an authority, and what it has signed for brokers and users. */
+/**
+ * Writes the files of `flotilla cert dev`: a CA, and the broker and user certificates that it
+ * signs.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../cli-error.ts';
@@ -6,9 +9,14 @@ import { createAuthority, issueCertificate, type CertificateWithKey } from './ce
 
 export interface DevCertificatesOptions {
   readonly directory: string;
-  /** Where brokers are reached. Undefined: on this machine, unless there is a certificate already. */
+  /**
+   * The brokers' host names. Default: the loopback names, unless a broker certificate already
+   * exists.
+   */
   readonly hosts?: readonly string[];
-  /** Beside the administrator, who gets a certificate if there is none. */
+  /**
+   * Users in addition to the administrator, whose certificate is always created if it is missing.
+   */
   readonly users?: readonly string[];
   readonly days: number;
 }
@@ -19,15 +27,18 @@ const AUTHORITY = 'Flotilla dev authority';
 const AUTHORITY_DAYS = 3650;
 const DAY_MS = 24 * 3600 * 1000;
 const HOUR_MS = 3600 * 1000;
-/** Whoever reads a key can pose as its owner. */
+/** Anyone who can read a key can impersonate its owner. */
 const OWNER_ONLY = 0o600;
 
-/** Gives the names of the new files. Replaces none: a command that is repeated makes what was deleted since. */
+/**
+ * Returns the names of the new files. Never overwrites a file, so repeating the command recreates
+ * only deleted ones.
+ */
 export function makeDevCertificates(options: DevCertificatesOptions): string[] {
   const { directory, hosts, users = [], days } = options;
   const has = (name: string): boolean => existsSync(join(directory, `${name}.pem`));
   const missing = ['ca', 'broker', ADMIN, ...users].filter((name) => !has(name));
-  // The one that is there may be for other hosts.
+  // An existing broker certificate may be for different hosts.
   const taken =
     hosts !== undefined && has('broker') ? 'broker' : missing.length > 0 ? undefined : users[0];
   if (taken !== undefined) {
@@ -39,7 +50,7 @@ export function makeDevCertificates(options: DevCertificatesOptions): string[] {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const made: string[] = [];
   const write = (name: string, { certificate, key }: CertificateWithKey): void => {
-    // The key first: brokers look at their files again when these change, and want both.
+    // Write the key first, because brokers reload the files when they change and need both.
     for (const [file, text] of [
       [`${name}.key`, key],
       [`${name}.pem`, certificate],
@@ -76,7 +87,7 @@ function writeNew(path: string, text: string): void {
   }
 }
 
-/** From an hour ago: clocks differ. */
+/** Starts an hour in the past to allow for clock skew. */
 function validFor(days: number): { readonly from: Date; readonly to: Date } {
   const now = Date.now();
   return { from: new Date(now - HOUR_MS), to: new Date(now + days * DAY_MS) };

@@ -1,4 +1,4 @@
-/** `acl add`, `remove`, `list` and `why`: who may do what, by Kafka's rules. */
+/** `acl add`, `remove`, `list` and `why`: manage permissions with Kafka's ACL semantics. */
 import { Argument, type Command } from 'commander';
 import type { AccessAnswer } from '../../broker/guard/acl/access-question.ts';
 import { createAcls, deleteAcls, explainAccess, listAcls } from '../../broker/operations.ts';

@@ -1,4 +1,7 @@
-/** `broker drain`, `undrain`, `replace` and `remove`: who belongs to the cluster, and who takes part in its work. */
+/**
+ * `broker drain`, `undrain`, `replace` and `remove`: change the cluster's membership and which
+ * brokers take on work.
+ */
 import type { Command } from 'commander';
 import { setBrokerState } from '../../broker/operations.ts';
 import type { BrokerState } from '../../metadata/entities.ts';

@@ -221,7 +221,7 @@ async function run(config: BrokerConfig, options: LocalOptions, stop: AbortSigna
  * 64 MB, where Node 20 starts one in any case. V8 reads the flag after each collection, so it is safe to set at runtime.
  */
 const HEAP_LIMIT = '--heap-growing-percent=250';
-/** Little is alive when V8 looks through its new objects, and to wake up helpers for that costs more than they do. */
+/** Few objects survive a scavenge, so waking helper threads costs more than it saves. */
 const ONE_COLLECTOR = '--no-parallel-scavenge';
 
 /** `toEnroll`: all brokers of this machine, if this is the first of several. */
@@ -232,7 +232,8 @@ async function serve(
 ): Promise<void> {
   setFlagsFromString(HEAP_LIMIT);
   setFlagsFromString(ONE_COLLECTOR);
-  // Before the broker's modules are loaded, which would let the space grow.
+  // Must run before the broker's modules are loaded, because loading them would grow the young
+  // generation.
   (await import('../../nodejs/young-space.ts')).limitYoungSpace();
   const { startBroker } = await import('../../server.ts');
   const { returnMemoryWhenIdle } = await import('../../nodejs/memory-return.ts');
@@ -258,7 +259,7 @@ async function serve(
   throw exclusion;
 }
 
-/** Not even a clean stop: that would write too. */
+/** Exits without a clean shutdown, because that would also write to disk. */
 function endAtOnce(reason: string): void {
   tell(`Error: ${reason}.`);
   process.exit(1);
@@ -269,7 +270,7 @@ function stopOf({ stopWithStdin }: Pick<StartOptions, 'stopWithStdin'>): AbortSi
   return stopWithStdin === true ? whenStdinCloses(interrupted) : interrupted;
 }
 
-/** The pipe closes when the parent dies, however it dies. */
+/** The pipe closes whenever the parent exits, even if it is killed. */
 function whenStdinCloses(interrupted: AbortSignal): AbortSignal {
   const closed = new AbortController();
   process.stdin.on('close', () => closed.abort());

@@ -71,7 +71,7 @@ function parseHosts(text: string): string[] {
   throw new InvalidArgumentError('It must look like broker-1.example.org,10.0.0.1.');
 }
 
-/** They become file names. */
+/** User names become file names, so the allowed characters are restricted. */
 function parseUsers(text: string): string[] {
   const users = text.split(',').map((user) => user.trim());
   const isTaken = users.some((user) => user === 'ca' || user === 'broker');

@@ -56,7 +56,8 @@ export function registerClusterMoves(cluster: Command): void {
       await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
     }
     const { sentence, older } = await readFromCluster(options, readUpgradeState);
-    // An older broker that leads the metadata knows of nothing to finish, and refuses nothing.
+    // If the metadata leader runs the older version, it sees nothing to finalize and reports no
+    // error.
     if (options.finalize === true && older.length > 0)
       throw new CliError(sentence, 'start every broker with the new version, then repeat this.');
     await writeOutput(`${sentence}\n`);
@@ -64,8 +65,8 @@ export function registerClusterMoves(cluster: Command): void {
 }
 
 /**
- * An older broker that leads the metadata leaves out the versions of the new ones. They register again every 5 s, until a newer
- * broker has taken over.
+ * A metadata leader on the older version drops the versions that newer brokers register. They
+ * register again every 5 s until a newer broker has taken over.
  */
 const REGISTERED_MS_MAX = 10_000;
 

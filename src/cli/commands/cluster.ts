@@ -26,7 +26,7 @@ const HEALTH_COLUMNS: readonly Column<ClusterHealth>[] = [
 
 interface BrokerRow extends BrokerDescription {
   readonly isController: boolean;
-  /** Empty when there is no way to it from here. */
+  /** Empty if the broker has no WebSocket listener. */
   readonly url: string;
 }
 
@@ -93,7 +93,7 @@ export function registerCluster(program: Command): void {
 }
 
 interface ClusterContext {
-  /** Groups that fall behind. The cluster is well all the same. */
+  /** Groups that are falling behind. They do not make the cluster unhealthy. */
   readonly behind?: readonly Check[];
   readonly options?: BrokerOption;
 }

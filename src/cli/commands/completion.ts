@@ -11,7 +11,10 @@ export function registerCompletion(program: Command): void {
     .action(async (shell: Shell) => await writeOutput(SCRIPTS[shell]));
 }
 
-/** What the scripts call. `buildProgram`: the tree of all commands, or of the first word's. */
+/**
+ * Registers the hidden command that the completion scripts call. `buildProgram` builds the whole
+ * command tree, or only the subtree for the first word.
+ */
 export function registerComplete(
   program: Command,
   buildProgram: (first?: string) => Promise<Command>,

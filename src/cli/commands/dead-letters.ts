@@ -31,7 +31,7 @@ const COLUMNS: readonly Column<DeadLetter>[] = [
   { head: 'KEY', cell: (letter) => letter.key },
   { head: 'REASON', cell: (letter) => letter.reason },
 ];
-/** A question with more lines is not read. */
+/** Keeps the confirmation prompt short enough to read. */
 const PREVIEW_ROWS = 20;
 const NAMED = 'as the list names them, such as orders/0/17';
 
@@ -178,7 +178,10 @@ async function ask(
   await confirm(question, { ...options, refused: change.refused });
 }
 
-/** Only those that were shown. Nothing is tried twice here: a step that failed may have put its records back. */
+/**
+ * Changes only the dead letters that were shown. Does not retry, because a failed step may already
+ * have put its records back.
+ */
 async function execute(
   { mailbox, letters }: FoundLetters,
   { change, done }: Change,
@@ -213,7 +216,7 @@ async function execute(
   reportSkipped(steps, mailbox);
 }
 
-/** Fails with the most serious reason for which letters stay in the list. */
+/** Throws with the most serious reason why dead letters were skipped. */
 function reportSkipped(steps: readonly Step[], { groupId, topic }: FoundLetters['mailbox']): void {
   const copyRecords = shellOperand(groupId, '--set errors.deadletterqueue.copy.record.enable=true');
   const reasons = [

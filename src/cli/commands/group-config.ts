@@ -21,7 +21,7 @@ export function registerGroupConfig(group: Command): void {
       }
       const { entries, isMissing } = await readFromCluster(options, async (broker) => ({
         entries: await broker.ask(groupConfigs, { groupId }),
-        // The right to see configs does not include the right to see the group.
+        // Permission to describe configs does not imply permission to describe the group.
         isMissing: (await describeGroup(broker, groupId).catch(() => null)) === undefined,
       }));
       await printRows(options.format, CONFIG_COLUMNS, entries);

@@ -173,7 +173,8 @@ function registerDescribe(group: Command): void {
 
 export function renderGroup({ group, coordinator, partitions }: FoundGroup): string {
   const lags = partitions.flatMap(({ lag: one }) => one ?? []);
-  // A group that has read nothing yet keeps up with nothing.
+  // A group that has not read anything yet shows no lag at all, because 0 would suggest that it is
+  // caught up.
   const lag = lags.length === 0 ? undefined : lags.reduce((sum, one) => sum + one, 0);
   const hasEpochs = group.type === 'consumer';
   const epochs: readonly Column<GroupDescription>[] = hasEpochs
@@ -221,7 +222,7 @@ function jsonOf({ group, coordinator, partitions }: FoundGroup): string {
   return renderJson({ ...group, type: group.type ?? 'classic', members, coordinator, partitions });
 }
 
-/** 1 is for a command that failed. */
+/** Distinct from exit code 1, which means that the command itself failed. */
 const UNWELL_EXIT_CODE = 10;
 
 function registerExplain(group: Command): void {
@@ -351,7 +352,7 @@ function registerSeek(group: Command): void {
     }
     const known = await readFromCluster(options, (broker) => describeGroup(broker, groupId));
     const isShare = known?.type === 'share' || options.share === true;
-    // A commit of the same offsets once more does no harm, so it may be repeated like a read.
+    // Committing the same offsets again is harmless, so it can be retried like a read.
     if (options.execute === true) {
       await readFromCluster(options, (broker) =>
         (isShare ? seekShares : commitSeek)(broker, groupId, steps),

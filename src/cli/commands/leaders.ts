@@ -43,7 +43,7 @@ export function registerLeaders(program: Command): void {
   });
 }
 
-/** On a terminal the table, drawn anew; into a pipe or as JSON one line for every change. */
+/** Redraws the table on a terminal. For a pipe or JSON output, prints one line per change. */
 async function watch(
   client: ClusterClient,
   options: ReadingOptions,

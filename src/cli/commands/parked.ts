@@ -26,7 +26,7 @@ import { countOf } from '../output/show.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
 
-/** What of a parked record fits into a line. */
+/** A one-line summary of a parked record. */
 interface Row {
   readonly record: string;
   readonly parkedAt: string;
@@ -44,9 +44,9 @@ const COLUMNS: readonly Column<Row>[] = [
   { head: 'RETRY-IN', cell: (row) => row.retryIn },
   { head: 'REASON', cell: (row) => row.reason },
 ];
-/** Written in one request; their values are in memory meanwhile. */
+/** Records per request. Their values are held in memory until they are written. */
 const RECORDS_AT_ONCE = 100;
-/** A question with more lines is not read. */
+/** Keeps the confirmation prompt short enough to read. */
 const PREVIEW_ROWS = 20;
 
 export function registerParked(program: Command): void {
@@ -134,7 +134,8 @@ function registerChange(parked: Command, change: Change): void {
           refused: change.refused,
         });
       }
-      // Only those that were shown. After a failure, what is done already is not found again.
+      // Change only the records that were shown. A retry does not find the ones that were already
+      // handled.
       const shown = rows.map(({ record }) => record);
       await changeCluster(options, (broker) =>
         changeAll(broker, { topic, ids: shown, group }, change),
@@ -148,7 +149,9 @@ function groupOf({ retryIn }: Row): string | undefined {
   return retryIn === undefined ? undefined : groupOfRetryTopic(retryIn);
 }
 
-/** `retryParked` checks the same, but only when earlier records are written already. */
+/**
+ * `retryParked` makes the same check, but by then earlier records may already have been written.
+ */
 function checkGroups(topic: string, rows: readonly Row[]): void {
   const foreign = rows.find(
     (row) => row.retryIn !== undefined && groupOf(row) !== groupOfParkedTopic(topic),

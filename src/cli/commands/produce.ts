@@ -12,7 +12,7 @@ import { runProduce, type ProduceOptions } from '../produce/run.ts';
 
 const ACKS: Readonly<Record<string, Acks>> = { all: -1, '-1': -1, '1': 1, '0': 0 };
 
-/** Of all connections of a command: a quota for it limits what is written here. */
+/** The client id of all of the command's connections, so a quota for this id limits its writes. */
 const CLIENT_ID = 'flotilla-client';
 
 export function registerProduce(program: Command): void {
@@ -78,7 +78,10 @@ export function registerProduce(program: Command): void {
   });
 }
 
-/** A file comes in larger pieces than Node reads by itself: each costs a turn. */
+/**
+ * Read files in larger chunks than Node's default, because each chunk costs a turn of the event
+ * loop.
+ */
 const FILE_PIECE_BYTES = 512 << 10;
 
 function openInput(): AsyncIterable<Uint8Array> {
@@ -87,7 +90,7 @@ function openInput(): AsyncIterable<Uint8Array> {
   try {
     input = fstatSync(fd);
   } catch {
-    // It is closed.
+    // Standard input is closed.
   }
   if (input?.isDirectory() === true) {
     // Node would read it as an empty file.

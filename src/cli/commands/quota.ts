@@ -1,4 +1,4 @@
-/** `quota set`, `remove` and `list`: how much users and programs may use of each broker. */
+/** `quota set`, `remove` and `list`: per-broker limits for users and client ids. */
 import { InvalidArgumentError, type Command } from 'commander';
 import { changeQuotas, listQuotas } from '../../broker/operations.ts';
 import { WILDCARD } from '../../model/acl.ts';

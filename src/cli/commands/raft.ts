@@ -41,7 +41,7 @@ const RAFT_COLUMNS: readonly Column<RaftRow>[] = [
   { head: 'LAST-CONTACT', cell: ({ progress }) => showContact(progress?.lastContactMs) },
 ];
 
-/** A new leader does not know what a broker has that was gone before its term. */
+/** A new leader does not know the lag of a follower that it has not heard from in its term. */
 function knownLag(progress: FollowerProgress | undefined): number | undefined {
   return progress?.lastContactMs === undefined ? undefined : progress.lag;
 }
@@ -89,7 +89,10 @@ function registerHistory(raft: Command): void {
   });
 }
 
-/** Positions stand as offset+ordinal: `17` is the boundary before offset 17, `17+1` the one after a marker there. */
+/**
+ * Positions are printed as offset+ordinal: `17` is the boundary before offset 17, and `17+1`
+ * follows one marker at that offset.
+ */
 export function renderPartition(partition: PartitionDescription): string {
   const leader = partition.leader === undefined ? 'no leader' : `leader ${partition.leader}`;
   const head = `${showTopicPartition(partition)}  ${leader}  epoch ${partition.leaderEpoch}\n\n`;
@@ -99,7 +102,7 @@ export function renderPartition(partition: PartitionDescription): string {
 }
 
 export function raftRows(partition: PartitionDescription): RaftRow[] {
-  // Two may call themselves leader for a moment: the one of the newer term is right.
+  // Two replicas may briefly both claim to be leader. The one with the higher term wins.
   const leaders = partition.replicas.flatMap((one) =>
     one.isReachable && isLeader(one) ? [one] : [],
   );

@@ -10,9 +10,9 @@ interface OpenOptions {
   readonly port?: number;
 }
 
-/** Nine digits, as `npm run sim` takes them. */
+/** `npm run sim` accepts seeds of up to nine digits. */
 const SEED_MAX = 999_999_999;
-/** No life is longer than 15 minutes. */
+/** No simulated run is longer than 15 minutes. */
 const SECONDS_MAX = 900;
 
 export function registerSim(program: Command): void {
@@ -40,7 +40,7 @@ export function registerSim(program: Command): void {
     .action(openSeed);
 }
 
-/** The simulator and the server load only here: no other command needs them. */
+/** Loads the simulator and the server lazily, because no other command needs them. */
 async function openSeed(seed: number, { partition, at, port }: OpenOptions): Promise<void> {
   const signal = interruption();
   const [{ recordSeed }, { serveRecording }] = await Promise.all([

@@ -1,4 +1,7 @@
-/** `topic reassign` and `topic set-replication-factor`: on which brokers the replicas of a topic are. */
+/**
+ * `topic reassign` and `topic set-replication-factor`: change which brokers hold a topic's
+ * replicas.
+ */
 import { InvalidArgumentError, type Command } from 'commander';
 import { shellOperand } from '../../base/shell-word.ts';
 import { listMoves, movePartitions } from '../../broker/operations.ts';

@@ -1,4 +1,4 @@
-/** `txn list`, `describe` and `abort`: the transactions that readers wait for. */
+/** `txn list`, `describe` and `abort`: inspect and abort the transactions that block consumers. */
 import type { Command } from 'commander';
 import { viewTransactions } from '../../broker/diagnostics/health/transaction-view.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';

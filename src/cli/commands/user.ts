@@ -89,7 +89,7 @@ function registerRemove(user: Command): void {
   });
 }
 
-/** None for somebody who may remove users, but not see permissions. */
+/** Returns no rules if the caller may remove users but not list ACLs. */
 async function rulesOf(name: string, option: BrokerOption): Promise<readonly Acl[]> {
   const principal = showUser(name);
   return readFromCluster(option, (broker) => broker.ask(listAcls, { principal })).catch(() => []);

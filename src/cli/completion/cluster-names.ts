@@ -1,10 +1,10 @@
-/** Names from a cluster, for whoever has pressed a key and waits. */
+/** Fetches names from the cluster for tab completion. */
 import type { BrokerApi } from '../../broker/api.ts';
 import { withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 
 export type NameKind = 'topics' | 'partitions' | 'groups' | 'brokers' | 'transactional-ids';
 
-/** After that, Tab would seem to be broken. */
+/** A longer wait would make tab completion seem broken. */
 const ANSWER_MS_MAX = 700;
 const NAMES_MAX = 2000;
 
@@ -26,7 +26,7 @@ const READ: Readonly<Record<NameKind, (broker: BrokerApi) => Promise<string[]>>>
     (await broker.describeCluster()).brokers.map(({ nodeId }) => String(nodeId)),
 };
 
-/** None if the cluster does not answer within `answerMsMax`. */
+/** Returns no names if the cluster does not respond within `answerMsMax`. */
 export async function readNames(
   kind: NameKind,
   options: BrokerOption,

@@ -1,6 +1,7 @@
 /**
- * What may stand at the end of an unfinished command line. It walks along the real commands, so it knows each of them and
- * all their options. Names of topics, groups and brokers come from the cluster, if that answers at once.
+ * Computes completions for a partial command line. It walks the real command tree, so it knows
+ * every command and option. Topic, group and broker names come from the cluster if it responds
+ * quickly.
  */
 import type { Argument, Command, Option } from 'commander';
 import type { BrokerOption } from '../connect/broker-urls.ts';
@@ -13,7 +14,7 @@ export interface Candidate {
 
 export type ReadNames = (kind: NameKind, options: BrokerOption) => Promise<readonly string[]>;
 
-/** Where the cluster is, as far as the words before say it. */
+/** Options earlier on the line that determine how to connect to the cluster. */
 const CONNECTION_OPTIONS: readonly string[] = [...['broker', 'user', 'passwordFile', 'tokenFile']];
 const ARGUMENTS: Readonly<Record<string, NameKind>> = {
   topic: 'topics',
@@ -33,13 +34,13 @@ const OPTIONS: Readonly<Record<string, NameKind>> = {
   '--hanging': 'partitions',
 };
 
-/** `words`: those behind `flotilla`; the last one is unfinished and may be empty. */
+/** `words` are the words after `flotilla`. The last one is incomplete and may be empty. */
 export async function complete(
   program: Command,
   words: readonly string[],
   readNames: ReadNames,
 ): Promise<Candidate[]> {
-  // Bash makes words of its own of `=` signs.
+  // Bash splits `=` into a separate word.
   const parts = words.filter((word, at) => word !== '=' || at === words.length - 1);
   const last = parts.pop() ?? '';
   const typed = last === '=' ? '' : last;
@@ -57,7 +58,7 @@ export async function complete(
   return startingWith(typed, await valuesOf(line, readNames));
 }
 
-/** How far a command line has come. */
+/** The parser state for a partial command line. */
 class CommandLine {
   command: Command;
   /** The option whose value comes next. */
@@ -98,7 +99,7 @@ class CommandLine {
     try {
       this.connection[name] = option.parseArg?.(value, undefined) ?? value;
     } catch {
-      // It is wrong, and the command will say so.
+      // Ignore an invalid value. The command will report it when it runs.
     }
   }
 }
@@ -114,7 +115,10 @@ async function valuesOf(line: CommandLine, readNames: ReadNames): Promise<Candid
   return [...commandsOf(command), ...known];
 }
 
-/** Commands about topics call theirs `name`; a new topic needs a new one. */
+/**
+ * The `topic` commands call their topic argument `name`. `topic create` needs a new name, so it
+ * gets no completions.
+ */
 function argumentKind(command: Command, argument: Argument | undefined): NameKind | undefined {
   const name = argument?.name() ?? '';
   const isTopic = command.parent?.name() === 'topic' && command.name() !== 'create';
@@ -133,7 +137,7 @@ function optionsOf(command: Command): Candidate[] {
   );
 }
 
-/** Shells would take other characters apart. */
+/** Candidates with other characters would need shell quoting, so they are not offered. */
 const PLAIN = /^[\w.@%+,/=-]+$/;
 
 function startingWith(typed: string, candidates: readonly Candidate[]): Candidate[] {

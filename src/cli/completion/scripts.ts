@@ -1,6 +1,6 @@
 /**
- * What a shell needs so that it asks `flotilla complete` whenever somebody presses Tab. The scripts know no commands, so a
- * new version needs no new script.
+ * Shell scripts that call `flotilla complete` when the user presses Tab. They contain no command
+ * names, so they keep working after an upgrade.
  */
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];

@@ -37,7 +37,10 @@ export function parseUrls(text: string): string[] {
   return urls.map(parseUrl);
 }
 
-/** `host:port` is taken for a WebSocket URL, and http for ws: both stand on the same port. */
+/**
+ * `host:port` is treated as a WebSocket URL, and http as ws, because both are served on the same
+ * port.
+ */
 function parseUrl(text: string): string {
   const full = /^[a-z]+:\/\//i.test(text) ? text : `ws://${text}`;
   const url = URL.canParse(full) ? new URL(full) : undefined;
@@ -51,7 +54,7 @@ function parseUrl(text: string): string {
 
 interface Resolved {
   readonly urls: readonly string[];
-  /** They are those of a `flotilla dev` that runs in this directory. */
+  /** True if the URLs come from a `flotilla dev` cluster running in this directory. */
   readonly areOfDev: boolean;
 }
 
@@ -77,7 +80,7 @@ function parseEnvironment(text: string): string[] {
   }
 }
 
-/** For the length of one command. */
+/** Provides a client for the duration of one command. */
 export async function withCluster<T>(
   option: BrokerOption,
   use: (client: ClusterClient, connector: Connector) => Promise<T>,

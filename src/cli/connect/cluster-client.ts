@@ -1,7 +1,7 @@
 /**
- * A connection to some broker of a cluster that comes back by itself: `use` connects again when the last connection
- * is gone, and to another broker when the last one knew no leader. It retries no operation; `retrying` does that
- * for those that may be repeated.
+ * A self-reconnecting connection to any broker of a cluster. `use` reconnects if the last
+ * connection closed, and switches brokers if the last one knew no leader. It never retries an
+ * operation. Use `retrying` for operations that are safe to repeat.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../broker/api.ts';
@@ -10,7 +10,7 @@ import { CliError } from '../cli-error.ts';
 import { Connector, isLoginRefused } from './connector.ts';
 import { tlsFaultIn } from './tls.ts';
 
-/** What this needs of a connection. */
+/** The part of a connection that this file needs. */
 export interface Connection extends BrokerApi {
   readonly closed: Promise<string>;
   close(): Promise<void>;
@@ -18,9 +18,9 @@ export interface Connection extends BrokerApi {
 
 export type Connect = (urls: readonly string[]) => Promise<Connection>;
 
-/** No broker took the connection. Nothing was sent, so any operation may be tried again. */
+/** No broker accepted the connection. Nothing was sent, so any operation may be retried. */
 export class NoBrokerAnswers extends CliError {
-  /** `cause`: what connecting rejected with. */
+  /** `cause` is the connection error. */
   constructor(urls: readonly string[], cause?: unknown) {
     const { sentence, next } = tlsFaultIn(cause) ?? {
       sentence: `No broker answers at ${urls.join(', ')}`,
@@ -52,7 +52,10 @@ export class ClusterClient {
     this.connect = connect;
   }
 
-  /** Rejects with NoBrokerAnswers, or with what `call` rejects with; the next call tries again. */
+  /**
+   * Rejects with NoBrokerAnswers or with the error from `call`. The next call tries to connect
+   * again.
+   */
   async use<T>(call: (broker: BrokerApi) => Promise<T>): Promise<T> {
     const link = (this.link ??= this.open());
     link.callsInFlight += 1;
@@ -91,7 +94,7 @@ export class ClusterClient {
     }
   }
 
-  /** The next call goes to another broker. What is in flight here may still be answered. */
+  /** Sends the next call to another broker. Calls in flight on this link can still complete. */
   private leave(link: Link): void {
     if (this.link !== link || this.urls.length < 2) return;
     this.link = undefined;
@@ -100,7 +103,10 @@ export class ClusterClient {
   }
 }
 
-/** A broker that was cut off or wiped answers so for ever, while the others know better. */
+/**
+ * A partitioned or wiped broker returns these errors indefinitely, even though the others know the
+ * leader.
+ */
 function knowsNoLeader(error: unknown): boolean {
   return isBrokerError(error) && NO_LEADER.has(error.errorName);
 }
@@ -117,12 +123,15 @@ const BACKOFF_MS_MAX = 500;
 
 export interface RetryOptions {
   readonly giveUpAfterMs: number;
-  /** Says whether the error lets the attempt be repeated. */
+  /** Returns true if the attempt may be retried after this error. */
   readonly mayRepeat: (error: unknown) => boolean;
   readonly signal?: AbortSignal;
 }
 
-/** Repeats `attempt` with jittered backoff until it succeeds; gives its last error when the time is over. */
+/**
+ * Retries `attempt` with jittered backoff until it succeeds. Throws the last error when the time is
+ * up.
+ */
 export async function retrying<T>(attempt: () => Promise<T>, options: RetryOptions): Promise<T> {
   const startedAt = performance.now();
   for (let backoffMs = BACKOFF_MS_FIRST; ; backoffMs = Math.min(backoffMs * 2, BACKOFF_MS_MAX)) {
@@ -137,15 +146,18 @@ export async function retrying<T>(attempt: () => Promise<T>, options: RetryOptio
   }
 }
 
-/** How long a command tries at its start: to reach a broker, and to get past an election. */
+/** How long a command initially tries to reach a broker, and to wait out an election. */
 const START_CONNECT_MS_MAX = 1_000;
 const START_MS_MAX = 5_000;
-/** A broker hears of a topic that another one has just made a heartbeat later. */
+/** A broker learns of a topic created through another broker one heartbeat later. */
 const NEWS_MS_MAX = 300;
 
 type MayRepeat = RetryOptions['mayRepeat'];
 
-/** For the first thing that a command asks. Where nothing listens, it is said soon, and so is a wrong name. */
+/**
+ * Retry options for a command's first request. Fails quickly if no broker is listening or a name is
+ * wrong.
+ */
 export function retryingAtStart(mayRepeat: MayRepeat): RetryOptions {
   const startedAt = performance.now();
   const mayRepeatKnown = unlessUnknownFor(NEWS_MS_MAX, mayRepeat);
@@ -171,24 +183,27 @@ export function unlessUnknownFor(ms: number, mayRepeat: MayRepeat): MayRepeat {
   };
 }
 
-/** For what reads only: everything that may pass by itself. */
+/** For reads: retry after any transient error. */
 export function mayReadAgain(error: unknown): boolean {
   return error instanceof NoBrokerAnswers || (isBrokerError(error) && error.retriable);
 }
 
-/** For what changes something: only what was surely not done. */
+/** For writes: retry only if the write definitely did not happen. */
 export function mayWriteAgain(error: unknown): boolean {
   return error instanceof NoBrokerAnswers || (isBrokerError(error) && fateOf(error) === 'not-done');
 }
 
-/** Compares the name of the error, because the classes of the broker are loaded late. */
+/**
+ * Compares the error's name instead of using instanceof, because the broker's classes are loaded
+ * lazily.
+ */
 export function isBrokerError(error: unknown): error is BrokerError {
   return error instanceof Error && error.name === 'BrokerError';
 }
 
 export type Fate = 'unknown' | 'not-done' | 'refused';
 
-/** What an error says of the write that it answers. `refused`: it would be refused again. */
+/** Classifies the outcome of a failed write. `refused` means that a retry would be rejected too. */
 export function fateOf(error: unknown): Fate {
   if (error instanceof NoBrokerAnswers) return 'not-done';
   if (!isBrokerError(error) || error.written === 'maybe') return 'unknown';

@@ -12,7 +12,7 @@ export class Connector {
     this.flags = flags;
   }
 
-  /** The login that the brokers have accepted; before a connection, the one to try first. */
+  /** The login that the brokers accepted or, before the first connection, the one to try first. */
   async login(): Promise<LoginOptions> {
     this.logins ??= await loginsOf(this.flags);
     return this.logins[0]!;
@@ -32,7 +32,10 @@ export class Connector {
   };
 }
 
-/** Compares the name of the error, because the classes of the client are loaded late. */
+/**
+ * Compares the error's name instead of using instanceof, because the client's classes are loaded
+ * lazily.
+ */
 export function isLoginRefused(error: unknown): boolean {
   const { errorName = '' } = error as { readonly errorName?: string };
   return errorName.includes('SASL');

@@ -3,7 +3,10 @@ import type { ClusterClient } from './cluster-client.ts';
 import type { Connector } from './connector.ts';
 import { tlsOptions } from './tls.ts';
 
-/** For the client of the library, where a command uses its producer or consumer: the same brokers, and the same login. */
+/**
+ * Client library config with the command's brokers and login, for commands that use the library's
+ * producer or consumer.
+ */
 export async function kafkaConfig(
   { urls }: ClusterClient,
   connector: Connector,

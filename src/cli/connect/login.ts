@@ -1,4 +1,7 @@
-/** The login of a command: a user with a password, or a token. Neither is ever an argument, since others can see arguments. */
+/**
+ * A command's credentials: a user and password, or a token. Secrets are never passed as arguments,
+ * which other users can see.
+ */
 import type { Command } from 'commander';
 import type { LoginOptions, SASLOptions } from '../../client/types/login.ts';
 import { readTextFile } from '../../nodejs/text-file.ts';
@@ -18,7 +21,8 @@ export function addLoginOptions(command: Command): Command {
 }
 
 /**
- * Several, to be tried in this order: a user may have a password for one mechanism only. An empty one where nothing is given.
+ * Returns the logins to try, in order, because a user may have a password for only one SCRAM
+ * mechanism. Without credentials, returns one empty login.
  */
 export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions[]> {
   const { passwordFile, tokenFile } = flags;
@@ -26,9 +30,10 @@ export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions
     if (flags.user !== undefined || passwordFile !== undefined) {
       throw new CliError('--token-file says who logs in.', 'remove --user and --password-file.');
     }
-    // A file that cannot be read is named here; in the midst of connecting it would look like a broker that does not answer.
+    // Report an unreadable file now. During the connection attempt it would look like an
+    // unresponsive broker.
     await readSecret(tokenFile);
-    // Read again for each login: whoever issues tokens may replace the file.
+    // Read the file again for each login, because the token issuer may replace it.
     return [{ getToken: () => readSecret(tokenFile) }];
   }
   const username = flags.user ?? variable('FLOTILLA_USER');
@@ -57,7 +62,7 @@ function variable(name: string): string | undefined {
   return process.env[name] || undefined;
 }
 
-/** Editors end a file with a line feed, which is no part of the secret. */
+/** Strips the trailing newline that editors add. */
 async function readSecret(file: string): Promise<string> {
   const text = await readTextFile(file).catch(({ code }: NodeJS.ErrnoException) => {
     throw new CliError(

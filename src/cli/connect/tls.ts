@@ -1,11 +1,17 @@
-/** The certificates of commands. They come from the environment, so that one line serves all commands of a shell. */
+/**
+ * TLS certificates for commands. They come from environment variables, so they need to be set only
+ * once per shell.
+ */
 import { readFileSync } from 'node:fs';
 import type { TLSOptions } from '../../client/types/tls.ts';
 import { certificateFault } from '../../model/tls-faults.ts';
 import { textOf } from '../../base/marked-text.ts';
 import { CliError } from '../cli-error.ts';
 
-/** For URLs with `wss://`. Undefined: Node's own authorities are trusted, and this side shows no certificate. */
+/**
+ * Options for `wss://` URLs. Undefined means that Node's default CAs are trusted and no client
+ * certificate is sent.
+ */
 export function tlsOptions(): TLSOptions | undefined {
   const ca = read('FLOTILLA_CA');
   const [cert, key] = [read('FLOTILLA_CERT'), read('FLOTILLA_KEY')];
@@ -35,11 +41,14 @@ export interface TlsFault {
   readonly next: string | undefined;
 }
 
-/** What an attempt to connect says of TLS. Undefined if it failed for another reason. */
+/**
+ * Extracts the TLS problem from a connection error. Undefined if the connection failed for another
+ * reason.
+ */
 export function tlsFaultIn(cause: unknown): TlsFault | undefined {
   const failures = cause instanceof Error ? cause.message.split(/ (?=Cannot connect to )/) : [];
   for (const failure of failures) {
-    // The system's own words come last.
+    // The underlying error code is at the end of the message.
     const code = /\(([\w ]+)\)\.$/.exec(failure)?.[1] ?? '';
     if (certificateFault({ code }) === undefined && !OTHERS.test(code)) continue;
     const next = NEXT_STEPS.find(([pattern]) => pattern.test(failure))?.[1];

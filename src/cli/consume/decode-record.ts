@@ -1,4 +1,4 @@
-/** Adds the decoded key and value to a record, and says on stderr why one cannot be decoded. */
+/** Adds the decoded key and value to a record, and reports decoding failures on stderr. */
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { RecordView } from '../../record/records.ts';
 import { decodeNotice } from '../../schema/decode-notice.ts';
@@ -14,7 +14,9 @@ export type DecodeRecord = (
   partition: number,
 ) => ConsumedRecord | Promise<ConsumedRecord>;
 
-/** Binary data without a schema can have a different cause in every record. */
+/**
+ * Limits the notices, because binary data without a schema can fail differently in every record.
+ */
 const NOTICES_MAX = 10;
 
 export function decodesRecords(topic: string, use: UseBroker): DecodeRecord {

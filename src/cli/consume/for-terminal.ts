@@ -1,6 +1,7 @@
 /**
- * Records for a terminal. Whoever may write to a topic could otherwise set the title of the reader's window, or make its text
- * lie: terminals take orders between control characters. Files and pipes get the bytes as they are.
+ * Sanitizes records for display on a terminal. Terminals interpret control sequences, so any
+ * producer could otherwise set the window title or falsify the displayed text. Files and pipes get
+ * the bytes unchanged.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
@@ -21,7 +22,7 @@ const UPPER_CONTROLS = 0xc2;
 const UPPER_CONTROLS_END = 0xa0;
 const SHOWN = '?'.charCodeAt(0);
 
-/** Only what comes from records changes. The template is the reader's own. */
+/** Sanitizes only record data. The format string comes from the user and is left alone. */
 export function forTerminal(write: RecordWriter): RecordWriter {
   if (write === writeJsonLine) return writeHarmlessJson;
   return (out, from, record) => write(out, from, harmless(record));
@@ -32,7 +33,7 @@ function writeHarmlessJson(
   from: TopicPartition,
   record: ConsumedRecord,
 ): void {
-  // JSON itself escapes only those below the space.
+  // JSON only escapes the control characters below U+0020.
   const line = jsonLineOf(from, record, base64Of).replace(
     /[\u007f-\u009f]/g,
     (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
@@ -50,7 +51,7 @@ function harmless(record: ConsumedRecord): ConsumedRecord {
   return { ...record, key: shown(record.key), value: shown(record.value), headers, decoded };
 }
 
-/** Replaces what a terminal would act on and keeps the length. */
+/** Replaces control characters with `?`, preserving the length. */
 function shown(bytes: Uint8Array | null): Uint8Array | null {
   if (bytes === null) return null;
   const text = Uint8Array.from(bytes);

@@ -1,6 +1,7 @@
 /**
- * `flotilla consume -g`: records as a member of a consumer group. What was written to standard output is committed, and
- * nothing else: a record that another member gets again was not written here.
+ * `flotilla consume -g` reads as a member of a consumer group. It commits exactly what it has
+ * written to standard output, so a record that is redelivered to another member was not printed by
+ * this one.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KafkaBatch } from '../../client/consumer/kafka-batch.ts';
@@ -24,7 +25,7 @@ import { RecordOutput } from './record-output.ts';
 
 export interface GroupConsumeOptions {
   readonly groupId: string;
-  /** Where partitions begin for which the group has committed nothing. */
+  /** Where to start in partitions that have no committed offset. */
   readonly isFromStart: boolean;
   readonly count?: number;
   /** See ConsumeOptions. */
@@ -43,7 +44,8 @@ export interface GroupConsumeRun {
 
 export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
   const { client, topic, options, interrupted } = run;
-  // What is wrong with the topic or the brokers is said as in every command.
+  // Look up the topic first, so that topic and connection errors read the same as in other
+  // commands.
   const found = retrying(
     () => client.use((broker) => findTopic(broker, topic)),
     retryingAtStart(mayReadAgain),
@@ -65,7 +67,7 @@ export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
     isReaderGone = error instanceof OutputClosed;
     throw error;
   } finally {
-    // Leaves the group, so that the others need not wait for the end of a session.
+    // Leave the group, so that the other members need not wait for the session timeout.
     await consumer.disconnect();
     if (!isReaderGone) tell(`${countOf(output.records, 'record')}, ${showBytes(output.bytes)}`);
   }
@@ -111,14 +113,14 @@ async function writeBatches(
 
 const same: DecodeRecord = (record) => record;
 
-/** The offset of the last record that was wanted. */
+/** Returns the offset of the last record that was added to the output. */
 async function addBatch(
   batch: StreamBatch,
   output: RecordOutput,
   decode: DecodeRecord,
 ): Promise<number | undefined> {
   let last: number | undefined;
-  // Messages have their headers by name, and the order of all of them is lost.
+  // Use the raw records, because messages group their headers by name and lose the order.
   for (const record of (batch as StreamBatch & KafkaBatch).records()) {
     if (output.isComplete) break;
     const decoded = decode(record, batch.partition);
@@ -128,7 +130,10 @@ async function addBatch(
   return last;
 }
 
-/** Returns false if this takes long after Ctrl-C, because nobody reads the output. */
+/**
+ * Returns false if the flush is still blocked shortly after Ctrl-C, which happens when nothing
+ * reads the output.
+ */
 export async function isFlushed(output: RecordOutput, interrupted: AbortSignal): Promise<boolean> {
   const flushed = output.flush().then(() => true);
   if (await orAborted(flushed, interrupted)) return true;

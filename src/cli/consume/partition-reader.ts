@@ -1,6 +1,6 @@
 /**
- * Reads one partition in order, for as long as it takes: through leader changes, broker restarts and lost
- * connections. The next fetch is under way while the records of the last one are written.
+ * Reads one partition in order, continuing through leader changes, broker restarts and lost
+ * connections. The next fetch is in flight while the previous one's records are written.
  */
 import type { FetchResult } from '../../broker/api.ts';
 import { OVERDUE_MS } from '../../broker/diagnostics/health/transaction-view.ts';
@@ -19,25 +19,25 @@ import { decompressed } from '../compression.ts';
 import type { DecodeRecord } from './decode-record.ts';
 import type { RecordOutput } from './record-output.ts';
 
-/** A topic that is unknown for so long was deleted meanwhile. */
+/** A topic that stays unknown for this long is assumed to be deleted. */
 const UNKNOWN_MS_MAX = 3_000;
 
 export interface PartitionReaderOptions extends Isolation {
   readonly use: UseBroker;
   readonly output: RecordOutput;
-  /** Exclusive; undefined: follow for ever. */
+  /** Exclusive end offset. If undefined, the reader follows the partition forever. */
   readonly end: number | undefined;
   readonly fetchBytesMax: number;
   readonly waitMsMax: number;
-  /** How long it keeps trying without an answer. */
+  /** How long to keep retrying a failing fetch. */
   readonly silenceMsMax: number;
   readonly signal: AbortSignal;
   readonly tell: (line: string) => void;
-  /** A promise only while a schema is asked for. */
+  /** Returns a promise only while a schema is being fetched. */
   readonly decode?: DecodeRecord | undefined;
-  /** After each try in vain, with how long that goes on. */
+  /** Called after each failed fetch, with the time spent retrying so far. */
   readonly hindered?: (partition: TopicPartition, error: unknown, waitedMs: number) => void;
-  /** Once for each open transaction that it has long been waiting for. */
+  /** Called once for each open transaction that has blocked the reader for a long time. */
   readonly held?: (partition: TopicPartition, offset: number) => void;
 }
 
@@ -53,7 +53,7 @@ export class PartitionReader {
     this.options = options;
   }
 
-  /** Resolves at the end, at the wanted number of records, or when it is aborted. */
+  /** Resolves at the end offset, after the requested number of records, or on abort. */
   async run(): Promise<void> {
     const { output, end } = this.options;
     let fetching = this.isOver() ? undefined : this.fetch(this.nextOffset);
@@ -63,7 +63,8 @@ export class PartitionReader {
       const after = offsetAfter(fetched, startsAt);
       const isLast = end !== undefined && after >= end;
       fetching = isLast ? undefined : this.fetch(after);
-      // It may fail before anybody awaits it, and is of no interest when the output ends first.
+      // Avoid an unhandled rejection: the prefetch may fail before it is awaited, or never be
+      // awaited if the output completes first.
       fetching?.catch(() => undefined);
       await this.emit(fetched, startsAt);
       this.nextOffset = after;
@@ -98,7 +99,7 @@ export class PartitionReader {
         if (record.offset < from || record.offset >= end) continue;
         const decoded = decode === undefined ? record : decode(record, this.partition.partition);
         const shown = decoded instanceof Promise ? await decoded : decoded;
-        // Another partition may have had the last one meanwhile.
+        // Another partition may have written the last requested record in the meantime.
         if (output.isComplete) return await output.flush();
         if (output.add(this.partition, shown)) await output.flush();
       }
@@ -129,7 +130,7 @@ export class PartitionReader {
     }
   }
 
-  /** Retention may remove what was about to be read: said aloud, then reading goes on behind the gap. */
+  /** Retention may delete records before they are read. Reports the gap and continues after it. */
   private async skipRemoved(offset: number, error: Error): Promise<FetchResult> {
     const { topic, partition } = this.partition;
     const listed = await this.options.use((broker) =>
@@ -148,7 +149,8 @@ const NOTHING = { batches: [], logStartOffset: 0 } as unknown as FetchResult;
 
 function offsetAfter({ batches, logStartOffset }: FetchResult, from: number): number {
   const last = batches.at(-1);
-  // Without records the log may still begin later than `from`: retention has deleted everything up to its end.
+  // Even without records, the log may start after `from`, if retention has deleted everything up to
+  // the log end.
   const after =
     last === undefined ? logStartOffset : baseOffsetAt(last) + lastOffsetDeltaAt(last) + 1;
   return Math.max(from, after);

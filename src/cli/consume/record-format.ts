@@ -1,6 +1,6 @@
 /**
- * What `consume` writes for a record: values as they are, a format string as kcat has them, or JSON. A format is
- * compiled once into steps; keys and values are copied as bytes, never through strings.
+ * The output formats of `consume`: raw values, a kcat-style format string, or JSON. A format string
+ * is compiled once into steps. Keys and values are copied as bytes and never converted to strings.
  */
 import { InvalidArgumentError } from 'commander';
 import type { ByteWriter } from '../../base/byte-writer.ts';
@@ -47,7 +47,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 const USAGE =
   'Use %t topic, %p partition, %o offset, %T timestamp, %k key, %v value, %s size, %h headers, %%, \\n, \\t, \\r, \\0 and \\\\.';
 
-/** `%p %o %k %v\n`. */
+/** Compiles a format string such as `%p %o %k %v\n`. */
 export function compileFormat(format: string): RecordWriter {
   const steps: RecordWriter[] = [];
   let literal = '';
@@ -81,7 +81,7 @@ export function compileFormat(format: string): RecordWriter {
   };
 }
 
-/** One object a line. */
+/** Writes one JSON object per line. */
 export const writeJsonLine: RecordWriter = (out, from, record) => {
   writeText(out, `${jsonLineOf(from, record, base64Of)}\n`);
 };
@@ -90,7 +90,7 @@ export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString('base64');
 }
 
-/** `a=1,b=2`, as kcat has it. */
+/** Writes `a=1,b=2`, like kcat. */
 function writeHeaders(out: ByteWriter, _from: TopicPartition, record: RecordView): void {
   record.headers.forEach(({ key, value }, i) => {
     writeText(out, `${i === 0 ? '' : ','}${key}=`);

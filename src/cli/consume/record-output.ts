@@ -5,8 +5,9 @@ import type { ConsumedRecord, RecordWriter } from './record-format.ts';
 const CHUNK_BYTES = 256 * 1024;
 
 /**
- * Collects records and writes them in large chunks, one write at a time. A chunk holds whole records, so those
- * of several partitions never mix within one. Bounded by its callers: they await `flush` before they go on.
+ * Buffers records and writes them in large chunks, one write at a time. A chunk holds only whole
+ * records, so records from different partitions never interleave. Callers keep the buffer bounded
+ * by awaiting `flush`.
  */
 export class RecordOutput {
   records = 0;
@@ -34,7 +35,7 @@ export class RecordOutput {
     return this.records >= this.recordsMax;
   }
 
-  /** True when the chunk is full and wants a `flush`. */
+  /** Returns true if the chunk is full and the caller should `flush`. */
   add(from: TopicPartition, record: ConsumedRecord): boolean {
     this.format(this.writer, from, record);
     this.records += 1;
@@ -52,7 +53,7 @@ export class RecordOutput {
     await this.writing;
   }
 
-  /** Everything was added. */
+  /** Called after the last record has been added. */
   async finish(): Promise<void> {
     await this.flush();
   }

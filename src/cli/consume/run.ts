@@ -1,4 +1,4 @@
-/** `flotilla consume`: committed records to standard output. */
+/** `flotilla consume` writes committed records to standard output. */
 import type { BrokerApi } from '../../broker/api.ts';
 import { installNatives } from '../natives.ts';
 import {
@@ -28,7 +28,7 @@ export interface ConsumeOptions {
   readonly exitAtEnd?: boolean;
   /** Only the last record of each key. */
   readonly isTable?: boolean;
-  /** Keys and values as they are, also where the brokers know their schemas. */
+  /** Print keys and values undecoded, even if the brokers know their schemas. */
   readonly isRaw?: boolean;
   /** Also the records of open and aborted transactions. */
   readonly readUncommitted?: boolean;
@@ -40,7 +40,10 @@ const FETCH_BYTES_ALL = 16 << 20;
 const FETCH_BYTES_MAX = 1 << 20;
 const FETCH_BYTES_MIN = 16 << 10;
 const WAIT_MS_MAX = 500;
-/** A broker serves this many long polls of one connection at once; beyond that they must be short. */
+/**
+ * A broker serves at most this many concurrent long polls per connection. With more partitions,
+ * polls must be short.
+ */
 const LONG_POLLS_MAX = 32;
 const SHORT_WAIT_MS = 50;
 const SILENCE_MS_MAX = 120_000;
@@ -62,7 +65,7 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
     format: options.format,
     write: writeOutput,
   });
-  // When one partition fails, or the wanted number is there, the others have no reason to go on.
+  // Stops all readers when one partition fails or the requested number of records is reached.
   const stop = new AbortController();
   run.interrupted.addEventListener('abort', () => stop.abort(), { once: true });
   const hindered = outageNotice();
@@ -92,10 +95,11 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   let isReaderGone = false;
   try {
     await Promise.race([Promise.all(readers), afterAbort(stop.signal, output)]);
-    // After Ctrl-C, a table would be wrong without a sign.
+    // After Ctrl-C, a table would be silently incomplete.
     if (!run.interrupted.aborted) await output.finish();
   } catch (error) {
-    // Then nobody knows how much of it was read, and nobody asks.
+    // If the output was closed, the number of records actually read is unknown, so the summary is
+    // skipped.
     isReaderGone = error instanceof OutputClosed;
     throw error;
   } finally {
@@ -104,7 +108,10 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   }
 }
 
-/** One line for all partitions, now and then: they mostly wait for the same broker. */
+/**
+ * Prints one rate-limited notice for all partitions, because they are usually waiting for the same
+ * broker.
+ */
 function outageNotice(): NonNullable<PartitionReaderOptions['hindered']> {
   let againAtMs = 0;
   return ({ topic, partition }, error, waitedMs) => {
@@ -118,7 +125,10 @@ function outageNotice(): NonNullable<PartitionReaderOptions['hindered']> {
   };
 }
 
-/** Otherwise the output would seem complete. One line is enough: a transaction mostly has several partitions. */
+/**
+ * Reports that an open transaction holds records back, because the output would otherwise look
+ * complete. The notice is rate-limited, since a transaction usually spans several partitions.
+ */
 function heldNotice(): NonNullable<PartitionReaderOptions['held']> {
   let againAtMs = 0;
   return ({ topic, partition }, offset) => {
@@ -153,7 +163,7 @@ async function readRanges(
   return await retrying(() => client.use(read), retryingAtStart(mayReadAgain));
 }
 
-/** Writes the records that were read, but waits only a moment: nobody may be reading the output. */
+/** Flushes the records already read, but waits only briefly, because the output may be blocked. */
 async function afterAbort(signal: AbortSignal, output: RecordOutput): Promise<void> {
   await new Promise<void>((resolve) =>
     signal.addEventListener('abort', () => resolve(), { once: true }),

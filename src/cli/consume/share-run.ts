@@ -1,6 +1,7 @@
 /**
- * `flotilla consume --share-group`: records as a worker of a queue. It takes one at a time, and accepts it when it is written
- * to standard output. So it never holds a record that it does not print, which would cost that record an attempt.
+ * `flotilla consume --share-group` reads as a member of a share group. It acquires one record at a
+ * time and accepts it after writing it to standard output. It therefore never acquires a record
+ * that it does not print, which would use up one of the record's delivery attempts.
  */
 import type { SharedMessage } from '../../client/types/share.ts';
 import type { RecordView } from '../../record/records.ts';
@@ -28,7 +29,7 @@ export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
     options.isRaw === true ? undefined : decodesRecords(topic, (call) => client.use(call));
   const { Kafka } = await import('../../client/node/kafka.ts');
   const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
-  // A look at a queue must not change its configs.
+  // Reading from the command line must not change the group's configs.
   const worker = kafka.shareConsumer({ groupId, concurrency: 1, deadLetterTopic: false });
   const stop = (): Promise<void> => worker.stop({ graceMs: LAST_WRITE_MS });
   let isReaderGone = false;
@@ -38,7 +39,8 @@ export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
       const record = recordOf(message);
       output.add(message, (await decode?.(record, message.partition)) ?? record);
       if (!(await isFlushed(output, interrupted))) break;
-      // Before the acknowledgement, which makes room for the next record.
+      // Stop before acknowledging, because the acknowledgment would let the worker acquire the next
+      // record.
       const stopped = output.isComplete ? stop() : undefined;
       await Promise.all([message.ack(), stopped]);
     }

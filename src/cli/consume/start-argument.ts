@@ -1,4 +1,4 @@
-/** What `consume -o` understands. */
+/** The values that `consume -o` accepts. */
 import { InvalidArgumentError } from 'commander';
 import { timeOf } from '../../model/time-text.ts';
 

@@ -6,13 +6,15 @@ import type { StartAt } from './start-argument.ts';
 
 export interface ReadRange {
   readonly start: number;
-  /** What was committed when the question was asked; exclusive. */
+  /** Exclusive end of the committed records at the time of the request. */
   readonly end: number;
-  /** The offsets from `end` on that an open transaction keeps from the reader. Absent: none. */
+  /**
+   * Number of offsets after `end` that an open transaction holds back. Absent if there are none.
+   */
   readonly heldBack?: number;
 }
 
-/** Where reading a partition starts, and where it ends if it is to end where the partition ends now. */
+/** Resolves the start offset for reading a partition, and the partition's current end offset. */
 export async function resolveRange(
   broker: BrokerApi,
   partition: TopicPartition,
@@ -22,7 +24,8 @@ export async function resolveRange(
   const list = async (at: ListOffsetsRequest['at'], readCommitted = !readUncommitted) =>
     (await broker.listOffsets({ ...partition, at, readCommitted })).offset;
   const earliest = (await list({ kind: 'earliest' })) ?? 0;
-  // In this order, so that records which come between the two questions do not seem held back.
+  // Query in this order, so that records produced between the two requests do not appear to be held
+  // back.
   const latest = (await list({ kind: 'latest' }, false)) ?? earliest;
   const end = readUncommitted
     ? latest

@@ -23,7 +23,7 @@ export class TableOutput extends RecordOutput {
   }
 
   override async finish(): Promise<void> {
-    // Keys are told apart by their bytes, as compaction does it, but sorted by the text that is printed.
+    // Keys are compared by their bytes, as in compaction, but sorted by their printed text.
     const rows = [...this.last.keys()].map((key) => {
       const last = this.last.get(key)!;
       const decoded = last.record.decoded?.key;
@@ -37,7 +37,7 @@ export class TableOutput extends RecordOutput {
   }
 }
 
-/** The record is a view, which would keep its whole batch. */
+/** Copies the record, because a view would keep its whole batch in memory. */
 function copyOf({ key, value, headers, ...others }: ConsumedRecord): ConsumedRecord {
   const copy = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes);
   const copies = headers.map((header) => ({ key: header.key, value: copy(header.value) }));

@@ -1,4 +1,4 @@
-/** Writes the archive, one file after the other, and never more than its limit. */
+/** Writes the debug archive one file at a time, up to a size limit. */
 import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -16,7 +16,7 @@ export interface WrittenFile {
   readonly name: string;
   readonly about: string;
   readonly bytes: number;
-  /** Why it has not what it should have. */
+  /** Why the file's contents could not be read. */
   readonly fault?: string;
 }
 
@@ -52,7 +52,7 @@ export async function writeBundle(
   return written;
 }
 
-/** A broker that is away must not keep the rest from being written. */
+/** Reads with a timeout, so that an unreachable broker does not block the remaining files. */
 async function readSoon(file: BundledFile): Promise<{ text: string; fault?: string }> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

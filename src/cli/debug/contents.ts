@@ -1,4 +1,4 @@
-/** What is put into an archive for somebody who looks for a fault. Each file is read when its turn comes. */
+/** Lists the files in a debug archive. Each file is read just before it is written. */
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { BrokerApi, ClusterDescription } from '../../broker/api.ts';
@@ -15,7 +15,7 @@ import { isSecretName } from './redact.ts';
 
 export interface BundledFile {
   readonly name: string;
-  /** For people. */
+  /** A human-readable description. */
   readonly about: string;
   readonly isLog?: boolean;
   readonly read: () => Promise<string>;
@@ -93,7 +93,10 @@ export function contentsOf(sources: BundleSources): BundledFile[] {
   ];
 }
 
-/** Reads the history of the metadata, then of partitions in trouble, then of the others. */
+/**
+ * Reads the history of the metadata partition, then of under-replicated partitions, then of the
+ * others.
+ */
 async function readHistories(broker: BrokerApi): Promise<unknown> {
   const topics = await broker.describeTopics();
   const partitions = topics.flatMap(({ name, partitions: all }) =>
@@ -120,7 +123,7 @@ async function readBroker(url: string, connector: Connector): Promise<string> {
   }
 }
 
-/** Begins with a whole line. */
+/** Reads the tail of a file, starting at a line boundary. */
 async function readEnd(path: string): Promise<string> {
   const file = await open(path);
   try {

@@ -17,7 +17,7 @@ export async function makeBundle(
   const redactor = new Redactor(await secretsOf(options));
   const files = await withCluster(options, async (client, connector) => {
     const scheme = schemeOf(resolveBrokerUrls(options).urls[0]!);
-    // Whatever is still there helps, also when no broker is.
+    // Collect whatever is available, even if no broker is reachable.
     const cluster = await client.use((broker) => broker.describeCluster()).catch(() => undefined);
     const sources = { client, connector, scheme, cluster, logs: options.log ?? [] };
     return await writeBundle(path, contentsOf(sources), redactor).catch((error: unknown) => {
@@ -28,7 +28,7 @@ export async function makeBundle(
   return { path, files };
 }
 
-/** What this command logs in with. */
+/** The credentials that this command logs in with. */
 async function secretsOf({ passwordFile, tokenFile }: BrokerOption): Promise<string[]> {
   const paths = [passwordFile, tokenFile].filter((path) => path !== undefined);
   const texts = await Promise.all(paths.map((path) => readFile(path, 'utf8').catch(() => '')));

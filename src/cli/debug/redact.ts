@@ -1,27 +1,30 @@
 /**
- * Takes out of a text whatever looks like a secret. It removes too much rather than too little: whoever reads a log for a fault
- * needs no key, and cannot ask everybody who may see the archive to forget one.
+ * Removes anything that looks like a secret from a text. It errs on the side of removing too much,
+ * because debugging never needs a secret and a leaked one cannot be taken back.
  */
 const REMOVED = '[removed]';
 
 const SECRET_NAME =
   'pass(?:word|wd|phrase)?|pwd|secret|token|credential|api[_-]?key|private[_-]?key|stored[_-]?key|server[_-]?key|salt|salted|proof|jaas|cookie|authorization';
-/** A word, or several between quotes. */
+/** One word, or a quoted string. */
 const WORD = `(?:"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|[^\\s"',;]+)`;
 const KEY_END = '-----END [A-Z ]*PRIVATE KEY-----';
 
-/** In this order: what was removed by one is nothing for the next. None begins with a wildcard, so a long line costs little. */
+/**
+ * Applied in order, so later patterns do not see what earlier ones removed. No pattern starts with
+ * a wildcard, which keeps long lines cheap.
+ */
 const PATTERNS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [new RegExp(`-----BEGIN [A-Z ]*PRIVATE KEY-----[\\s\\S]*?(?:${KEY_END}|$)`, 'g'), REMOVED],
-  // The beginning was cut off.
+  // A private key whose beginning was cut off.
   [new RegExp(`^[\\s\\S]*?${KEY_END}`), REMOVED],
   [/^[ \t]*[A-Za-z0-9+/]{60,}={0,2}[ \t]*$/gm, REMOVED],
   [/\beyJ[\w-]{5,300}\.[\w-]+(?:\.[\w-]*)?/g, REMOVED],
   [/\b(Bearer|Basic)\s+[\w.~+/=-]{6,}/gi, `$1 ${REMOVED}`],
   [/:\/\/[^\s/@"']{1,500}@/g, `://${REMOVED}@`],
-  // What follows the question mark of an address.
+  // The query string of a URL.
   [/(:\/\/[^\s?"'\\]{1,500}\?)[^\s"'\\]+/g, `$1${REMOVED}`],
-  // As people and commands write them: `with password X`, `--passphrase X`, `curl -u alice:X`.
+  // Secrets in prose and command lines: `with password X`, `--passphrase X`, `curl -u alice:X`.
   [
     new RegExp(`((?:\\bwith |--[\\w-]{0,50})(?:${SECRET_NAME})[\\w-]{0,50}\\s+)${WORD}`, 'gi'),
     `$1${REMOVED}`,
@@ -30,7 +33,7 @@ const PATTERNS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
     new RegExp(`((?:^|\\s)(?:-u|--user|--proxy-user)[\\s=]*["']?[^\\s:"']{1,300}:)${WORD}`, 'gm'),
     `$1${REMOVED}`,
   ],
-  // In JSON the value stays one.
+  // Quote the replacement, so that JSON stays valid.
   [secretValue(`"\\s*:\\s*`, `"(?:[^"\\\\]|\\\\.)*"?|[^\\s,}\\]]+`), `$1"${REMOVED}"`],
   [secretValue(`\\s*[:=]\\s*`, `"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|[^\\s,;&]+`), `$1${REMOVED}`],
 ];
@@ -48,7 +51,7 @@ export function isSecretName(name: string): boolean {
 }
 
 export class Redactor {
-  /** Known ones, wherever they stand. */
+  /** Known secrets, which are removed wherever they appear. */
   private readonly secrets: readonly string[];
 
   constructor(secrets: readonly string[]) {
@@ -69,7 +72,7 @@ export class Redactor {
   }
 }
 
-/** The forms that a secret has in JSON, in addresses and in headers. */
+/** The encodings of a secret in JSON, URLs and HTTP headers. */
 function formsOf(secret: string): string[] {
   const forms = [
     secret,

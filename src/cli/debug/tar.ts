@@ -1,8 +1,8 @@
-/** The format of `tar` (POSIX ustar), as far as plain files need it. */
+/** A minimal `tar` (POSIX ustar) writer for regular files. */
 const BLOCK_BYTES = 512;
 const NAME_BYTES_MAX = 100;
 
-/** The chunks of one file. `mtimeMs`: when it was last changed. */
+/** Returns the chunks for one file. `mtimeMs` is its modification time. */
 export function tarEntry(name: string, content: Uint8Array, mtimeMs: number): Uint8Array[] {
   const header = Buffer.alloc(BLOCK_BYTES);
   const octal = (value: number, at: number, length: number) =>

@@ -1,4 +1,7 @@
-/** What `flotilla dev` prints when the cluster is ready: pure text, every line of it true and worth pasting. */
+/**
+ * The banner that `flotilla dev` prints when the cluster is ready. It is plain text whose commands
+ * can be pasted as they are.
+ */
 import { shellWord } from '../../base/shell-word.ts';
 import type { TopicDescription } from '../../broker/api.ts';
 import { leaderRows, LEADER_COLUMNS } from '../commands/leaders.ts';
@@ -6,7 +9,7 @@ import { renderTable, type Column } from '../output/table.ts';
 
 export interface BannerBroker {
   readonly nodeId: number;
-  /** Undefined if it does not run. */
+  /** Undefined if the broker is not running. */
   readonly pid: number | undefined;
   readonly url: string;
   readonly peerPort: number;
@@ -19,7 +22,10 @@ export interface BannerInput {
   readonly topics: readonly TopicDescription[];
   readonly secondsToReady: number;
   readonly dataDirectory: string;
-  /** Ends the pasted lines of clients: empty, or ` --broker ...` when they would not find the cluster. */
+  /**
+   * Suffix for the example client commands: ` --broker ...` if they would not find the cluster
+   * otherwise, or empty.
+   */
   readonly brokerOption: string;
   /** The option that `dev restart` needs: empty, or ` --data ...`. */
   readonly dataOption: string;
@@ -49,7 +55,7 @@ export function renderBanner(input: BannerInput): string {
   return `${sections.join('\n')}\n`;
 }
 
-/** Every broker has it; the first that runs will do. */
+/** Every broker serves the console, so link to the first running one. */
 function consoleLine({ brokers }: BannerInput): string[] {
   const running = brokers.find((broker) => broker.pid !== undefined);
   return running === undefined ? [] : [`Console: ${running.url.replace(/^ws/, 'http')}/\n`];

@@ -1,8 +1,9 @@
 /**
- * `cluster.json` in the data directory of `flotilla dev`: who the brokers of this cluster are. Ids and peer ports
- * are chosen once, since the brokers' directories are formatted with them. `isFormed` is set once every directory
- * was formatted: from then on a directory that is missing is not made again, for a broker that comes back empty
- * under its old identity could vote away what it had acknowledged.
+ * `cluster.json` in the data directory of `flotilla dev` lists the cluster's brokers. Ids and peer
+ * ports are chosen once, because the brokers' directories are formatted with them. `isFormed` is
+ * set once every directory has been formatted. After that a missing directory is not recreated,
+ * because a broker that returns empty under its old identity could vote for a leader that lacks
+ * records it had acknowledged.
  */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +14,7 @@ export const DATA_DIRECTORY_DEFAULT = '.flotilla';
 export const BROKERS_MAX = 9;
 /** The default difference between a broker's client port and its peer port. */
 export const PEER_PORT_DISTANCE = 1000;
-/** The distance from a broker's HTTP port to its port for Kafka clients: 9092 beside the default 8081. */
+/** The offset from a broker's HTTP port to its Kafka port, so that the default 8081 gives 9092. */
 export const KAFKA_PORT_DISTANCE = 1011;
 
 export interface DevBroker {
@@ -31,7 +32,7 @@ export interface DevCluster {
 
 const FILE = 'cluster.json';
 
-/** Undefined when there is none yet. */
+/** Returns undefined if the file does not exist yet. */
 export function readCluster(directory: string): DevCluster | undefined {
   const path = join(directory, FILE);
   let text: string;
@@ -79,7 +80,7 @@ export function makeCluster(brokerCount: number, peerPort: number): DevCluster {
   return { formatVersion: 1, clusterId: newId(), isFormed: false, brokers };
 }
 
-/** Whole or not at all, also after a power cut. */
+/** Writes the file atomically, even across a power loss. */
 export function writeCluster(directory: string, cluster: DevCluster): void {
   const path = join(directory, FILE);
   const temporary = `${path}.new`;

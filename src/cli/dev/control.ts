@@ -1,6 +1,6 @@
 /**
- * How `flotilla dev restart N` reaches the `flotilla dev` that runs: a Unix socket, so that no other user and no web
- * page can, over which a line of JSON goes each way.
+ * The control channel from `flotilla dev restart N` to the running `flotilla dev`. Each side sends
+ * one line of JSON. It is a Unix socket, so that other users and web pages cannot reach it.
  */
 import { removeSync } from 'fs-extra/esm';
 import { createConnection, createServer, type Socket } from 'node:net';
@@ -22,7 +22,7 @@ export interface ControlServer {
   close(): void;
 }
 
-/** The system allows about 100 bytes; a data directory may lie deeper than that. */
+/** Socket paths are limited to about 100 bytes, and the path of a data directory may be longer. */
 const SOCKET_PATH_BYTES_MAX = 100;
 const REQUEST_CHARACTERS_MAX = 1000;
 
@@ -37,7 +37,7 @@ export async function serveControl(
   path: string,
   restart: (nodeId: number) => Promise<string>,
 ): Promise<ControlServer> {
-  // The data directory is locked, so a socket that is there was left behind.
+  // This process holds the directory lock, so an existing socket is stale.
   removeSync(path);
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());
@@ -71,7 +71,10 @@ async function answer(socket: Socket, restart: (nodeId: number) => Promise<strin
   socket.end(`${JSON.stringify(reply)}\n`);
 }
 
-/** Asks the running `flotilla dev` and returns its answer. Throws if it refuses. */
+/**
+ * Sends a request to the running `flotilla dev` and returns its response. Throws if it rejects the
+ * request.
+ */
 export async function askControl(path: string, request: ControlRequest): Promise<string> {
   const socket = createConnection(path);
   try {

@@ -1,4 +1,7 @@
-/** The brokers of one `flotilla dev`: formats what is new, starts them, waits until they serve, stops them. */
+/**
+ * Manages the brokers of `flotilla dev`: formats new directories, starts the brokers, waits until
+ * they are ready, and stops them.
+ */
 import { ensureDirSync } from 'fs-extra/esm';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -22,12 +25,15 @@ export const DEMO_TOPIC = 'demo';
 const DEMO_PARTITIONS = 3;
 const POLL_MS = 20;
 const STOP_MS_MAX = 1_500;
-/** For a process to serve: before that it reads the end of each log. */
+/** How long a broker may take to start serving. It first has to read the end of each log. */
 const START_MS_MAX = 120_000;
-/** Without one more partition that has a leader. */
+/** Give up if no additional partition gets a leader for this long. */
 const STANDSTILL_MS_MAX = 30_000;
 const PROGRESS_TOLD_MS = 5000;
-/** Leaders see their followers a heartbeat later; with a broker missing they never do. */
+/**
+ * Followers are reported in sync one heartbeat after an election, but never if a broker is down, so
+ * the wait is limited.
+ */
 const IN_SYNC_MS_MAX = 500;
 
 export interface DevBrokersOptions {
@@ -35,7 +41,7 @@ export interface DevBrokersOptions {
   readonly cluster: DevCluster;
   readonly isVerbose: boolean;
   readonly tell: (line: string) => void;
-  /** ` --data ...` for a pasted `dev restart`, or empty. */
+  /** ` --data ...` for the suggested `dev restart` command, or empty. */
   readonly dataOption: string;
 }
 
@@ -77,11 +83,11 @@ export class DevBrokers {
       this.options.tell(`Broker ${place.nodeId} was not started: ${wipedSentence(place)}`);
       return Promise.resolve(false);
     });
-    // Loaded while the brokers start.
+    // Load the client while the brokers start.
     await import('../../client/connection/connection.ts');
   }
 
-  /** Until the topic `demo` is there and every partition is led. */
+  /** Waits until the topic `demo` exists and every partition has a leader. */
   async untilReady(signal: AbortSignal): Promise<TopicDescription[]> {
     const started = sleep(START_MS_MAX, undefined, { signal, ref: false }).catch(() => undefined);
     await Promise.race([untilMajorityServes(this.starting), started]);
@@ -111,7 +117,10 @@ export class DevBrokers {
     }
   }
 
-  /** Starts broker `nodeId` again, after a graceful stop if it runs. Gives the sentence that says so. */
+  /**
+   * Restarts broker `nodeId`, stopping it gracefully if it is running. Returns the message to
+   * print.
+   */
   async restart(nodeId: number): Promise<string> {
     const one = this.processOf(nodeId);
     const place = this.places.find((candidate) => candidate.nodeId === nodeId);
@@ -159,7 +168,7 @@ export class DevBrokers {
       port: place.peerPort,
       directoryId: cluster.brokers[i]!.directoryId,
     }));
-    // A first start that was cut short has formatted some of them.
+    // An interrupted first start may already have formatted some directories.
     const missing = this.places.filter(
       (place) => !existsSync(join(place.dataPath, 'meta.properties')),
     );
@@ -172,7 +181,7 @@ export class DevBrokers {
     writeCluster(layout.directory, { ...cluster, isFormed: true });
   }
 
-  /** Undefined if no broker can tell, or if the topic `demo` is still to be created. */
+  /** Returns undefined if no broker can respond, or if the topic `demo` did not exist yet. */
   private async tryTopics(): Promise<TopicDescription[] | undefined> {
     try {
       const topics = await this.client.use((broker) => broker.describeTopics());
@@ -187,7 +196,10 @@ export class DevBrokers {
     }
   }
 
-  /** Fails until the metadata partition has a leader and every broker has registered; it is then tried again. */
+  /**
+   * Fails until the metadata partition has a leader and every broker has registered. The caller
+   * retries.
+   */
   private async createDemo(broker: BrokerApi): Promise<void> {
     await broker.createTopic({
       name: DEMO_TOPIC,
@@ -235,7 +247,7 @@ export class DevBrokers {
   }
 }
 
-/** Whether a directory that was formatted here is gone. It is not created again (cluster-file.ts says why). */
+/** True if a previously formatted directory is gone. It is not recreated (see cluster-file.ts). */
 function isWiped(place: BrokerPlace): boolean {
   return !existsSync(join(place.dataPath, 'meta.properties'));
 }
@@ -244,7 +256,10 @@ function wipedSentence(place: BrokerPlace): string {
   return `${place.dataPath} is gone. With an empty directory, broker ${place.nodeId} would forget what it has acknowledged. The others keep working as long as they are a majority.`;
 }
 
-/** Resolves when a majority serves, or can no longer be reached. */
+/**
+ * Resolves when a majority of the brokers is serving, or when every broker has either started or
+ * failed.
+ */
 function untilMajorityServes(starting: readonly Promise<boolean>[]): Promise<void> {
   return new Promise((resolve) => {
     let serving = 0;

@@ -1,10 +1,10 @@
-/** Where `flotilla dev` keeps things, and which ports it uses. */
+/** The directory layout and ports of `flotilla dev`. */
 import { accessSync, constants, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { CliError } from '../cli-error.ts';
 import type { DevBroker } from './cluster-file.ts';
 
-/** Nothing but this machine: there is no authentication yet. */
+/** Loopback only, because the dev cluster has no authentication. */
 export const DEV_HOST = '127.0.0.1';
 
 export interface DevLayout {
@@ -39,7 +39,9 @@ export function placeOf(layout: DevLayout, broker: DevBroker): BrokerPlace {
   };
 }
 
-/** Writes a path as a person would type it: relative if it lies below the working directory. */
+/**
+ * Returns a relative path if `path` is inside the working directory, and otherwise `path` itself.
+ */
 export function shortPath(path: string, workingDirectory = process.cwd()): string {
   const below = relative(workingDirectory, path);
   return below.startsWith('..') ? path : below;
@@ -64,10 +66,12 @@ export function makeDataDirectory(directory: string): void {
   }
 }
 
-/** The logs and data of the brokers are in it. */
+/** The directory holds the brokers' logs and data, so only its owner may access it. */
 const FOR_OWNER = 0o700;
 
-/** Not `recursive`: under /proc, where nothing can be made, Node's own loop never ends. */
+/**
+ * Avoids `recursive`, which makes Node loop forever under /proc, where no directory can be created.
+ */
 function makeDirectories(path: string): void {
   try {
     mkdirSync(path, FOR_OWNER);
@@ -81,8 +85,9 @@ function makeDirectories(path: string): void {
 }
 
 /**
- * The pages of development servers. No foreign page can have these origins: browsers resolve `localhost` themselves. Other users
- * of the machine could serve one, but they reach the brokers without it.
+ * Origins of local development servers. A remote page cannot have these origins, because browsers
+ * resolve `localhost` themselves. Other users of the machine could serve such a page, but they can
+ * already reach the brokers directly.
  */
 const LOCAL_PAGES = ['http', 'https'].flatMap((scheme) => [
   `${scheme}://localhost:*`,

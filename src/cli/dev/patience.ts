@@ -1,4 +1,7 @@
-/** Ends when nothing has grown for some time: a large cluster may take as long as it needs. */
+/**
+ * A timeout that restarts whenever there is progress, so a large cluster can take as long as it
+ * needs.
+ */
 export class Patience {
   private readonly ms: number;
   private most = 0;
@@ -9,7 +12,7 @@ export class Patience {
     this.endsMs = nowMs + ms;
   }
 
-  /** True if that is more than before. */
+  /** Returns true, and restarts the timeout, if `amount` is a new maximum. */
   sees(amount: number, nowMs: number): boolean {
     if (amount <= this.most) return false;
     this.most = amount;

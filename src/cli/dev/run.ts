@@ -1,4 +1,4 @@
-/** `flotilla dev`: a cluster of real processes on this machine, for as long as this command runs. */
+/** `flotilla dev` runs a local cluster of real broker processes until the command exits. */
 import { resolve } from 'node:path';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import { CliError } from '../cli-error.ts';
@@ -49,7 +49,8 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
         return { port, use, remedy: `choose other ports with: npx flotilla dev ${option} PORT` };
       }),
     );
-    // Only now: a first try on ports that were taken must not fix them for good.
+    // Write this only after the port check, so that a first attempt does not permanently record
+    // ports that are in use.
     writeCluster(directory, cluster);
     const brokers = new DevBrokers({
       layout,
@@ -127,7 +128,9 @@ async function lockDirectory(directory: string): Promise<{ release(): Promise<vo
   }
 }
 
-/** A cluster keeps its brokers and their peer ports for good: options that say otherwise are refused. */
+/**
+ * The number of brokers and their peer ports are permanent, so conflicting options are rejected.
+ */
 function loadCluster(directory: string, options: DevOptions): DevCluster {
   const known = readCluster(directory);
   if (known === undefined) {
@@ -155,7 +158,7 @@ interface WantedPort {
   readonly use: string;
   /** The option that changes it. */
   readonly option: string;
-  /** It cannot change once the directory is formatted. */
+  /** True if the port cannot change once the directory is formatted. */
   readonly isFixed?: boolean;
 }
 
@@ -184,7 +187,9 @@ function refusePortsOutOfRange(layout: DevLayout, cluster: DevCluster): void {
   );
 }
 
-/** Each is free by itself, so that only the second broker on it would find out. */
+/**
+ * The free-port check would miss a duplicate, and the second broker to bind the port would fail.
+ */
 function refusePortsWantedTwice(wanted: readonly WantedPort[]): void {
   const ports = wanted.map(({ port }) => port);
   const second = wanted.find(({ port }, at) => ports.indexOf(port) < at);
@@ -200,7 +205,7 @@ function refusePortsWantedTwice(wanted: readonly WantedPort[]): void {
 
 async function untilAborted(signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
-  // The listener alone does not keep a process alive whose children have all died.
+  // The abort listener alone would not keep the process alive once all its children have exited.
   const hold = setInterval(() => undefined, 1 << 30);
   await new Promise<void>((done) => signal.addEventListener('abort', () => done(), { once: true }));
   clearInterval(hold);
@@ -210,7 +215,7 @@ function quote(path: string): string {
   return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** `flotilla dev restart N`: asks the one that runs. */
+/** `flotilla dev restart N` sends the request to the running `flotilla dev`. */
 export async function restartBroker(data: string, nodeId: number): Promise<string> {
   const directory = resolve(data);
   const running = readRunningDev(directory);

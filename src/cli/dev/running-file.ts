@@ -1,8 +1,10 @@
 /**
- * `dev.json` in the data directory: there while a `flotilla dev` runs on it, for the other commands to find it.
+ * `dev.json` exists in the data directory while `flotilla dev` is running, so that other commands
+ * can find the cluster.
  *
- * They send logins to the brokers that it names, and it may have come with a directory of somebody else. So it counts only if
- * this user or root owns it, and it names only brokers of this machine.
+ * Commands send credentials to the brokers that it lists, and the file could have come with someone
+ * else's directory. It is therefore trusted only if it is owned by this user or root and lists only
+ * local brokers.
  */
 import { readJsonSync, removeSync, writeJsonSync } from 'fs-extra/esm';
 import { renameSync, statSync } from 'node:fs';
@@ -27,7 +29,7 @@ export function removeRunningDev(directory: string): void {
   removeSync(join(directory, FILE));
 }
 
-/** Undefined when there is none, when it was left behind by one that is gone, or when it is not to be trusted. */
+/** Returns undefined if the file is missing, stale or untrusted. */
 export function readRunningDev(directory: string): RunningDev | undefined {
   const path = join(directory, FILE);
   try {
@@ -43,7 +45,7 @@ export function readRunningDev(directory: string): RunningDev | undefined {
 }
 
 function isOwn(path: string): boolean {
-  // Windows has other ways to say who owns a file.
+  // Windows has no uid-based file ownership.
   if (process.getuid === undefined) return true;
   return [0, process.getuid()].includes(statSync(path).uid);
 }

@@ -1,13 +1,16 @@
-/** What brokers must have in common: versions and settings. */
+/** Checks that all brokers have the same version and settings. */
 import type { SelfDescription } from '../../broker/operations/describe-self.ts';
 import type { UpgradeState } from '../upgrade-state.ts';
 import { ok, problem, type Check } from './check.ts';
 
-/** These may differ from broker to broker: they belong to its machine, which may allow fewer connections than the others. */
+/**
+ * Machine-specific settings, which may differ between brokers. For example, one machine may allow
+ * fewer connections.
+ */
 const OWN_SETTINGS =
   /^(?:node\.id|broker\.(?:id|rack)|connections\.max|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|threads|leader\.replication\.throttled\.rate)$/;
 
-/** `upgrade`: undefined if the cluster cannot tell at the moment. */
+/** `upgrade` is undefined if the cluster cannot report its upgrade state at the moment. */
 export function agreementChecks(
   brokers: readonly SelfDescription[],
   upgrade?: UpgradeState,
@@ -19,7 +22,7 @@ export function agreementChecks(
 function checkVersions(brokers: readonly SelfDescription[], upgrade?: UpgradeState): Check {
   const where = { name: 'versions' };
   const next = 'finish the upgrade: restart the older ones with the new version, one at a time.';
-  // Two builds may have one version, and yet not understand the same.
+  // Two builds can have the same version number and still support different features.
   if (upgrade !== undefined && upgrade.older.length > 0)
     return problem(where, upgrade.sentence, next);
   const versions = whoHasWhat(brokers, ({ version }) => version);
@@ -39,7 +42,7 @@ function checkSettings(brokers: readonly SelfDescription[]): Check[] {
   );
   const names = new Set(brokers.flatMap(({ settings }) => settings.map(({ name }) => name)));
   const differing = [...names]
-    // A broker of another version may not know it.
+    // A broker on another version may not have the setting.
     .filter((name) => !OWN_SETTINGS.test(name) && [...maps.values()].every((one) => one.has(name)))
     .map((name) => {
       return { name, values: whoHasWhat(brokers, (broker) => maps.get(broker)!.get(name)!) };

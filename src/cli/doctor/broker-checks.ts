@@ -1,4 +1,4 @@
-/** What a broker says of itself, judged: its clock, disk and limits. */
+/** Checks the clock, disk and limits that a broker reports. */
 import { clockAheadMs } from '../../broker/diagnostics/health/clock-differences.ts';
 import type { SelfDescription } from '../../broker/operations/describe-self.ts';
 import { ignoredThreads } from '../../config/ignored-threads.ts';
@@ -6,7 +6,7 @@ import { showBytes, showCount } from '../output/show.ts';
 import { ok, problem, type Check } from './check.ts';
 import { MetricsText } from './metrics-text.ts';
 
-/** What the names of the needed metrics begin with. */
+/** Name prefixes of the metrics that the checks need. */
 export const NEEDED_METRICS: readonly string[] = [
   'flotilla_disk_',
   'flotilla_fsync_duration_seconds',
@@ -18,12 +18,15 @@ const CLOCK_MS_MAX = 2000;
 const FREE_SHARE_MIN = 0.1;
 const SYNC_SECONDS_MAX = 0.1;
 const OPEN_SHARE_MAX = 0.8;
-/** Hardly a broker ever has all the clients that `connections.max` allows, and its default is a usual limit of files. */
+/**
+ * A broker rarely reaches `connections.max`, and that setting's default equals a common open file
+ * limit.
+ */
 const CLIENTS_SHARE_MIN = 0.5;
 
 export interface AskedBroker {
   readonly self: SelfDescription;
-  /** Between these two, by the clock here, the broker read its own. */
+  /** The broker read its clock between these two local times. */
   readonly askedMs: number;
   readonly answeredMs: number;
 }
@@ -107,7 +110,7 @@ function diskSpeed(broker: number, metrics: MetricsText): Check[] {
   ];
 }
 
-/** Each client needs one, and so do segments. */
+/** Each client connection and each open segment needs a file descriptor. */
 function openFiles({ nodeId: broker, settings }: SelfDescription, metrics: MetricsText): Check[] {
   const open = metrics.value('process_open_fds');
   const max = metrics.value('process_max_fds');

@@ -1,4 +1,4 @@
-/** What `flotilla doctor` found, one by one. */
+/** The result of one `flotilla doctor` check. */
 import { countOf } from '../output/show.ts';
 import { oneLine, renderTable } from '../output/table.ts';
 
@@ -9,9 +9,9 @@ export interface Check {
   readonly isOk: boolean;
   /** One sentence. */
   readonly finding: string;
-  /** What to do about a problem, unless the finding says it. */
+  /** The suggested fix, unless the finding already includes it. */
   readonly next?: string;
-  /** Another problem is its cause, and has the remedy. */
+  /** The problem is caused by another one, which carries the suggested fix. */
   readonly isConsequence?: true;
 }
 
@@ -41,7 +41,7 @@ export function renderChecks(checks: readonly Check[]): string {
   return `${table}\n${countOf(problems.length, 'problem')}:\n${steps.join('')}`;
 }
 
-/** A line for the finding and, where there is one, another for the remedy. */
+/** Formats the finding on one line and the suggested fix, if any, on the next. */
 export function withNext(finding: string, next: string | undefined): string {
   return next ? `${oneLine(finding)}\n  Next: ${oneLine(next)}\n` : `${oneLine(finding)}\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * Examines a running cluster from here. It connects only to the URLs that the user named and to the addresses that this
- * cluster advertises.
+ * Checks a running cluster from this machine. It connects only to the URLs that the user gave and
+ * to the addresses that the cluster advertises.
  */
 import type { BrokerDescription, ClusterDescription, ClusterHealth } from '../../broker/api.ts';
 import { describeSelf, type AdvertisedAddress } from '../../broker/operations/describe-self.ts';
@@ -72,7 +72,7 @@ interface ClusterContext {
   readonly connector: Connector;
 }
 
-/** `answer`: undefined if the broker cannot be reached. */
+/** `answer` is undefined if the broker is unreachable. */
 async function examineBroker(
   broker: BrokerDescription,
   { cluster, scheme, connector }: ClusterContext,
@@ -147,12 +147,12 @@ function inTime<T>(work: Promise<T>): Promise<T> {
   return within(systemClock, ANSWER_MS_MAX, work, late);
 }
 
-/** The cluster has them in the order in which they registered. */
+/** Sorts by node id, because the cluster lists brokers in registration order. */
 function inOrder<T extends { readonly nodeId: number }>(brokers: readonly T[]): T[] {
   return brokers.toSorted((a, b) => a.nodeId - b.nodeId);
 }
 
-/** A few at a time, and the results in order. */
+/** Runs `examine` on a few items at a time and returns the results in order. */
 async function some<T, Result>(
   items: readonly T[],
   examine: (item: T) => Promise<Result>,

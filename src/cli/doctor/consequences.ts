@@ -1,10 +1,13 @@
-/** Several checks may meet one fault. People want to read of it once, with what helps. */
+/**
+ * Several checks can fail for the same cause. This marks the duplicates, so that the cause is
+ * reported once, with its fix.
+ */
 import type { Check } from './check.ts';
 
 export interface KnownCauses {
-  /** Brokers that the others do not reach either. */
+  /** Brokers that the other brokers cannot reach either. */
   readonly away: readonly number[];
-  /** Those of the cluster's health. */
+  /** The reasons from the cluster health report. */
   readonly reasons: readonly string[];
 }
 
@@ -19,7 +22,7 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
     reasons.some((reason) => words.every((word) => reason.includes(word)));
   switch (name) {
     case 'health':
-      // It is only said of brokers whose own fault is among the reasons.
+      // A missing copy is only reported for a broker whose own problem is also among the reasons.
       return / lacks? (?:its copy|their copies) on broker /.test(finding);
     case 'websocket':
     case 'kafka-port':

@@ -1,4 +1,7 @@
-/** Whether consumer groups keep up. One that does not is no fault of the cluster, but operators want to know. */
+/**
+ * Checks whether consumer groups keep up. A lagging group is not a cluster problem, but operators
+ * want to know about it.
+ */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
@@ -7,20 +10,26 @@ import type { GroupListing } from '../../group/requests.ts';
 import { showCount } from '../output/show.ts';
 import { ok, problem, type Check } from './check.ts';
 
-/** Further ones are seen with `group list`. */
+/** Maximum number of groups to report. `group list` shows the rest. */
 const GROUPS_MAX = 10;
-/** Each asks the leaders of all its partitions. */
+/**
+ * Maximum number of groups to inspect, because each one queries the leaders of all its partitions.
+ */
 const LOOKED_AT_MAX = 100;
 
-/** What does not show in the trend of a lag. A group without members may be left from a test. */
+/**
+ * Problems that do not show in the lag trend. Having no members is not listed, because the group
+ * may be left over from a test.
+ */
 const STUCK: ReadonlySet<string> = new Set([
   ...['dead-letters-blocked', 'delivery-blocked', 'locks-taken', 'records-fail', 'records-held'],
   ...['members-idle', 'keeps-partitions'],
 ]);
 
 /**
- * Leaves out groups that only wait for a transaction: its own check names it. Undefined if nobody can tell, for instance because
- * a coordinator has just begun.
+ * Omits groups that are only waiting for a transaction, which the transaction check reports.
+ * Returns undefined if the groups cannot be listed, for example because a coordinator has just
+ * started.
  */
 export async function groupsOf(broker: Asking): Promise<readonly GroupListing[] | undefined> {
   const listed = await broker.group<'list'>({ kind: 'list', withLag: true }).catch(() => undefined);
@@ -71,7 +80,7 @@ function firstSentence(text: string): string {
 export function groupChecks(groups: readonly GroupListing[] | undefined): Check[] {
   if (groups === undefined) return [];
   const where = { name: 'groups' };
-  // One without consumers may be left from a test, and is no problem.
+  // A group without consumers may be left over from a test, and is not a problem.
   const behind = groups.filter(({ trend }) => trend === 'growing');
   if (behind.length === 0) return [ok(where, 'No consumer group falls behind.')];
   return behind.slice(0, GROUPS_MAX).map(({ groupId, type, lag = 0 }) => {

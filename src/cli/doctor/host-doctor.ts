@@ -1,4 +1,7 @@
-/** Examines the machine of one broker by its configuration and data directory, also while the broker is stopped. Connects to nothing. */
+/**
+ * Checks a broker's machine using its configuration and data directory. It opens no connections and
+ * works while the broker is stopped.
+ */
 import { X509Certificate } from 'node:crypto';
 import { constants } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
@@ -119,7 +122,10 @@ async function certificate({ sslCertificateLocation: path }: BrokerConfig): Prom
   }
 }
 
-/** Whether the other brokers take it for that of a broker. What else is wrong with the files is said before. */
+/**
+ * Checks that the other brokers will accept the certificate as a broker certificate. Other problems
+ * with the files are reported by earlier checks.
+ */
 async function certificateOfBroker(config: BrokerConfig): Promise<Check[]> {
   const { peerSsl, peerSslNames, sslCertificateLocation: path } = config;
   if (peerSsl === 'off' || path === undefined) return [];
@@ -137,7 +143,8 @@ async function certificateOfBroker(config: BrokerConfig): Promise<Check[]> {
     const own = [...voters, ...others].find((broker) => broker.nodeId === nodeId);
     const ports = { http: [config.httpPort], kafka: [] };
     const { host } = endpointOf(config, ports, own?.host ?? config.peerHost);
-    // It listens at one address. If that is another one than before, the broker has moved.
+    // The broker listens on a single address. If that differs from the recorded one, the broker has
+    // moved.
     const hasMoved = own !== undefined && isIP(host) !== 0 && isIP(own.host) !== 0;
     const hosts = own === undefined || hasMoved ? [host] : [host, own.host];
     if (peerSslNames.length > 0 || hosts.some((one) => isFor(certificate, one)))

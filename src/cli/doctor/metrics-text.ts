@@ -13,7 +13,10 @@ export class MetricsText {
     return Number.isNaN(value) ? undefined : value;
   }
 
-  /** The bound of the bucket in which the quantile lies. Undefined when nothing was observed. */
+  /**
+   * The upper bound of the bucket that contains the quantile. Undefined if there are no
+   * observations.
+   */
   quantile(name: string, quantile: number): number | undefined {
     const buckets = this.lines.flatMap((line) => {
       const [, bound, count] = /_bucket\{le="([^"]+)"\} (\S+)$/.exec(line) ?? [];

@@ -1,4 +1,6 @@
-/** Whether a transaction holds readers back. One that is open for a moment is how transactions work. */
+/**
+ * Checks for transactions that block consumers for too long. Briefly open transactions are normal.
+ */
 import type { BrokerApi } from '../../broker/api.ts';
 import {
   viewTransactions,
@@ -7,10 +9,13 @@ import {
 import { wordsFor } from '../../broker/diagnostics/health/transaction-words.ts';
 import { ok, problem, type Check } from './check.ts';
 
-/** Further ones are seen with `txn list`. */
+/** Maximum number of transactions to report. `txn list` shows the rest. */
 const NAMED_MAX = 10;
 
-/** Undefined if nobody can tell, for instance because the brokers are older. */
+/**
+ * Returns undefined if the transactions cannot be listed, for example because the brokers run an
+ * older version.
+ */
 export function transactionsOf(
   broker: Pick<BrokerApi, 'ask' | 'transaction'>,
 ): Promise<TransactionsView | undefined> {
@@ -27,7 +32,7 @@ export function transactionChecks(view: TransactionsView | undefined): Check[] {
       return problem(where, text, `${next.replace(/\.$/, ':')} ${command}`);
     });
   }
-  // Other checks name the broker that is away.
+  // Other checks report unreachable brokers.
   const isWhole = view.notAsked.length === 0 && view.coordinatorsProblem === undefined;
   return isWhole ? [ok(where, 'No transaction holds readers back for long.')] : [];
 }

@@ -1,7 +1,9 @@
-/** A dashboard for Grafana: is the cluster well, how much does it do, where does the time go, who is behind. */
+/**
+ * Generates a Grafana dashboard for cluster health, throughput, latency breakdown and consumer lag.
+ */
 interface Query {
   readonly expr: string;
-  /** Names a line, as in `{{instance}}`. */
+  /** The series label, such as `{{instance}}`. */
   readonly legend: string;
 }
 

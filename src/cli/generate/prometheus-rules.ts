@@ -1,4 +1,4 @@
-/** Alerts for Prometheus: what to be woken up for, in plain words, with the command that helps. */
+/** Generates Prometheus alert rules, each with a plain description and a command to run next. */
 import { stringify } from 'yaml';
 
 export interface AlertRule {
@@ -20,7 +20,9 @@ type Alert = readonly [
 
 const HEALTH = 'npx flotilla cluster health';
 
-/** Numbers that each broker has of itself are compared one by one, the others as the maximum over the cluster. */
+/**
+ * Per-broker metrics alert for each broker. Cluster-wide metrics use the maximum over all brokers.
+ */
 function alertsOf(job: string): readonly Alert[] {
   const own = `job="${job}"`;
   return [

@@ -1,4 +1,4 @@
-/** Which dead letters a command is about, and what putting them back would do. */
+/** Finds the dead letters that a command refers to, and checks the effects of putting them back. */
 import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
@@ -26,7 +26,7 @@ export interface FoundLetters {
   readonly letters: readonly DeadLetter[];
 }
 
-/** With `ids`, each of them must be there. */
+/** If `ids` is given, throws unless all of them are found. */
 export async function findLetters(
   broker: BrokerApi,
   groupId: string,
@@ -69,7 +69,10 @@ async function letterTopicOf(broker: BrokerApi, groupId: string): Promise<string
   );
 }
 
-/** Whoever may write to the topic of the letters could otherwise have an operator write to any topic. */
+/**
+ * Checks that the group reads each source topic. Otherwise, anyone with write access to the dead
+ * letter topic could trick an operator into writing to any topic.
+ */
 export async function checkSources(
   broker: BrokerApi,
   { mailbox: { groupId }, letters }: FoundLetters,
@@ -86,7 +89,10 @@ export async function checkSources(
   );
 }
 
-/** A client may be allowed to see only some groups, so the warning does not depend on the names. */
+/**
+ * The warning is given even if no other group is found, because the client may not be allowed to
+ * see all groups.
+ */
 export async function otherReaders(
   broker: BrokerApi,
   { mailbox, letters }: FoundLetters,

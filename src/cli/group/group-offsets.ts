@@ -1,4 +1,7 @@
-/** Where a group stands: what it has committed, how far the partitions go, and who reads them. */
+/**
+ * A group's progress: its committed offsets, the partitions' end offsets, and the member that reads
+ * each partition.
+ */
 import type { BrokerApi } from '../../broker/api.ts';
 import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
 import type { LagTrend } from '../../group/lag-trend.ts';
@@ -12,7 +15,10 @@ export interface GroupPartition extends TopicPartition {
   readonly committed: number | undefined;
   /** The end of the committed records, exclusive. Undefined if the partition no longer exists. */
   readonly end: number | undefined;
-  /** From what is committed, or from the first record that there is. Undefined without an end. */
+  /**
+   * Counted from the committed offset, or from the log start if there is none. Undefined if `end`
+   * is undefined.
+   */
   readonly lag: number | undefined;
   readonly memberId: string | undefined;
   /** Undefined if there is nothing to compare the lag with yet. */
@@ -21,7 +27,7 @@ export interface GroupPartition extends TopicPartition {
   readonly unreadSinceMs?: number | undefined;
 }
 
-/** A broker takes so many requests of one connection at once without waiting. */
+/** A broker handles this many concurrent requests per connection without queueing them. */
 const ASKED_AT_ONCE = 100;
 
 /** Undefined when there is no such group. */
@@ -43,7 +49,7 @@ export async function groupPartitions(
   const view = await viewGroup(broker, groupId);
   const rows = (view?.partitions ?? []).map((one): GroupPartition => {
     const { topic, partition, offset: committed, end, lag, memberId, fault, trend } = one;
-    // Whoever asked tries again.
+    // Throw, so that the caller retries.
     if (fault !== undefined && fault !== 'UNKNOWN_TOPIC_OR_PARTITION') throw errorOf(fault);
     const { unreadSinceMs } = one;
     return { topic, partition, committed, end, lag, memberId, trend, unreadSinceMs };
@@ -51,14 +57,17 @@ export async function groupPartitions(
   return rows.toSorted(byTopicAndPartition);
 }
 
-/** The partitions of a member that uses the protocol of consumers. There are none while the group rebalances. */
+/**
+ * The partitions assigned to a member that uses the consumer protocol type. Empty while the group
+ * rebalances.
+ */
 export function partitionsOf({
   assignment,
 }: Pick<GroupMemberDescription, 'assignment'>): TopicPartition[] {
   return assignedPartitions(assignment).toSorted(byTopicAndPartition);
 }
 
-/** Not all at once: a group may have thousands of partitions. */
+/** Limits concurrency, because a group may have thousands of partitions. */
 export async function eachOf<T, U>(
   items: readonly T[],
   ask: (item: T) => Promise<U>,

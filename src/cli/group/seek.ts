@@ -1,4 +1,7 @@
-/** `group seek`: moves what a group has committed. First the plan, which changes nothing; then, if asked, the commit. */
+/**
+ * `group seek` moves a group's committed offsets. It first makes a plan, which changes nothing, and
+ * commits it only on request.
+ */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/queue-view.ts';
@@ -25,10 +28,16 @@ export interface SeekStep extends TopicPartition {
   readonly to: number;
 }
 
-/** Nobody knows here what the group's consumers read, so `end` is the end that `group describe` shows. */
+/**
+ * The isolation level of the group's consumers is unknown, so `end` means the end offset that
+ * `group describe` shows.
+ */
 const WHOLE_LOG = { readUncommitted: true };
 
-/** Refuses while the group has members: they would go on from where they are, and commit over it. */
+/**
+ * Throws if the group has members, because they would continue from their own positions and
+ * overwrite the new offsets.
+ */
 export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise<SeekStep[]> {
   const { groupId, to } = request;
   const group = await describeGroup(broker, groupId);
@@ -59,7 +68,10 @@ async function startOffsetsOf(broker: BrokerApi, groupId: string) {
   return { offsets: partitions.map((one) => ({ ...one, offset: one.startOffset })) };
 }
 
-/** Sets the start offsets of a share group, which forgets its attempts there. A new id becomes a share group. */
+/**
+ * Sets a share group's start offsets, which resets its delivery attempts in those partitions. An
+ * unknown group id creates a share group.
+ */
 export async function seekShares(
   broker: BrokerApi,
   groupId: string,
@@ -78,7 +90,10 @@ export async function seekShares(
   );
 }
 
-/** Commits as an administrator, not as a member: the coordinator refuses it if a member has joined meanwhile. */
+/**
+ * Commits as an administrator instead of a member, so the coordinator rejects the commit if a
+ * member has joined in the meantime.
+ */
 export async function commitSeek(
   broker: BrokerApi,
   groupId: string,

@@ -1,4 +1,4 @@
-/** Why a group does not read, as people read it on a terminal. */
+/** Renders the output of `group explain` for a terminal. */
 import type { GroupExplanation } from '../../broker/diagnostics/groups/explanation.ts';
 import type { Finding } from '../../broker/diagnostics/groups/finding.ts';
 import { showSilent } from '../history/show-parts.ts';

@@ -1,4 +1,7 @@
-/** `group describe` for a share group: its members, how far each partition has come, and who holds what. */
+/**
+ * `group describe` for a share group: its members, the progress in each partition, and which member
+ * holds which records.
+ */
 import { shellOperand } from '../../base/shell-word.ts';
 import type { BrokerDescription } from '../../broker/api.ts';
 import { showDuration } from '../../broker/diagnostics/groups/finding.ts';
@@ -18,7 +21,7 @@ export interface FoundQueue {
 type Range = UnfinishedRecords & TopicPartition;
 type Member = ReturnType<typeof membersOf>[number];
 
-/** The JSON has all. */
+/** The JSON output is not limited. */
 const RANGES_SHOWN_MAX = 50;
 
 const MEMBER_COLUMNS: readonly Column<Member>[] = [
@@ -92,7 +95,7 @@ export function renderQueue({ view, coordinator }: FoundQueue): string {
     .join('\n');
 }
 
-/** Those with the most attempts come first, then those that are held longest. */
+/** Sorts by most delivery attempts, then by longest held. */
 function renderRanges(partitions: readonly PartitionView[]): string {
   const ranges = rangesOf(partitions)
     .toSorted((a, b) => b.attempts - a.attempts || (b.heldMs ?? 0) - (a.heldMs ?? 0))

@@ -1,6 +1,6 @@
 /**
- * Prints every change of the cluster's health until Ctrl-C. It learns the addresses of all brokers from the first answer, so
- * it goes on when the broker that it was told to ask is the one that goes away.
+ * Prints every change in the cluster's health until Ctrl-C. It learns all broker addresses from the
+ * first response, so it keeps working if the broker it first contacted goes down.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, ClusterHealth } from '../../broker/api.ts';
@@ -19,7 +19,7 @@ import { writeOutput } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 
 const LOOK_MS = 1000;
-/** A broker that says nothing for so long is left for another one. */
+/** Switch to another broker if there is no response for this long. */
 const SILENCE_MS_MAX = 5000;
 
 interface Seen {
@@ -27,7 +27,7 @@ interface Seen {
   readonly urls: readonly string[];
 }
 
-/** Resolves at Ctrl-C with whether the cluster was healthy at the last look. */
+/** Resolves on Ctrl-C with the result of the last health check. */
 export async function watchHealth(
   options: ReadingOptions,
   interrupted: AbortSignal,
@@ -55,7 +55,7 @@ export async function watchHealth(
 
 async function look(broker: BrokerApi, scheme: 'ws' | 'wss'): Promise<Seen> {
   const [health, cluster] = await Promise.all([broker.clusterHealth(), broker.describeCluster()]);
-  // Without a port there is no way to a broker from here.
+  // A broker without an HTTP port cannot be reached by this command.
   const others = cluster.brokers.filter(({ httpPort }) => httpPort !== 0);
   return { health, urls: others.map((other) => brokerUrl(other, cluster, scheme)) };
 }
@@ -89,7 +89,7 @@ class HealthSource {
     }
   }
 
-  /** The next look begins with another broker. */
+  /** Closes the connection, so that the next check starts with another broker. */
   leave(): void {
     this.client?.close().catch(() => undefined);
     this.client = undefined;
@@ -136,7 +136,7 @@ export function showChange(
     .join('');
 }
 
-/** How much of a partition is copied changes all the time, and is no news. */
+/** Ignores the copy progress in a reason, which changes constantly. */
 function missingIn(known: readonly string[], reasons: readonly string[]): string[] {
   const withoutProgress = (reason: string) => reason.replace(/, \d+ % copied/, '');
   const seen = new Set(known.map(withoutProgress));

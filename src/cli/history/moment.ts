@@ -11,7 +11,10 @@ export function momentOption(description: string): Option {
   ).argParser((text) => parseMoment(text, Date.now()));
 }
 
-/** A date, milliseconds since 1970, or a time of day: then it is the last moment at which the clock here showed it. */
+/**
+ * Accepts a date, milliseconds since 1970, or a time of day, which means its most recent occurrence
+ * in local time.
+ */
 export function parseMoment(text: string, nowMs: number): number {
   const [, hours, minutes, seconds] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
   if (hours === undefined) {

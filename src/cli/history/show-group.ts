@@ -1,4 +1,4 @@
-/** The history of a consumer group as people read it. */
+/** Renders the history of a consumer group as text. */
 import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
 import { groupEventWords } from '../../broker/diagnostics/groups/event-words.ts';
 import type { GroupHistory } from '../../broker/operations/group-history.ts';

@@ -1,4 +1,4 @@
-/** The history of a partition as people read it. */
+/** Renders the history of a partition as text. */
 import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
 import { wordsOfEvent } from '../../broker/diagnostics/history/event-words.ts';
 import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
@@ -32,7 +32,7 @@ export function renderHistory(history: PartitionHistory): string {
   return `${tables.join('\n')}${showSilent(history)}`;
 }
 
-/** Says which broker led at this time, and why that ended. */
+/** Describes which broker was the leader at this time, and why its leadership ended. */
 function describeMoment(
   history: PartitionHistory,
   { atMs, leadership: found }: NonNullable<PartitionHistory['at']>,

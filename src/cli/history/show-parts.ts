@@ -1,8 +1,8 @@
-/** What the histories of partitions and groups have in common when people read them. */
+/** Rendering helpers shared by partition and group histories. */
 import type { JoinedHistory } from '../../broker/operations/histories.ts';
 import { oneLine } from '../output/table.ts';
 
-/** Says whose memory is missing. */
+/** Lists the brokers whose history is missing because they could not be queried. */
 export function showSilent({ notAsked }: Pick<JoinedHistory, 'notAsked'>): string {
   const lines = notAsked.map(({ nodeId, reason }) =>
     oneLine(`Broker ${nodeId} could not be asked: ${reason}`),

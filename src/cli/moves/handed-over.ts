@@ -1,6 +1,6 @@
 /**
- * Waits until a drained broker leads no partition that another one could lead. It hands over the metadata itself when it
- * stops.
+ * Waits until a drained broker no longer leads any partition that another broker could lead. The
+ * broker hands over the metadata partition when it stops.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../broker/api.ts';
@@ -15,12 +15,12 @@ const WAIT_MS_MAX = 120_000;
 const POLL_MS = 250;
 
 interface Led {
-  /** Another replica is in sync. */
+  /** Partitions that have another in-sync replica. */
   readonly movable: readonly TopicPartition[];
   readonly others: readonly TopicPartition[];
 }
 
-/** Gives the sentence that says whether the broker may stop. */
+/** Returns a message that says whether the broker can safely be stopped. */
 export async function handedOver(id: NodeId, option: BrokerOption): Promise<string> {
   const deadlineMs = performance.now() + WAIT_MS_MAX;
   for (;;) {

@@ -1,4 +1,7 @@
-/** Where replicas should go when a broker leaves or a topic gets more or fewer. Pure, as plan-balance.ts is. */
+/**
+ * Plans replica moves for removing a broker or changing a topic's replication factor. The functions
+ * are pure, like those in plan-balance.ts.
+ */
 import { BrokerLoads, type Place, type EligibleBrokers } from '../../metadata/broker-loads.ts';
 import { moveOf, type PlannedMove } from '../../metadata/plan-balance.ts';
 import { neighboursOf } from '../../metadata/racks.ts';
@@ -73,7 +76,7 @@ export function planReplicationFactor(
   });
 }
 
-/** The last of those that share their rack with the most others. */
+/** Returns the replica that shares its rack with the most others. Ties go to the last one. */
 function mostCrowded(replicas: readonly NodeId[], { rackOf }: EligibleBrokers): NodeId {
   const neighbours = (id: NodeId) => neighboursOf(id, replicas, rackOf);
   return replicas.toReversed().toSorted((a, b) => neighbours(b) - neighbours(a))[0]!;

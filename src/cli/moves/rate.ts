@@ -1,4 +1,4 @@
-/** `--rate`: how fast replicas are copied, and how fast they really are. */
+/** `--rate`: sets the rate limit for copying replicas, and measures the actual rate. */
 import { InvalidArgumentError } from 'commander';
 import { listMoves, movePartitions } from '../../broker/operations.ts';
 import type { MovingPartition } from '../../broker/operations/list-moves.ts';
@@ -24,7 +24,7 @@ const UNITS: Readonly<Record<string, number>> = {
   gib: 2 ** 30,
 };
 
-/** The unit is required: who types 50 means megabytes. */
+/** The unit is required, because a user who types 50 does not mean 50 bytes. */
 export function parseRate(text: string): CopyRate {
   if (text === 'none') return 0;
   const [, amount, unit = ''] =
@@ -34,7 +34,10 @@ export function parseRate(text: string): CopyRate {
   throw new InvalidArgumentError('It must be a size such as 500kB, 50MB or 1GB, or none.');
 }
 
-/** Gives running moves of the same command the new rate. Returns how many there are. */
+/**
+ * Applies the new rate to running moves that were started by the same command. Returns how many
+ * there are.
+ */
 export async function changeRates(
   planned: readonly TopicPartition[],
   settings: Settings,
@@ -64,11 +67,14 @@ export async function changeRates(
 
 export type CopiedMove = MovingPartition & Pick<MoveProgress, 'copiedBytes'>;
 
-/** Between two looks of a watch. */
+/** Measures the copy rate between two polls of `--watch`. */
 export class RateMeter {
   private readonly looks = new Map<string, { readonly atMs: number; readonly bytes: number }>();
 
-  /** Bytes a second; undefined at the first look, and when another broker leads since the last. */
+  /**
+   * Bytes per second. Undefined on the first poll, and if the leader has changed since the previous
+   * one.
+   */
   rateOf(move: CopiedMove): number | undefined {
     if (move.copiedBytes === undefined) return undefined;
     const name = showTopicPartition(move);

@@ -1,4 +1,7 @@
-/** What all commands that move replicas have in common: they show the plan, start it, and can wait for its end. */
+/**
+ * Shared by all commands that move replicas: shows the plan, starts the moves, and optionally waits
+ * for them.
+ */
 import type { Command } from 'commander';
 import type { BrokerApi } from '../../broker/api.ts';
 import { listBrokers, listMoves, movePartitions } from '../../broker/operations.ts';
@@ -21,7 +24,7 @@ export interface MoveOptions extends WatchOptions {
   readonly dryRun?: boolean;
   readonly watch?: boolean;
   readonly rate?: CopyRate;
-  /** What the command is about, if it is one topic. */
+  /** Set if the command applies to a single topic. */
   readonly topic?: string;
 }
 
@@ -57,7 +60,7 @@ export async function readPlaces(option: BrokerOption): Promise<ClusterPlaces> {
 }
 
 export async function placesIn(broker: BrokerApi): Promise<ClusterPlaces> {
-  // The first question brings the broker up to date for the last one.
+  // The first request brings the broker's metadata up to date for the last one.
   const moving = await broker.ask(listMoves, {});
   const { brokers } = await broker.ask(listBrokers, {});
   const topics = await broker.describeTopics();

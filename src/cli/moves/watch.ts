@@ -1,6 +1,6 @@
 /**
- * Shows what moves, and can wait for the end. A move that cannot go on ends the command after a while, with its reason, and
- * goes on in the cluster as soon as it can.
+ * Shows the partitions being moved, and optionally waits for them. If the moves stay blocked, the
+ * command exits with the reason, and the cluster resumes them as soon as it can.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../broker/api.ts';
@@ -17,9 +17,9 @@ import { tell, writeOutput } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './rate.ts';
 
-/** Partitions still move, or cannot, when a command ends. */
+/** The exit code if moves are still running or blocked. */
 export const MOVING_EXIT_CODE = 10;
-/** Longer than a broker takes to start again. */
+/** Longer than a broker restart. */
 export const PATIENCE_S = 120;
 const WATCH_MS = 1000;
 const SHOWN_MAX = 20;
@@ -41,13 +41,13 @@ const COLUMNS: readonly Column<ShownMove>[] = [
 ];
 
 interface Look {
-  /** How many partitions are still to arrive. */
+  /** Number of partitions still moving. */
   readonly count: number;
-  /** Why none of them can go on. Undefined while one does. */
+  /** Why all moves are blocked. Undefined if at least one is making progress. */
   readonly obstacle?: string;
 }
 
-/** Only a watch has looked before, so only it knows the rate. */
+/** The rate needs two samples, so it is shown only with a `meter` from `--watch`. */
 export async function showMoves(option: BrokerOption, meter?: RateMeter): Promise<Look> {
   const { moves, shown, obstacle } = await readFromCluster(option, look);
   if (moves.length === 0) {
@@ -88,7 +88,7 @@ async function look(broker: BrokerApi): Promise<{
   return { moves, shown, obstacle: `${showTopicPartition(first)} ${first.state}` };
 }
 
-/** Throws when nothing has been able to go on for as long as the caller is patient. */
+/** Throws if all moves have been blocked for `patience` seconds. */
 export async function watchMoves({
   patience = PATIENCE_S,
   ...option

@@ -1,7 +1,7 @@
 /**
- * The one place where an error becomes text: one sentence and a next step, never a stack. FLOTILLA_DEBUG=1
- * adds the stack. Errors are told apart by `name` and `code`, not by class, so that this file, which every
- * start of the command loads, pulls in no broker code.
+ * Turns every CLI error into text: one sentence and a next step, with a stack trace only if
+ * FLOTILLA_DEBUG=1. Errors are identified by `name` and `code` instead of by class, because every
+ * command loads this file and it must not pull in broker code.
  */
 import { CommanderError } from 'commander';
 import type { ErrorName } from '../../model/errors.ts';
@@ -9,14 +9,14 @@ import { CliError } from '../cli-error.ts';
 import { splitStep } from '../split-step.ts';
 
 export interface RenderedError {
-  /** Empty when there is nothing to say: help was shown. */
+  /** Empty if help was shown and there is nothing more to print. */
   readonly text: string;
   readonly exitCode: number;
 }
 
 const DEBUG_HINT = 'run the command again with FLOTILLA_DEBUG=1 to see the stack trace.';
 
-/** What a person can do about it. Names without a row speak for themselves. */
+/** Suggested next steps. Errors without an entry are self-explanatory. */
 const NEXT_STEPS: Partial<Record<ErrorName, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'list the topics with: npx flotilla topic list',
   LEADER_NOT_AVAILABLE: 'see which brokers are running: npx flotilla cluster health',
@@ -56,7 +56,7 @@ const SYSTEM_SENTENCES: Readonly<Record<string, (path: string) => string>> = {
 
 export interface RenderOptions {
   readonly isDebug?: boolean;
-  /** What a person types to see how the command is used. */
+  /** The command that prints the relevant usage. */
   readonly helpCommand?: string;
 }
 
@@ -86,14 +86,14 @@ function withoutStack(error: unknown, helpCommand: string): RenderedError {
   return say(own, next ?? (isExpected(error) ? undefined : DEBUG_HINT));
 }
 
-/** What the operating system refused. Undefined for all other errors. */
+/** Describes a known operating system error. Undefined for all other errors. */
 export function systemSentence(error: unknown): string | undefined {
   const { code, path } = error as { readonly code?: unknown; readonly path?: unknown };
   const sentence = typeof code === 'string' ? SYSTEM_SENTENCES[code] : undefined;
   return sentence?.(typeof path === 'string' ? path : 'A file');
 }
 
-/** Errors whose message was written for a person. */
+/** True for errors whose message was written for users. */
 function isExpected(error: Error): boolean {
   const builtIn = ['Error', 'TypeError', 'RangeError', 'ReferenceError', 'SyntaxError'];
   return !builtIn.includes(error.name) && error.name !== 'InvariantViolation';

@@ -1,4 +1,4 @@
-/** Numbers as people read them. */
+/** Formats numbers for display. */
 export function showCount(value: number): string {
   return value.toLocaleString('en-US');
 }

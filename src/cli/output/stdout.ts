@@ -1,7 +1,7 @@
 /**
- * Standard output as bytes, with back-pressure. It writes through the thread pool instead of
- * `process.stdout`, whose writes to a pipe block the whole process: with a slow reader behind the pipe
- * neither Ctrl-C nor the broker's pings would be answered.
+ * Writes bytes to standard output with backpressure. It uses the thread pool, because
+ * `process.stdout` blocks the whole process when it writes to a pipe. With a slow reader, the
+ * process could then respond to neither Ctrl-C nor the broker's pings.
  */
 import { write } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 
 const writeSome = promisify(write);
 
-/** The reader of our output is gone, as with `| head`. That is a reason to stop and not an error. */
+/** The reader closed our output, as with `| head`. The command stops without reporting an error. */
 export class OutputClosed extends Error {
   override readonly name = 'OutputClosed';
 }
@@ -18,17 +18,26 @@ export class OutputClosed extends Error {
 const STDOUT = 1;
 let pendingWrites = 0;
 
-/** To look at `process.stdout` would make a pipe one that does not block, also for others that write to it. */
+/**
+ * Avoids `process.stdout`, because accessing it makes a pipe non-blocking, even for other processes
+ * that write to it.
+ */
 export function isTerminal(): boolean {
   return isatty(STDOUT);
 }
 
-/** True while a write waits for a reader. The process cannot exit in an orderly way before it returns. */
+/**
+ * True while a write is waiting for the reader. The process cannot exit cleanly until that write
+ * returns.
+ */
 export function isOutputPending(): boolean {
   return pendingWrites > 0;
 }
 
-/** Resolves when all bytes are with the system; they must not change until then. */
+/**
+ * Resolves once the operating system has accepted all bytes. The caller must not modify them until
+ * then.
+ */
 export async function writeOutput(data: Uint8Array | string): Promise<void> {
   const bytes = typeof data === 'string' ? new TextEncoder().encode(data) : data;
   pendingWrites += 1;
@@ -41,7 +50,7 @@ export async function writeOutput(data: Uint8Array | string): Promise<void> {
 
 async function writeFrom(bytes: Uint8Array, at: number): Promise<number> {
   try {
-    // A pipe that does not block takes a part.
+    // A non-blocking pipe may accept only part of the data.
     return (await writeSome(STDOUT, bytes, at, bytes.length - at)).bytesWritten;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -53,11 +62,11 @@ async function writeFrom(bytes: Uint8Array, at: number): Promise<number> {
   }
 }
 
-/** For progress, notices and counts, which never mix with the data. */
+/** Prints progress, notices and counts to stderr, so that they never mix with the data. */
 export function tell(line: string): void {
   try {
     process.stderr.write(`${line}\n`);
   } catch {
-    // Nobody listens any more; the data matters more than the notice.
+    // stderr is closed. Losing a notice must not interrupt the data.
   }
 }

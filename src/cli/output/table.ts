@@ -1,4 +1,7 @@
-/** Rows as plain columns with capital heads, or as JSON: what every reading command prints. */
+/**
+ * Renders rows as plain columns with uppercase headers, or as JSON. All read-only commands use
+ * this.
+ */
 export interface Column<Row> {
   readonly head: string;
   /** Undefined is shown as `-`. */
@@ -7,7 +10,9 @@ export interface Column<Row> {
 
 export type OutputFormat = 'text' | 'json';
 
-/** Two spaces between columns; nothing behind the last cell, so that lines paste well. */
+/**
+ * Separates columns with two spaces and leaves no trailing whitespace, so that lines paste cleanly.
+ */
 export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string {
   const lines = [
     columns.map((column) => column.head),

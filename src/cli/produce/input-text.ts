@@ -1,7 +1,7 @@
 /**
- * Decides whether standard input is bytes or text. Without a byte order mark or an option it is bytes, and newlines
- * separate the records. With a mark or a named encoding it is text: other encodings become UTF-8, the mark is not part
- * of the first record, and a carriage return before the newline belongs to the end of the line.
+ * Decides whether standard input is bytes or text. By default it is bytes, with records separated
+ * by newlines. With a byte order mark or `--encoding` it is text: it is converted to UTF-8, the
+ * mark is stripped, and CRLF counts as a line ending.
  */
 import { InvalidArgumentError } from 'commander';
 import { isUtf8 } from 'node:buffer';
@@ -20,7 +20,7 @@ interface Mark {
   readonly bytes: readonly number[];
 }
 
-/** The longer ones first: that of UTF-32 begins as that of UTF-16 does. */
+/** Longest first, because the UTF-32LE mark starts with the UTF-16LE mark. */
 const MARKS: readonly Mark[] = [
   { encoding: 'utf-32le', bytes: [0xff, 0xfe, 0, 0] },
   { encoding: 'utf-32be', bytes: [0, 0, 0xfe, 0xff] },
@@ -38,7 +38,7 @@ const NOTICES: Readonly<Record<string, string>> = {
 };
 
 const NEWLINE = 10;
-/** A tab; what is below it stands in no text. */
+/** The tab character. Lower bytes do not occur in text. */
 const TEXT_BYTE_MIN = 9;
 /** How much of the start of the input is examined: enough to see that every other byte is 0. */
 const LOOK_BYTES = 64;
@@ -54,7 +54,7 @@ export function parseEncoding(text: string): Encoding {
   }
 }
 
-/** Resolves when the first bytes are there. */
+/** Resolves once the first bytes have arrived. */
 export async function recognise(
   input: AsyncIterable<Uint8Array>,
   named: Encoding | undefined,
@@ -95,7 +95,7 @@ function beginsWith(whole: ArrayLike<number>, begin: ArrayLike<number>): boolean
   return true;
 }
 
-/** The input stays bytes, but it looks like text in another encoding, so give a hint. */
+/** Prints a hint if input that is treated as bytes looks like text in another encoding. */
 function hint(first: Uint8Array, tell: (line: string) => void): void {
   const begin = first.subarray(0, LOOK_BYTES & ~1);
   const isZero = (from: number): boolean =>
@@ -107,7 +107,7 @@ function hint(first: Uint8Array, tell: (line: string) => void): void {
     );
     return;
   }
-  // Up to a newline, so that no character is cut.
+  // Check only complete lines, so that no character is split.
   const lines = first.subarray(0, first.lastIndexOf(NEWLINE) + 1);
   if (!isUtf8(lines) && lines.every((byte) => byte >= TEXT_BYTE_MIN)) {
     tell(

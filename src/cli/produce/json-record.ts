@@ -1,4 +1,7 @@
-/** A record from a line as `consume --format json` writes it. Only the value is needed; nothing is guessed or left out. */
+/**
+ * Parses a record from a line in the format of `consume --format json`. Only the value is required.
+ * Unknown or invalid fields are errors.
+ */
 import { isUtf8 } from 'node:buffer';
 import { nearestName } from '../../config/nearest-name.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
@@ -9,7 +12,7 @@ export interface JsonRecord {
   readonly partition: number | undefined;
 }
 
-/** Says why a line is not a record, as the end of a sentence. */
+/** The message explains why a line is not a record, and completes a sentence. */
 export class NoRecord extends Error {
   override readonly name = 'NoRecord';
 }
@@ -18,7 +21,10 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Some of these are ignored: they say where the record came from, or what its bytes mean. */
+/**
+ * Some of these fields are ignored, because they only describe the record's origin or its decoded
+ * contents.
+ */
 const FIELDS: ReadonlySet<string> = new Set([
   ...['topic', 'partition', 'offset', 'timestampMs'],
   ...['key', 'keyBase64', 'value', 'valueBase64', 'headers'],
@@ -27,7 +33,7 @@ const FIELDS: ReadonlySet<string> = new Set([
 const HEADER_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64']);
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
-/** `nowMs`: for a record without a time. Throws NoRecord. */
+/** `nowMs` is the default timestamp. Throws NoRecord. */
 export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   const fields = fieldsOf(line);
   checkNames(fields, FIELDS);
@@ -80,7 +86,7 @@ function checkNames(fields: Fields, known: ReadonlySet<string>): void {
   }
 }
 
-/** Undefined when neither the text nor the bytes are there. */
+/** Returns undefined if neither the text field nor the Base64 field is present. */
 function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | undefined {
   const text = fields[name];
   const base64 = fields[`${name}Base64`];
@@ -91,7 +97,7 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
   }
   if (text === undefined || text === null) return text;
   if (typeof text !== 'string') throw wrong(name, text);
-  // A half of a surrogate pair has no bytes in UTF-8.
+  // A lone surrogate cannot be encoded as UTF-8.
   if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) throw wrong(name, text);
   return Buffer.from(text);
 }

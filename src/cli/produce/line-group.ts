@@ -1,12 +1,18 @@
-/** Lines that came in together and go to the same partition, until each batch that has some of them is settled. */
+/**
+ * Tracks lines that were read together and go to the same partition, until every batch that
+ * contains them has completed.
+ */
 import type { Part, PartOwner } from '../../client/producer/part.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 
 export class LineGroup implements PartOwner {
   readonly partition: number;
-  /** Empty once they are in batches: a record may keep all the input in memory that came with it. */
+  /**
+   * Cleared once the records are in batches, because a record can keep its whole input chunk in
+   * memory.
+   */
   readonly records: NewRecord[] = [];
-  /** What they take in memory. */
+  /** The memory that the records use. */
   bytes = 0;
   private readonly lines: number[] = [];
   private readonly settled: (bytes: number) => void;

@@ -1,6 +1,7 @@
 /**
- * Records in, batches out, through the lanes of the client's producer: they bring each record into the log once, and in the
- * order of its partition. This chooses the partition of each line, bounds what is in memory, and reports on the batches.
+ * Sends records through the partition queues of the client's producer, which write each record once
+ * and in partition order. This class chooses each line's partition, bounds memory use, and reports
+ * the outcome of each batch.
  */
 import type { Acks } from '../../broker/api.ts';
 import type { CompressionTypes } from '../../client/constants.ts';
@@ -35,25 +36,31 @@ export interface LineProducerOptions {
   readonly partition?: number;
   readonly acks: Acks;
   readonly batchBytesMax: number;
-  /** The most that the topic takes, compressed or not. */
+  /** The topic's maximum batch size, which applies after any compression. */
   readonly messageBytesMax: number;
   readonly lingerMs: number;
   readonly waitingBytesMax: number;
   readonly compression: CompressionName;
   /** Undefined without compression. */
   readonly compress: Compress | undefined;
-  /** Where keyless records begin: random, so that many short runs spread over the partitions. */
+  /**
+   * The first partition for records without a key. It is random, so that many short runs spread
+   * over all partitions.
+   */
   readonly firstPartition: number;
   readonly report: ProduceReport;
-  /** Wants to know where the time went. */
+  /** Collects the batch timings for `--trace`. */
   readonly traces: TraceReport | undefined;
 }
 
 /** How long the leader may take for a batch. */
 const REQUEST_MS_MAX = 30_000;
-/** One is written while the next one is on its way. With more, they would leave before they are full. */
+/**
+ * One batch is being written while the next is in transit. With more, batches would be sent before
+ * they are full.
+ */
 const IN_FLIGHT_MAX = 2;
-/** People wait for a command, so it looks for the next leader sooner than a program does. */
+/** A user is waiting, so the command retries sooner than the library's default. */
 const RETRY = { initialRetryTime: 100, maxRetryTime: 1000 };
 const SEE_BROKERS = 'see which brokers are running: npx flotilla cluster health';
 
@@ -62,11 +69,14 @@ export class LineProducer implements PartitionQueueObserver {
   private readonly chooser: PartitionChooser;
   private readonly sendOptions: SendOptions;
   private open: OpenAccumulator | undefined;
-  /** By partition: what was appended since the last `send`. */
+  /** The records appended since the last `send`, by partition. */
   private readonly groups = new Map<number, LineGroup>();
-  /** The group of the last record: the next one usually belongs there, too. */
+  /** The group of the previous record, which is usually also the group of the next. */
   private last: LineGroup | undefined;
-  /** Where records without a key go at the moment, and how much of a batch they have filled there. */
+  /**
+   * The current partition for records without a key, and how many bytes they have added to its
+   * batch.
+   */
   private filling = -1;
   private filledBytes = 0;
   private waitingBytes = 0;
@@ -101,7 +111,7 @@ export class LineProducer implements PartitionQueueObserver {
       lingerMs,
     };
     const compress = (_: CompressionTypes, batch: Uint8Array) => this.compress(batch);
-    // On a slow line, what was read waits for minutes.
+    // On a slow network, records may wait in the queue for minutes.
     const hooks = { compress, decompress: decompressed, observer: this, hasPatientQueue: true };
     this.open = await openAccumulator(kafka, config, hooks, signal).catch((error: Error) => {
       throw notConnected(causeOf(error));
@@ -109,7 +119,10 @@ export class LineProducer implements PartitionQueueObserver {
     return this;
   }
 
-  /** `partition`: the one that the record itself names. The caller has made sure that the record fits in a batch. */
+  /**
+   * `partition` is the one specified in the record, if any. The caller has checked that the record
+   * fits in a batch.
+   */
   append(record: NewRecord, line: number, partition?: number): void {
     const chosen = this.chooser.choose(record.key, partition);
     const bytes = recordBytesMax(record);
@@ -121,20 +134,23 @@ export class LineProducer implements PartitionQueueObserver {
     if (this.filledBytes >= this.options.batchBytesMax) this.fillNext(chosen);
   }
 
-  /** Sends what was appended. Resolves when there is room for more; rejects once a batch could not be delivered. */
+  /**
+   * Sends the appended records. Resolves when there is capacity for more, and rejects once a batch
+   * could not be delivered.
+   */
   async ready(): Promise<void> {
     this.send();
     await this.until(() => this.waitingBytes <= this.options.waitingBytesMax);
   }
 
-  /** Resolves when everything is settled. */
+  /** Resolves when every batch has completed. */
   async flush(): Promise<void> {
     this.send();
     this.open?.accumulator.flush();
     await this.until(() => this.waitingBytes === 0);
   }
 
-  /** Gives up what is not settled. */
+  /** Abandons the batches that have not completed. */
   async close(): Promise<void> {
     this.isClosed = true;
     await this.open?.close();
@@ -163,7 +179,10 @@ export class LineProducer implements PartitionQueueObserver {
     traces?.add({ name, trace, clientMs: tookMs });
   }
 
-  /** A broker refuses a batch for what is in it, and takes the next one. After anything else the run is over. */
+  /**
+   * If the broker rejects a batch for its contents, the run continues with the next one. Any other
+   * failure ends the run.
+   */
   private notWritten(partition: number, batch: OutboxBatch, error: Error): void {
     if (this.failure !== undefined) return;
     const { topic, report } = this.options;
@@ -181,12 +200,15 @@ export class LineProducer implements PartitionQueueObserver {
     );
     failure.cause = error;
     this.failure = { error: failure };
-    // What comes behind it in its partition must not take its place.
+    // Close the queue, so that later batches cannot be written after the gap.
     this.open?.accumulator.to(topic, partition).close(failure);
     this.wakeAll();
   }
 
-  /** The batch of this partition takes no more. */
+  /**
+   * Called when this partition's batch is closed. Moves records without a key on to the next
+   * partition.
+   */
   private fillNext(partition: number): void {
     if (partition !== this.filling) return;
     this.chooser.batchClosed(partition);
@@ -237,12 +259,15 @@ export class LineProducer implements PartitionQueueObserver {
   }
 }
 
-/** Whether a batch that is sent again is written once. Nobody hears of a gap in the sequence with acks 0. */
+/**
+ * Whether batches are idempotent. They are not with acks=0, because the producer would never learn
+ * of a sequence gap.
+ */
 function hasSequence(acks: Acks): boolean {
   return acks !== 0;
 }
 
-/** These lanes have lines only. */
+/** The first and last input line of a batch. These queues contain only LineGroup parts. */
 function linesOf({ parts }: OutboxBatch): readonly [first: number, last: number] {
   const lines = parts.flatMap((part) =>
     part.owner instanceof LineGroup ? part.owner.linesOf(part) : [],
@@ -257,7 +282,7 @@ function notConnected(cause: Error): CliError {
   return error;
 }
 
-/** Without what the client says about its retries. */
+/** Unwraps the client's retry errors to get the underlying cause. */
 function causeOf(error: Error): Error {
   const isWrapped =
     error instanceof KafkaJSNumberOfRetriesExceeded || error instanceof FlotillaOutcomeUnknown;

@@ -1,10 +1,10 @@
 /**
- * Cuts a byte stream into lines at `\n` and at nothing else; the bytes of a line stay what they are. A last
- * line without `\n` is a line, an empty line is one too. Memory is bounded: of a line above the limit nothing
- * is kept but its size.
+ * Splits a byte stream into lines at line feeds only, and leaves the bytes unchanged. Empty lines
+ * count, and so does a final line without a line feed. To bound memory, only the size of an
+ * oversized line is kept.
  */
 export interface LineSink {
-  /** A view on the input, or a copy. */
+  /** `bytes` is either a view on the input or a copy. */
   line(bytes: Uint8Array): void;
   tooLong(sizeBytes: number): void;
 }
@@ -14,10 +14,16 @@ const NEWLINE = 10;
 export class LineSplitter {
   private readonly lineBytesMax: number;
   private readonly sink: LineSink;
-  /** The begun line, `begunBytes` long. Copied, since a small view would pin the chunk that it came from. */
+  /**
+   * The current partial line, `begunBytes` long. It is copied, because a small view would keep its
+   * whole chunk in memory.
+   */
   private begun = new Uint8Array(256);
   private begunBytes = 0;
-  /** Counts on after the limit, when `begun` no longer takes part. */
+  /**
+   * True while there is a partial line, including an oversized one whose bytes are only being
+   * counted.
+   */
   private hasBegun = false;
 
   constructor(lineBytesMax: number, sink: LineSink) {

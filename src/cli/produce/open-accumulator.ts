@@ -1,6 +1,6 @@
 /**
- * The inside of the client's producer: lanes that take records as they are and say what becomes of each batch. `send` knows
- * nothing of lines, and would cost more for each.
+ * Opens the producer's internal accumulator, whose partition queues take raw records and report the
+ * outcome of each batch. The public `send` cannot track input lines, and costs more per record.
  */
 import { contextOf, createParts } from '../../client/context.ts';
 import { nodePlatform } from '../../client/node/node-platform.ts';
@@ -14,7 +14,7 @@ import type { ProducerConfig } from '../../client/types/producer.ts';
 
 export interface OpenAccumulator {
   readonly accumulator: RecordAccumulator;
-  /** What is not written yet fails. */
+  /** Fails all records that have not been written yet. */
   readonly close: () => Promise<void>;
 }
 
@@ -32,10 +32,11 @@ export async function openAccumulator(
 ): Promise<OpenAccumulator> {
   const context = contextOf(kafka, nodePlatform);
   const { cluster } = createParts(context, { namespace: 'producer', config });
-  // A batch ends with its time. Connecting and logging in end by number, or the command would hang.
+  // Batches are retried until their delivery timeout. Connecting and logging in keep their retry
+  // limit, or the command would hang.
   const retry = { ...config.retry, retries: Number.MAX_SAFE_INTEGER };
   const settings = producerSettings({ ...config, retry }, context.retry);
-  // The topic was there when the command began.
+  // The topic existed when the command started.
   const refreshTopic = async (): Promise<void> => undefined;
   const accumulator = new RecordAccumulator({ ...settings, ...hooks, cluster, refreshTopic });
   await cluster.connect({ signal });

@@ -1,14 +1,15 @@
 import { partitionForKey } from '../../record/murmur2.ts';
 
 /**
- * Where a record goes: the partition that was asked for, else the one that the record names, else by the hash of its key,
- * else (no key) the partition that is being filled, which changes each time a batch is closed (Kafka's sticky partitioner).
+ * Chooses a record's partition. In order of precedence: the command-line option, the partition in
+ * the record, then the hash of its key. Records without a key go to one partition until its batch
+ * is closed, like in Kafka's sticky partitioner.
  */
 export class PartitionChooser {
   private readonly partitionCount: number;
   private readonly fixed: number | undefined;
   private sticky: number;
-  /** All records of a run may have the same one. */
+  /** Cached, because all records of a run may have the same key. */
   private lastKey: Uint8Array | undefined;
   private ofLastKey = 0;
 

@@ -1,4 +1,4 @@
-/** Counts what became of the records, and prints the last line. */
+/** Counts the outcomes of the records, and prints the summary line. */
 import type { Acks } from '../../broker/api.ts';
 import { countOf, showBytes, showCount } from '../output/show.ts';
 
@@ -9,7 +9,7 @@ export interface RefusedBatch {
   readonly reason: string;
 }
 
-/** The speed of fewer says nothing but how long the connection took. */
+/** With fewer records, the rate would only reflect the connection time. */
 const RATED_RECORDS_MIN = 1000;
 
 const COMPLAINTS_MAX = 20;
@@ -26,18 +26,18 @@ const WAITED_FOR: Readonly<Record<Acks, string>> = {
 };
 
 export class ProduceReport {
-  /** Lines read and bytes of their values, whatever became of them. */
+  /** Lines read and bytes of their values, regardless of outcome. */
   lines = 0;
   bytes = 0;
   acknowledgedRecords = 0;
   unconfirmedRecords = 0;
-  /** Lines that were not sent, and records that a broker refused. */
+  /** Lines that were not sent, plus records that a broker rejected. */
   refusedRecords = 0;
-  /** Counts the records of all batches whose turn has come, whatever their outcome. */
+  /** Records in all batches sent so far, regardless of outcome. */
   sentRecords = 0;
-  /** Counts those of them that were acknowledged, refused, or sent without waiting for an answer. */
+  /** Sent records that were acknowledged, rejected, or sent with acks=0. */
   settledRecords = 0;
-  /** Why the last try failed; undefined while all goes well. */
+  /** Why the last attempt failed. Undefined once a batch has completed. */
   lastTrouble: string | undefined;
   readonly ranges = new Map<number, OffsetRange>();
 
@@ -53,7 +53,7 @@ export class ProduceReport {
     this.tell = tell;
   }
 
-  /** Read, and neither in the log nor refused. */
+  /** Records that were read but are neither written nor rejected yet. */
   get unsettledRecords(): number {
     const settled = this.acknowledgedRecords + this.unconfirmedRecords + this.refusedRecords;
     return this.lines - this.blankLines - settled;
@@ -67,7 +67,10 @@ export class ProduceReport {
     this.lastTrouble = error instanceof Error ? error.message : String(error);
   }
 
-  /** Without offsets: the broker has the records for so long that it has forgotten where. */
+  /**
+   * `offsets` is undefined for a duplicate batch so old that the broker no longer remembers its
+   * offsets.
+   */
   acknowledged(
     partition: number,
     recordCount: number,
@@ -117,7 +120,7 @@ export class ProduceReport {
     );
   }
 
-  /** A whole file may be wrong in the same way. */
+  /** Limits the number of messages, because every line of a file may have the same error. */
   private complain(line: string): void {
     this.complaints += 1;
     if (this.complaints <= COMPLAINTS_MAX) this.tell(line);

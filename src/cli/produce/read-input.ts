@@ -1,4 +1,7 @@
-/** From standard input to the producer: bytes, lines, records. What a line may be depends on the format. */
+/**
+ * Splits standard input into lines, parses them into records according to the format, and passes
+ * them to the producer.
+ */
 import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../../record/records.ts';
@@ -20,27 +23,27 @@ export interface ReadInputOptions {
   readonly format: InputFormat;
   readonly encoding: Encoding | undefined;
   readonly key: Uint8Array | null;
-  /** Where all records go, whatever they say. */
+  /** If set, overrides the partition of every record. */
   readonly partition: number | undefined;
   readonly partitionCount: number;
   /** The limit for a batch as it is sent. */
   readonly messageBytesMax: number;
-  /** Whether records are compressed: one may then be larger than what is sent of it. */
+  /** With compression, a record may be larger than the batch size limit. */
   readonly isCompressed: boolean;
   readonly stopsOnError: boolean;
   readonly tell: (line: string) => void;
 }
 
-/** Takes a line, numbered from 1. */
+/** Handles one line. Lines are numbered from 1. */
 type TakeLine = (bytes: Uint8Array, line: number, nowMs: number) => void;
 
 const CARRIAGE_RETURN = 13;
-/** JSON needs up to six bytes for one, and some more around each header. */
+/** JSON needs up to six bytes per byte of data, plus overhead for each header. */
 const JSON_BYTES_PER_BYTE = 16;
 /** A line can also hold the decoded key and value. */
 const DECODED_FIELDS_BYTES_MAX = 2 * DECODED_BYTES_MAX;
 
-/** Resolves when all that was read is delivered or refused. */
+/** Resolves when everything that was read has been delivered or rejected. */
 export async function readInput(
   options: ReadInputOptions,
   producer: LineProducer,
@@ -77,7 +80,7 @@ export async function readInput(
     nowMs = Date.now();
     if (!interrupted.aborted) splitter.end();
   } finally {
-    // Also when the input could not be read to its end.
+    // Flush even if reading the input failed.
     await producer.flush();
   }
 }
@@ -146,7 +149,10 @@ function rejectJsonDocument(firstLine: Uint8Array): void {
   );
 }
 
-/** Exact where it comes near to `limit`. */
+/**
+ * The size of a batch with only this record. It is an upper bound if that is within `limit`, and
+ * exact otherwise.
+ */
 function loneBatchBytes(record: NewRecord, limit: number): number {
   const most = BATCH_HEADER_BYTES + recordBytesMax(record);
   if (most <= limit) return most;
@@ -155,12 +161,12 @@ function loneBatchBytes(record: NewRecord, limit: number): number {
   return builder.sizeBytes;
 }
 
-/** Spaces, tabs and a carriage return; an empty line is one, too. */
+/** True for an empty line, or a short one with only spaces, tabs and carriage returns. */
 function isBlank(line: Uint8Array): boolean {
   return line.length < 8 && line.every((byte) => byte === 32 || byte === 9 || byte === 13);
 }
 
-/** Ends at Ctrl-C even when the input gives nothing more. What was read by then is still delivered. */
+/** Stops on Ctrl-C even if the input is blocked. Data that was already read is still delivered. */
 async function* untilAborted(
   input: AsyncIterable<Uint8Array>,
   signal: AbortSignal,

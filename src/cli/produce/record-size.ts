@@ -1,4 +1,7 @@
-/** Sizes of records inside a batch v2, so that a line over the limit is known before anything is built. */
+/**
+ * Computes record sizes in the v2 batch format, to detect an oversized line before building a
+ * batch.
+ */
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 
 /** The size of a batch with one record. It is exact, because every delta is 0. */

@@ -39,7 +39,7 @@ export interface ProduceOptions {
   /** Default: text. */
   readonly format?: InputFormat;
   readonly encoding?: Encoding;
-  /** Prints where the time of the batches went. */
+  /** Print a timing breakdown of the batches. */
   readonly trace?: boolean;
 }
 
@@ -48,7 +48,7 @@ const PROGRESS_MS = 500;
 
 export interface ProduceRun {
   readonly client: ClusterClient;
-  /** How the client's producer reaches the same brokers. */
+  /** The config for the client's producer, with the same brokers. */
   readonly kafka: () => Promise<KafkaConfig>;
   readonly topic: string;
   readonly options: ProduceOptions;
@@ -56,7 +56,7 @@ export interface ProduceRun {
   readonly interrupted: AbortSignal;
 }
 
-/** The exit code. Throws when the run could not be carried out, after the final line. */
+/** Returns the exit code. If the run fails, prints the summary line and then throws. */
 export async function runProduce(run: ProduceRun): Promise<number> {
   const { client, topic, options, interrupted } = run;
   await installNatives();
@@ -128,7 +128,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     traces?.end();
     tell(report.summary((performance.now() - startedAt) / 1000));
     const closed = producer.close();
-    // A broker that is silent would keep somebody waiting who wants to end.
+    // After Ctrl-C, do not keep the user waiting for an unresponsive broker.
     if (!interrupted.aborted) await closed;
   }
   if (report.refusedRecords > 0) return 1;
@@ -147,7 +147,10 @@ async function readLimits(
   return await retrying(() => client.use(read), retryingAtStart(mayReadAgain));
 }
 
-/** Whoever may only write gets the default; the broker refuses what is larger than the topic allows. */
+/**
+ * A user who may not describe the topic's configs gets the default limit. The broker still rejects
+ * batches above the real limit.
+ */
 async function readRules(
   broker: BrokerApi,
   topic: string,
@@ -160,14 +163,14 @@ async function readRules(
   const needsKeys = valueOf('cleanup.policy')?.includes('compact') === true;
   const messageBytesMax = valueOf('max.message.bytes');
   if (messageBytesMax !== undefined) return { messageBytesMax: Number(messageBytesMax), needsKeys };
-  // Loaded only here, since it takes a moment.
+  // Loaded lazily, because the module is slow to load.
   const { SETTINGS } = await import('../../config/settings.ts');
   return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys };
 }
 
 const CLEAR_LINE = '\r\u001b[K';
 
-/** The line of the progress has no end; it comes again below. */
+/** Clears the unterminated progress line first. The next update redraws it below the message. */
 function tellAboveProgress(line: string): void {
   tell(process.stderr.isTTY ? `${CLEAR_LINE}${line}` : line);
 }

@@ -1,6 +1,6 @@
 /**
- * Watches a run that gets no further: says what it waits for and, when the run was interrupted, gives up what no broker
- * acknowledges. Without it a command would be silent until the delivery of a batch runs out of time.
+ * Detects a stalled run. It reports what the run is waiting for and, after an interruption, gives
+ * up on unacknowledged records. Without it, the command would be silent until the delivery timeout.
  */
 import { CliError } from '../cli-error.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../wait-times.ts';
@@ -15,14 +15,14 @@ export interface StallWatchOptions {
   readonly tell: (line: string) => void;
 }
 
-/** A broker that slows a client down reads on later, and says nothing. */
+/** A broker throttles a client by pausing reads, without notifying it. */
 const SILENCE = 'No majority has confirmed them, or a quota slows this client down';
 const LOOK_MS = 250;
-/** For each batch after Ctrl-C: enough for a cluster that is well. */
+/** How long to wait for each batch after Ctrl-C. This is enough for a healthy cluster. */
 const LAST_BATCH_MS_MAX = 3_000;
 
 export class StallWatch {
-  /** Rejects when nothing is acknowledged any more after an interruption. */
+  /** Rejects if acknowledgments stop after an interruption. */
   readonly givenUp: Promise<never>;
   private readonly options: StallWatchOptions;
   private readonly timer: NodeJS.Timeout;
@@ -35,7 +35,7 @@ export class StallWatch {
   constructor(options: StallWatchOptions) {
     this.options = options;
     this.givenUp = new Promise((_, reject) => (this.giveUp = reject));
-    // Nobody may be waiting for it any more.
+    // Avoid an unhandled rejection if the run has already finished.
     this.givenUp.catch(() => undefined);
     this.timer = setInterval(() => this.look(performance.now()), LOOK_MS);
   }

@@ -1,11 +1,14 @@
-/** Prints what the traces of `produce --trace` say: the first ones in full, and at the end the slowest of the others. */
+/**
+ * Prints the traces of `produce --trace`: the first few as they arrive, and the slowest of the rest
+ * at the end.
+ */
 import type { ProduceTrace } from '../../model/produce-trace.ts';
 import { showCount } from '../output/show.ts';
 
 interface TracedBatch {
   readonly name: string;
   readonly trace: ProduceTrace;
-  /** From sending the request until its answer was here. */
+  /** Time from sending the request to receiving its response. */
   readonly clientMs: number;
 }
 

@@ -1,11 +1,14 @@
-/** Which of the Raft groups of a simulated life people want to see. */
+/** Chooses which Raft group of a simulation run to show. */
 import { remarkable } from '../../sim/recorder/excerpt.ts';
 import type { RecordedGroup } from '../../sim/recorder/recorded-group.ts';
 import { CliError } from '../cli-error.ts';
 
 export interface GroupChoice {
   readonly seed: number;
-  /** Such as `orders/0`. Default: the group that the violation names, or the one in which most happened. */
+  /**
+   * For example `orders/0`. Default: the group named in the violation, or else the one with the
+   * most notable events.
+   */
   readonly partition?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Plays a seed of the simulator, and keeps what one Raft group did in it. */
+/** Runs the simulator with a seed, and records the events of one Raft group. */
 import type { GroupRecording } from '../../raft/recording.ts';
 import { fastTurns } from '../../sim/command/turns.ts';
 import { around, highlights } from '../../sim/recorder/excerpt.ts';
@@ -9,7 +9,7 @@ import { installNatives } from '../natives.ts';
 import { chooseGroup, type GroupChoice } from './choose-group.ts';
 
 export interface RecordedSeed extends GroupChoice {
-  /** Default: when something broke, or all that is remarkable. */
+  /** Default: the time of the violation if there is one, and otherwise all notable events. */
   readonly atSeconds?: number | undefined;
 }
 

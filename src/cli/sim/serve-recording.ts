@@ -1,4 +1,4 @@
-/** Serves a recording and the part of the console that plays it, to this machine only. */
+/** Serves a recording and the console's player for it, on loopback only. */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { consoleFiles, type ConsoleFiles } from '../../gateway/http/console-files.ts';
@@ -11,7 +11,7 @@ export interface RecordingServer {
 }
 
 const HOST = '127.0.0.1';
-/** The page loads and reaches nothing but this server. */
+/** The page may load from and connect to this server only. */
 const POLICY = [
   "default-src 'none'",
   ...["script-src 'self'", "style-src 'self'", "connect-src 'self'", "img-src 'self'"],

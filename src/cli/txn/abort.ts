@@ -1,4 +1,4 @@
-/** `txn abort`: looks at the transaction, asks, and then ends it. */
+/** `txn abort` looks up the transaction, asks for confirmation, and aborts it. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import {
@@ -41,7 +41,7 @@ export async function abortById(transactionalId: string, options: AbortOptions):
 }
 
 interface Wanted extends TopicPartition {
-  /** Undefined: the only one that hangs there. */
+  /** May be omitted if the partition has only one hanging transaction. */
   readonly producerId: number | undefined;
 }
 
@@ -55,7 +55,10 @@ export async function abortHanging(wanted: Wanted, options: AbortOptions): Promi
   await print({ ...place, isAborted: true }, text, options);
 }
 
-/** Refuses any other: its coordinator could still commit it in its other partitions. */
+/**
+ * Rejects a transaction that is not hanging, because its coordinator could still commit it in other
+ * partitions.
+ */
 async function findHanging(broker: BrokerApi, wanted: Wanted): Promise<TransactionView> {
   const { topic, partition, producerId } = wanted;
   await findTopic(broker, topic, partition);

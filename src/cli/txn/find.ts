@@ -1,4 +1,4 @@
-/** What `flotilla txn` asks a cluster, with refusals in the words of the command. */
+/** The requests of `flotilla txn`, with broker errors translated into CLI messages. */
 import { shellWord } from '../../base/shell-word.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import {
@@ -9,7 +9,7 @@ import {
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 
-/** An older broker only says that it does not know the request. */
+/** Explains the error from an older broker, which only reports an unsupported request. */
 export async function askAboutTransactions<T>(asked: Promise<T>): Promise<T> {
   try {
     return await asked;
@@ -37,7 +37,7 @@ export async function findTransaction(
   }
 }
 
-/** The ids that have nothing open, by name. */
+/** The transactional ids without an open transaction, sorted by name. */
 export async function idleIds(broker: BrokerApi): Promise<TransactionView[]> {
   const phases = ['Empty', 'CompleteCommit', 'CompleteAbort'] as const;
   const { transactions } = await broker.transaction({ kind: 'list', phases, producerIds: [] });

@@ -1,4 +1,4 @@
-/** Transactions as people read them on a terminal. */
+/** Renders transactions as text. */
 import { showDuration, showPartitions } from '../../broker/diagnostics/groups/finding.ts';
 import type {
   TransactionsView,
@@ -9,7 +9,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import { showCount } from '../output/show.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
 
-/** Further ones are in the table. */
+/** Maximum number of overdue transactions to explain. The rest appear only in the table. */
 const EXPLAINED_MAX = 5;
 
 const COLUMNS: readonly Column<TransactionView>[] = [
@@ -40,7 +40,7 @@ export function renderList(views: readonly TransactionView[]): string {
   return [renderTable(LIST_COLUMNS, views), ...overdue.map(renderAdvice)].join('\n');
 }
 
-/** What the list lacks. */
+/** Notices about what is missing from the list. */
 export function noticesOf({ omitted, notAsked, coordinatorsProblem }: TransactionsView): string[] {
   return [
     ...(omitted > 0 ? [`${showCount(omitted)} younger ones are not shown; try --topic.`] : []),

@@ -1,4 +1,7 @@
-/** Passwords for SCRAM (RFC 5802). They stay in this page: the broker gets what is enough to check them. */
+/**
+ * Derives SCRAM credentials (RFC 5802). The password never leaves the browser, and the broker
+ * receives only the keys needed to verify it.
+ */
 import {
   SCRAM_ITERATIONS,
   SCRAM_KEY_BYTES,
@@ -12,7 +15,7 @@ import type { BlockedReason } from '../live/blocked-reasons.ts';
 const SALT_BYTES = 24;
 const SUGGESTED_BYTES = 18;
 
-/** Browsers have Web Crypto only on some pages. */
+/** Web Crypto is available only in secure contexts. */
 export function passwordBlocker(): BlockedReason | undefined {
   if ((globalThis as { isSecureContext?: boolean }).isSecureContext !== false) return undefined;
   return {
@@ -28,7 +31,7 @@ export function suggestedPassword(): string {
     .replaceAll('/', '_');
 }
 
-/** One for each mechanism, as `flotilla user add` makes them. */
+/** Derives one credential per mechanism, like `flotilla user add`. */
 export function credentialsOf(
   user: string,
   password: string,

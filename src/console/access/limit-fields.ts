@@ -1,4 +1,7 @@
-/** Quotas as a form has them: megabytes, and `*` for each one that has no limit of its own. */
+/**
+ * Converts quotas to and from form fields. Rates are in megabytes, and `*` stands for the default
+ * entity.
+ */
 import { WILDCARD } from '../../model/acl.ts';
 import {
   QUOTA_LIMITS,
@@ -25,7 +28,9 @@ function field(label: string, unit: number): LimitField {
   return { label, unit, show: (value) => (value === undefined ? '' : String(value / unit)) };
 }
 
-/** `entity`: for whom, if the form does not ask. Throws an Error with a sentence for the user. */
+/**
+ * `entity` is given if the form has no fields for it. Throws an Error with a message for the user.
+ */
 export function limitsFrom(
   text: (field: string) => string,
   entity: QuotaEntity | undefined,
@@ -45,13 +50,19 @@ export function limitsFrom(
   };
 }
 
-/** For a new one, whose empty fields would take away what there is. */
+/**
+ * Rejects a new quota for an entity that already has one, because its empty fields would remove the
+ * existing limits.
+ */
 export function refuseKnown(change: QuotaEntity, quotas: readonly QuotaEntity[]): void {
   if (!quotas.some((one) => entityKey(one) === entityKey(change))) return;
   throw new Error('There is such a limit already. Change that one.');
 }
 
-/** Without a user is for any; null is for each that has no limit of its own. */
+/**
+ * An absent user means any user, and null means the default for each user without a quota of its
+ * own.
+ */
 export function entityKey({ user, clientId }: QuotaEntity): string {
   return JSON.stringify({ user, clientId });
 }

@@ -1,4 +1,4 @@
-/** Quotas: how much users and programs may use of each broker. */
+/** The table of quotas, which are per-broker limits for users and client ids. */
 import { useSignal } from '@preact/signals';
 import { quotaToWire } from '../../broker/operations/quota-form.ts';
 import { WILDCARD } from '../../model/acl.ts';
@@ -17,7 +17,7 @@ export function Limits({
   whyNot,
 }: {
   readonly quotas: readonly Quota[];
-  /** Only of this one. */
+  /** Set if the table shows the quotas of a single user. */
   readonly user?: string;
   readonly whyNot: BlockedReason | undefined;
 }) {

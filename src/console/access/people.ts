@@ -1,4 +1,4 @@
-/** Who may do what: users, permissions and limits put together by the names that they share. */
+/** Groups users, ACLs and quotas by principal. */
 import { USER_PREFIX, WILDCARD, type Acl } from '../../model/acl.ts';
 import type { Quota } from '../../model/quotas.ts';
 import type { UserEntry } from '../../model/users.ts';
@@ -7,7 +7,7 @@ import { ruleText, rulesOf } from './rules.ts';
 export interface Person {
   /** Such as `User:alice`; `User:*` is everybody. */
   readonly principal: string;
-  /** How it can log in with a password. */
+  /** The SCRAM mechanisms for which the user has a password. */
   readonly mechanisms: readonly string[];
   readonly acls: readonly Acl[];
   readonly quotas: readonly Quota[];
@@ -19,7 +19,10 @@ export interface Known {
   readonly quotas: readonly Quota[];
 }
 
-/** Users who have none of these are not known: a certificate or a token is enough to log in. */
+/**
+ * Users without a password, ACL or quota are not listed, although they can still log in with a
+ * certificate or token.
+ */
 export function peopleOf({ users, acls, quotas }: Known): readonly Person[] {
   const people = new Map<string, { mechanisms: string[]; acls: Acl[]; quotas: Quota[] }>();
   const find = (principal: string) => {
@@ -40,19 +43,28 @@ export function personOf(principal: string, known: Known): Person {
   return found ?? { principal, mechanisms: [], acls: [], quotas: [] };
 }
 
-/** `alice`, and `everybody` for `User:*`. Kafka's tools can also name other kinds of clients. */
+/**
+ * Returns `alice` for `User:alice`, and `everybody` for `User:*`. Kafka's tools can also create
+ * other principal types.
+ */
 export function nameOf(principal: string): string {
   if (principal === USER_PREFIX + WILDCARD) return 'everybody';
   return principal.startsWith(USER_PREFIX) ? principal.slice(USER_PREFIX.length) : principal;
 }
 
-/** The name of one user. Undefined for everybody, and for other kinds of clients: they have no password and no limit of their own. */
+/**
+ * The user name of a principal. Undefined for the wildcard and for other principal types, which
+ * have no password or quota.
+ */
 export function userOf(principal: string): string | undefined {
   const isOne = principal.startsWith(USER_PREFIX) && principal !== USER_PREFIX + WILDCARD;
   return isOne ? principal.slice(USER_PREFIX.length) : undefined;
 }
 
-/** Why there can be no new user of this name: it would change the password of another. `users`: undefined if they are not known. */
+/**
+ * Returns an error if the name is taken, because adding the user would overwrite the existing
+ * password. `users` is undefined if the list is unavailable.
+ */
 export function faultOfNewName(
   name: string,
   users: readonly UserEntry[] | undefined,

@@ -1,4 +1,4 @@
-/** Allows somebody something, or changes what a rule allows. */
+/** Dialogs for adding a permission and for changing a rule's operations. */
 import { useSignal } from '@preact/signals';
 import {
   CLUSTER_NAME,
@@ -18,7 +18,7 @@ import { aclsOf, targetText, type Rule } from './rules.ts';
 
 type Resource = keyof typeof OPERATIONS_ON;
 
-/** What is ticked at first. */
+/** The operation that is checked by default. */
 const USUAL: Readonly<Record<Resource, AclOperation>> = {
   topic: 'read',
   group: 'read',
@@ -30,7 +30,7 @@ export function NewRule({
   principal,
   onClose,
 }: {
-  /** Undefined: the form asks for whom. */
+  /** If undefined, the form asks for the user. */
   readonly principal?: string;
   readonly onClose: () => void;
 }) {
@@ -166,7 +166,7 @@ function readGroup({ principal, host }: Pick<Acl, 'principal' | 'host'>, name: s
   };
 }
 
-/** What is no longer ticked is taken away. */
+/** Operations that the user unchecks are removed from the rule. */
 export function ChangeRule({
   rule,
   onClose,
@@ -187,7 +187,8 @@ export function ChangeRule({
       isIncomplete={added.length + removed.length === 0}
       onClose={onClose}
       submit={async () => {
-        // In this order, so that nobody is without a right that he keeps.
+        // Add before removing, so that the principal never temporarily loses a permission that it
+        // is meant to keep.
         if (added.length > 0) {
           await administer({ createAcls: { acls: aclsOf({ ...rule, operations: added }) } });
         }
@@ -223,7 +224,7 @@ function Operations({
   readonly chosen: readonly AclOperation[];
   readonly onChange: (chosen: readonly AclOperation[]) => void;
 }) {
-  // Kafka's tools can also set others.
+  // Kafka's tools can also set operations that the console does not offer.
   const known: readonly AclOperation[] = ['all', ...(OPERATIONS_ON[resource] ?? [])];
   const all = [...known, ...chosen.filter((one) => !known.includes(one))];
   return (

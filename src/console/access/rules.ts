@@ -1,4 +1,4 @@
-/** Permissions as people say them: those that differ only in what may be done are one rule. */
+/** Groups ACLs for display: ACLs that differ only in their operation form one rule. */
 import { WILDCARD, type Acl, type AclOperation } from '../../model/acl.ts';
 
 export interface Rule extends Omit<Acl, 'operation'> {

@@ -1,15 +1,15 @@
-/** What `/v1/acls`, `/v1/users` and `/v1/quotas` hold. */
+/** Loads the responses of `/v1/acls`, `/v1/users` and `/v1/quotas`. */
 import { useView, type ViewError } from '../live/use-view.ts';
 import type { Known } from './people.ts';
 
 const INTERVAL_MS = 2000;
 
 export interface AccessView {
-  /** Undefined until all have come, or been refused. */
+  /** Undefined until all three requests have succeeded or failed. */
   readonly known: Known | undefined;
-  /** Undefined if they are not known now. */
+  /** Undefined if the user list is currently unavailable. */
   readonly users: Known['users'] | undefined;
-  /** Why some of it is missing. */
+  /** The errors of the requests that failed. */
   readonly errors: readonly ViewError[];
 }
 

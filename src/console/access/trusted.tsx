@@ -1,4 +1,7 @@
-/** Says when permissions do not count for somebody, because the settings of the brokers trust him. */
+/**
+ * Shows a notice if ACLs do not apply to a principal, because the broker settings give it full
+ * access.
+ */
 import { useSignal, useSignalEffect } from '@preact/signals';
 import { CLUSTER_NAME } from '../../model/acl.ts';
 import { administer } from '../live/administer.ts';
@@ -17,7 +20,7 @@ export function Trusted({ principal }: { readonly principal: string }) {
     const question = { principal, operation: 'alter', resource: 'cluster', name: CLUSTER_NAME };
     administer({ explainAccess: question }).then(
       ({ access }) => (trustedAs.value = access?.trustedAs as keyof typeof WORDS),
-      // Whoever may not ask sees why the rest of the page is missing.
+      // Ignore errors. The rest of the page already tells a user without permission what is wrong.
       () => undefined,
     );
   });

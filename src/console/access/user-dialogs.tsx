@@ -15,7 +15,7 @@ export function NewUser({
   users,
   onClose,
 }: {
-  /** Undefined if they are not known. */
+  /** Undefined if the user list is unavailable. */
   readonly users: readonly UserEntry[] | undefined;
   readonly onClose: () => void;
 }) {

@@ -52,7 +52,7 @@ export function BrokerSettings({ nodeId }: { readonly nodeId: string }) {
   );
 }
 
-/** By name and documentation, so that who does not know a name finds it. */
+/** Also searches the documentation, so that users can find a setting without knowing its name. */
 function matching(settings: readonly Setting[], filter: string): readonly Setting[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   return settings.filter(({ name, value, documentation }) => {
@@ -61,7 +61,7 @@ function matching(settings: readonly Setting[], filter: string): readonly Settin
   });
 }
 
-/** Ports and ids are no amounts. */
+/** Formats only durations, sizes and rates. Ports and ids are shown as they are. */
 function textOf(name: string, value: string): string {
   return /\.(?:ms|bytes|rate)$/.test(name) ? settingText(name, value) : value;
 }

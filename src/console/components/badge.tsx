@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 
-/** `good`, `wait`, `bad` also have a sign of their own, because not everybody sees colours. */
+/** `good`, `wait` and `bad` also have a symbol, so that they do not rely on color alone. */
 export type Tone = 'plain' | 'accent' | 'good' | 'wait' | 'bad';
 
 const SIGNS: Readonly<Record<Tone, string>> = {
@@ -11,7 +11,7 @@ const SIGNS: Readonly<Record<Tone, string>> = {
   bad: '!',
 };
 
-/** A word of state. */
+/** A short status label. */
 export function Badge({
   tone = 'plain',
   title,

@@ -17,18 +17,24 @@ export function Button({
   children,
 }: {
   readonly onClick?: () => void;
-  /** At most one `main` in a view; `danger` removes something; `link` stands in a text or a table. */
+  /**
+   * Use at most one `main` per view. `danger` is for destructive actions, and `link` is for buttons
+   * inside text or tables.
+   */
   readonly kind?: 'plain' | 'main' | 'danger' | 'link';
   readonly type?: 'button' | 'submit';
   readonly isDisabled?: boolean;
-  /** Why it does nothing for this user. Whoever tries is told, also without a mouse. */
+  /** Why this user cannot use the button. Activating it, by mouse or keyboard, shows the reason. */
   readonly whyNot?: BlockedReason | undefined;
-  /** For people who do not see what is around it. */
+  /** The accessible name, for screen readers. */
   readonly label?: string;
   readonly title?: string;
-  /** When its dialog opens. */
+  /** Focus the button when its dialog opens. */
   readonly hasFocus?: boolean;
-  /** False: the keyboard has another way to the same, as in the rows of a long table. */
+  /**
+   * Set to false if the keyboard can reach the same action another way, as in the rows of a long
+   * table.
+   */
   readonly isInTabOrder?: boolean;
   readonly children: ComponentChildren;
 }) {

@@ -3,13 +3,14 @@ import { useMemo, useRef } from 'preact/hooks';
 
 const TOLD_MS = 1500;
 
-/** A command line that helps here, to be copied into a terminal. */
+/** A suggested command line with a copy button. */
 export function Command({ line }: { readonly line: string }) {
   const text = useRef<HTMLElement>(null);
   const isCopied = useMemo(() => signal(false), []);
   const copy = async (): Promise<void> => {
     getSelection()?.selectAllChildren(text.current!);
-    // Pages from neither https nor localhost have no clipboard; the selection is there for Ctrl+C.
+    // The clipboard API needs https or localhost. Elsewhere, the user can copy the selection with
+    // Ctrl+C.
     await navigator.clipboard?.writeText(line).catch(() => undefined);
     isCopied.value = navigator.clipboard !== undefined;
     setTimeout(() => (isCopied.value = false), TOLD_MS);

@@ -1,7 +1,9 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
-/** Over the page while it is rendered; Escape and a click beside it call `onClose`. */
+/**
+ * A modal dialog that is open while it is rendered. Escape or a click outside it calls `onClose`.
+ */
 export function Dialog({
   title,
   onClose,

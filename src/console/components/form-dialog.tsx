@@ -1,4 +1,7 @@
-/** A form that changes something. It stays open until the broker has done it, and says why if it has not. */
+/**
+ * A dialog with a form that makes a change. It stays open until the broker confirms the change, and
+ * shows the error if it fails.
+ */
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
@@ -10,14 +13,14 @@ import { UserText } from './user-text.tsx';
 
 export interface FormDialogProps {
   readonly title: string;
-  /** What the button says that does it. */
+  /** The label of the submit button. */
   readonly action: ComponentChildren;
-  /** `danger`: something is lost. */
+  /** Use `danger` for destructive actions. */
   readonly kind?: 'main' | 'danger';
   readonly isIncomplete?: boolean;
   /**
-   * Gets what stands in the fields, by their names. Resolves with the address to go to then, if any; rejects with a sentence for
-   * the user.
+   * Receives a function that returns a field's value by name. Resolves with an optional address to
+   * navigate to, or rejects with a message for the user.
    */
   readonly submit: (text: (name: string) => string) => Promise<string | void>;
   readonly onClose: () => void;
@@ -28,14 +31,14 @@ export function FormDialog(props: FormDialogProps) {
   const { title, action, kind = 'main', isIncomplete = false, submit, onClose, children } = props;
   const error = useSignal<string | undefined>(undefined);
   const isBusy = useSignal(false);
-  /** Then the user is somewhere else already when the answer comes. */
+  /** True if the user closed the dialog before the response arrived. */
   const isLeft = useRef(false);
   const leave = (): void => {
     isLeft.current = true;
     onClose();
   };
   const onSubmit = async (form: HTMLFormElement): Promise<void> => {
-    // Enter submits as well, and faster than a button is disabled.
+    // Enter can submit the form again before the button has been disabled.
     if (isBusy.value) return;
     isBusy.value = true;
     error.value = undefined;
@@ -71,7 +74,7 @@ export function FormDialog(props: FormDialogProps) {
           <Button type="submit" kind={kind} isDisabled={isBusy.value || isIncomplete}>
             {action}
           </Button>
-          {/* So that Enter destroys nothing. */}
+          {/* Focus Cancel, so that Enter does not trigger a destructive action. */}
           <Button onClick={leave} hasFocus={kind === 'danger'}>
             Cancel
           </Button>

@@ -1,16 +1,16 @@
 const WIDTH = 120;
 const HEIGHT = 28;
 
-/** The course of a number, the newest on the right. The axis begins at 0. */
+/** A small chart of a value over time, with the newest on the right. The y-axis starts at 0. */
 export function Sparkline({
   values,
   label,
   points = 60,
 }: {
   readonly values: readonly number[];
-  /** Describes the line to people who cannot see it. */
+  /** Describes the chart for screen readers. */
   readonly label: string;
-  /** The number of points that there is room for: a shorter line starts at the right and does not stretch. */
+  /** The number of points that fit. A shorter series is right-aligned instead of stretched. */
   readonly points?: number;
 }) {
   const shown = values.slice(-points);

@@ -1,4 +1,4 @@
-/** What stands where data would be: none yet, none at all, or none to be had. */
+/** Placeholders for data that is loading, empty or unavailable. */
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { View, ViewError } from '../live/use-view.ts';
@@ -8,7 +8,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }) {
   return <div class="state">{children}</div>;
 }
 
-/** Comes only after a moment, so that nothing flickers. */
+/** Appears after a short delay, to avoid flicker. */
 export function Loading() {
   return (
     <div class="state loading" role="status">
@@ -32,7 +32,7 @@ export function Failure({ error }: { readonly error: ViewError }) {
   );
 }
 
-/** Renders a view as soon as it has a value, and says when the value is an old one. */
+/** Renders a view as soon as it has a value, with a notice if the value is stale. */
 export function Show<Shape>({
   view,
   children,

@@ -1,6 +1,7 @@
 /**
- * A table of up to 10,000 rows and more: only those in the window are in the page, all of the same height, and the window
- * scrolls, not the table. A click on a title sorts. With the table focused, the arrow keys go through the rows, and Enter opens one.
+ * A virtualized table for 10,000 rows and more. Only the visible rows are in the DOM, all rows have
+ * the same height, and the window scrolls instead of the table. Clicking a header sorts. When the
+ * table has focus, the arrow keys move between rows and Enter opens one.
  */
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
@@ -13,32 +14,35 @@ import { UserText } from './user-text.tsx';
 
 export interface Column<Row> {
   readonly title: string;
-  /** The value by which the table sorts and filters, shown if there is no `cell`. Numbers stand on the right. */
+  /**
+   * The value used for sorting and filtering, and displayed if there is no `cell`. Numbers are
+   * right-aligned.
+   */
   readonly value: (row: Row) => SortValue;
   readonly cell?: (row: Row) => ComponentChildren;
   readonly isNumber?: boolean;
-  /** Left out where there is little room. */
+  /** Hidden on narrow screens. */
   readonly isExtra?: boolean;
-  /** Part of the width, by default 1. */
+  /** Relative column width. Default: 1. */
   readonly weight?: number;
 }
 
 export interface TableProps<Row> {
-  /** Names the table for people who do not see what is around it. */
+  /** The table's accessible name, for screen readers. */
   readonly label: string;
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];
   readonly keyOf: (row: Row) => string;
   /** The page of a row; the first column links to it. */
   readonly hrefOf?: (row: Row) => string | undefined;
-  /** One row, as in `partition`. With it there is a field to filter the rows. */
+  /** The singular noun for a row, such as `partition`. If set, the table has a filter field. */
   readonly noun?: string;
   readonly empty?: ComponentChildren;
 }
 
-/** The height of a row in the styles. */
+/** Must match the row height in the stylesheet. */
 const ROW_PX = 32;
-/** Beyond the window, so that a quick scroll meets rows. */
+/** Extra rows rendered outside the viewport, so that fast scrolling shows no gaps. */
 const SPARE_ROWS = 20;
 const PAGE_ROWS = 15;
 
@@ -204,7 +208,7 @@ function rowsInWindow(): number {
   return Math.ceil(innerHeight / ROW_PX);
 }
 
-/** The first visible row, in steps, so that not every pixel renders the table. */
+/** The first visible row, rounded to steps so that scrolling does not rerender on every pixel. */
 function useFirstVisible(body: { readonly current: HTMLElement | null }): number {
   const first = useSignal(0);
   useLayoutEffect(() => {
@@ -224,7 +228,7 @@ function useFirstVisible(body: { readonly current: HTMLElement | null }): number
   return first.value;
 }
 
-/** Scrolls to a row, below the titles that stay at the top. */
+/** Scrolls a row into view, below the sticky headers. */
 function scrollTo(body: HTMLElement, row: number): void {
   const top = body.getBoundingClientRect().top + row * ROW_PX;
   const free = 4 * ROW_PX;

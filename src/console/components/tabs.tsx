@@ -8,7 +8,7 @@ export interface Tab {
   readonly content: () => ComponentChildren;
 }
 
-/** Parts of a page, one at a time. The address keeps which; the arrow keys change it. */
+/** Tabs whose selection is stored in the URL. The arrow keys switch between them. */
 export function Tabs({ tabs, label }: { readonly tabs: readonly Tab[]; readonly label: string }) {
   const wanted = parameter('tab');
   const at = Math.max(

@@ -1,13 +1,13 @@
 import { signal } from '@preact/signals';
 import { dateTime, duration } from '../text.ts';
 
-/** Steps once a second, for everything that shows an age. */
+/** The current time, updated once per second for components that show an age. */
 export const now = signal(Date.now());
 setInterval(() => {
   if (!document.hidden) now.value = Date.now();
 }, 1000);
 
-/** A point in time in the browser's zone; its title has UTC. */
+/** A timestamp in the browser's time zone, with UTC in the tooltip. */
 export function Time({ ms }: { readonly ms: number }) {
   const utc = new Date(ms).toISOString();
   return (
@@ -17,7 +17,7 @@ export function Time({ ms }: { readonly ms: number }) {
   );
 }
 
-/** `3 min ago`, and goes on counting. */
+/** A live relative time, such as `3 min ago`. */
 export function Age({ ms }: { readonly ms: number }) {
   const utc = new Date(ms).toISOString();
   return (

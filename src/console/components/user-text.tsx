@@ -1,12 +1,15 @@
 import { visibleParts } from '../text.ts';
 
-/** Whatever users or their programs have written: names, keys, values. Invisible characters show, and nothing runs or turns around. */
+/**
+ * Safely displays user-supplied text, such as names, keys and values. Invisible characters are made
+ * visible, nothing is executed, and text direction is isolated.
+ */
 export function UserText({
   text,
   keepsLines = false,
 }: {
   readonly text: string;
-  /** Shows line ends as such. */
+  /** Render newlines as line breaks. */
   readonly keepsLines?: boolean;
 }) {
   const parts = visibleParts(text, keepsLines);

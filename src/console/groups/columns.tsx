@@ -1,4 +1,4 @@
-/** The columns that the pages of all types of groups have. */
+/** Table columns shared by the pages of all group types. */
 import { Sparkline } from '../components/sparkline.tsx';
 import type { Column } from '../components/table.tsx';
 import { Age } from '../components/time.tsx';
@@ -20,7 +20,7 @@ export const LAST_HEARD: Column<MemberRow> = {
   weight: 1.2,
 };
 
-/** `more` stands behind the lag. */
+/** The `more` columns are inserted after the lag. */
 export function partitionColumns(
   offsetTitle: string,
   ...more: Column<PartitionRow>[]

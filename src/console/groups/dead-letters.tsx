@@ -1,4 +1,7 @@
-/** What a share group has given up, and why. The page reads the letters itself, when it opens and when it is told to. */
+/**
+ * Lists a share group's dead letters with their reasons. The page reads them from the topic when it
+ * opens and on refresh.
+ */
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { shellOperand } from '../../base/shell-word.ts';
@@ -21,7 +24,7 @@ import { href } from '../router.ts';
 import { count, counted } from '../text.ts';
 import type { GroupView } from './shapes.ts';
 
-/** For each partition of the topic. The command reads all. */
+/** How many offsets to read from the end of each partition. The CLI command reads everything. */
 const LAST_OFFSETS = 2000;
 const SHOWN_FIRST = 20;
 
@@ -76,7 +79,7 @@ export function DeadLetters({ group, topic }: { readonly group: GroupView; topic
   );
 }
 
-/** The latest first. */
+/** Loads the dead letters, newest first. */
 function useLetters(mailbox: Mailbox) {
   const found = useSignal<DeadLetter[] | ViewError | undefined>(undefined);
   const round = useSignal(0);
@@ -135,7 +138,8 @@ function PutBack({ group, mailbox, letter, onClose }: PutBackProps) {
   const { source, place } = letter;
   const submit = (text: (name: string) => string): Promise<void> =>
     write(async (broker) => {
-      // Whoever may write a letter could otherwise have this user write to any topic.
+      // Without this check, anyone who can write a dead letter could trick this user into writing
+      // to any topic.
       if (
         !group.partitions.some(({ topic, offset }) => topic === source.topic && offset !== null)
       ) {

@@ -1,4 +1,4 @@
-/** Why a group does not read, in the broker's words. */
+/** Shows the broker's explanation of why a group is not consuming. */
 import type { Finding } from '../../broker/diagnostics/groups/finding.ts';
 import { Command } from '../components/command.tsx';
 import { now } from '../components/time.tsx';
@@ -16,7 +16,7 @@ export function Findings({ findings, notAsked }: Pick<ExplanationView, 'findings
   return (
     <ul class="group-findings">
       {findings.map((finding) => (
-        // The text changes with every second; what it is about does not.
+        // The key is the finding's subject, because its text changes every second.
         <li key={keyOf(finding)} class={finding.level}>
           <FindingText finding={finding} />
         </li>

@@ -1,4 +1,4 @@
-/** A table of groups: how far each is behind, and whether it catches up. */
+/** A table of groups with their lag and its trend. */
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { GroupListing } from '../../group/requests.ts';
@@ -12,7 +12,7 @@ import './groups.css';
 import { GroupState, stateWord } from './group-state.tsx';
 import { Trend, trendWord } from './trend.tsx';
 
-/** `more` stands before the lag. */
+/** The `more` columns are inserted before the lag. */
 export function groupColumns(
   lagTitle: string,
   more: readonly Column<GroupListing>[] = [],
@@ -56,7 +56,7 @@ interface GroupsTableProps {
   readonly view: ReadonlySignal<View<GroupsView>>;
   readonly columns: readonly Column<GroupListing>[];
   readonly sorted: (groups: readonly GroupListing[]) => readonly GroupListing[];
-  /** Said when there is no group. */
+  /** Shown if there are no groups. */
   readonly children: ComponentChildren;
 }
 

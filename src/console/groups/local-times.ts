@@ -1,4 +1,6 @@
-/** The broker writes times into its sentences in UTC, such as 14:03:12Z. Readers get those of their own zone. */
+/**
+ * Converts the UTC times in the broker's messages, such as 14:03:12Z, to the browser's time zone.
+ */
 const UTC_TIME = /(?:(\d{4}-\d\d-\d\d) )?(\d\d:\d\d:\d\d)Z/g;
 const DAY_MS = 86_400_000;
 const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
@@ -14,7 +16,7 @@ export function withLocalTimes(text: string, nowMs: number): string {
   });
 }
 
-/** A time without its date is less than half a day away. */
+/** A time without a date is assumed to be within 12 hours of now. */
 function nearest(time: string, nowMs: number): number {
   const today = new Date(nowMs).toISOString().slice(0, 10);
   const ms = Date.parse(`${today}T${time}Z`);

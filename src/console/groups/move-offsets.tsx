@@ -1,4 +1,4 @@
-/** Lets a group read on from somewhere else: first what would change, then the change. */
+/** A form that resets a group's offsets, with a preview of the change. */
 import { useSignal, type Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { shellWord } from '../../base/shell-word.ts';
@@ -56,7 +56,7 @@ export function MoveOffsets({ group }: { readonly group: GroupView }) {
 }
 
 function MoveForm({ group }: { readonly group: GroupView }) {
-  // Nothing is chosen for anybody: a wrong choice reads everything again, or skips it.
+  // There is no default, because a wrong choice would reread or skip everything.
   const kind = useSignal<Kind | ''>('');
   const number = useSignal(0);
   const time = useSignal(localMinute(Date.now() - 3_600_000));
@@ -67,7 +67,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
   );
   const topics = [...new Set(group.partitions.map((one) => one.topic))];
   const ofTopic = group.partitions.filter((one) => topic.value === '' || one.topic === topic.value);
-  // Of several topics, a number alone does not say which one.
+  // With several topics, a partition number alone is ambiguous.
   const numbers =
     topics.length > 1 && topic.value === '' ? [] : ofTopic.map((one) => one.partition);
   const place = { topic: topic.value, partition: partition.value };
@@ -153,7 +153,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
             <select
               value={partition.value}
               onChange={({ currentTarget }) => {
-                // The group may begin to read others meanwhile.
+                // Pin the topic, because the group may start reading other topics in the meantime.
                 topic.value = ofTopic[0]?.topic ?? topic.value;
                 partition.value = currentTarget.value;
               }}
@@ -223,7 +223,7 @@ function placeOf({
   return partition === '' ? { topic } : { topic, partition: Number(partition) };
 }
 
-/** The effect on all partitions together, for the button that does it. */
+/** Summarizes the effect over all partitions, for the button's label. */
 function consequenceOf(moves: readonly Move[]): string {
   const sum = (distance: (move: Move) => number): number =>
     moves.reduce((total, move) => total + Math.max(0, distance(move)), 0);
@@ -244,7 +244,10 @@ function targetOf(
   return kind === 'last' || kind === 'offset' ? { kind, count: records } : { kind };
 }
 
-/** Asks the leaders, again whenever the time or the partitions change. */
+/**
+ * Looks up the offsets for a timestamp from the leaders, whenever the timestamp or the partitions
+ * change.
+ */
 function useOffsetsAt(
   partitions: readonly PartitionRow[],
   timestampMs: number | undefined,
@@ -271,7 +274,10 @@ function useOffsetsAt(
   return found;
 }
 
-/** Commits as an administrator. The coordinator refuses it if a member has joined meanwhile. */
+/**
+ * Commits as an administrator. The coordinator rejects the commit if a member has joined in the
+ * meantime.
+ */
 async function commit(groupId: string, moves: readonly Move[]): Promise<void> {
   const offsets = moves.map(({ topic, partition, to }) => {
     return { topic, partition, offset: to, metadata: '' };
@@ -294,7 +300,7 @@ function wholeNumber(text: string): number {
   return Number.isSafeInteger(value) && value >= 0 ? value : 0;
 }
 
-/** Writes a time as `datetime-local` has it. */
+/** Formats a time for a `datetime-local` input. */
 function localMinute(ms: number): string {
   const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
   return new Date(ms - offsetMs).toISOString().slice(0, 16);

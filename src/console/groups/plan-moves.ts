@@ -1,4 +1,7 @@
-/** What `flotilla group seek` would do, worked out from what the page knows. It changes nothing. */
+/**
+ * Computes what `flotilla group seek` would do, from the data that the page has. It changes
+ * nothing.
+ */
 import { shellOperand, shellWord } from '../../base/shell-word.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { nameOf, type PartitionRow } from './shapes.ts';
@@ -21,8 +24,9 @@ export interface Move {
 }
 
 /**
- * Of a group whose partitions change while somebody chooses. An empty text stands for all; a choice that is gone is nothing, and
- * never more than it was.
+ * Filters the group's partitions by the user's selection, where an empty string means all. The
+ * partitions can change while the form is open. A selection that no longer exists then matches
+ * nothing, instead of falling back to all.
  */
 export function chosenFrom(
   partitions: readonly PartitionRow[],
@@ -35,7 +39,7 @@ export function chosenFrom(
   );
 }
 
-/** Partitions whose log is not known stay where they are. */
+/** Skips partitions whose start or end offset is unknown. */
 export function planMoves(partitions: readonly PartitionRow[], to: MoveTo): readonly Move[] {
   return partitions.flatMap((one) => {
     const { topic, partition, offset: from, logStartOffset: start, highWatermark: end } = one;
@@ -46,7 +50,10 @@ export function planMoves(partitions: readonly PartitionRow[], to: MoveTo): read
   });
 }
 
-/** `12 records are read again`; a group that never committed reads from there for the first time. */
+/**
+ * Describes a move, such as `reads 12 again`. Without a committed offset, the group simply starts
+ * there.
+ */
 export function effectOf({ from, to }: Move): string {
   if (from === null) return 'begins there';
   if (from === to) return 'stays';
@@ -54,7 +61,7 @@ export function effectOf({ from, to }: Move): string {
   return to < from ? `reads ${records} again` : `skips ${records}`;
 }
 
-/** Without a topic or partition: all that the group reads. */
+/** Without a topic or partition, the command applies to everything that the group reads. */
 export function seekCommand(
   groupId: string,
   to: MoveTo,

@@ -1,4 +1,7 @@
-/** A share group: its workers, how far each partition has come, who holds what, and what it has given up. */
+/**
+ * The page of a share group: its members, the progress in each partition, the records that each
+ * member holds, and its dead letters.
+ */
 import { useSignal } from '@preact/signals';
 import { shellOperand } from '../../base/shell-word.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
@@ -102,7 +105,7 @@ export function Queue({ group }: { readonly group: GroupView }) {
   );
 }
 
-/** A list and no table: reasons are long, and a phone has to show them too. */
+/** Uses a list instead of a table, because reasons are long and must also fit on a phone. */
 function Unfinished({ ranges, total }: { readonly ranges: readonly Range[]; total: number }) {
   const shownMax = useSignal(SHOWN_FIRST);
   if (ranges.length === 0) return <p class="quiet">No record is at work, or waits for a retry.</p>;

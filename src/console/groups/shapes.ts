@@ -1,4 +1,4 @@
-/** What `/v1/groups/ID` and the views below it hold. */
+/** The response types of `/v1/groups/ID` and its subresources. */
 import type { GroupExplanation } from '../../broker/diagnostics/groups/explanation.ts';
 import type { QueueRules } from '../../broker/diagnostics/groups/queue-view.ts';
 import type { MemberProgress } from '../../broker/diagnostics/groups/reconciling.ts';
@@ -13,14 +13,14 @@ export interface GroupView {
   readonly state: string;
   readonly generationId: number;
   readonly assignmentEpoch?: number;
-  /** Of a share group. Null if this user may not see its configs. */
+  /** Only for share groups. Null if this user may not see the group's configs. */
   readonly rules?: QueueRules | null;
   readonly protocolName: string;
   readonly members: readonly MemberRow[];
   /** Null if it is not known for every partition. */
   readonly lag: number | null;
   readonly partitions: readonly PartitionRow[];
-  /** What this user may do with it. */
+  /** The operations that this user may perform on the group. */
   readonly allowed: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export interface MemberRow extends Partial<ConsumerDetails> {
 export interface PartitionRow {
   readonly topic: string;
   readonly partition: number;
-  /** The committed one, or the start offset of a share group. */
+  /** The committed offset, or the start offset for a share group. */
   readonly offset: number | null;
   readonly committedAtMs: number | null;
   readonly logStartOffset: number | null;
@@ -45,9 +45,9 @@ export interface PartitionRow {
   readonly trend: LagTrend | null;
   readonly unreadSinceMs: number | null;
   readonly memberId: string | null;
-  /** Pairs of a time and the lag then. */
+  /** Samples of [time, lag]. */
   readonly lags: readonly (readonly [number, number])[];
-  /** Only in share groups, as is the next. */
+  /** This field and `records` are set only for share groups. */
   readonly unfinished?: number;
   readonly records?: readonly RecordsRow[];
 }

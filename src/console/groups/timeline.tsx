@@ -1,4 +1,4 @@
-/** What has happened to a group, the latest first. */
+/** A group's event history, newest first. */
 import { groupEventWords } from '../../broker/diagnostics/groups/event-words.ts';
 import { Button } from '../components/button.tsx';
 import { Show } from '../components/states.tsx';

@@ -9,7 +9,7 @@ const SIGNS: Readonly<Record<LagTrend, readonly [sign: string, word: string, ton
   unread: ['∅', 'not read', 'wait'],
 };
 
-/** Whether a lag grows. At the end of the log there is nothing to say. */
+/** Shows the trend of a lag, or "all read" if the lag is zero. */
 export function Trend({
   trend,
   lag,

@@ -1,13 +1,14 @@
 /**
- * Where the cells of the map are: a lane for each broker, with a cell for every partition that it has a copy of. So one sees
- * at a glance how the leaders are spread, and a partition that changes its leader goes out in one lane and lights up in another.
+ * Lays out the leadership map. Each broker gets a horizontal lane, with one cell per replica that
+ * it hosts. That shows at a glance how leaders are distributed, and a leader change appears as one
+ * cell dimming and another lighting up.
  */
 import type { MapRow } from './rows.ts';
 
 export interface Lane {
   readonly broker: number;
   readonly top: number;
-  /** The numbers of its rows, rising. */
+  /** The indexes of the map rows (partitions) in this lane, in ascending order. */
   readonly rows: readonly number[];
 }
 
@@ -24,12 +25,15 @@ export interface Place {
   readonly y: number;
 }
 
-/** The width of the brokers' names. */
+/** The width of the broker labels. */
 export const NAMES_PX = 32;
 const NAME_HEIGHT_PX = 14;
 const GAP_PX = 8;
 const HEIGHT_MAX = 420;
-/** The largest at which the whole map is in the window; if none is, the smallest that one can see. */
+/**
+ * Candidate cell sizes. The layout uses the largest at which the whole map fits, or else the
+ * smallest.
+ */
 const CELLS_PX = [18, 14, 11, 9, 7, 6, 5, 4];
 
 export function layOutLanes(
@@ -75,7 +79,7 @@ export function placesOf(lanes: Lanes, row: number): Place[] {
   });
 }
 
-/** When a broker fails, thousands of rows change at once, so each is found by halves. */
+/** Uses binary search, because thousands of rows change at once when a broker fails. */
 function indexIn(rising: readonly number[], wanted: number): number | undefined {
   let [low, high] = [0, rising.length];
   while (low < high) {
@@ -86,7 +90,7 @@ function indexIn(rising: readonly number[], wanted: number): number | undefined 
   return rising[low] === wanted ? low : undefined;
 }
 
-/** The number of the row whose cell is there. Undefined: none is. */
+/** The index of the row whose cell is at this point, or undefined if there is none. */
 export function rowAt({ cellPx, columns, lanes }: Lanes, { x, y }: Place): number | undefined {
   const lane = lanes.findLast(({ top }) => top <= y);
   const column = Math.floor((x - NAMES_PX) / cellPx);

@@ -1,6 +1,6 @@
 /**
- * The map as a drawing: all partitions at once, however many there are. The table below it has the same for the keyboard and
- * for screen readers, so this is hidden from them.
+ * Draws all partitions of the leadership map on one canvas. It is hidden from screen readers and
+ * the keyboard, because the table below has the same information.
  */
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
@@ -69,13 +69,16 @@ function wordsOf({ topic, partition, leader, term, inSync, replicas, lag }: MapR
   return `${topic}/${partition}: ${led}, ${synced}${lag === 0 ? '' : `, ${counted(lag, 'record')} behind`}`;
 }
 
-/** What changed in one view, as a drawing that fades. */
+/** A fading layer that highlights the changes from one update. */
 interface Change {
   readonly layer: HTMLCanvasElement;
   readonly atMs: number;
 }
 
-/** Paints the map once for each view. While something flashes, a frame only puts finished drawings above each other. */
+/**
+ * Paints the map once per update. While highlights fade, each animation frame only composites the
+ * existing layers.
+ */
 class Painter {
   private readonly canvas: HTMLCanvasElement;
   private readonly scheme = matchMedia('(prefers-color-scheme: dark)');
@@ -101,7 +104,7 @@ class Painter {
     const { width, height } = this.picture?.lanes ?? {};
     const isSameSize = width === picture.lanes.width && height === picture.lanes.height;
     this.picture = picture;
-    // After a filter or another width, the cells are elsewhere.
+    // Filtering or resizing moves the cells, so the old highlights no longer apply.
     if (!isSameSize) this.changes = [];
     const changed = this.changedRows(picture.rows);
     if (changed.length > 0) {
@@ -111,7 +114,7 @@ class Painter {
     this.repaint();
   }
 
-  /** Views share the rows that stayed the same. */
+  /** Unchanged rows keep their object identity between updates. */
   private changedRows(rows: readonly MapRow[]): number[] {
     const changed: number[] = [];
     for (const [index, row] of rows.entries()) {

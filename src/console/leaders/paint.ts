@@ -1,4 +1,6 @@
-/** Draws the map. What a cell is shows in its size and shape as well, because not everybody sees colours. */
+/**
+ * Draws the map. A cell's state is shown by size and shape as well as color, for color-blind users.
+ */
 import { placeIn, placesOf, type Lanes } from './lanes.ts';
 import { colourWord, Pixels } from './pixels.ts';
 import type { MapRow } from './rows.ts';
@@ -8,7 +10,10 @@ export interface MapPicture {
   readonly lanes: Lanes;
 }
 
-/** `style`: of an element of the page, so the drawing follows light and dark. */
+/**
+ * `style` is the computed style of a page element, so that the drawing follows the light or dark
+ * theme.
+ */
 export function paintMap(
   { rows, lanes }: MapPicture,
   style: CSSStyleDeclaration,

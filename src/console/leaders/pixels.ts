@@ -1,4 +1,7 @@
-/** A drawing of many small rectangles. Canvas takes 20 times as long for 30,000 of them, one call after the other. */
+/**
+ * Draws many small rectangles directly into pixel data. Individual canvas calls take 20 times as
+ * long for 30,000 rectangles.
+ */
 export class Pixels {
   private readonly image: ImageData;
   private readonly words: Uint32Array;
@@ -52,7 +55,7 @@ export class Pixels {
   }
 }
 
-/** A colour as it lies in memory: red first. `hex` is text such as `#0b6680`. */
+/** Converts a color such as `#0b6680` to its in-memory form, with red in the first byte. */
 export function colourWord(hex: string): number {
   const rgb = Number.parseInt(hex.slice(1), 16);
   return ((0xff << 24) | ((rgb & 0xff) << 16) | (rgb & 0xff00) | (rgb >> 16)) >>> 0;

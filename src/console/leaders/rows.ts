@@ -10,7 +10,7 @@ export interface MapRow {
   readonly replicas: readonly number[];
   readonly inSync: readonly number[];
   readonly target: readonly number[] | undefined;
-  /** How many offsets the last of its replicas is behind. */
+  /** The lag of the slowest replica, in offsets. */
   readonly lag: number;
   readonly lags: Readonly<Record<string, number>>;
 }
@@ -20,13 +20,13 @@ export const STATES = ['no-leader', 'under-replicated', 'moving', 'not-preferred
 export type MapState = (typeof STATES)[number];
 
 export interface MapFilter {
-  /** A part of the name. */
+  /** A substring of the topic name. */
   readonly topic: string;
-  /** Leads, follows, or will. */
+  /** Matches partitions that have, or are getting, a replica on this broker. */
   readonly broker?: number | undefined;
 }
 
-/** A view shares what did not change with the one before it, and so do the rows. */
+/** Caches rows, so that a partition that is unchanged between updates keeps the same row object. */
 const known = new WeakMap<LeaderRow, MapRow>();
 
 export function rowsOf({ topics }: LeaderMap): MapRow[] {
@@ -56,7 +56,7 @@ export function isIn(state: MapState, { leader, replicas, inSync, target }: MapR
   }
 }
 
-/** The first of its states. Undefined: all is as it should be. */
+/** The row's most important state, or undefined if it is healthy. */
 export function stateOf(row: MapRow): MapState | undefined {
   return STATES.find((state) => isIn(state, row));
 }
@@ -77,7 +77,7 @@ export function brokersOf(rows: readonly MapRow[]): number[] {
   return [...brokers].toSorted((a, b) => a - b);
 }
 
-/** What of it deserves attention when it changes. Lags change all the time. */
+/** True for changes worth highlighting. Lag is ignored, because it changes constantly. */
 export function hasChanged(before: MapRow, { leader, term, replicas, inSync }: MapRow): boolean {
   return (
     before.leader !== leader ||

@@ -1,4 +1,7 @@
-/** What a reader can do to each server, also by keyboard. In the picture, a click does the most frequent of it. */
+/**
+ * Keyboard-accessible buttons for the actions on each server. The most common actions are also
+ * available by clicking the diagram.
+ */
 import type { JSX } from 'preact';
 import { Button } from '../components/button.tsx';
 import type { ServerPicture } from '../raft-picture/picture.ts';

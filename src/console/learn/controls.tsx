@@ -1,9 +1,12 @@
-/** Play, step, speed, and the timeline to drag. */
+/** The playback controls: play, step, speed and a draggable timeline. */
 import type { JSX } from 'preact';
 import { Button } from '../components/button.tsx';
 import { SPEEDS, type Playback } from './playback.ts';
 
-/** An open tape has some room to grow into, so that the timeline does not shrink under the hand. */
+/**
+ * Minimum timeline length for an open-ended tape, so that the scale does not change while the user
+ * drags.
+ */
 const SECONDS_MIN = 20;
 
 export function Controls({ playback }: { readonly playback: Playback }): JSX.Element {

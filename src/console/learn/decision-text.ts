@@ -1,7 +1,7 @@
-/** What a reader did to the servers, short enough for a link: `480.stop.1,505.cut.2.3,510.drop.77`. */
+/** Encodes the user's actions compactly for a link: `480.stop.1,505.cut.2.3,510.drop.77`. */
 import type { Decision, DecisionAt } from './decisions.ts';
 
-/** Browsers and chats cut longer links. */
+/** Browsers and chat apps truncate longer links. */
 const DECISIONS_MAX = 60;
 
 /** Undefined if there are too many for a link. */
@@ -17,7 +17,7 @@ function wordsOf(decision: Decision): readonly (string | number)[] {
   return 'between' in decision ? [kind, ...decision.between] : [kind];
 }
 
-/** Leaves out what it does not understand: the link may come from another version. */
+/** Skips items that it cannot parse, because the link may come from another version. */
 export function decisionsFromText(text: string, servers: number): readonly DecisionAt[] {
   return text
     .split(',')

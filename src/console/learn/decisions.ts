@@ -1,24 +1,24 @@
-/** What a person, or the script of a scenario, can do to the servers. */
+/** The actions that a user or a scenario script can apply to the simulated servers. */
 export type Decision =
   | { readonly kind: 'stop' | 'start'; readonly server: number }
-  /** The server's election timer runs out now. */
+  /** The server's election timer expires now. */
   | { readonly kind: 'time-out'; readonly server: number }
-  /** A client sends it a record. Only a leader takes it. */
+  /** A client sends the server a record. Only a leader accepts it. */
   | { readonly kind: 'append'; readonly server: number }
   /** The message is lost, arrives at once, or arrives later. */
   | { readonly kind: 'drop' | 'deliver' | 'delay'; readonly message: number }
   /** Nothing passes between the two servers until they are joined again. */
   | { readonly kind: 'cut' | 'join'; readonly between: readonly [number, number] }
-  /** Ends that timers wait for the story (Setup.isGuided). */
+  /** Lets timers run freely instead of waiting for the scenario's script (Setup.isGuided). */
   | { readonly kind: 'release-timers' }
-  /** The leader takes these voters and learners, if nothing stands against it. */
+  /** The leader changes to these voters and learners, if it is allowed to. */
   | {
       readonly kind: 'members';
       readonly voters: readonly number[];
       readonly learners: readonly number[];
     };
 
-/** Taken after the tick `at`. */
+/** A decision that is applied after tick `at`. */
 export interface DecisionAt {
   readonly at: number;
   readonly decision: Decision;

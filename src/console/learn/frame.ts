@@ -1,4 +1,4 @@
-/** A simulated world at one tick, as the picture shows it. */
+/** A snapshot of the simulation at one tick, for drawing. */
 import type { Configuration, LogEntry } from '../../model/log-entry.ts';
 import type { Position } from '../../model/position.ts';
 import type { Raft } from '../../raft/raft.ts';
@@ -14,7 +14,10 @@ import type { Flight, World } from './world.ts';
 
 export interface Frame {
   readonly servers: readonly ServerPicture[];
-  /** The shares of their election timers that have run: all that changes with every tick. */
+  /**
+   * The elapsed fraction of each election timer. These are separate from `servers`, because they
+   * change on every tick.
+   */
   readonly timers: readonly (number | undefined)[];
   readonly flights: readonly Flight[];
   readonly cuts: World['cuts'];
@@ -31,7 +34,7 @@ export function frameOf(world: World): Frame {
   };
 }
 
-/** `time` may lie between this frame and the next: messages move on, and everything else waits. */
+/** `time` may fall between this frame and the next. Only message positions are interpolated. */
 export function pictureAt(frame: Frame, time: number): RaftPicture {
   const { timers, flights, cuts } = frame;
   const servers = frame.servers.map((server, i) => ({ ...server, timer: timers[i] }));
@@ -46,7 +49,7 @@ interface KeptPicture {
 
 const kept = new WeakMap<Server, KeptPicture>();
 
-/** A frame is made for every tick, and servers change seldom. */
+/** Caches the picture, because a frame is built for every tick and servers rarely change. */
 function keptPicture(server: Server, configuration: Configuration): ServerPicture {
   const { changes } = server;
   const known = kept.get(server);

@@ -1,4 +1,4 @@
-/** What a message of the core says, in the paper's words and with the paper's indexes. */
+/** Describes a Raft message using the terms and log indexes of the Raft paper. */
 import type { Position } from '../../model/position.ts';
 import type { LightMessage } from '../../raft/recording.ts';
 import type { MessagePicture } from '../raft-picture/picture.ts';

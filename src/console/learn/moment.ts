@@ -1,11 +1,17 @@
-/** What can be shown: moments of a run, whether its servers are at work in this page or were recorded elsewhere. */
+/**
+ * The interface for playback. A tape is a run, either simulated in this page or recorded elsewhere,
+ * and a moment is its state at one time.
+ */
 import type { RaftPicture } from '../raft-picture/picture.ts';
 
 export interface Moment {
   readonly picture: RaftPicture;
-  /** What happened last, oldest first, each with its time. */
+  /** The most recent events, oldest first, each with its time. */
   readonly news: readonly News[];
-  /** The chapter of the story, counted from 0. Undefined: there is no story, or somebody changed its course. */
+  /**
+   * The zero-based chapter of the scenario. Undefined if there is no script, or if the user has
+   * deviated from it.
+   */
   readonly chapter: number | undefined;
 }
 
@@ -16,20 +22,20 @@ export interface News {
 
 /** Times are in ticks, and may lie between two of them. */
 export interface Tape {
-  /** Where the timeline ends for now. */
+  /** The current end of the timeline. */
   readonly end: number;
-  /** Whether it goes on for as long as somebody watches. */
+  /** True if the tape keeps growing for as long as it plays. */
   readonly isOpen: boolean;
   /** Where the chapters begin, if there are any. */
   readonly chapterStarts: readonly number[];
   readonly ticksPerSecond: number;
-  /** What a clock beside the servers shows at that time. */
+  /** The clock text to display at this time. */
   clock(time: number): string;
-  /** Makes the timeline reach `to`, if it can go on. */
+  /** Extends the timeline to `to`, if the tape can grow. */
   extend(to: number): void;
   at(time: number): Moment;
   /** The next moment after `time` at which something happens; `end` if there is none. */
   next(time: number): number;
-  /** The one before `time`; 0 if there is none. */
+  /** The previous moment before `time` at which something happens; 0 if there is none. */
   previous(time: number): number;
 }

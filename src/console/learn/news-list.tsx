@@ -1,7 +1,10 @@
 import type { JSX } from 'preact';
 import type { Playback } from './playback.ts';
 
-/** What happened last, the latest first. Screen readers hear it as it comes, which tells the story without the picture. */
+/**
+ * Lists recent events, newest first. Screen readers announce each new event, so the run can be
+ * followed without the diagram.
+ */
 export function NewsList({ playback }: { readonly playback: Playback }): JSX.Element {
   const { tape, moment } = playback;
   const { news } = moment.value;

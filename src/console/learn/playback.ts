@@ -1,4 +1,7 @@
-/** Where somebody is in a tape, and how it plays. The page calls `pass` as its own time passes. */
+/**
+ * The playback state of a tape: position, speed and whether it is playing. The page calls `pass` as
+ * real time elapses.
+ */
 import { computed, signal } from '@preact/signals';
 import type { Tape } from './moment.ts';
 
@@ -10,7 +13,7 @@ export class Playback {
   readonly time = signal(0);
   readonly isPlaying = signal(false);
   readonly speed = signal(1);
-  /** Counts what changed the tape, which is no signal itself. */
+  /** A change counter for the tape, which is not a signal itself. */
   private readonly changes = signal(0);
   readonly moment = computed(() => {
     void this.changes.value;
@@ -37,7 +40,7 @@ export class Playback {
     this.isPlaying.value = !this.isPlaying.value;
   }
 
-  /** Stops where a chapter begins, so that people can read first. */
+  /** Pauses at the start of each chapter, so that the user can read it first. */
   pass(ms: number): void {
     const { tape } = this;
     const from = this.time.value;
@@ -54,19 +57,19 @@ export class Playback {
     this.time.value = Math.min(Math.max(0, time), this.tape.end);
   }
 
-  /** To the next moment at which something happens, or the one before. */
+  /** Moves to the next or previous event. */
   step(direction: 1 | -1): void {
     const { tape, time } = this;
     if (direction === -1) {
       this.goTo(tape.previous(time.value));
       return;
     }
-    // In a quiet hour, a heartbeat is never far.
+    // Even an idle cluster sends a heartbeat within this window.
     tape.extend(Math.ceil(time.value) + 4 * tape.ticksPerSecond);
     this.goTo(tape.next(time.value));
   }
 
-  /** To the beginning of this chapter or the one before, or to the next. */
+  /** Moves back to the start of this chapter or the previous one, or forward to the next. */
   leap(direction: 1 | -1): void {
     const { tape, time } = this;
     const starts = [0, ...tape.chapterStarts, tape.end];
@@ -75,7 +78,7 @@ export class Playback {
     this.goTo((direction === 1 ? next : previous) ?? time.value);
   }
 
-  /** Somebody changed what is on the tape. */
+  /** Call this after the tape's contents have changed. */
   changed(): void {
     this.changes.value += 1;
   }

@@ -1,6 +1,7 @@
 /**
- * Plays what the servers of a Raft group did elsewhere (raft/recording.ts). Messages that take a millisecond and quiet
- * minutes are both stretched or shortened to what people can follow; the clock shows the recorded time.
+ * Plays back a recording of a Raft group (raft/recording.ts). Millisecond messages are stretched
+ * and idle minutes are shortened, so that a viewer can follow them. The clock shows the recorded
+ * time.
  */
 import type { Position } from '../../model/position.ts';
 import type { GroupRecording, RecordedMessage, RecordedState } from '../../raft/recording.ts';
@@ -11,10 +12,10 @@ import type { Moment, News, Tape } from './moment.ts';
 const TICKS_PER_SECOND = 25;
 const GAP_TICKS_MIN = 6;
 const GAP_TICKS_MAX = 40;
-/** How long the way of a lost message can be seen. */
+/** How long a lost message stays visible. */
 const LOST_TICKS = 30;
 const NEWS_SHOWN = 8;
-/** The ring has no room for more. */
+/** More servers do not fit on the ring. */
 const SERVERS_MAX = 9;
 
 interface Flight {
@@ -34,7 +35,7 @@ export class RecordedTape implements Tape {
   readonly ticksPerSecond = TICKS_PER_SECOND;
   readonly isOpen = false;
   readonly chapterStarts = [];
-  /** The recorded times at which something happened, and their places on the tape. */
+  /** The recorded event times, and the tape tick for each. */
   private readonly times: readonly number[];
   private readonly ticks: readonly number[];
   private readonly frames: readonly Frame[];
@@ -58,7 +59,7 @@ export class RecordedTape implements Tape {
     return this.ticks.at(-1) ?? 0;
   }
 
-  /** A recording is over. */
+  /** A recording cannot grow. */
   extend(): void {}
 
   clock(time: number): string {

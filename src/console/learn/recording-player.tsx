@@ -1,4 +1,4 @@
-/** A recording with the controls of learn mode. What happened cannot be changed. */
+/** Plays a recording with the controls of learn mode. The user cannot alter its events. */
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { GroupRecording } from '../../raft/recording.ts';

@@ -1,6 +1,7 @@
 /**
- * One run of a scenario, kept tick by tick, so that it can be shown at any moment. Whoever decides something in the past
- * changes everything after it: the run begins again, takes all decisions before that moment, and goes on from there.
+ * One run of a scenario, stored tick by tick so that any moment can be shown. A decision in the
+ * past changes everything after it: the run restarts, replays all decisions up to that moment, and
+ * continues from there.
  */
 import type { Decision, DecisionAt } from './decisions.ts';
 import { frameOf, pictureAt, type Frame } from './frame.ts';
@@ -17,16 +18,16 @@ interface Kept extends Frame {
 
 /** At normal speed, a heartbeat comes once a second. */
 export const TICKS_PER_SECOND = 25;
-/** Ten minutes. Whoever plays longer begins anew. */
+/** Ten minutes. To play longer, the user has to start over. */
 const TICKS_MAX = 15_000;
 const NEWS_SHOWN = 8;
 
 export class Run implements Tape {
   readonly ticksPerSecond = TICKS_PER_SECOND;
   readonly scenario: Scenario;
-  /** The moment from which the user decided and not the script. */
+  /** The tick at which the user took over from the script. */
   changedAt: number | undefined;
-  /** What that was, for a link to the same run. */
+  /** The user's decisions, for a link that reproduces the run. */
   own: readonly DecisionAt[] = [];
   private world: World;
   private script: Script | undefined;
@@ -55,7 +56,7 @@ export class Run implements Tape {
     return `${(time / TICKS_PER_SECOND).toFixed(1)} s`;
   }
 
-  /** A story ends, unless somebody changed its course. */
+  /** A scripted run has a fixed end, unless the user has taken over. */
   get isOpen(): boolean {
     return this.changedAt !== undefined || this.scenario.chapters.length === 0;
   }
@@ -78,7 +79,7 @@ export class Run implements Tape {
     this.keep();
   }
 
-  /** Takes decisions of an earlier run, in order. */
+  /** Replays the decisions of an earlier run, in order. */
   repeat(decisions: readonly DecisionAt[]): void {
     for (const { at, decision } of decisions) {
       this.extend(at);

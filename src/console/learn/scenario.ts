@@ -1,4 +1,6 @@
-/** A story that the servers play: chapters, each with what is done at its beginning and when it is over. */
+/**
+ * A scripted scenario. Each chapter defines the actions at its start and the condition for its end.
+ */
 import type { Decision } from './decisions.ts';
 import type { Setup, World } from './world.ts';
 
@@ -16,12 +18,15 @@ export interface Chapter {
   readonly title: string;
   /** Two or three sentences: what happens, and why. */
   readonly text: string;
-  /** Where to read on, such as "Raft, 5.2". */
+  /** A reference for further reading, such as "Raft, 5.2". */
   readonly source?: string;
   readonly begin?: (world: World) => readonly Decision[];
-  /** Asked after every tick. */
+  /** Called after every tick. */
   readonly during?: (world: World) => readonly Decision[];
   readonly isOver: (world: World) => boolean;
-  /** How many ticks people get to look at the result. Default 20. */
+  /**
+   * How many ticks to wait after the chapter ends, so that the user can see the result. Default:
+   * 20.
+   */
   readonly rest?: number;
 }

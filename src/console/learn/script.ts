@@ -1,4 +1,4 @@
-/** Follows the chapters of a scenario, and says what is to be done after each tick. */
+/** Steps through the chapters of a scenario, and returns the decisions to apply after each tick. */
 import type { Decision } from './decisions.ts';
 import type { Chapter } from './scenario.ts';
 import type { World } from './world.ts';
@@ -6,7 +6,7 @@ import type { World } from './world.ts';
 const REST_TICKS = 20;
 
 export class Script {
-  /** Undefined if there is none. */
+  /** The current chapter. Undefined if the scenario has no chapters. */
   chapter: number | undefined;
   isOver: boolean;
   private readonly chapters: readonly Chapter[];

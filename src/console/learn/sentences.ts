@@ -1,9 +1,12 @@
-/** What a server just did, for the list beside the picture. */
+/** Describes what a server just did, for the event list next to the diagram. */
 import type { Effect } from '../../raft/effects.ts';
 import type { StoredLog } from './stored-log.ts';
 import type { Raft } from '../../raft/raft.ts';
 
-/** Describes what changes a server's role, its log or what is committed; undefined for anything else. */
+/**
+ * Describes an effect that changes a server's role, log or commit index. Returns undefined for
+ * other effects.
+ */
 export function sentenceOf(
   effect: Effect,
   {

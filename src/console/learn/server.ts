@@ -1,4 +1,4 @@
-/** One server: the shipped core, and the disk that it finds again when it starts. */
+/** One simulated server: the production Raft core, and a disk that survives restarts. */
 import { term, nodeId, type NodeId } from '../../model/ids.ts';
 import type {
   Configuration,
@@ -20,14 +20,14 @@ import { TIMES } from './times.ts';
 export interface ServerStart {
   readonly term: number;
   readonly vote?: number;
-  /** The terms of the entries. Those with the same place and term are the same entry. */
+  /** The terms of the entries. Entries with the same index and term are identical. */
   readonly log: readonly number[];
 }
 
 export interface ServerModules {
   readonly entriesMax: number;
   drawElectionTicks(): number;
-  /** The label of an entry that was there before. */
+  /** The label of an entry in the initial log. */
   nameOf(place: number, term: number): string;
   post(from: number, to: NodeId, message: Message): void;
   tell(sentence: string): void;
@@ -36,10 +36,10 @@ export interface ServerModules {
 export class Server {
   readonly id: number;
   readonly log: StoredLog;
-  /** Undefined while it is stopped. */
+  /** Undefined while the server is stopped. */
   raft: Raft | undefined;
   hardState: HardState;
-  /** Counts what changed it. A tick in which only its timer went on does not. */
+  /** Counts state changes. A tick that only advances the timer does not count. */
   changes = 0;
   private readonly self: ReplicaId;
   private readonly modules: ServerModules;
@@ -97,7 +97,7 @@ export class Server {
     this.settle();
   }
 
-  /** False if it does not take records now. */
+  /** Returns false if the server cannot accept records now. */
   append(label: string): boolean {
     if (this.raft?.canPropose() !== 'yes') return false;
     this.step({ kind: 'proposed', offsetCount: 1, bytes: record(label) });
@@ -110,7 +110,10 @@ export class Server {
     else this.modules.tell(`Server ${this.id} does not change the members: ${obstacle}.`);
   }
 
-  /** The disk is done at once, and the core hears of it. */
+  /**
+   * Executes the core's effects. Disk writes complete immediately and are reported back to the
+   * core.
+   */
   private settle(): void {
     for (;;) {
       const inputs = this.raft!.drain().flatMap((effect) => this.execute(effect));
@@ -144,7 +147,8 @@ export class Server {
         return [];
       }
       default:
-        // Logs keep their beginning here, so there are no snapshots; and nobody reads or hands over.
+        // Logs are never trimmed in this simulation, so there are no snapshots. There are also no
+        // reads or leadership transfers.
         return [];
     }
   }

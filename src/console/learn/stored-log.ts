@@ -1,4 +1,7 @@
-/** The log of a simulated server. Everything in it is synced at once, so it survives when the server stops. */
+/**
+ * The log of a simulated server. Every write is synced immediately, so it survives when the server
+ * stops.
+ */
 import { invariant } from '../../base/invariant.ts';
 import { term } from '../../model/ids.ts';
 import type {
@@ -11,7 +14,9 @@ import type {
 import { isAtOrBefore, isSamePosition, ORIGIN, type Position } from '../../model/position.ts';
 import type { LogIndex } from '../../raft/log-index.ts';
 
-/** Every entry counts as many bytes, so that the size of a message is a number of entries. */
+/**
+ * All entries have the same size, so that a byte limit on a message is a limit on its entry count.
+ */
 export const ENTRY_BYTES = 64;
 
 export class StoredLog implements LogIndex {
@@ -36,14 +41,17 @@ export class StoredLog implements LogIndex {
     this.entries = [...this.entries, ...entries];
   }
 
-  /** Returns how many entries are gone. */
+  /** Returns the number of entries removed. */
   truncate(to: Position): number {
     const before = this.entries.length;
     this.entries = this.entries.filter(({ end }) => isAtOrBefore(end, to));
     return before - this.entries.length;
   }
 
-  /** How many entries end at or before `position`: the index of the paper. Undefined if no entry ends there. */
+  /**
+   * The number of entries that end at or before `position`, which is the log index in the Raft
+   * paper. Undefined if no entry ends there.
+   */
   indexOf(position: Position): number | undefined {
     if (isSamePosition(position, ORIGIN)) return 0;
     const index = this.entries.findIndex(({ end }) => isSamePosition(end, position));

@@ -1,4 +1,4 @@
-/** One story with its servers at work: the text, the picture, and everything that readers can do. */
+/** Plays one scenario, with its text, the diagram and the user's controls. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
@@ -17,9 +17,9 @@ export interface StoryPlayerProps {
   readonly scenario: Scenario;
   /** The moment at which it opens, in ticks. */
   readonly start: number;
-  /** What somebody did to the servers before, from the link to this page. */
+  /** The user's earlier decisions, decoded from the page's URL. */
   readonly changes: readonly DecisionAt[];
-  /** Called whenever the playback rests, so that the address can lead there. */
+  /** Called whenever playback pauses, so that the URL can be updated to that position. */
   readonly onRest: (time: number, changes: readonly DecisionAt[]) => void;
   /** The story that comes after this one. */
   readonly next: { readonly title: string; readonly href: string } | undefined;

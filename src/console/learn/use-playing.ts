@@ -2,12 +2,15 @@ import { effect } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { Playback } from './playback.ts';
 
-/** Somebody who wants less motion sees one moment after the other, and nothing that slides. */
+/** With `prefers-reduced-motion`, playback steps from event to event instead of animating. */
 const STEP_MS = 700;
-/** After a pause of the browser, the story goes on where it was. A slow machine has few frames in a second. */
+/**
+ * Caps the time per frame, so that playback resumes where it was after the browser suspends the
+ * page. The cap is generous, because slow machines have low frame rates.
+ */
 const FRAME_MS_MAX = 1000;
 
-/** Lets time pass while the playback plays. */
+/** Advances the playback while it is playing. */
 export function usePlaying(playback: Playback): void {
   useEffect(
     () =>
@@ -21,10 +24,13 @@ export function usePlaying(playback: Playback): void {
   );
 }
 
-/** While somebody drags the timeline, the address would change too often for the browser. */
+/**
+ * Debounces URL updates, which would be too frequent for the browser while the user drags the
+ * timeline.
+ */
 const REST_MS = 300;
 
-/** Calls `onRest` a little after the playback came to rest, or was changed while it rested. */
+/** Calls `onRest` shortly after playback pauses, or changes while paused. */
 export function useRest(playback: Playback, onRest: (time: number) => void): void {
   useEffect(
     () =>
@@ -44,7 +50,7 @@ function sliding(playback: Playback): () => void {
   let frame = requestAnimationFrame(function next(now) {
     playback.pass(Math.min(Math.max(0, now - last), FRAME_MS_MAX));
     last = now;
-    // It may have stopped at a chapter, and then nobody would cancel another frame.
+    // If playback has paused at a chapter, nothing would cancel another frame request.
     if (playback.isPlaying.peek()) frame = requestAnimationFrame(next);
   });
   return () => cancelAnimationFrame(frame);
@@ -62,7 +68,10 @@ function stepping(playback: Playback): () => void {
   return () => clearInterval(timer);
 }
 
-/** Space plays and pauses, arrows step, with Shift by chapters; unless a field or button has the focus. */
+/**
+ * Space toggles playback, the arrow keys step, and Shift+arrow moves by chapter. Keys are left to a
+ * focused field or button.
+ */
 export function useShortcuts(playback: Playback): void {
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {

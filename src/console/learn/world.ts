@@ -1,6 +1,6 @@
 /**
- * Some servers with the shipped Raft core, and the network between them. Time passes tick by tick. Nothing is left to
- * chance or to the machine: the same setup and decisions give the same run.
+ * Simulates servers that run the production Raft core, and the network between them, tick by tick.
+ * It is deterministic: the same setup and decisions always give the same run.
  */
 import { SeededRandom } from '../../base/seeded-random.ts';
 import { nodeId, uuid, type NodeId } from '../../model/ids.ts';
@@ -20,15 +20,18 @@ export interface Setup {
   /** Default: all servers. */
   readonly voters?: readonly number[];
   readonly start?: Readonly<Record<number, ServerStart>>;
-  /** The election timers are drawn from it. */
+  /** Seeds the random election timeouts. */
   readonly seed: number;
-  /** Election timers stop just before they run out, so that servers campaign only when the story wants it. */
+  /**
+   * Election timers pause just before they expire, so that servers campaign only when the script
+   * says so.
+   */
   readonly isGuided?: boolean;
-  /** How many entries an AppendEntries carries at most. Default 9. */
+  /** Maximum number of entries in one AppendEntries. Default: 9. */
   readonly entriesMax?: number;
 }
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Flight extends MessageContent {
   readonly id: number;
   readonly from: number;
@@ -41,7 +44,7 @@ export interface Flight extends MessageContent {
 
 const NEAREST_TICKS = 8;
 const TICKS_PER_PLACE = 3;
-/** The time for which a lost message can still be seen. */
+/** How long a lost message stays visible. */
 const FADING_TICKS = 10;
 
 export class World {
@@ -54,7 +57,10 @@ export class World {
   private news: string[] = [];
   private hasMoved = false;
   private sent = 0;
-  /** The records so far, and those of the beginning by place and term. */
+  /**
+   * The number of records so far. `firstRecords` has the labels of the initial ones, by index and
+   * term.
+   */
   private records = 0;
   private readonly firstRecords = new Map<string, string>();
 
@@ -146,7 +152,10 @@ export class World {
     }
   }
 
-  /** What happened since the last call. `hasMoved`: there is something to see, even if there is nothing to say. */
+  /**
+   * Returns the events since the last call. `hasMoved` is true if anything visible changed, even
+   * without a sentence.
+   */
   takeNews(): { readonly sentences: readonly string[]; readonly hasMoved: boolean } {
     const sentences = this.news;
     const hasMoved = this.hasMoved || sentences.length > 0;
@@ -202,7 +211,7 @@ export class World {
     ];
   }
 
-  /** Neighbours in the ring hear each other sooner. */
+  /** Messages between neighbors on the ring arrive sooner. */
   private ticksBetween(from: number, to: number): number {
     const places = Math.abs(from - to);
     const nearest = Math.min(places, this.servers.size - places);
@@ -224,7 +233,7 @@ export class World {
     );
   }
 
-  /** Another time of arrival; the message stays where it is on its way. */
+  /** Changes a message's arrival time without moving it on screen. */
   private arriving(flight: Flight, arrivesAt: number): Flight {
     const share = (this.time - flight.sentAt) / (flight.arrivesAt - flight.sentAt);
     return { ...flight, arrivesAt, sentAt: (this.time - share * arrivesAt) / (1 - share) };

@@ -1,6 +1,7 @@
 /**
- * Asks for one of the broker's operations (broker/operations.ts) in the words of cluster.proto. Their own modules can also carry
- * them out, for which a page has no use and no room.
+ * Calls a broker operation (broker/operations.ts) using the raw messages of cluster.proto. The
+ * operations' own modules are not imported, because they include server-side code that would bloat
+ * the page.
  */
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { write } from './write.ts';

@@ -1,11 +1,11 @@
-/** Why this user cannot change something here, before he tries. The broker checks each request all the same. */
+/** Explains up front why this user cannot make a change. The broker still checks every request. */
 import { shellWord } from '../../base/shell-word.ts';
 import { connection } from './link.ts';
 import { canWrite } from './write.ts';
 
 export interface BlockedReason {
   readonly text: string;
-  /** For somebody who may lift it. */
+  /** A command that an administrator can run to allow the change. */
   readonly command?: string;
 }
 
@@ -15,7 +15,10 @@ const READ_ONLY: BlockedReason = {
 
 const CUT_OFF: BlockedReason = { text: 'There is no connection to the broker now.' };
 
-/** `allowed`: what he may do with the target; undefined while that is not known. */
+/**
+ * `allowed` lists the operations that the user may perform on the target, or is undefined while
+ * that is unknown.
+ */
 export function blockedReason(
   operation: string,
   target: string,

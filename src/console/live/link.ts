@@ -1,8 +1,9 @@
 /**
- * The page's one connection to the broker that served it. It connects again after a cut, for as long as the page is open.
+ * The page's single connection to the broker that served it. It reconnects for as long as the page
+ * is open.
  *
- *   connecting --hello--> open --cut, stop--> lost --after a pause--> connecting
- *   connecting --the listener wants a login--> login --logIn()--> connecting
+ *   connecting --hello--> open --disconnect, stop--> lost --after a pause--> connecting
+ *   connecting --the listener requires a login--> login --logIn()--> connecting
  */
 import { computed, signal } from '@preact/signals';
 import { connect } from '../../client/browser/browser-connect.ts';
@@ -17,13 +18,13 @@ export type Link =
   | {
       readonly state: 'open';
       readonly connection: FlotillaConnection;
-      /** The broker has said that it stops soon. */
+      /** The broker has announced that it is shutting down. */
       readonly isDraining: boolean;
     }
-  | { readonly state: 'login'; /** Why the last one was refused. */ readonly refusal?: string }
+  | { readonly state: 'login'; /* Why the last login failed. */ readonly refusal?: string }
   | { readonly state: 'lost'; readonly reason: string; readonly sinceMs: number };
 
-/** The broker logs it. */
+/** Appears in the broker's log. */
 export const CLIENT_NAME = 'flotilla-console';
 
 const PAUSE_MS_FIRST = 250;
@@ -31,12 +32,15 @@ const PAUSE_MS_MAX = 4000;
 
 export const link = signal<Link>({ state: 'connecting' });
 
-/** Undefined while there is none. */
+/** The open connection, or undefined. */
 export const connection = computed(() =>
   link.value.state === 'open' ? link.value.connection : undefined,
 );
 
-/** Chunks lie in `console/` below the address of the broker, also where a proxy adds a path. */
+/**
+ * Script chunks are served from `console/` under the broker's URL, even if a proxy adds a path
+ * prefix.
+ */
 export const brokerUrl = new URL('..', import.meta.url).href;
 
 let login: LoginOptions = {};
@@ -65,12 +69,12 @@ export async function open(): Promise<void> {
   }
 }
 
-/** Does not wait for the next attempt. */
+/** Reconnects immediately instead of waiting for the next attempt. */
 export function openNow(): void {
   if (link.value.state === 'lost') void open();
 }
 
-/** The password stays in this page, for when the connection has to be opened again. */
+/** The credentials are kept in the page's memory for reconnecting. */
 export async function logIn(options: LoginOptions): Promise<void> {
   login = options;
   await open();

@@ -1,13 +1,16 @@
-/** What this user may do with the cluster. What he may do with a topic or a group stands in their views, as `allowed`. */
+/**
+ * The user's cluster-level permissions. Topic and group permissions are in the `allowed` field of
+ * their views.
+ */
 import { useView } from './use-view.ts';
 
 export interface Rights {
   readonly cluster: readonly string[];
-  /** With some name. */
+  /** True if the user may create a topic under at least one name. */
   readonly createsTopics: boolean;
 }
 
-/** Undefined while that is not known. */
+/** Undefined until the permissions are known. */
 export function useRights(): Rights | undefined {
   return useView<Rights>('/v1/rights', 5000).value.value;
 }

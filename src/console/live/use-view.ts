@@ -1,6 +1,6 @@
 /**
- * Live data for a page: `useView<Shape>('/v1/topics')` gives a signal with what `GET /v1/topics` answers, as the broker pushes
- * it. Components that want the same view share one watch.
+ * Live data for pages. `useView<Shape>('/v1/topics')` returns a signal with the response of `GET
+ * /v1/topics`, which the broker updates by push. Components that use the same view share one watch.
  */
 import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
@@ -8,11 +8,11 @@ import type { BrokerError, ErrorName } from '../../model/errors.ts';
 import { connection } from './link.ts';
 
 export interface View<Shape> {
-  /** The last one that came. Undefined before the first. */
+  /** The latest value received. Undefined before the first. */
   readonly value: Shape | undefined;
-  /** Why there is none at the moment, or the value is an old one. */
+  /** Why the value is missing or stale. */
   readonly error: ViewError | undefined;
-  /** Since when the value is an old one, in ms since 1970. Undefined: it is what the broker has now. */
+  /** When the value became stale, in ms since 1970. Undefined if it is current. */
   readonly staleSinceMs: number | undefined;
 }
 
@@ -33,15 +33,15 @@ export function useView<Shape>(
 
 interface SharedView {
   readonly view: Signal<View<unknown>>;
-  /** Returns a function that ends the use. */
+  /** Starts using the view, and returns a function that releases it. */
   use(): () => void;
 }
 
 const NOTHING: View<unknown> = { value: undefined, error: undefined, staleSinceMs: undefined };
 const NO_VIEW: SharedView = { view: signal(NOTHING), use: () => () => undefined };
-/** A change of page is no reason to watch the same again. */
+/** Keeps an unused watch briefly, so that navigating between pages does not restart it. */
 const KEPT_MS = 1000;
-/** Where waiting does not help, such as a missing right. */
+/** The retry delay for errors that are not transient, such as a missing permission. */
 const AGAIN_MS = 5000;
 const AGAIN_SOON_MS = 500;
 
@@ -75,7 +75,7 @@ function sharedView(path: string | undefined, intervalMs: number): SharedView {
   return shared;
 }
 
-/** For as long as there is a connection, and on the next one again. */
+/** Watches `path` while connected, and restarts the watch on each new connection. */
 function watch(path: string, intervalMs: number, view: Signal<View<unknown>>): () => void {
   const fail = ({ errorName: name, message }: BrokerError): void => {
     const { value, staleSinceMs = Date.now() } = view.peek();
@@ -91,7 +91,7 @@ function watch(path: string, intervalMs: number, view: Signal<View<unknown>>): (
     let again: ReturnType<typeof setTimeout> | undefined;
     let close = (): void => undefined;
     const onEnded = (error: BrokerError): void => {
-      // The next connection starts it again.
+      // The next connection restarts the watch.
       if (error.errorName === 'NETWORK_EXCEPTION') return;
       fail(error);
       again = setTimeout(start, error.retriable ? AGAIN_SOON_MS : AGAIN_MS);

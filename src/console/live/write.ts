@@ -1,6 +1,6 @@
 /**
- * How pages change something. `canWrite` says whether the broker lets its console do that (`console.writes`), and
- * blocked-reasons.ts whether this user may.
+ * Pages make all changes through `write`. `canWrite` says whether the broker allows its console to
+ * make changes (`console.writes`), and blocked-reasons.ts whether this user may.
  *
  *     await write((broker) => broker.deleteTopic(name))
  */
@@ -13,7 +13,7 @@ export const canWrite = computed(
   () => connection.value?.hello.features.includes('console-writes') === true,
 );
 
-/** With these, nobody knows whether it was done. */
+/** After these errors, the outcome of the change is unknown. */
 const LEFT_OPEN: ReadonlySet<string> = new Set(['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']);
 
 /** Rejects with a BrokerError, whose message is a sentence for the user. */

@@ -1,4 +1,7 @@
-/** Says why keys or values are shown as bytes although they name a schema: once for each cause, until the next search. */
+/**
+ * Explains why keys or values that reference a schema are shown as raw bytes. Each cause is shown
+ * once per search.
+ */
 import { signal } from '@preact/signals';
 import { UserText } from '../components/user-text.tsx';
 import type { DecodeNotice } from './reader/registered.ts';

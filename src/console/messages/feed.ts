@@ -1,6 +1,7 @@
 /**
- * What the page of messages shows, and how it changes: rows around a place, more at either end, a search that can be
- * stopped, or what comes in live. One query at a time; the next one ends it.
+ * The state of the messages page: the rows around a position, paging in both directions, a
+ * cancelable search, and the live tail. Only one query runs at a time, and a new one cancels the
+ * previous one.
  */
 import { batch, signal } from '@preact/signals';
 import type { Matches } from './filter/match-filter.ts';
@@ -31,7 +32,7 @@ const ROWS_AT_ONCE = 100;
 const SHOW_EVERY_MS = 150;
 const LIVE_EVERY_MS = 250;
 const LIVE_ROWS_MAX = 500;
-/** The most rows to show in a quarter of a second: nobody reads more. */
+/** Maximum number of new rows per quarter-second update. More would be too fast to read. */
 const LIVE_ROWS_AT_ONCE = 50;
 
 export class Feed {
@@ -41,17 +42,17 @@ export class Feed {
   readonly isAtEnd = signal<Readonly<Record<Direction, boolean>>>({ older: false, newer: false });
   /** The progress of the last search, in its direction. */
   readonly progress = signal<Progress | undefined>(undefined);
-  /** What came in live and was not shown. */
+  /** The number of live records that were not shown. */
   readonly skipped = signal(0);
-  /** The row to which somebody has jumped. */
+  /** The row that the user jumped to. */
   readonly here = signal<Row | undefined>(undefined);
 
   private readonly source: (signal: AbortSignal) => TopicSource;
-  /** Ends with the query: whatever still reads for it gives up. */
+  /** Aborted when the query ends, which cancels all its reads. */
   private life = new AbortController();
-  /** Ends with a search that somebody stops. What it has found stays, and it can go on. */
+  /** Aborted when the user stops a search. The results stay, and the search can be resumed. */
   private search = new AbortController();
-  /** One at a time reads into the window. */
+  /** Serializes reads into the window. */
   private reading: Promise<void> = Promise.resolve();
   private window: MessageWindow | undefined;
   private query: FeedQuery | undefined;
@@ -83,13 +84,13 @@ export class Feed {
     if (this.query !== undefined) await this.open(this.query);
   }
 
-  /** Further in this direction; also where a search was stopped. */
+  /** Reads further in this direction. Also resumes a stopped search. */
   async more(direction: Direction): Promise<void> {
     if (this.activity.value.kind !== 'idle') return;
     await this.work('reading', (signal) => this.read(direction, ROWS_AT_ONCE, signal));
   }
 
-  /** What comes from now on, until `stop`. The rows before it stay if they are the newest. */
+  /** Shows new records until `stop` is called. The current rows stay if they are the newest. */
   async goLive(): Promise<void> {
     const { query } = this;
     if (query === undefined) return;
@@ -118,7 +119,7 @@ export class Feed {
     this.search.abort();
   }
 
-  /** The page is gone. */
+  /** Called when the page is closed. */
   end(): void {
     this.search.abort();
     this.life.abort();
@@ -178,7 +179,7 @@ export class Feed {
     this.show(window!);
   }
 
-  /** Unless another query has begun meanwhile. */
+  /** Publishes the window's rows, unless another query has started in the meantime. */
   private show(window: MessageWindow): void {
     if (window !== this.window) return;
     batch(() => {

@@ -15,7 +15,7 @@ const EXAMPLES: readonly (readonly [example: string, meaning: string])[] = [
   ['paid OR refused', 'one of them'],
 ];
 
-/** Long enough that nobody's search begins in the middle of a word. */
+/** A debounce delay long enough that a search does not start in the middle of a word. */
 const PAUSE_MS = 400;
 
 export function FilterField({ error }: { readonly error: FilterError | undefined }) {

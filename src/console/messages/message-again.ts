@@ -1,4 +1,7 @@
-/** A message that is there already, as the beginning of a new one. What nobody changes is sent byte for byte. */
+/**
+ * Prefills the produce form from an existing message. Fields that the user does not edit are sent
+ * byte for byte.
+ */
 import type { RecordToSend } from '../../client/core.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import type { RecordView } from '../../record/records.ts';
@@ -7,13 +10,13 @@ import { contentOf, textOf } from './value/content.ts';
 
 export interface Draft {
   readonly record: Pick<RecordView, 'key' | 'value' | 'headers'>;
-  /** What the form begins with. */
+  /** The form's initial values. */
   readonly fields: MessageFields;
-  /** Headers that a line of text cannot have. They are sent as they are. */
+  /** Headers that cannot be shown as a line of text. They are sent unchanged. */
   readonly kept: readonly RecordHeader[];
 }
 
-/** Nobody edits more than this in a form. */
+/** Larger values are not editable in the form. */
 const EDITED_BYTES_MAX = 256 * 1024;
 
 export function draftOf(record: Draft['record']): Draft {
@@ -40,7 +43,7 @@ export function recordAgain(
 ): RecordToSend {
   const isSameValue = fields.format === before.format && isSame(fields.value, before.value);
   const made = recordFrom(
-    // What need not be read cannot be wrong either.
+    // Skip parsing an unchanged value, so that it cannot fail validation.
     isSameValue || fields.format === 'same' ? { ...fields, format: 'null' } : fields,
   );
   return {
@@ -52,7 +55,7 @@ export function recordAgain(
   };
 }
 
-/** A form has line ends of its own. */
+/** Compares after normalizing line endings, as form fields do. */
 function isSame(now: string, before: string): boolean {
   return now === before.replaceAll(/\r\n?/g, '\n');
 }
@@ -65,14 +68,14 @@ function valueOf(value: Uint8Array | null): Pick<MessageFields, 'format' | 'valu
   return { format: view!, value: textOf(value)! };
 }
 
-/** Undefined if a field of one line would change it. */
+/** Returns undefined if a single-line field could not hold the bytes unchanged. */
 function lineOf(bytes: Uint8Array): string | undefined {
   const isText = bytes.length <= EDITED_BYTES_MAX && contentOf(bytes).views[0] !== 'hex';
   const text = isText ? textOf(bytes) : undefined;
   return text === undefined || /[\r\n]/.test(text) ? undefined : text;
 }
 
-/** As `recordFrom` reads it. */
+/** Formats a header the way `recordFrom` parses it. */
 function lineOfHeader({ key, value }: RecordHeader): string | undefined {
   const text = value === null ? undefined : lineOf(value);
   const isPlain = /^[^\s:](?:[^\r\n:]*[^\s:])?$/.test(key) && text?.trim() === text;

@@ -1,4 +1,6 @@
-/** One message, whole: read again when it is opened, so that a long list of messages stays light. */
+/**
+ * Shows one full message. It is fetched again when opened, so that long lists use little memory.
+ */
 import { useSignal, useSignalEffect } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
@@ -115,7 +117,7 @@ function Value({
   name,
 }: {
   readonly value: Uint8Array;
-  /** Its own bytes, if `value` is what a schema makes of them. */
+  /** The original bytes, which differ from `value` if that was decoded with a schema. */
   readonly sent: Uint8Array;
   readonly name: string;
 }) {
@@ -152,7 +154,7 @@ function Value({
   );
 }
 
-/** As text and in hex a value has its own bytes. */
+/** The JSON view shows the decoded value, and the text and hex views show the original bytes. */
 function contentWithSent(value: Uint8Array, sent: Uint8Array): Content {
   const content = contentOf(value);
   if (sent === value) return content;

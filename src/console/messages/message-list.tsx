@@ -88,7 +88,7 @@ function nothingIn(feed: Feed): string {
 function More({ feed, direction }: { readonly feed: Feed; readonly direction: Direction }) {
   const activity = feed.activity.value.kind;
   const isAtEnd = feed.isAtEnd.value[direction];
-  // Newer ones may have come since the end was reached.
+  // The "newer" button stays even at the end, because more messages may have arrived since.
   if (activity === 'live' || activity === 'failed') return null;
   if (isAtEnd && direction === 'older') return null;
   return (
@@ -111,7 +111,7 @@ function LinkedMessage({ target, id }: { readonly target: ProduceTarget; readonl
   );
 }
 
-/** Matches the width below which the styles leave out half of the columns. */
+/** Matches the breakpoint below which the stylesheet hides half of the columns. */
 const narrow = matchMedia('(max-width: 720px)');
 const isNarrow = signal(narrow.matches);
 narrow.addEventListener('change', ({ matches }) => (isNarrow.value = matches));
@@ -123,7 +123,7 @@ interface MessageRowsProps {
   readonly isHere: boolean;
 }
 
-/** Rendered again only when something of it changes: in a live tail there are hundreds of others. */
+/** Memoized, because a live tail has hundreds of rows that do not change. */
 function MessageRows({ row, target, isOpen, isHere }: MessageRowsProps) {
   const body = useRef<HTMLTableSectionElement>(null);
   useLayoutEffect(() => {
@@ -137,7 +137,7 @@ function MessageRows({ row, target, isOpen, isHere }: MessageRowsProps) {
       <tbody ref={body} class={`${isOpen ? 'open' : ''}${isHere ? ' here' : ''}`}>
         <tr
           onClick={() => {
-            // Whoever selects text does not want to open it.
+            // Selecting text should not open the message.
             if (getSelection()?.isCollapsed !== false) toggle();
           }}
         >

@@ -1,4 +1,7 @@
-/** The tab with the messages of a topic. What is searched, and where, stands in the address, so that a link shows the same. */
+/**
+ * The messages tab of a topic. The search and position are kept in the URL, so that links reproduce
+ * the view.
+ */
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
@@ -33,7 +36,7 @@ export function Messages({ topic, partitionCount, allowed }: ProduceTarget) {
   const filterError = useSignal<FilterError | undefined>(undefined);
   const placeError = useSignal<string | undefined>(undefined);
   const search = useSignal<Search | undefined>(undefined);
-  // Opening a message changes the address as well, and must not begin the search anew.
+  // Opening a message also changes the URL, and must not restart the search.
   const wanted = useComputed(() =>
     JSON.stringify(['search', 'at', 'partition'].map((name) => parameter(name) ?? null)),
   );
@@ -58,7 +61,7 @@ export function Messages({ topic, partitionCount, allowed }: ProduceTarget) {
   useEffect(() => () => feed.end(), [feed]);
   const activity = feed.activity.value;
   const isLive = activity.kind === 'live';
-  // The same object for as long as nothing of it changes: hundreds of rows have it.
+  // Keep the object's identity stable, because hundreds of memoized rows depend on it.
   const target = useMemo(
     () => ({ topic, partitionCount, allowed }),
     [topic, partitionCount, allowed.join(' ')],

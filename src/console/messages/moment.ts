@@ -1,4 +1,4 @@
-/** Where in a topic somebody wants to look: an end, an offset or a time, as people write them. */
+/** Parses a position in a topic as users type it: start, end, an offset or a time. */
 import { timeOf } from '../../model/time-text.ts';
 
 export type Place =
@@ -22,13 +22,19 @@ const UNITS: Readonly<Record<string, number>> = {
 const AGO =
   /^(\d{1,9}(?:\.\d{1,3})?)\s*(?:(s)(?:ec(?:ond)?s?)?|(m)(?:in(?:ute)?s?)?|(h)(?:(?:ou)?rs?)?|(d)(?:ays?)?|(w)(?:eeks?)?)(?:\s+ago)?$/i;
 const CLOCK = /^(?:(today|yesterday)\s+)?(\d{1,2}):(\d\d)(?::(\d\d))?$/i;
-/** Twelve digits as milliseconds are after 1973; no partition has such an offset. */
+/**
+ * A number with twelve or more digits is a timestamp: in milliseconds it is after 1973, and no
+ * offset gets that high.
+ */
 const TIME_DIGITS_MIN = 12;
 
 export const PLACE_HINT =
   'Write an offset (1500), a time (14:03, 2 h ago, 2026-01-31 08:00), or start or end.';
 
-/** Undefined if it is no moment. Times of day are local, and in the past. */
+/**
+ * Returns undefined if the text is not a time. A time of day means its most recent occurrence in
+ * local time.
+ */
 export function momentOf(text: string, nowMs: number): number | undefined {
   const wanted = text.trim().replace(/^@/, '');
   const ago = AGO.exec(wanted);
@@ -42,7 +48,7 @@ export function momentOf(text: string, nowMs: number): number | undefined {
   return timeOf(wanted.replace(/^(\d{4}-\d\d-\d\d) +(?=\d)/, '$1T'));
 }
 
-/** Undefined if nobody can say what is meant. */
+/** Returns undefined if the text cannot be parsed. */
 export function placeOf(text: string, nowMs: number): Place | undefined {
   const wanted = text.trim();
   const word = wanted.toLowerCase();

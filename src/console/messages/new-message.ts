@@ -1,10 +1,13 @@
-/** A message from what somebody has typed into a form. Nothing is guessed: what cannot be meant is said before it is sent. */
+/**
+ * Builds a message from the produce form. Invalid input is reported before anything is sent, and
+ * never guessed at.
+ */
 import type { RecordToSend } from '../../client/core.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { JsonTokens, NotJson } from './value/json-tokens.ts';
 import { jsonLines } from './value/json-lines.ts';
 
-/** `same`: as it was in the message that is sent again. */
+/** `same` keeps the value of the message that is being resent. */
 export type ValueFormat = 'text' | 'json' | 'base64' | 'null' | 'same';
 
 export interface MessageFields {
@@ -14,11 +17,11 @@ export interface MessageFields {
   readonly keyFormat?: 'text' | 'base64';
   readonly format: ValueFormat;
   readonly value: string;
-  /** `name: value`, one a line. */
+  /** One `name: value` per line. */
   readonly headers: string;
 }
 
-/** Says what is wrong with a field. */
+/** A validation error for one field. */
 export class FieldError extends Error {
   override readonly name = 'FieldError';
   readonly field: keyof MessageFields;
@@ -63,7 +66,10 @@ function bytesFrom(field: 'key' | 'value', base64: string): Uint8Array {
   }
 }
 
-/** Where a token cannot be one; a wrong order of right tokens has no such place. */
+/**
+ * Points to the line of an invalid token. Returns an empty string if all tokens are valid but in
+ * the wrong order.
+ */
 function placeOfFault(text: string): string {
   const tokens = new JsonTokens(text);
   try {

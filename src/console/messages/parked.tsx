@@ -1,4 +1,6 @@
-/** A record that a consumer gave up on after its retries: why, and the way back to its group. */
+/**
+ * Shows why a consumer parked a record after its retries, and offers to put it back for its group.
+ */
 import { useSignal } from '@preact/signals';
 import type { Bytes } from '../../client/types/bytes.ts';
 import { decompressBatch } from '../../client/codecs/batch-compression.ts';
@@ -19,7 +21,7 @@ import { counted } from '../text.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/read-record.ts';
 
-/** Undefined if it is no parked record. */
+/** Returns undefined if the record is not a parked record. */
 export function parkedFacts({ headers }: ReadRecord): RetryFacts | undefined {
   const decoder = new TextDecoder();
   const facts = factsIn((name) => {
@@ -99,10 +101,13 @@ function PutBack({
   );
 }
 
-/** Held in memory at once. */
+/** How many records are held in memory at once. */
 const RECORDS_AT_ONCE = 100;
 
-/** `ids`: undefined for all, or with `groupId` for all of that group. Returns how many there were. */
+/**
+ * If `ids` is undefined, puts back all records, or all of the group `groupId` if that is set.
+ * Returns the count.
+ */
 async function putBack(
   topic: string,
   ids: readonly string[] | undefined,

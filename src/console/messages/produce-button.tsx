@@ -4,7 +4,7 @@ import { blockedReason } from '../live/blocked-reasons.ts';
 import { ProduceDialog, type ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/read-record.ts';
 
-/** `record`: it is sent again, as it is or edited. */
+/** If `record` is given, the form is prefilled to resend it. */
 export function ProduceButton({
   target,
   record,

@@ -164,7 +164,10 @@ export function ProduceDialog({ target, record, onClose }: ProduceDialogProps) {
   );
 }
 
-/** The partition of the message, unless its key leads there anyway. Then another key leads elsewhere. */
+/**
+ * Preselects the message's partition, unless its key maps to that partition anyway. In that case,
+ * editing the key should also change the partition.
+ */
 function placeOf(record: ReadRecord | undefined, partitionCount: number): number | undefined {
   if (record === undefined) return undefined;
   const { partition, sent: { key } = record } = record;

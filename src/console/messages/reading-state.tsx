@@ -1,4 +1,7 @@
-/** One line that says how far a search has looked, or what a live tail leaves out. It is always there, so nothing jumps. */
+/**
+ * A status line with the progress of a search, or the number of records that a live tail skipped.
+ * It is always rendered, so that the layout does not shift.
+ */
 import { Button } from '../components/button.tsx';
 import { count, counted, dateTime } from '../text.ts';
 import type { Feed } from './feed.ts';

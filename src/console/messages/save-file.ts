@@ -1,6 +1,6 @@
 const RELEASE_MS = 60_000;
 
-/** Saves a file as a download of the browser. */
+/** Saves a file as a browser download. */
 export function saveFile(name: string, parts: BlobPart[], type = 'application/octet-stream'): void {
   const url = URL.createObjectURL(new Blob(parts, { type }));
   const link = document.createElement('a');

@@ -1,7 +1,7 @@
 import type { Filter } from './filter/filter.ts';
 import type { Place } from './moment.ts';
 
-/** What the page of messages looks for, and where. */
+/** The query of the messages page. */
 export interface Search {
   readonly filter: Filter;
   readonly place: Place;

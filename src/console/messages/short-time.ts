@@ -2,7 +2,10 @@ const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const YEAR = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 
-/** `14:03:20.125` of today, `3 Mar 14:03:20` of this year, else the date. For tables; the browser's time zone. */
+/**
+ * Formats a local time for tables: `14:03:20.125` for today, `3 Mar 14:03:20` for this year, and
+ * otherwise only the date.
+ */
 export function shortTime(ms: number, nowMs: number): string {
   if (ms < 0) return 'no time';
   const [date, now] = [new Date(ms), new Date(nowMs)];

@@ -1,9 +1,9 @@
-/** A text of any length: only the lines in its window are in the page. */
+/** A virtualized view of a text of any length. Only the visible lines are in the DOM. */
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { Content, View } from './value/content.ts';
 
-/** The height of a line in the styles. */
+/** Must match the line height in the stylesheet. */
 const LINE_PX = 20;
 const SPARE_LINES = 30;
 const COLUMNS_MIN = 32;

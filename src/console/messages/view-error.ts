@@ -1,7 +1,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { ViewError } from '../live/use-view.ts';
 
-/** Turns an error into what a page shows of it. */
+/** Converts an error to the form that pages display. */
 export function viewErrorOf(error: Error): ViewError {
   const name = error instanceof BrokerError ? error.errorName : 'UNKNOWN_SERVER_ERROR';
   return { name, message: error.message };

@@ -2,7 +2,7 @@ import { effect } from '@preact/signals';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import { connection } from '../live/link.ts';
 
-/** The page's connection, as soon as there is one. */
+/** Resolves with the page's connection as soon as it is open. */
 export function whenConnected(): Promise<FlotillaConnection> {
   return new Promise((resolve) => {
     const stop = effect(() => {

@@ -8,7 +8,7 @@ import { throughputOf } from './throughput.ts';
 
 type Broker = BrokersView['brokers'][number];
 
-/** The brokers with their state, what they lead, and what goes through each. */
+/** The table of brokers, with their state, leader counts and throughput. */
 export function Brokers({
   brokers,
   controller,

@@ -1,4 +1,7 @@
-/** Groups that do not catch up. They are no fault of the cluster, but people who look here want to know. */
+/**
+ * Lists the groups that are not catching up. That is not a cluster problem, but operators want to
+ * see it on the overview.
+ */
 import type { GroupListing } from '../../group/requests.ts';
 import { useView } from '../live/use-view.ts';
 import { href } from '../router.ts';

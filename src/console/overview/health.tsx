@@ -4,15 +4,15 @@ import { link } from '../live/link.ts';
 import type { ClusterView } from '../shapes.ts';
 import { count, counted } from '../text.ts';
 
-/** The first reasons are the causes; partitions that suffer from them come behind. */
+/** Root causes come first in the list of reasons, followed by the affected partitions. */
 const SHOWN_MAX = 4;
 
-/** Is the cluster well; if not, why, and what helps. */
+/** Shows whether the cluster is healthy and, if not, the reasons and suggested fixes. */
 export function Health({ health }: { readonly health: ClusterView['health'] }) {
   const { isHealthy, reasons, commands } = health;
   const { brokersConnected, brokersKnown, partitionsWithoutLeader } = health;
   const { partitions, partitionsUnderReplicated } = health;
-  // A green sign from before would be believed.
+  // While disconnected, a stale green status would be misleading.
   const isCutOff = link.value.state === 'lost';
   const rows = reasons.map((reason, at) => (
     <Reason key={reason} {...{ reason }} command={commands?.[at]} />
@@ -43,7 +43,7 @@ export function Health({ health }: { readonly health: ClusterView['health'] }) {
   );
 }
 
-/** What fails now is another matter than a copy that is missing. */
+/** Distinguishes failing writes from reduced redundancy. */
 function titleOf({ isHealthy, partitionsWithoutLeader }: ClusterView['health']): string {
   if (isHealthy) return 'The cluster is well';
   return partitionsWithoutLeader > 0 ? 'Writes fail' : 'The cluster needs attention';

@@ -1,17 +1,19 @@
-/** What goes through the cluster: the traffic of its brokers, second by second. */
+/** Sums the per-second traffic of all brokers into the cluster's throughput. */
 import type { Traffic, TrafficBySecond } from '../../broker/diagnostics/traffic/recent-traffic.ts';
 
 export interface Throughput {
   /** Bytes in each second, the oldest first. */
   readonly bytesIn: readonly number[];
   readonly bytesOut: readonly number[];
-  /** Means of the last seconds, because single ones jump. */
+  /** Averaged over the last few seconds, because single seconds are noisy. */
   readonly now: Traffic;
 }
 
 const NOW_SECONDS = 5;
 
-/** The clocks of brokers differ by little; a second that not all know is left out. */
+/**
+ * Clock skew up to this is not corrected. Seconds that not all brokers have reported are left out.
+ */
 const APART_SECONDS_MAX = 10;
 
 export function throughputOf(brokers: readonly TrafficBySecond[]): Throughput {
@@ -34,7 +36,10 @@ export function throughputOf(brokers: readonly TrafficBySecond[]): Throughput {
   };
 }
 
-/** All were asked at the same moment, so a clock that is wrong shows in the newest second. */
+/**
+ * Corrects for clock skew. All brokers were queried at the same time, so skew shows as a difference
+ * in their newest second.
+ */
 function sameClock(brokers: readonly TrafficBySecond[]): TrafficBySecond[] {
   const newest = brokers.map((broker) => Math.max(...Object.keys(broker).map(Number)));
   return brokers.map((broker, at) => {

@@ -1,4 +1,4 @@
-/** The numbers that somebody looks for first. */
+/** The key figures on the overview page. */
 import type { ComponentChildren } from 'preact';
 import { Sparkline } from '../components/sparkline.tsx';
 import { UserText } from '../components/user-text.tsx';

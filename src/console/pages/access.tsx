@@ -1,4 +1,4 @@
-/** `#/access`: who may do what, and how much of it. */
+/** `#/access`: users, permissions and quotas. */
 import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { Limits } from '../access/limits.tsx';

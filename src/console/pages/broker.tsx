@@ -1,4 +1,4 @@
-/** `#/brokers/N`: what one broker has set, and what lies on its disk. */
+/** `#/brokers/N`: one broker's settings and disk usage. */
 import { Disk } from '../brokers/disk.tsx';
 import { BrokerSettings } from '../brokers/settings.tsx';
 import { Badge } from '../components/badge.tsx';

@@ -1,4 +1,4 @@
-/** `#/groups/ID`: why a consumer is silent, who reads what, how far behind, and what happened. */
+/** `#/groups/ID`: a group's diagnosis, assignments, lag and history. */
 import {
   showAssignment,
   type MemberProgress,

@@ -1,4 +1,7 @@
-/** `#/learn`: stories about Raft, played by the core that the brokers run. `?story=figure-8&at=312` opens a moment. */
+/**
+ * `#/learn`: Raft scenarios, played by the same Raft core that the brokers run.
+ * `?story=figure-8&at=312` opens one at a given tick.
+ */
 import type { JSX } from 'preact';
 import '../learn/learn.css';
 import { decisionsFromText, decisionsToText } from '../learn/decision-text.ts';

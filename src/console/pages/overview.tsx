@@ -1,4 +1,4 @@
-/** `#/`: is the cluster well, and what helps if it is not. */
+/** `#/`: the cluster's health, with suggested fixes. */
 import { Show } from '../components/states.tsx';
 import { useView } from '../live/use-view.ts';
 import { Brokers } from '../overview/brokers.tsx';
@@ -25,7 +25,7 @@ export function Overview() {
   );
 }
 
-/** A broker's row until the brokers have answered. */
+/** A placeholder row until `/v1/brokers` has responded. */
 function withoutLoad(broker: ClusterView['brokers'][number]): BrokersView['brokers'][number] {
   return { ...broker, state: null, replicas: null, leads: null, traffic: null, problem: null };
 }

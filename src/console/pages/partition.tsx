@@ -1,4 +1,4 @@
-/** `#/topics/NAME/0`: the Raft group of a partition, live and in the past. */
+/** `#/topics/NAME/0`: the live state and the history of a partition's Raft group. */
 import { useMemo } from 'preact/hooks';
 import type { RaftGroup } from '../../broker/operations/raft-group.ts';
 import { isOwnTopic, METADATA_TOPIC } from '../../model/topic-partition.ts';
@@ -21,7 +21,7 @@ import { HeldBack } from '../transactions/held-back.tsx';
 import '../raft-picture/raft-picture.css';
 import '../raft-live/partition.css';
 
-/** The least that a broker allows: an election takes about as long. */
+/** The shortest interval that a broker allows, and about as long as an election takes. */
 const INTERVAL_MS = 250;
 
 export function Partition({
@@ -105,7 +105,7 @@ function Group({ group, path }: { readonly group: RaftGroup; readonly path: stri
   );
 }
 
-/** Said aloud when it changes. */
+/** Screen readers announce it when it changes. */
 function Headline({ group }: { readonly group: RaftGroup }) {
   const { text, hasLeader } = headlineOf(group, clockText);
   return (
@@ -128,7 +128,10 @@ function Live({ group }: { readonly group: RaftGroup }) {
   );
 }
 
-/** The last moment at or before this time. Without one, the page is live. */
+/**
+ * The index of the last moment at or before `at`. If `at` is not given, the page shows the live
+ * state.
+ */
 function momentAt(moments: readonly Moment[], at: string | undefined): number {
   if (at === undefined) return moments.length;
   return Math.max(

@@ -34,7 +34,8 @@ export function Topic({ topic: name }: { readonly topic: string }) {
           )}
         </div>
         {!isGone && topic?.isInternal === false && (
-          // Another topic may get the name while a dialog is open.
+          // Keyed by id, because the topic may be recreated under the same name while a dialog is
+          // open.
           <TopicActions key={topic.topicId} topic={topic} />
         )}
       </header>

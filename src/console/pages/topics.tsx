@@ -1,4 +1,4 @@
-/** `#/topics`: every topic in one line. */
+/** `#/topics`: the list of topics. */
 import { useMemo } from 'preact/hooks';
 import { Badge } from '../components/badge.tsx';
 import { Command } from '../components/command.tsx';
@@ -38,7 +38,7 @@ function TopicTable({ topics }: { readonly topics: readonly TopicSummary[] }) {
   const rates = useMemo(() => new Rates(), []);
   const withInternal = parameter('internal') !== undefined;
   const internal = topics.filter(({ isInternal }) => isInternal).length;
-  // A view comes only when it has changed, and a rate also falls while nothing comes.
+  // The view updates only when it changes, but the rate must also decay while nothing is written.
   const nowMs = now.value;
   const lines = useMemo(() => {
     return topics.map((topic): Line => {

@@ -1,4 +1,4 @@
-/** `#/transactions`: the open transactions, and which of them hold readers back. */
+/** `#/transactions`: the open transactions, and which of them block consumers. */
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { showPartitions } from '../../broker/diagnostics/groups/finding.ts';
@@ -91,7 +91,7 @@ function columnsWith(choose: (row: TransactionRow) => void): readonly Column<Tra
 
 export function Transactions() {
   const view = useView<TransactionsView>('/v1/transactions', 2000);
-  // The dialog keeps what the user saw: the list changes under it.
+  // The dialog keeps the row that the user chose, because the list changes while it is open.
   const chosen = useSignal<TransactionRow | undefined>(undefined);
   const columns = useMemo(() => columnsWith((row) => (chosen.value = row)), [chosen]);
   return (

@@ -1,4 +1,4 @@
-/** `#/access/User:NAME`: one user with everything that he may do. */
+/** `#/access/User:NAME`: one user's password, permissions and quotas. */
 import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { passwordBlocker } from '../access/credentials.ts';

@@ -1,15 +1,19 @@
 /**
- * Messages on their way through the picture. Real ones take less than a millisecond, and a view brings those of its whole
- * interval at once. So each flies slowly, as long after the view came as it was sent after the view before.
+ * Animates live Raft messages in the diagram. Real messages take less than a millisecond, and each
+ * update delivers a whole interval's worth at once. They are therefore replayed slowly, one
+ * interval late, with their original spacing.
  */
 import type { SeenMessage } from '../../host/message-tap.ts';
 import type { MessagePicture } from '../raft-picture/picture.ts';
 import { contentOf } from './message-words.ts';
 
 const FLIGHT_MS = 450;
-/** Older ones are no news when a page opens. */
+/** Older messages are not animated, for example when the page opens. */
 const WINDOW_MS = 1000;
-/** A busy leader sends thousands in a second; these stand for the others. */
+/**
+ * The minimum gap between similar messages. A busy leader sends thousands per second, so only a
+ * sample is shown.
+ */
 const GAP_MS = 150;
 const FLIGHTS_MAX = 60;
 
@@ -25,7 +29,7 @@ export class Flights {
   private readonly lastStartMs = new Map<string, number>();
   private lastId = 0;
 
-  /** `messages`: the oldest first. Those that were there before are left out. */
+  /** `messages` must be oldest first. Messages that were already added are skipped. */
   add(messages: readonly SeenMessage[], nowMs: number): void {
     const bySender = new Map<number, SeenMessage[]>();
     for (const message of messages) {
@@ -62,7 +66,7 @@ export class Flights {
   private start(message: SeenMessage, sentMs: number): void {
     const { from, to, term, isLost } = message;
     const { kind, label, text, isReply } = contentOf(message);
-    // An answer leaves when its request has arrived.
+    // A response starts when its request has arrived.
     const startMs = sentMs + (isReply === true ? FLIGHT_MS : 0);
     const lane = `${from} ${to} ${label}`;
     if (startMs < (this.lastStartMs.get(lane) ?? -Infinity) + GAP_MS) return;
@@ -76,7 +80,7 @@ export class Flights {
   }
 }
 
-/** A broker that starts again counts from 1 on. */
+/** Compares times first, because a restarted broker's sequence numbers start again at 1. */
 function isLater(message: SeenMessage, than: SeenMessage): boolean {
   return (
     message.atMs > than.atMs || (message.atMs === than.atMs && message.sequence > than.sequence)

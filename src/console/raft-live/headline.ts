@@ -1,9 +1,9 @@
-/** The state of a partition in a sentence: who leads it, since when, and why. */
+/** Summarizes a partition in one sentence: which broker leads it, since when, and why. */
 import type { RaftGroup } from '../../broker/operations/raft-group.ts';
 import { leaderOf } from './live-picture.ts';
 
 export interface Headline {
-  /** Without a leader, nobody can write or read. */
+  /** Without a leader, the partition cannot be read or written. */
   readonly hasLeader: boolean;
   readonly text: string;
 }

@@ -1,4 +1,4 @@
-/** The picture of a Raft group as its brokers describe themselves now. */
+/** Builds the diagram of a Raft group from the current state that its brokers report. */
 import type { RaftGroup, RaftServer } from '../../broker/operations/raft-group.ts';
 import type { MessagePicture, RaftPicture, ServerPicture } from '../raft-picture/picture.ts';
 
@@ -13,7 +13,7 @@ export function pictureOfGroup(
   return { servers: servers.map((server) => pictureOfServer(server, needed)), messages };
 }
 
-/** The one of the newest term: a deposed leader may not know of it yet. */
+/** Returns the leader with the highest term, because a deposed leader may still claim to lead. */
 export function leaderOf({ servers }: Pick<RaftGroup, 'servers'>): Reachable | undefined {
   return servers
     .flatMap((server) => (server.isReachable && server.role === 'leader' ? [server] : []))

@@ -1,4 +1,7 @@
-/** The ring with the messages that pass. Whoever wants less motion gets the ring without them; the page lists them too. */
+/**
+ * The ring with animated messages. With `prefers-reduced-motion` they are omitted, but the page
+ * also lists them in a table.
+ */
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { RaftGroup } from '../../broker/operations/raft-group.ts';

@@ -1,4 +1,4 @@
-/** What a message between brokers says, in the paper's words and with offsets. */
+/** Describes a live Raft message using the terms of the Raft paper, but with offsets. */
 import type { SeenMessage } from '../../host/message-tap.ts';
 import type { MessagePicture } from '../raft-picture/picture.ts';
 import { signOf } from '../raft-picture/words.ts';
@@ -70,7 +70,7 @@ export interface ListedMessage extends SeenMessage {
 
 const LISTED_MAX = 30;
 
-/** The newest first. Heartbeats without news are left out, and what is said again and again stands there once. */
+/** Newest first. Idle heartbeats are omitted, and repeated messages are collapsed into one row. */
 export function listedMessages(messages: readonly SeenMessage[]): readonly ListedMessage[] {
   const listed: ListedMessage[] = [];
   for (const message of messages.toReversed()) {

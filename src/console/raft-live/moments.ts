@@ -1,4 +1,6 @@
-/** The history of a partition as moments, each with what its servers were like after it. */
+/**
+ * Turns a partition's history into moments, each with the state of the servers after its events.
+ */
 import type { BrokerEvent } from '../../broker/diagnostics/history/event.ts';
 import { wordsOfEvent } from '../../broker/diagnostics/history/event-words.ts';
 import type { PictureRole, ServerPicture } from '../raft-picture/picture.ts';
@@ -20,7 +22,10 @@ type Past = ReadonlyMap<number, PastServer>;
 
 const UNHEARD: PastServer = { role: 'unknown', term: undefined, vote: undefined };
 
-/** `events`: the oldest first. `members`: the brokers that have replicas now. Events of one millisecond are one moment. */
+/**
+ * `events` must be oldest first. `members` are the brokers that currently have replicas. Events in
+ * the same millisecond form one moment.
+ */
 export function momentsOf(
   events: readonly BrokerEvent[],
   members: readonly number[],
@@ -83,7 +88,9 @@ function afterRoleChange(before: PastServer, { role, term, votedFor }: BrokerEve
   return { role: (role ?? 'unknown') as PictureRole, term, vote };
 }
 
-/** A leader that died says nothing more; what the others do without it shows that it is gone. */
+/**
+ * A crashed leader records no event, so its loss is inferred from the other servers' role changes.
+ */
 function withoutOldLeaders(
   past: Past,
   { nodeId, term = 0, formerLeader, role, reason }: BrokerEvent,

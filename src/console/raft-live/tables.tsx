@@ -1,4 +1,4 @@
-/** The replicas of a partition, their latest messages and their past as text. */
+/** Tables of a partition's replicas, recent messages and past leaders. */
 import { useSignal } from '@preact/signals';
 import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
 import type { RaftGroup, RaftServer } from '../../broker/operations/raft-group.ts';
@@ -19,7 +19,7 @@ export function Replicas({ group }: { readonly group: RaftGroup }) {
   const leader = leaderOf(group);
   const rows = group.servers.map((server): Row => {
     const follower = leader?.followers?.find(({ nodeId }) => nodeId === server.nodeId);
-    // A new leader does not know what a broker has that was gone before its term.
+    // A new leader does not know the lag of a follower that it has not heard from in its term.
     const known = follower?.lastContactMs == null ? undefined : follower.lag;
     const lag = server.nodeId === leader?.nodeId ? 0 : known;
     return { ...server, lag, heardMs: follower?.lastContactMs ?? undefined };
@@ -80,8 +80,8 @@ function Role({ row }: { readonly row: Row }) {
 }
 
 /**
- * The list stays as it was when it was opened, because
- * nobody can read one that changes four times a second.
+ * Shows a snapshot from when the list was opened, because a list that changes four times a second
+ * is unreadable.
  */
 export function Messages({ messages }: { readonly messages: readonly SeenMessage[] }) {
   const shown = useSignal(messages);
@@ -117,7 +117,7 @@ const MESSAGES: readonly Column<ListedMessage>[] = [
 
 const LEADERSHIPS_SHOWN = 50;
 
-/** Sentences, because a table would cut them off on small screens. */
+/** Uses sentences, because a table would truncate the reasons on small screens. */
 export function Leaderships({ leaderships }: { readonly leaderships: readonly Leadership[] }) {
   if (leaderships.length === 0)
     return <Empty>Nothing is known about the past of this partition.</Empty>;

@@ -1,4 +1,7 @@
-/** Moves through the past of a partition, from one moment to the next; at its end, the page is live. */
+/**
+ * A slider that steps through a partition's history. At its right end, the page shows the live
+ * state.
+ */
 import type { Leadership } from '../../broker/diagnostics/history/leaderships.ts';
 import { Button } from '../components/button.tsx';
 import { clockText } from './clock-text.ts';
@@ -46,7 +49,10 @@ export function Timeline({ moments, leaderships, at, onMove }: TimelineProps) {
 
 const TERM_COLOURS = 8;
 
-/** Shows which broker led in each part of the slider. Its steps are moments, so an election takes as much room as a quiet year. */
+/**
+ * Shows which broker led in each part of the slider. The slider's steps are events, not time, so an
+ * election can be as wide as a quiet year.
+ */
 function Terms({ moments, leaderships }: Pick<TimelineProps, 'moments' | 'leaderships'>) {
   const placeOf = (ms: number): number => {
     const place = moments.findIndex(({ atMs }) => atMs >= ms);

@@ -1,4 +1,7 @@
-/** The past of a partition. Brokers read it from their disks, so it is asked for seldom, and at once when another broker leads. */
+/**
+ * Loads a partition's history. Brokers read it from disk, so it is refreshed infrequently, but
+ * immediately after a leader change.
+ */
 import { useMemo, useRef } from 'preact/hooks';
 import type { PartitionHistory } from '../../broker/operations/partition-history.ts';
 import { useView } from '../live/use-view.ts';
@@ -18,7 +21,7 @@ export function useHistory(
   path: string,
   { term, members }: { readonly term: number; readonly members: readonly number[] },
 ): KnownPast {
-  // A link to a moment of long ago brings what happened around it.
+  // A link to a moment long ago loads the events around that time.
   const around = useMemo(() => parameter('at'), []);
   const at = around === undefined ? '' : `at=${around}&`;
   const view = useView<PartitionHistory>(`${path}/history?${at}term=${term}`, INTERVAL_MS);

@@ -1,13 +1,13 @@
 /**
- * Places in logs as pixels, one axis for all logs of a group, so that what is equal stands below each other. Short logs are
- * rows of entries. Logs of millions of records are drawn by epochs, and every stretch between two marks gets some room:
- * to scale, the records that matter would be thinner than a hair.
+ * Maps log positions to pixels. All logs of a group share one axis, so that equal positions line
+ * up. Short logs are drawn entry by entry. Long logs are drawn by epoch, with a minimum width for
+ * every range between two marks, because the interesting records would be invisible at true scale.
  */
 import type { LogPicture, RaftPicture } from './picture.ts';
 
 export interface Axis {
   readonly kind: 'entries' | 'epochs';
-  /** Places before it are left out. */
+  /** Earlier positions are not drawn. */
   readonly first: number;
   x(place: number): number;
 }
@@ -15,13 +15,16 @@ export interface Axis {
 export interface Stretch {
   readonly from: number;
   readonly to: number;
-  /** Undefined for earlier epochs that were joined. */
+  /** Undefined for a range that merges several earlier epochs. */
   readonly term: number | undefined;
 }
 
-/** The widest at which all entries fit; if none does, the oldest entries are left out. */
+/**
+ * Candidate entry widths. The widest at which all entries fit is used. If none fits, the oldest
+ * entries are omitted.
+ */
 const ENTRY_WIDTHS = [36, 30, 25, 20];
-/** Free places behind the longest log, so that a log can grow before the picture moves. */
+/** Empty slots after the longest log, so that it can grow before the diagram shifts. */
 const FREE_PLACES = 1;
 const EPOCHS_MAX = 10;
 
@@ -74,7 +77,7 @@ function recentEpochs(logs: readonly LogPicture[]): readonly number[] {
   return [...starts].sort((a, b) => a - b).slice(-EPOCHS_MAX);
 }
 
-/** The epochs of one log as they are drawn: the latest ones, and all earlier ones as one stretch. */
+/** The ranges to draw for one log: each recent epoch, and all earlier epochs merged into one. */
 export function stretchesOf(log: LogPicture, logs: readonly LogPicture[]): readonly Stretch[] {
   const oldest = recentEpochs(logs)[0] ?? 0;
   const stretches = log.epochs

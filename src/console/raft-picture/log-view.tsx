@@ -1,4 +1,7 @@
-/** The logs of a Raft group below each other on one axis, with what the leader knows of each follower. */
+/**
+ * Draws the logs of a Raft group stacked on one axis, with the leader's matchIndex and nextIndex
+ * for each follower.
+ */
 import type { JSX } from 'preact';
 import { axisFor, stretchesOf, type Axis, type Stretch } from './axis.ts';
 import { termClass } from './parts.ts';
@@ -9,11 +12,11 @@ import { number, SIGNS } from './words.ts';
 
 const NAME_WIDTH = 36;
 const STRIP = 30;
-/** Below a strip: the marks of the leader, and in long logs a line of numbers. */
+/** Heights of the rows below a log: the leader's marks and, for long logs, the offsets. */
 const MARKS = 14;
 const NUMBERS = 14;
 const GAP = 8;
-/** Above the logs: the numbers of the entries, from 1 as in the paper. */
+/** Height of the header with the entry numbers, which start at 1 as in the Raft paper. */
 const HEAD = 18;
 
 export function LogView({ picture }: { readonly picture: RaftPicture }): JSX.Element {
@@ -42,7 +45,7 @@ export function LogView({ picture }: { readonly picture: RaftPicture }): JSX.Ele
   );
 }
 
-/** The one with the highest term: a deposed leader may not know of it yet. */
+/** Returns the leader with the highest term, because a deposed leader may still claim to lead. */
 function leaderOf({ servers }: RaftPicture): ServerPicture | undefined {
   const leaders = servers.filter(({ role }) => role === 'leader');
   return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0];
@@ -186,7 +189,7 @@ function Epoch({ x, end, term, isCommitted }: Part & { x: number; end: number })
   );
 }
 
-/** What the leader knows: the line is what it knows to agree, the arrow what it sends next. */
+/** The leader's view of a follower: the line ends at matchIndex, and the arrow marks nextIndex. */
 function Known({
   follower,
   axis,

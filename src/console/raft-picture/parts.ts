@@ -1,14 +1,17 @@
-/** What servers, messages and logs of the picture share. */
+/** Helpers shared by the servers, messages and logs in the diagram. */
 import type { SVGAttributes } from 'preact';
 
 const COLOURS = 8;
 
-/** Terms take turns with the colours; the number is always written too. */
+/** Colors repeat across terms, so the term number is always shown as well. */
 export function termClass(term: number | undefined): string {
   return term === undefined || term === 0 ? 'raft-term-none' : `raft-term-${term % COLOURS}`;
 }
 
-/** Makes a shape a button, also for the keyboard. It lies over what it stands for, and has no text of its own. */
+/**
+ * Attributes that make an SVG shape a keyboard-accessible button. The shape overlays the element
+ * that it represents, and has no text of its own.
+ */
 export function pressable<E extends SVGElement>(
   press: (() => void) | undefined,
   label: string,
@@ -16,7 +19,7 @@ export function pressable<E extends SVGElement>(
   if (press === undefined) return {};
   return {
     role: 'button',
-    // In SVG, names of attributes keep their case.
+    // SVG attribute names are case-sensitive.
     tabindex: 0,
     'aria-label': label,
     onClick: press,

@@ -1,15 +1,16 @@
 /**
- * What a picture of one Raft group shows at one moment. The partition page makes it from live brokers and learn mode from
- * simulated servers, so it knows neither.
+ * The data for the diagram of one Raft group at one moment. The partition page builds it from live
+ * brokers and learn mode from simulated servers, so it depends on neither.
  *
- * Places in logs are boundaries between entries: 0 lies in front of the first entry, and `end` behind the last. So a
- * commit of 3 means that entries 0, 1 and 2 are committed, and a nextIndex of 3 that entry 3 is sent next.
+ * Log positions are boundaries between entries: 0 is before the first entry, and `end` is after the
+ * last. A commit of 3 therefore means that entries 0, 1 and 2 are committed, and a nextIndex of 3
+ * means that entry 3 is sent next.
  */
 export interface RaftPicture {
   /** One to nine servers, in their order in the ring. */
   readonly servers: readonly ServerPicture[];
   readonly messages: readonly MessagePicture[];
-  /** Pairs of servers that do not reach each other. */
+  /** Pairs of servers that cannot reach each other. */
   readonly cuts?: readonly (readonly [number, number])[] | undefined;
 }
 
@@ -20,7 +21,7 @@ export type PictureRole =
   | 'leader'
   | 'learner'
   | 'stopped'
-  /** Nobody has heard of it lately. */
+  /** There is no recent information about the server. */
   | 'unknown';
 
 export interface ServerPicture {
@@ -35,7 +36,7 @@ export interface ServerPicture {
   readonly note?: string | undefined;
   /** Set while it campaigns. */
   readonly votes?: VotesPicture | undefined;
-  /** The share of its election timer that has run, from 0 to 1. */
+  /** The elapsed fraction of its election timer, from 0 to 1. */
   readonly timer?: number | undefined;
   readonly log?: LogPicture | undefined;
   /** Set on a leader. */
@@ -45,18 +46,18 @@ export interface ServerPicture {
 export interface VotesPicture {
   /** The servers that granted their vote, the candidate included. */
   readonly granted: readonly number[];
-  /** How many votes win. */
+  /** The number of votes needed to win. */
   readonly needed: number;
 }
 
 export interface LogPicture {
-  /** What lies before it was deleted by retention. */
+  /** Earlier entries were deleted by retention. */
   readonly start: number;
   readonly commit?: number | undefined;
   readonly end: number;
-  /** The terms in the log, oldest first, each with the place where it begins. */
+  /** The terms in the log, oldest first, each with its start position. */
   readonly epochs: readonly EpochPicture[];
-  /** All entries from `start` to `end`, each one place wide. Without them, the log is drawn by epochs. */
+  /** All entries from `start` to `end`, one per position. If absent, the log is drawn by epochs. */
   readonly entries?: readonly EntryPicture[] | undefined;
 }
 
@@ -74,24 +75,27 @@ export interface EntryPicture {
 /** What a leader knows of the log of a follower. */
 export interface FollowerPicture {
   readonly id: number;
-  /** matchIndex: up to here the logs are known to agree. */
+  /** matchIndex: the logs are known to match up to this position. */
   readonly match: number;
-  /** nextIndex: from here on the leader sends. */
+  /** nextIndex: the position from which the leader sends next. */
   readonly next: number;
 }
 
 export interface MessagePicture {
   readonly id: number;
-  /** `AppendEntries`, `RequestVote` and so on, in the paper's words. A reply has the kind of its request. */
+  /**
+   * The RPC name from the Raft paper, such as `AppendEntries` or `RequestVote`. A reply has the
+   * kind of its request.
+   */
   readonly kind: string;
   readonly from: number;
   readonly to: number;
   readonly term: number;
-  /** The share of its way that it has gone, from 0 to 1. */
+  /** The fraction of the distance traveled, from 0 to 1. */
   readonly share: number;
   /** At most two characters are drawn in the message. */
   readonly label: string;
-  /** A sentence about what it says, for a tooltip and for screen readers. */
+  /** A description of the contents, for the tooltip and for screen readers. */
   readonly text?: string | undefined;
   readonly isReply?: boolean | undefined;
   readonly isLost?: boolean | undefined;

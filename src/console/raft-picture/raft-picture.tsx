@@ -1,4 +1,7 @@
-/** Draws a Raft group: servers and messages in a ring, and the logs. For screen readers, the same in sentences. */
+/**
+ * Draws a Raft group: its servers and messages in a ring, and its logs. Screen readers get a text
+ * version.
+ */
 import type { JSX } from 'preact';
 import './raft-picture.css';
 import { Legend } from './legend.tsx';

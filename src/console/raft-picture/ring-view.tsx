@@ -8,7 +8,10 @@ import { roleWord, SIGNS, voteWords, wordsOfMessage, wordsOfServer } from './wor
 
 export interface RingProps {
   readonly picture: RaftPicture;
-  /** With it, servers are buttons. `action` says what a press does: "stop" or "start", say. */
+  /**
+   * If given, servers are buttons. `serverAction` describes what a click does, such as "stop" or
+   * "start".
+   */
   readonly onServer?: ((server: ServerPicture) => void) | undefined;
   readonly serverAction?: ((server: ServerPicture) => string) | undefined;
   /** Called when a message is chosen. If given, messages are buttons. */
@@ -32,7 +35,7 @@ export function RingView(props: RingProps): JSX.Element {
         {picture.servers.map((server) => (
           <Server key={server.id} server={server} ring={ring} {...props} />
         ))}
-        {/* All before the first message, whose sign they would cross. */}
+        {/* Draw all paths first, so that none of them crosses a message's label. */}
         {picture.messages.map((message) => (
           <Way key={message.id} message={message} ring={ring} picture={picture} />
         ))}
@@ -131,7 +134,7 @@ function label(words: string, action: string | undefined): string {
   return action === undefined ? words : `${words} Press to ${action}.`;
 }
 
-/** What lies before a message. */
+/** The remaining path of a message. */
 function Way({
   message,
   ring,

@@ -1,4 +1,4 @@
-/** Where servers and messages stand in the ring, in pixels. */
+/** Computes the pixel positions of servers and messages in the ring. */
 import type { MessagePicture } from './picture.ts';
 
 export interface Point {
@@ -15,16 +15,19 @@ export interface Ring {
 }
 
 export interface Place extends Point {
-  /** Its text stands above it, so that the middle stays free for messages. */
+  /** True if the label goes above the server, which keeps the middle free for messages. */
   readonly isUpper: boolean;
 }
 
 const WIDTH_MAX = 460;
-/** Room for the name of a role beside the outermost servers. */
+/** Space for the role labels next to the outermost servers. */
 const SIDE = 46;
-/** Two lines of text stand outside the ring, above or below a server. */
+/** Space for two lines of text outside the ring, above or below a server. */
 const TEXT = 72;
-/** Requests and replies keep to the right, like cars, so that they do not cover each other. */
+/**
+ * Messages are shifted to the right of their direction of travel, so that requests and replies do
+ * not overlap.
+ */
 const LANE = 9;
 
 export function layOutRing(ids: readonly number[], available: number): Ring {
@@ -44,7 +47,7 @@ export function layOutRing(ids: readonly number[], available: number): Ring {
   return { width, height: TEXT + lowest - highest + TEXT, radius, places };
 }
 
-/** The first server stands on top; two stand beside each other. */
+/** The first server is at the top, except that two servers are placed side by side. */
 function turnOf(index: number, count: number): number {
   return (count === 2 ? 0.75 : 0) + index / count;
 }
@@ -54,7 +57,10 @@ function onCircle(reach: number, turn: number): Point {
   return { x: Math.sin(angle) * reach, y: -Math.cos(angle) * reach };
 }
 
-/** The edge of one server to the edge of the other, in the lane of this direction. */
+/**
+ * The line from the edge of one server to the edge of the other, shifted sideways for this
+ * direction and lane.
+ */
 export function wayBetween(
   ring: Ring,
   from: number,
@@ -74,17 +80,17 @@ export function wayBetween(
   ];
 }
 
-/** `lane` is 0 for most. Messages that were sent together travel beside each other. */
+/** `lane` is usually 0. Messages that were sent together travel side by side. */
 export function placeOfMessage(ring: Ring, message: MessagePicture, lane = 0): Point {
   const [start, end] = wayBetween(ring, message.from, message.to, lane);
   const share = Math.min(Math.max(message.share, 0), 1);
   return { x: start.x + (end.x - start.x) * share, y: start.y + (end.y - start.y) * share };
 }
 
-/** The part of a way between three servers that a message covers. */
+/** Messages closer together than this fraction of their path would overlap. */
 const TOGETHER = 0.1;
 
-/** How many of the messages before this one would lie below it. */
+/** The number of earlier messages that this one would overlap. */
 export function laneOf(messages: readonly MessagePicture[], message: MessagePicture): number {
   const { id, from, to, share } = message;
   return messages.filter(
@@ -96,7 +102,10 @@ export function laneOf(messages: readonly MessagePicture[], message: MessagePict
   ).length;
 }
 
-/** The path of an arc that begins on top and runs clockwise; nothing for 0, a whole circle for 1. */
+/**
+ * The SVG path of an arc that starts at the top and runs clockwise. It is empty for 0 and a full
+ * circle for 1.
+ */
 export function arc(centre: Point, radius: number, share: number): string {
   if (!(share > 0)) return '';
   const top = `${round(centre.x)} ${round(centre.y - radius)}`;

@@ -2,8 +2,8 @@ import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 /**
- * The width of an element in pixels, so that a drawing can use pixels of its own and its text keeps its size. It is
- * measured before the first painting.
+ * Tracks an element's width in pixels, so that a drawing can be laid out without scaling its text.
+ * The width is measured before the first paint.
  */
 export function useWidth<E extends HTMLElement>(
   before: number,

@@ -1,4 +1,4 @@
-/** The picture in sentences, for tooltips and for people who do not see it. */
+/** Describes the diagram in sentences, for tooltips and screen readers. */
 import type { MessagePicture, RaftPicture, ServerPicture } from './picture.ts';
 
 const ROLES = {
@@ -11,7 +11,7 @@ const ROLES = {
   unknown: 'not heard',
 } as const satisfies Record<ServerPicture['role'], string>;
 
-/** A sign for each role beside its colour. A plain follower needs none. */
+/** A symbol for each role, in addition to its color. A plain follower needs none. */
 export const SIGNS = {
   follower: '',
   'pre-candidate': '?',
@@ -26,7 +26,7 @@ export function roleWord({ role }: ServerPicture): string {
   return ROLES[role];
 }
 
-/** What stands below the role: votes that a candidate has, or the vote that a server gave. */
+/** The text below the role: a candidate's vote count, or the server that this one voted for. */
 export function voteWords({ vote, votes }: ServerPicture, picture: RaftPicture): string {
   if (votes !== undefined) return `votes ${votes.granted.length} of ${votes.needed}`;
   return vote === undefined ? '' : `voted ${nameOf(picture, vote)}`;
@@ -65,16 +65,16 @@ export function wordsOfMessage(message: MessagePicture, picture: RaftPicture): s
   return `${what} ${way}, term ${term}${isLost === true ? ', lost' : ''}${more}`;
 }
 
-/** What is drawn in a message. Live messages and simulated ones say the same with the same sign. */
+/** The label drawn inside a message. Live and simulated messages use the same symbols. */
 export function signOf({
   kind,
   entries = 0,
   isGranted,
 }: {
   readonly kind: string;
-  /** How many an AppendEntries carries. */
+  /** The number of entries in an AppendEntries. */
   readonly entries?: number;
-  /** Set in an answer. */
+  /** Set for a response. */
   readonly isGranted?: boolean;
 }): string {
   if (isGranted !== undefined) return isGranted ? '✓' : '✗';

@@ -1,2 +1,2 @@
-/** esbuild takes it in. */
+/** CSS imports are bundled by esbuild. */
 declare module '*.css';

@@ -9,7 +9,7 @@ export interface ChangeSettingProps {
   readonly topic: string;
   readonly name: string;
   readonly value: string;
-  /** What counts without a value of the topic. */
+  /** The value that applies if the topic does not set one. */
   readonly inherited: string;
   readonly isOwn: boolean;
   /** What the user may do with the topic. */

@@ -3,12 +3,12 @@ import type { PartitionView, TopicView } from './shapes.ts';
 
 export interface Contents {
   readonly name: string;
-  /** Null: not known for all partitions. */
+  /** Null if it is unknown for any partition. */
   readonly records: number | null;
   readonly sizeBytes: number | null;
-  /** Then some of the records may be gone. */
+  /** If true, some offsets may have been compacted away. */
   readonly isCompacted: boolean;
-  /** Then some of the offsets are no messages. */
+  /** If true, some offsets are not messages. */
   readonly hasTransactions?: true | undefined;
 }
 
@@ -16,7 +16,7 @@ export function hasGaps(topic: Pick<Contents, 'isCompacted' | 'hasTransactions'>
   return topic.isCompacted || topic.hasTransactions === true;
 }
 
-/** `12 messages`, or what can be said. */
+/** `12 messages`, `up to 12 messages`, or `all messages` if the count is unknown. */
 export function messagesIn(contents: Contents): string {
   const { records } = contents;
   if (records === null) return 'all messages';

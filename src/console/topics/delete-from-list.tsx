@@ -4,7 +4,10 @@ import { canWrite } from '../live/write.ts';
 import type { Contents } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';
 
-/** Appears at the row of the topic; its page has the same for everybody. */
+/**
+ * A delete shortcut in the topic's row. The topic's page has the same action, which is also
+ * reachable by keyboard.
+ */
 export function DeleteFromList({
   name,
   records,

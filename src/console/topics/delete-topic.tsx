@@ -5,7 +5,7 @@ import { Losses } from './losses.tsx';
 
 export interface DeleteTopicProps extends Contents {
   readonly onClose: () => void;
-  /** Where to go when it is deleted. */
+  /** The address to navigate to after the deletion. */
   readonly next?: string;
 }
 

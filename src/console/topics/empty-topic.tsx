@@ -6,7 +6,10 @@ import { contentsOf, messagesIn } from './contents.ts';
 import { Losses } from './losses.tsx';
 import type { TopicView } from './shapes.ts';
 
-/** Deletes what the dialog names; what is written in the meantime stays. */
+/**
+ * Deletes the records up to the end offsets that the dialog shows. Records written after that are
+ * kept.
+ */
 export function EmptyTopic({
   topic,
   onClose,

@@ -1,4 +1,4 @@
-/** What is lost with the messages of a topic, before somebody deletes them. */
+/** Shows what deleting a topic's messages would lose, for the confirmation dialogs. */
 import { UserText } from '../components/user-text.tsx';
 import { useRights } from '../live/rights.ts';
 import { bytes, counted } from '../text.ts';

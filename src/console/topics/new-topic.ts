@@ -1,9 +1,9 @@
-/** A topic from what somebody has typed into a form. */
+/** Builds a create-topic request from the form. */
 import type { CreateTopicRequest } from '../../model/topics.ts';
 
 const SELECTED = ['retention.ms', 'cleanup.policy'];
 
-/** What is left out is as the brokers say. Throws an Error with a sentence for the user. */
+/** Empty fields use the brokers' defaults. Throws an Error with a message for the user. */
 export function topicFrom(text: (field: string) => string): CreateTopicRequest {
   const number = (field: string): Record<string, number> =>
     text(field) === '' ? {} : { [field]: Number(text(field)) };
@@ -17,7 +17,7 @@ export function topicFrom(text: (field: string) => string): CreateTopicRequest {
   };
 }
 
-/** `name = value`, one a line. */
+/** Parses one `name = value` per line. */
 function settingsIn(lines: string): Record<string, string> {
   const settings = lines.split('\n').flatMap((line, index) => {
     if (line.trim() === '') return [];

@@ -1,25 +1,25 @@
-/** How fast counters grow, from what a view says now and then. */
+/** Computes rates from occasional samples of counters. */
 interface Reading {
   readonly atMs: number;
   readonly value: number;
 }
 
-/** Long enough to be calm, short enough to follow. */
+/** Long enough to smooth out noise, and short enough to stay responsive. */
 const OVER_MS = 10_000;
 const KNOWN_AFTER_MS = 2000;
 
 export class Rates {
   private readonly readings = new Map<string, Reading[]>();
 
-  /** Null: nobody knows it at the moment. */
+  /** A null `value` means that it is currently unknown. */
   add(name: string, value: number | null, atMs: number): void {
     const before = this.readings.get(name) ?? [];
     const last = before.at(-1);
-    // A topic that was created anew counts from 0 again.
+    // The counter of a recreated topic starts again at 0.
     const isNew = value === null || (last !== undefined && value < last.value);
     const kept = isNew ? [] : before;
     if (value !== null) kept.push({ atMs, value });
-    // One that is older than the time over which is measured stays, as its beginning.
+    // Keep one sample from before the window, as its starting point.
     while (kept.length > 2 && kept[1]!.atMs <= atMs - OVER_MS) kept.shift();
     this.readings.set(name, kept);
   }

@@ -1,4 +1,4 @@
-/** Which groups read a topic, and how far behind they are there. */
+/** The groups that read a topic, with their lag on it. */
 import type { ReadonlySignal } from '@preact/signals';
 import { shellOperand } from '../../base/shell-word.ts';
 import type { GroupListing } from '../../group/requests.ts';
@@ -43,12 +43,12 @@ export function ReadersTable({ topic, readers }: { readonly topic: string; reade
 
 const NAMED_MAX = 3;
 
-/** For the head of the page: the names, as long as they are few. */
+/** Names the first few groups, for the page header. */
 export function ReadBy({ readers }: { readonly readers: Readers }) {
   const seesAll = useRights()?.cluster.includes('describe') === true;
   const groups = readers.value.value?.groups;
   if (groups === undefined) return null;
-  // To some, only their own groups are shown.
+  // Some users can see only their own groups.
   if (groups.length === 0) return seesAll ? <> · read by no group</> : null;
   const named = furthestBehindFirst(groups).slice(0, NAMED_MAX);
   const more = groups.length - named.length;

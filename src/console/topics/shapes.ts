@@ -19,11 +19,11 @@ export interface TopicView {
   readonly partitions: readonly PartitionView[];
   readonly isCompacted: boolean;
   readonly hasTransactions?: true;
-  /** Null with the reason in `configsRefusal`. */
+  /** Null if the configs are unavailable, with the reason in `configsRefusal`. */
   readonly configs: readonly Shown<ConfigEntry>[] | null;
   readonly configsRefusal: string | null;
   readonly notAsked: readonly { readonly nodeId: number; readonly reason: string }[];
-  /** What this user may do with it. */
+  /** The operations that this user may perform on the topic. */
   readonly allowed: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** What can be done with a whole topic. */
+/** The actions that apply to a whole topic. */
 import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { blockedReason, type BlockedReason } from '../live/blocked-reasons.ts';
@@ -40,7 +40,10 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
   );
 }
 
-/** The broker refuses it, too: who reads such a topic could not know what it lost. */
+/**
+ * The broker also rejects emptying a compacted topic, because its consumers could not tell which
+ * keys they had lost.
+ */
 function keptByKey({ configs }: TopicView): BlockedReason | undefined {
   const policy = configs?.find(({ name }) => name === 'cleanup.policy')?.value;
   if (policy !== 'compact') return undefined;

@@ -1,4 +1,4 @@
-/** Asks before it aborts a transaction. */
+/** The button and confirmation dialog for aborting a transaction. */
 import { shellWord } from '../../base/shell-word.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
@@ -7,7 +7,9 @@ import { blockedReason } from '../live/blocked-reasons.ts';
 import { write } from '../live/write.ts';
 import type { TransactionRow } from './shapes.ts';
 
-/** Nothing for a transaction whose outcome is decided, or whose coordinator is not known. */
+/**
+ * Renders nothing if the transaction's outcome is already decided or its coordinator is unknown.
+ */
 export function AbortButton({
   row: { state, transactionalId, producerId, mayAbort },
   onClick,

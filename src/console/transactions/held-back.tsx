@@ -1,20 +1,23 @@
-/** Says that readers wait for a transaction. One that is open for a moment is not worth a word. */
+/**
+ * Warns that consumers are blocked by a long-running transaction. Briefly open transactions are not
+ * reported.
+ */
 import { Findings } from '../groups/findings.tsx';
 import '../groups/groups.css';
 import { useView } from '../live/use-view.ts';
 import { keyOf, type TransactionRow, type TransactionsView } from './shapes.ts';
 
 const INTERVAL_MS = 3000;
-/** The page of the transactions has the others. */
+/** The transactions page shows the rest. */
 const SHOWN_MAX = 3;
 
-/** Nothing for a user who may not ask. */
+/** Renders nothing if the user may not list the transactions. */
 export function HeldBack({
   topic,
   partition,
 }: {
   readonly topic: string;
-  /** Undefined: any. */
+  /** Default: all partitions. */
   readonly partition?: number;
 }) {
   const path = `/v1/topics/${encodeURIComponent(topic)}/transactions`;

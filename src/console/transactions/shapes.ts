@@ -1,4 +1,4 @@
-/** What `/v1/transactions` holds. */
+/** The response types of `/v1/transactions`. */
 import type { TransactionView } from '../../broker/diagnostics/health/transaction-view.ts';
 import type { TransactionWords } from '../../broker/diagnostics/health/transaction-words.ts';
 import type { SilentBroker } from '../../broker/operations/broker-answer.ts';
@@ -20,7 +20,7 @@ export interface TransactionsView {
   readonly coordinatorsProblem: string | null;
 }
 
-/** A producer can hang in several partitions, and have an open transaction beside. */
+/** A producer can have hanging transactions in several partitions, plus an open transaction. */
 export function keyOf({ state, producerId, holds: [first] }: TransactionRow): string {
   return state === 'Hanging'
     ? `${producerId} ${first!.topic}/${first!.partition}`

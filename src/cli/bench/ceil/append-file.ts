@@ -3,12 +3,16 @@ import type { FrameRun } from './frames.ts';
 
 export type Durability = 'fsync' | 'page-cache';
 
-/** At this size the file starts over, so that a long run does not fill the disk. A default run stays below. */
+/**
+ * The file is truncated at this size, so that a long run does not fill the disk. A default run does
+ * not reach it.
+ */
 const FILE_BYTES_MAX = 2 ** 30;
 
 /**
- * Group commit: one write in flight, everything that queued up meanwhile goes into the
- * next `writev`, one fdatasync for it, one cumulative answer. The queue is bounded by what the client keeps in flight.
+ * Appends with group commit. One write is in flight at a time, and everything queued meanwhile goes
+ * into the next `writev`, followed by one fdatasync and one cumulative acknowledgment. The client's
+ * in-flight limit bounds the queue.
  */
 export class AppendFile {
   private readonly fd: number;

@@ -2,7 +2,10 @@ import { connect, type Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { onCounts } from './counts.ts';
 
-/** The client's end of the pipeline: frames out, cumulative counts of committed frames in. */
+/**
+ * The client's end of the pipeline. It sends frames and receives cumulative counts of committed
+ * frames.
+ */
 export interface ClientConnection {
   send(frame: Buffer): void;
   close(): void;
@@ -10,7 +13,7 @@ export interface ClientConnection {
 
 export interface ClientHandlers {
   readonly committed: (count: number) => void;
-  /** The connection ended, on either side. */
+  /** Called when either side closes the connection. */
   readonly closed: () => void;
 }
 

@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 
-/** Answers are counts that only grow, as uint32: "I have this many frames". */
+/** An acknowledgment is the cumulative number of frames received, as a uint32. */
 export function encodeCount(count: number): Buffer {
   const bytes = Buffer.allocUnsafe(4);
   bytes.writeUInt32BE(count, 0);
   return bytes;
 }
 
-/** Calls back with the newest count of a stream of them; the ones before it say nothing more. */
+/** Reports only the latest count in each chunk, because it supersedes the earlier ones. */
 export function onCounts(socket: Socket, newest: (count: number) => void): void {
   let rest: Buffer = Buffer.alloc(0);
   socket.on('data', (chunk: Buffer) => {

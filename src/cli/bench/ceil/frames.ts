@@ -11,7 +11,10 @@ export function makeFrame(payload: Uint8Array): Buffer {
   return frame;
 }
 
-/** Whole, verified frames in the order of arrival: the same bytes go to the file and to the next process. */
+/**
+ * Complete, verified frames in arrival order. The same bytes are written to the file and forwarded
+ * to the followers.
+ */
 export interface FrameRun {
   readonly frames: number;
   readonly bytes: number;
@@ -31,7 +34,10 @@ export class FrameSplitter {
   private payloadBytesMissing = 0;
   private crc = 0;
 
-  /** What `chunk` completes, or undefined when it completes no frame. Throws when a checksum is wrong. */
+  /**
+   * Returns the frames that `chunk` completes, or undefined if there are none. Throws on a checksum
+   * mismatch.
+   */
   push(chunk: Buffer): FrameRun | undefined {
     let at = 0;
     let runEnd = 0;

@@ -10,18 +10,18 @@ export interface CeilReport extends Omit<CeilShape, 'directory'> {
   readonly megabytesPerSecond: number;
   readonly batchesPerSecond: number;
   readonly latencyMs: LatencySummary;
-  /** CPU time a batch, in microseconds. */
+  /** CPU time per batch, in microseconds. */
   readonly cpuMicrosPerBatch: {
     readonly client: number;
     readonly leader: number;
-    /** The leader included. */
+    /** Includes the leader. */
     readonly replicas: number;
   };
 }
 
 const WARMUP_MS = 300;
 
-/** One run of the bare pipeline in processes of its own, after a warm-up under the same load. */
+/** Runs the bare pipeline once in separate processes, after a warm-up under the same load. */
 export async function measureCeil(
   shape: CeilShape,
   load: LoadOptions,

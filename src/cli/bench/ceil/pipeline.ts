@@ -1,6 +1,7 @@
 /**
- * `ceil`: the bare pipeline that every throughput figure of Flotilla is compared with. This process is the client;
- * the leader and its followers are processes of their own (replica.ts).
+ * `ceil` is the bare pipeline: replication without broker logic, the baseline for all of Flotilla's
+ * throughput figures. This process is the client. The leader and its followers are separate
+ * processes (replica.ts).
  */
 import { remove } from 'fs-extra/esm';
 import { mkdtemp } from 'node:fs/promises';
@@ -19,11 +20,14 @@ export interface CeilShape {
   readonly replicas: number;
   readonly durability: Durability;
   readonly leg: ClientLeg;
-  /** Where the files lie; a new directory below it is removed at the end. */
+  /** The files go into a new subdirectory of this directory, which is removed at the end. */
   readonly directory?: string;
 }
 
-/** Equal to the number of payloads of the produce benchmark, so that caches help both alike. */
+/**
+ * Matches the number of payloads in the produce benchmark, so that both benefit equally from
+ * caches.
+ */
 const FRAMES = 8;
 const OVER = 'the bare pipeline ended before it answered';
 
@@ -64,7 +68,7 @@ export class Ceil {
     this.connection!.send(this.frames[sequence % FRAMES]!);
   };
 
-  /** CPU time counts from here. */
+  /** Starts measuring CPU time. */
   measure(): void {
     for (const replica of this.replicas) replica.send('measure' satisfies ReplicaCommand);
   }
@@ -80,7 +84,7 @@ export class Ceil {
     );
   }
 
-  /** Ends all processes and removes their files. */
+  /** Stops all processes and removes their files. */
   async stop(): Promise<void> {
     this.connection?.close();
     await Promise.all(this.replicas.map(end));
@@ -107,7 +111,7 @@ export class Ceil {
   }
 
   private commit(count: number): void {
-    // Frames are answered in order, so the count says which ones.
+    // Frames are acknowledged in order, so the count identifies them.
     while (this.committedCount < count) {
       this.committedCount += 1;
       const done = this.waiting[this.head]!;
@@ -157,7 +161,7 @@ function hasEnded(replica: ChildProcess): boolean {
   return replica.exitCode !== null || replica.signalCode !== null;
 }
 
-/** A replica ends when its channel to this process does. */
+/** A replica exits when its IPC channel to this process closes. */
 function end(replica: ChildProcess): Promise<void> {
   return new Promise((resolve) => {
     if (hasEnded(replica)) return resolve();

@@ -1,7 +1,8 @@
 /**
- * One process of the bare pipeline, forked by pipeline.ts. A follower checks, appends and answers; the leader
- * also forwards, and answers the client when a majority of the files holds the frame. No terms, offsets, indexes
- * or retries: this is the machine's price for moving the bytes, nothing else.
+ * One process of the bare pipeline, forked by pipeline.ts. A follower verifies, appends and
+ * acknowledges frames. The leader also forwards them, and acknowledges to the client once a
+ * majority has written the frame. There are no terms, offsets, indexes or retries, so this measures
+ * only the cost of moving the bytes.
  */
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
@@ -25,7 +26,10 @@ export type ReplicaReport =
   | { readonly kind: 'listening'; readonly port: number }
   | { readonly kind: 'measured'; readonly cpuMicros: number };
 
-/** Gives back what takes received bytes; `committed` gets every growth of the majority's count. */
+/**
+ * Returns the handler for received bytes. `committed` is called whenever the majority's frame count
+ * grows.
+ */
 function makeReplica(
   order: ReplicaOrder,
   committed: (count: number) => void,
@@ -50,7 +54,7 @@ function makeReplica(
     const run = splitter.push(chunk);
     if (run === undefined) return;
     for (const follower of followers) {
-      // One system call for all that this turn of the event loop forwards.
+      // Use one system call for everything forwarded in this turn of the event loop.
       if (follower.writableCorked === 0) {
         follower.cork();
         process.nextTick(() => follower.uncork());
@@ -88,7 +92,7 @@ process.on('uncaughtException', (error) => {
   process.stderr.write(`The bare pipeline failed: ${error.message}\n`);
   process.exit(1);
 });
-// The parent's end closes the channel, also when it is killed.
+// The channel closes when the parent exits, even if the parent is killed.
 process.on('disconnect', () => process.exit(0));
 let cpuAtStart = process.cpuUsage();
 process.on('message', (command: ReplicaCommand) => {

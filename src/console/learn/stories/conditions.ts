@@ -1,4 +1,4 @@
-/** Questions that the stories ask of the servers. */
+/** Predicates on the servers' state, used by the scenario scripts. */
 import type { Decision } from '../decisions.ts';
 import { TIMES } from '../times.ts';
 import type { World } from '../world.ts';
@@ -25,8 +25,8 @@ export function termsOf(world: World, id: number): readonly number[] {
 }
 
 /**
- * Lets the timer of a server run out as soon as it may, and again until it leads: it may have to learn of a later term
- * first.
+ * Expires a server's election timer as early as allowed, and repeats that until it is the leader,
+ * because it may first have to learn of a later term.
  */
 export function campaign(world: World, id: number): readonly Decision[] {
   const { raft } = world.server(id);

@@ -14,7 +14,7 @@ const setup = {
   seed: 1,
 };
 
-/** Up to (c) of the figure. */
+/** Steps (a) and (b) of the figure. */
 const beginning: readonly Chapter[] = [
   {
     title: '(a) An entry on two servers',
@@ -122,7 +122,7 @@ function cutOnce(world: World, id: number, others: readonly number[]): ReturnTyp
   );
 }
 
-/** What is on its way would bring server 5 news that it is not to have yet. */
+/** Drops all messages in flight, because they would give server 5 information too early. */
 function lose(world: World): readonly Decision[] {
   return world.flights.map(({ id }) => ({ kind: 'drop', message: id }));
 }

@@ -1,4 +1,4 @@
-/** What a filter says, after it was read. A record matches if it meets all terms of one alternative. */
+/** A parsed filter. A record matches if it satisfies all terms of at least one alternative. */
 
 export type Operator = ':' | '=' | '!=' | '<' | '<=' | '>' | '>=';
 
@@ -6,23 +6,23 @@ export type Field =
   /** Key, value, and names and values of headers. */
   | { readonly kind: 'any' }
   | { readonly kind: 'key' }
-  /** `path` leads to a field of the JSON in it; empty: the value itself. */
+  /** `path` selects a field of the JSON value. An empty path means the whole value. */
   | { readonly kind: 'value'; readonly path: readonly string[] }
-  /** Undefined: all of them. */
+  /** An undefined name means all headers. */
   | { readonly kind: 'header'; readonly name: string | undefined }
   | { readonly kind: 'partition' | 'offset' | 'time' | 'size' };
 
 export interface Term {
   readonly isNot: boolean;
   readonly field: Field;
-  /** `:` asks whether a text contains `wanted`; for numbers it is the same as `=`. */
+  /** `:` tests whether the text contains `wanted`. For numbers it is the same as `=`. */
   readonly operator: Operator;
   readonly wanted: string;
 }
 
 export type Filter = readonly (readonly Term[])[];
 
-/** Says what is wrong, and where: from the character `from` up to but not including `to`. */
+/** A syntax error, with the character range [from, to) that caused it. */
 export class FilterError extends Error {
   override readonly name = 'FilterError';
   readonly from: number;

@@ -4,8 +4,9 @@ const DEPTH_MAX = 100;
 const FOUND_MAX = 1000;
 
 /**
- * The JSON texts that lie at a path, unread: numbers of any length stay exact. Names lead through arrays to their elements
- * (`items.sku`), numbers to one of them (`items.0.sku`). Empty for a text that is not JSON.
+ * Returns the raw JSON texts at a path. They are not parsed, so numbers of any length stay exact. A
+ * name applies to every element of an array (`items.sku`), and a number selects one
+ * (`items.0.sku`). Returns nothing if the text is not JSON.
  */
 export function valuesAt(text: string, path: readonly string[]): string[] {
   const last = path.at(-1);
@@ -91,7 +92,7 @@ class PathWalk {
   }
 }
 
-/** A string without its quotes and escapes; everything else as it is. */
+/** Unquotes a JSON string. Other JSON values are returned unchanged. */
 export function textOfJson(json: string): string {
   return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }

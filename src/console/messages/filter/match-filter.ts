@@ -12,7 +12,7 @@ export type Matches = (record: FilteredRecord) => boolean;
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** Undefined if it lets everything through. */
+/** Returns undefined if the filter matches everything. */
 export function matcherOf(filter: Filter): Matches | undefined {
   if (filter.every((terms) => terms.length === 0)) return undefined;
   const alternatives = filter.map((terms) => terms.map(prepared));
@@ -30,7 +30,7 @@ function prepared(term: Term): Test {
 }
 
 function testOf({ field, operator, wanted }: Term): Test {
-  // Not equal means that nothing there is equal, so a record without the field matches as well.
+  // `!=` is the negation of `=`, so a record without the field also matches.
   if (operator === '!=') {
     const isEqual = testOf({ field, operator: '=', wanted, isNot: false });
     return (texts) => !isEqual(texts);
@@ -67,7 +67,10 @@ function numberOf(record: FilteredRecord, kind: 'partition' | 'offset' | 'time' 
 const WHOLE = /^-?\d{1,40}$/;
 const NUMBER = /^-?\d{1,40}(?:\.\d{1,40})?(?:[eE][+-]?\d{1,3})?$/;
 
-/** Numbers as numbers, whole ones of any length; texts in the order of their characters, so dates work. */
+/**
+ * Compares numbers numerically, including integers beyond double precision. Other text is compared
+ * lexicographically, which works for ISO dates.
+ */
 function compares(text: string, operator: Operator, wanted: string): boolean {
   if (WHOLE.test(text) && WHOLE.test(wanted)) {
     const difference = BigInt(text) - BigInt(wanted);
@@ -94,7 +97,7 @@ function isOrdered(difference: number, operator: Operator): boolean {
   }
 }
 
-/** What of a record is text, decoded when a term first asks for it. */
+/** The text parts of a record, decoded lazily. */
 class RecordTexts {
   readonly record: FilteredRecord;
   private decodedKey: string | undefined;
@@ -115,7 +118,10 @@ class RecordTexts {
     return this.decodedValue;
   }
 
-  /** The values of all headers with this name, in any case; without a name, the names and values of all headers. */
+  /**
+   * The values of all headers with this name, ignoring case. Without a name, returns the names and
+   * values of all headers.
+   */
   headers(name: string | undefined): string[] {
     const { headers } = this.record;
     if (name === undefined) return headers.flatMap((one) => [one.key, decoded(one.value) ?? '']);

@@ -1,10 +1,11 @@
 /**
- * The language of the search field. Words are looked for as they are; everything else is one of
+ * Parses the search field. Plain words are searched for literally. Other terms look like these:
  *
  *   key:order-17   header.trace:abc   value.customer.id = 42   offset > 100   time > 14:03   partition:3
  *
- * "quotes" keep words together, `-` before a term turns it around, and OR (in capitals) separates alternatives. It reads the
- * text once from left to right and takes no patterns, so no filter can take long.
+ * Quotes keep words together, a leading `-` negates a term, and uppercase OR separates
+ * alternatives. The parser makes a single pass and filters have no regular expressions, so no
+ * filter can be slow.
  */
 import { momentOf } from '../moment.ts';
 import { FilterError, type Field, type Filter, type Operator, type Term } from './filter.ts';
@@ -16,7 +17,10 @@ const SPACE = /\s*/y;
 const WORD = /\S+/y;
 const NAME = /[^\s:=<>!"'.]+/y;
 const OPERATOR = /!=|<=|>=|[:=<>]/y;
-/** Where no field stands before it. Not `:`, which many texts have, nor the beginning of `<b>`. */
+/**
+ * Detects an operator without a known field. It excludes `:`, which is common in text, and the `<`
+ * of `<b>`.
+ */
 const COMPARISON = /(?:!=|<=|>=|[=<>])(?=[\s\d]|$)/y;
 
 const FIELDS: Readonly<Record<string, Field['kind']>> = {
@@ -81,7 +85,10 @@ class FilterReader {
     return { isNot, ...(this.comparison() ?? this.word(from)) };
   }
 
-  /** Undefined, and nothing is taken, unless it begins with a known field and an operator. */
+  /**
+   * Returns undefined without consuming input, unless the term starts with a known field and an
+   * operator.
+   */
   private comparison(): Omit<Term, 'isNot'> | undefined {
     const from = this.at;
     const name = this.take(NAME)?.toLowerCase() ?? '';
@@ -115,7 +122,7 @@ class FilterReader {
     const wanted = this.take(WORD)!;
     const end = this.at;
     this.skip(SPACE);
-    // "customer.id = 42" can only be meant as a comparison, but "a=b" may well be a text.
+    // "customer.id = 42" is clearly a comparison, but "a=b" may be literal text.
     const operator = this.take(COMPARISON);
     if (operator !== undefined) {
       const sentence = `"${wanted}" is not a field. For a field in JSON values, write value.${wanted}; others are key, header.NAME, partition, offset, time and size. To search for the text, put it in quotes.`;
@@ -125,7 +132,7 @@ class FilterReader {
     return { field: ANY, operator: ':', wanted };
   }
 
-  /** `.customer."first name"`; undefined if a dot has nothing behind it. */
+  /** Parses `.customer."first name"`. Returns undefined if a dot is not followed by a name. */
   private path(): string[] | undefined {
     const path: string[] = [];
     while (this.text[this.at] === '.') {
@@ -152,7 +159,7 @@ class FilterReader {
     return wanted;
   }
 
-  /** Undefined if there is no quote here. A backslash keeps a quote from ending it. */
+  /** Returns undefined if there is no opening quote. A backslash escapes a quote. */
   private quoted(): string | undefined {
     const from = this.at;
     const quote = this.text[from];
@@ -169,11 +176,12 @@ class FilterReader {
       if (isEscape) this.at += 1;
       content += isEscape ? next : character;
     }
-    // An apostrophe in a word is no quote, and one before a word is seldom meant as one.
+    // An apostrophe inside a word is not a quote, and one at the start of a word is rarely meant as
+    // one.
     return this.fail(`The ${quote} has no end. Write another ${quote} after the text.`, from);
   }
 
-  /** Takes a minus, but not one before a space, which is a dash. */
+  /** Consumes a minus sign, unless a space follows and makes it a dash. */
   private takeMinus(): boolean {
     const isMinus = this.text[this.at] === '-' && /\S/.test(this.text[this.at + 1] ?? ' ');
     if (isMinus) this.at += 1;
@@ -207,7 +215,7 @@ const ANY: Field = { kind: 'any' };
 
 function fieldOf(kind: Field['kind'], path: readonly string[]): Field | undefined {
   if (kind === 'value') return { kind, path };
-  // A name may have dots, and then it needs no quotes.
+  // A header name may contain dots without being quoted.
   if (kind === 'header') return { kind, name: path.length === 0 ? undefined : path.join('.') };
   return path.length === 0 ? { kind } : undefined;
 }

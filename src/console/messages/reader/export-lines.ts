@@ -1,4 +1,7 @@
-/** What a filter matches, as JSON Lines: from a place in the topic up to what was there when the export began. */
+/**
+ * Exports the records that match a filter as JSON Lines, from a position up to the end offsets at
+ * the start of the export.
+ */
 import { jsonLineOf } from '../../../record/json-line.ts';
 import type { Matches } from '../filter/match-filter.ts';
 import { MergedReader, type Progress, type ReadOptions } from './merged-reader.ts';
@@ -13,7 +16,7 @@ export interface ExportOptions extends ReadOptions {
   readonly places: readonly PartitionPlace[];
   readonly linesMax: number;
   readonly bytesMax: number;
-  /** Takes the next part of the file; the next one waits for it. */
+  /** Writes the next part of the file. The export waits for it before continuing. */
   readonly write: (text: string) => Promise<void> | void;
 }
 
@@ -21,18 +24,18 @@ export interface ExportEnd {
   readonly why: 'complete' | 'lines' | 'bytes' | 'stopped';
   readonly lines: number;
   readonly bytes: number;
-  /** Records that cannot be read, and are left out. */
+  /** The number of unreadable records that were skipped. */
   readonly unreadable: number;
   readonly progress: Progress;
 }
 
 interface Line extends Kept {
-  /** Undefined if it cannot be read. */
+  /** Undefined if the record is unreadable. */
   readonly text: string | undefined;
 }
 
 const LINES_AT_ONCE = 200;
-/** Read ahead, of each partition. Lines are whole, and so are few. */
+/** Read-ahead per partition. It is small, because each line holds a whole record. */
 const LINES_AHEAD = 16;
 
 export async function exportLines(options: ExportOptions): Promise<ExportEnd> {
@@ -61,7 +64,7 @@ function readerOf({ source, matches, places }: ExportOptions): MergedReader<Line
   const cursors = places.map(({ partition, at, start, end }) => {
     const lineOf = (record: ReadRecord): Line | undefined => {
       const { offset, timestampMs, fault } = record;
-      // The last batch may have more.
+      // The last batch may extend past `end`.
       if (offset >= end) return undefined;
       const kept = { partition, offset, timestampMs };
       if (fault !== undefined) return { ...kept, text: undefined };

@@ -1,7 +1,7 @@
 /**
- * New records as they are committed, for eyes: of what arrives faster than anybody reads it keeps the last and counts the
- * others. Each partition is a subscription, whose credit comes back when its records were looked at; one that falls far
- * behind all the same goes on near the end of its log.
+ * Follows newly committed records for display. If they arrive too fast to read, it keeps the latest
+ * and counts the rest. Each partition has a subscription, whose credit is returned once its records
+ * are processed. A partition that still falls far behind skips ahead to near its log end.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
@@ -12,7 +12,7 @@ import type { Source, TopicSource } from './source.ts';
 export interface TailOptions {
   readonly source: TopicSource;
   readonly matches: Matches | undefined;
-  /** Where each partition begins. */
+  /** The start offset for each partition. */
   readonly from: readonly { readonly partition: number; readonly at: number }[];
   /** The most rows kept between two calls of `take`. */
   readonly rowsMax: number;
@@ -21,9 +21,9 @@ export interface TailOptions {
 export interface TailNews {
   /** The oldest first. */
   readonly rows: readonly Row[];
-  /** Wanted, and not among the rows. */
+  /** The number of matching records that were dropped from `rows`. */
   readonly skipped: number;
-  /** The number of records skipped because there were too many. */
+  /** The number of records that were never read, because the tail skipped ahead. */
   readonly unread: number;
 }
 
@@ -35,7 +35,7 @@ const BEHIND_MAX = 50_000;
 const GO_ON_BEFORE_END = 1000;
 
 export class LiveTail {
-  /** The first offset of each partition that the tail has not looked at. */
+  /** The next offset to process in each partition. */
   readonly reached = new Map<number, number>();
   private readonly options: TailOptions;
   private readonly creditBytes: number;
@@ -49,7 +49,7 @@ export class LiveTail {
     this.creditBytes = Math.min(Math.max(share, CREDIT_BYTES_MIN), CREDIT_BYTES_MAX);
   }
 
-  /** Resolves when the signal ends it; rejects when a partition cannot be read any more, with why. */
+  /** Resolves when the signal aborts. Rejects if a partition can no longer be read. */
   async run(signal: AbortSignal): Promise<void> {
     const stop = new AbortController();
     const end = (): void => stop.abort();
@@ -58,7 +58,7 @@ export class LiveTail {
     try {
       const { from } = this.options;
       const follows = from.map(({ partition, at }) => this.follow(partition, at, stop.signal));
-      // What waits for a broker that is away need not be waited for.
+      // On abort, do not wait for calls that are blocked on an unreachable broker.
       await Promise.race([Promise.all(follows), aborted(stop.signal)]);
     } finally {
       end();
@@ -66,7 +66,7 @@ export class LiveTail {
     }
   }
 
-  /** What came since the last call. */
+  /** Returns what has arrived since the last call. */
   take(): TailNews {
     const { rows, skipped, unread } = this;
     [this.rows, this.skipped, this.unread] = [[], 0, 0];
@@ -76,7 +76,7 @@ export class LiveTail {
   private async follow(partition: number, from: number, signal: AbortSignal): Promise<void> {
     const { topic, use } = this.options.source;
     for (let next = from; !signal.aborted;) {
-      // `use` connects again, and gives up in the end.
+      // `use` reconnects and retries, and eventually throws.
       const end = await use((broker) =>
         followOnce(broker, {
           topic,
@@ -113,17 +113,20 @@ interface FollowOptions extends TopicPartition {
   readonly from: number;
   readonly creditBytes: number;
   readonly signal: AbortSignal;
-  /** `from`: the batch may have older records as well. */
+  /** Processes the records from offset `from` on. The batch may also contain older ones. */
   readonly look: (batch: Uint8Array, from: number) => Promise<void>;
 }
 
 interface FollowEnd {
-  /** What was looked at ends here. */
+  /** The exclusive end of the processed offsets. */
   readonly reached: number;
   readonly next: number;
 }
 
-/** One subscription. It ends with the signal, when it is far behind, or when the broker or the connection ends it. */
+/**
+ * Runs one subscription until the signal aborts, it falls far behind, or the broker or connection
+ * ends it.
+ */
 function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> {
   const { topic, partition, from, creditBytes, signal, look } = options;
   return new Promise((resolve, reject) => {

@@ -1,17 +1,17 @@
 /**
- * All partitions of a topic as one sequence by time, towards newer or older records. Within a partition the order is that of
- * the offsets, whatever the times say. A filter may find nothing for long: the partitions advance together, so what was
- * looked through is always everything up to some time.
+ * Merges a topic's partitions into one sequence ordered by timestamp, in either direction. Within a
+ * partition, offset order always wins over timestamps. The partitions advance together, so even
+ * when a filter finds nothing for a long time, everything up to some timestamp has been searched.
  */
 import type { PartitionPlace } from './places.ts';
 import type { Direction, Kept, PartitionCursor } from './partition-cursor.ts';
 
 export interface Progress {
-  /** Records that were looked at. */
+  /** The number of records scanned. */
   readonly looked: number;
-  /** About how many records are left to look at. */
+  /** The approximate number of records left to scan. */
   readonly left: number;
-  /** How far it got. */
+  /** The timestamp up to which all partitions have been scanned. */
   readonly reachedMs: number | undefined;
 }
 
@@ -25,7 +25,7 @@ const FILLS_MAX = 16;
 
 export class MergedReader<Item extends Kept> {
   private readonly cursors: readonly PartitionCursor<Item>[];
-  /** Later times come first when it reads towards older records. */
+  /** -1 when reading toward older records, so that later timestamps come first. */
   private readonly sign: 1 | -1;
 
   constructor(cursors: readonly PartitionCursor<Item>[], direction: Direction) {
@@ -33,12 +33,12 @@ export class MergedReader<Item extends Kept> {
     this.sign = direction === 'newer' ? 1 : -1;
   }
 
-  /** Whether everything was read, except what was written since. */
+  /** True if everything has been read, apart from records written since. */
   get isAtEnd(): boolean {
     return this.cursors.every((cursor) => cursor.isAtEnd && cursor.items.length === 0);
   }
 
-  /** Where it stands, towards newer records. */
+  /** The current position in each partition, when reading toward newer records. */
   get places(): PartitionPlace[] {
     return this.cursors.map((cursor) => cursor.place);
   }
@@ -56,7 +56,10 @@ export class MergedReader<Item extends Kept> {
     return { looked, left, reachedMs };
   }
 
-  /** The next ones, at most so many. Fewer at the end, or when the signal ends it: then the next call goes on there. */
+  /**
+   * Returns up to `count` items. It returns fewer at the end or if the signal aborts, and the next
+   * call resumes from there.
+   */
   async next(count: number, { signal, onProgress }: ReadOptions = {}): Promise<Item[]> {
     const taken: Item[] = [];
     const isStopped = (): boolean => signal?.aborted === true;
@@ -80,12 +83,15 @@ export class MergedReader<Item extends Kept> {
     return taken;
   }
 
-  /** What was written since the end was reached may be read as well. */
+  /** Allows reading records that were written after the end was reached. */
   continue(): void {
     for (const cursor of this.cursors) cursor.isAtEnd &&= cursor.items.length > 0;
   }
 
-  /** The last ones that it gave: they come again. In the order in which it gave them. */
+  /**
+   * Pushes back the most recently returned items, so that they are returned again. `items` must be
+   * in the order returned.
+   */
   giveBack(items: readonly Kept[]): void {
     const first = new Map<number, number>();
     for (const { partition, offset } of items) {
@@ -97,7 +103,7 @@ export class MergedReader<Item extends Kept> {
     }
   }
 
-  /** The cursor whose next item is the next of all, among those that have one. */
+  /** Among the cursors with buffered items, the one whose item comes next. */
   private first(): PartitionCursor<Item> | undefined {
     let first: PartitionCursor<Item> | undefined;
     for (const cursor of this.cursors) {
@@ -110,7 +116,7 @@ export class MergedReader<Item extends Kept> {
     return first;
   }
 
-  /** Whether whatever comes of this cursor comes after the item. */
+  /** True if everything that `cursor` can still return comes after the next item of `first`. */
   private isAfter(
     cursor: PartitionCursor<Item>,
     first: PartitionCursor<Item> | undefined,

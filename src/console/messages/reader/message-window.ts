@@ -1,6 +1,6 @@
 /**
- * The rows that a page has of a topic: a piece of the merged sequence, which grows at either end and forgets at the other
- * one. What it forgot is read again when somebody comes back to it.
+ * A sliding window of rows over the merged sequence. It grows at one end and drops rows at the
+ * other. Dropped rows are read again if the user pages back to them.
  */
 import type { Matches } from '../filter/match-filter.ts';
 import { MergedReader, type Progress, type ReadOptions } from './merged-reader.ts';
@@ -43,12 +43,15 @@ export class MessageWindow {
     return this.readers[direction].progress;
   }
 
-  /** Where what is newer than its rows begins. */
+  /** The position after the newest row, for each partition. */
   get newest(): readonly PartitionPlace[] {
     return this.readers.newer.places;
   }
 
-  /** A window for the same records around other rows, as a live tail leaves them; `reached`: what that has seen. */
+  /**
+   * Returns a window for the same query around the rows left by a live tail. `reached` has the
+   * tail's next offsets.
+   */
   around(rows: readonly Row[], reached: ReadonlyMap<number, number>): MessageWindow {
     const oldest = new Map<number, number>();
     for (const { partition, offset } of rows) {
@@ -62,7 +65,9 @@ export class MessageWindow {
     return new MessageWindow({ ...this.options, places, rows });
   }
 
-  /** Returns how many rows came. What the signal ends goes on with the next call. */
+  /**
+   * Returns the number of rows added. After an abort, the next call resumes where this one stopped.
+   */
   async read(direction: Direction, count: number, options: ReadOptions = {}): Promise<number> {
     const reader = this.readers[direction];
     if (direction === 'newer') reader.continue();
@@ -73,7 +78,7 @@ export class MessageWindow {
     return rows.length;
   }
 
-  /** Drops rows at the end that was not read. */
+  /** Drops excess rows from the given end. */
   private forget(end: Direction): void {
     const count = this.rows.length - WINDOW_ROWS_MAX;
     if (count <= 0) return;

@@ -1,6 +1,7 @@
 /**
- * Reads one partition from a place on, towards newer or older records. A broker reads towards newer ones only; the other way,
- * the cursor steps back and reads up to where it was. It keeps what `take` makes of the records, and a bounded number of that.
+ * Reads one partition from a position, toward newer or older records. Brokers only read forward, so
+ * to go backward the cursor steps back and reads up to its previous position. It buffers a bounded
+ * number of the items that `take` returns.
  */
 import type { FetchResult } from '../../../broker/api.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -11,7 +12,7 @@ import { isOutOfRange, type TopicSource } from './source.ts';
 
 export type Direction = 'newer' | 'older';
 
-/** What is kept of a record. */
+/** The minimum that is kept for each record. */
 export interface Kept {
   readonly partition: number;
   readonly offset: number;
@@ -22,33 +23,36 @@ export interface CursorOptions<Item extends Kept> {
   readonly source: TopicSource;
   readonly partition: number;
   readonly direction: Direction;
-  /** The record behind this boundary comes first: the one at it, or the one before it. */
+  /**
+   * The starting boundary. The first record is the one at this offset when reading forward, and the
+   * one before it when reading backward.
+   */
   readonly at: number;
-  /** Where the log began when somebody last asked. */
+  /** The last known log start offset. */
   readonly logStart: number;
   readonly logEnd: number;
-  /** Towards newer records: what lies from here on is not read. */
+  /** The exclusive end offset when reading forward. */
   readonly stopAt?: number;
-  /** Undefined: it is not wanted. */
+  /** Returns undefined to skip the record. */
   readonly take: (record: ReadRecord) => Item | undefined;
-  /** How many it keeps in memory. */
+  /** Maximum number of buffered items. */
   readonly itemsMax: number;
 }
 
 const FETCH_BYTES = 512 * 1024;
-/** A step back is as long as to have about so many bytes. */
+/** Backward steps are sized to cover about this many bytes. */
 const STEP_BYTES = 1024 * 1024;
 const STEP_MAX = 100_000;
 
 export class PartitionCursor<Item extends Kept> {
   readonly partition: number;
-  /** What comes next, first. */
+  /** The buffered items, in reading order. */
   items: Item[] = [];
-  /** How many records it has looked at. */
+  /** The number of records scanned. */
   looked = 0;
-  /** Undefined until it has looked at one: the time of the last. */
+  /** The timestamp of the last record scanned. Undefined before the first. */
   reachedMs: number | undefined;
-  /** Whether there is nothing more for now. */
+  /** True if there is currently nothing more to read. */
   isAtEnd = false;
 
   private readonly options: CursorOptions<Item>;
@@ -67,19 +71,21 @@ export class PartitionCursor<Item extends Kept> {
     this.isAtEnd = this.left === 0;
   }
 
-  /** What it has not given yet begins here. */
+  /** The position of the first record that has not been returned yet. */
   get place(): PartitionPlace {
     const { at, items, logStart, logEnd, partition } = this;
     return { partition, start: logStart, end: logEnd, at: items[0]?.offset ?? at };
   }
 
-  /** How many offsets are still before it. */
+  /** The number of offsets left to read. */
   get left(): number {
     const { at, logStart, logEnd, options } = this;
     return Math.max(0, options.direction === 'newer' ? logEnd - at : at - logStart);
   }
 
-  /** Reads on once, if `items` is empty. It may still be empty then, because nothing was wanted. */
+  /**
+   * Does one read if `items` is empty. `items` may still be empty afterwards, if no record matched.
+   */
   async fill(): Promise<void> {
     if (this.items.length > 0) return;
     try {
@@ -90,7 +96,7 @@ export class PartitionCursor<Item extends Kept> {
     }
   }
 
-  /** Comes back to a record that it has given, so that this one is next. */
+  /** Moves back so that the record at `offset` is returned next. */
   rewind(offset: number): void {
     this.items = [];
     this.at = this.options.direction === 'newer' ? offset : offset + 1;
@@ -132,7 +138,7 @@ export class PartitionCursor<Item extends Kept> {
         next = endOf(batch);
         if (next >= before) break;
       }
-      // Only the last of them are next; the others are read again when it is their turn.
+      // Keep only the newest items. The older ones are read again later.
       if (found.length <= itemsMax) continue;
       found = found.slice(-itemsMax);
       oldest = found[0]!.offset;
@@ -150,7 +156,10 @@ export class PartitionCursor<Item extends Kept> {
     return recordsIn(batch, { topic: this.options.source.topic, partition: this.partition });
   }
 
-  /** Steps back over what compaction has removed or a transaction aborted, to at most a step behind the last record before `end`. */
+  /**
+   * Binary-searches backward over offsets that were compacted away or aborted. Returns a position
+   * at most one step after the last record before `end`.
+   */
   private async skipGap(end: number): Promise<number> {
     let [low, high] = [this.logStart, end];
     while (high - low > STEP_MAX) {
@@ -176,14 +185,14 @@ export class PartitionCursor<Item extends Kept> {
     this.step = Math.max(1, Math.min(wanted, this.step * 4, STEP_MAX));
   }
 
-  /** `before`: there are records up to here. */
+  /** Records are known to exist below offset `before`. */
   private async fetch(offset: number, before = 0, bytesMax = FETCH_BYTES): Promise<FetchResult> {
     const { source, partition } = this.options;
     const request = { topic: source.topic, partition, offset, bytesMin: 0, waitMsMax: 0 };
     const fetched = await source.use(async (broker) => {
       const result = await broker.fetch({ ...request, bytesMax });
       if (result.batches.length > 0 || offset >= before) return result;
-      // A new leader does not know yet that they are committed.
+      // A new leader does not know yet that these records are committed, so retry.
       throw new BrokerError('LEADER_NOT_AVAILABLE');
     });
     this.logStart = fetched.logStartOffset;
@@ -194,7 +203,10 @@ export class PartitionCursor<Item extends Kept> {
     return fetched;
   }
 
-  /** Retention has taken what was to be read, or the log is not the one that it was. */
+  /**
+   * Moves the cursor back into range after retention has deleted its position or the log was
+   * replaced.
+   */
   private async returnToLog(): Promise<void> {
     const { source, partition, direction } = this.options;
     const offsetAt = async (kind: 'earliest' | 'latest'): Promise<number> => {

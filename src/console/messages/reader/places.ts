@@ -1,16 +1,19 @@
 import type { Place } from '../moment.ts';
 import { forEach, type Range, type TopicSource } from './source.ts';
 
-/** Where a partition is to be read, and what there is of it. */
+/** A read position in a partition, with the partition's offset range. */
 export interface PartitionPlace extends Range {
   readonly partition: number;
-  /** The first record behind the place. */
+  /** The offset of the first record after the position. */
   readonly at: number;
-  /** Where reading towards older records begins, if that is not the same. */
+  /** The start for reading backward, if it differs from `at`. */
   readonly before?: number;
 }
 
-/** A time leads to the first record that is as young; an offset outside of the log to its nearest end. The log ends at an open transaction. */
+/**
+ * Resolves a position in each partition. A time maps to the first record at or after it, and an
+ * out-of-range offset to the nearest end of the log. The log ends at the first open transaction.
+ */
 export async function findPlace(
   { topic, use }: TopicSource,
   partitions: readonly number[],

@@ -2,7 +2,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { recordsIn, type ReadRecord } from './read-record.ts';
 import { isOutOfRange, type TopicSource } from './source.ts';
 
-/** One record with everything that it has. */
+/** Fetches one complete record. */
 export async function readMessage(
   { topic, use }: TopicSource,
   partition: number,
@@ -10,7 +10,7 @@ export async function readMessage(
 ): Promise<ReadRecord> {
   const place = { topic, partition, offset };
   try {
-    // The first batch comes whatever its size.
+    // A fetch always returns the first batch, regardless of its size.
     const { batches } = await use((broker) =>
       broker.fetch({ ...place, bytesMin: 0, bytesMax: 1, waitMsMax: 0 }),
     );

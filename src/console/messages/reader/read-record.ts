@@ -1,4 +1,4 @@
-/** Records as the pages read them: decoded from whatever compression, and shortened to what a table shows of them. */
+/** Decompresses and decodes records for the pages, and shortens them to table rows. */
 import { decompressBatch } from '../../../client/codecs/batch-compression.ts';
 import { installBrowserCodecs } from '../../../client/browser/browser-codecs.ts';
 import { CompressionCodecs } from '../../../client/codecs/compression-codecs.ts';
@@ -11,9 +11,9 @@ import { RegisteredValues, type SchemaAccess } from './registered.ts';
 
 export interface ReadRecord extends RecordView {
   readonly partition: number;
-  /** Why the batch at this offset cannot be read. Then there is nothing else of it. */
+  /** Why the batch at this offset is unreadable. If set, the record has no contents. */
   readonly fault?: string;
-  /** Its own bytes, where `key` and `value` are what a schema makes of them. */
+  /** The original bytes, if `key` or `value` was decoded with a schema. */
   readonly sent?: Pick<RecordView, 'key' | 'value'>;
 }
 
@@ -24,7 +24,10 @@ export interface Beginning {
   readonly length: number;
 }
 
-/** What stays in memory of a record. The whole is read again when somebody opens it. */
+/**
+ * The part of a record that stays in memory. The full record is fetched again when the user opens
+ * it.
+ */
 export interface Row {
   readonly partition: number;
   readonly offset: number;
@@ -53,19 +56,22 @@ export function rowOf({ partition, offset, timestampMs, key, value, ...rest }: R
   };
 }
 
-/** A copy: a view would keep all that was fetched with it. */
+/** Copies the bytes, because a view would keep the whole fetch response in memory. */
 function beginningOf(bytes: Uint8Array | null, bytesMax: number): Beginning | null {
   return bytes && { bytes: bytes.slice(0, bytesMax), length: bytes.length };
 }
 
 let registered: RegisteredValues | undefined;
 
-/** For keys and values with a schema. */
+/** Enables decoding of keys and values that have a schema. */
 export function installSchemas(access: SchemaAccess): void {
   registered ??= new RegisteredValues(access);
 }
 
-/** The records of one batch. One that cannot be read is a record with a `fault`, so that reading goes on behind it. */
+/**
+ * Returns the records of one batch. An unreadable batch yields one record with a `fault`, so that
+ * reading can continue after it.
+ */
 export async function recordsIn(
   batch: Uint8Array,
   { topic, partition }: TopicPartition,

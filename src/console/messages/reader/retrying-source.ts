@@ -3,12 +3,17 @@ import type { Source, UseSource } from './source.ts';
 
 /** The time until giving up: longer than an election and the restart of a broker. */
 const GIVE_UP_MS = 20_000;
-/** A broker may hear of a new topic a little later than the others; after this the topic is not there. */
+/**
+ * A broker may learn of a new topic slightly later than the others. After this long, the topic is
+ * assumed not to exist.
+ */
 const UNKNOWN_MS_MAX = 1500;
 const PAUSE_MS_FIRST = 50;
 const PAUSE_MS_MAX = 1000;
 
-/** `connected` resolves with a connection that is open, now or as soon as there is one. For calls that only read. */
+/**
+ * Retries read-only calls. `connected` resolves with an open connection as soon as there is one.
+ */
 export function retryingSource(connected: () => Promise<Source>, signal: AbortSignal): UseSource {
   return async (call) => {
     const startedAtMs = performance.now();

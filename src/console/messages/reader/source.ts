@@ -1,10 +1,10 @@
-/** What reading a topic needs of a cluster. */
+/** The broker calls needed to read a topic. */
 import type { FlotillaConnection } from '../../../client/connection/open-connection.ts';
 import { BrokerError } from '../../../model/errors.ts';
 
 export type Source = Pick<FlotillaConnection, 'fetch' | 'listOffsets' | 'subscribe'>;
 
-/** Runs a call that reads, again if need be: through lost connections and elections. */
+/** Runs a read-only call, retrying through lost connections and elections. */
 export type UseSource = <T>(call: (source: Source) => Promise<T>) => Promise<T>;
 
 export interface TopicSource {
@@ -12,7 +12,7 @@ export interface TopicSource {
   readonly use: UseSource;
 }
 
-/** Exclusive at the end, as everywhere. */
+/** The offset range [start, end). */
 export interface Range {
   readonly start: number;
   readonly end: number;
@@ -24,7 +24,7 @@ export function isOutOfRange(error: unknown): boolean {
 
 const CALLS_MAX = 16;
 
-/** Does `work` for many partitions, some at a time, and returns the results in order. */
+/** Runs `call` for many partitions with limited concurrency, and returns the results in order. */
 export async function forEach<In, Out>(
   all: readonly In[],
   call: (one: In) => Promise<Out>,

@@ -1,4 +1,6 @@
-/** What the bytes of a key, a value or a header are, and the ways to look at them. */
+/**
+ * Detects whether a key, value or header is JSON, text or binary, and provides the matching views.
+ */
 import { hexLines } from './hex-lines.ts';
 import { jsonLines } from './json-lines.ts';
 import type { ShownLines } from './shown-lines.ts';
@@ -9,11 +11,11 @@ export type View = 'json' | 'text' | 'hex';
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** Control characters that texts do not have. */
+/** Control characters that do not occur in text. */
 // oxlint-disable-next-line no-control-regex
 const BINARY = /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/;
 
-/** Undefined if the bytes are no UTF-8. */
+/** Returns undefined if the bytes are not valid UTF-8. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
     return decoder.decode(bytes);
@@ -23,13 +25,13 @@ export function textOf(bytes: Uint8Array): string | undefined {
 }
 
 export interface Content {
-  /** The views that there are; the first fits best. */
+  /** The available views, best first. */
   readonly views: readonly View[];
   /** `columns`: characters that fit in a line. */
   lines(view: View, columns: number): ShownLines;
 }
 
-/** Place and gaps; the rest takes four columns a byte. */
+/** Columns for the offset and the gaps. Each byte takes four more. */
 const HEX_PLACE_COLUMNS = 14;
 
 export function contentOf(bytes: Uint8Array): Content {
@@ -42,16 +44,16 @@ export function contentOf(bytes: Uint8Array): Content {
       if (view === 'hex') {
         return hexLines(bytes, columns >= HEX_PLACE_COLUMNS + 64 ? 16 : 8);
       }
-      // What is no UTF-8 has the replacement character in its place.
+      // Invalid UTF-8 is shown as replacement characters.
       const shown = text ?? lenient.decode(bytes);
       return (view === 'json' ? jsonLines(shown, columns) : undefined) ?? textLines(shown, columns);
     },
   };
 }
 
-/** The beginning of it in one line, for a table. `length`: of the whole, of which `bytes` may be the beginning. */
+/** A one-line preview for tables. `bytes` may be only a prefix, and `length` is the full length. */
 export function previewOf(bytes: Uint8Array, length = bytes.length): string {
-  // A character that the cut has divided is no reason to take the bytes for binary.
+  // A character split by truncation must not make the value look binary.
   const text = length > bytes.length ? textOfPart(bytes) : textOf(bytes);
   if (text !== undefined && !BINARY.test(text)) return text.replaceAll(/\s+/g, ' ');
   const some = [...bytes.subarray(0, 64)].map((byte) => byte.toString(16).padStart(2, '0'));

@@ -1,6 +1,6 @@
 import type { ShownLines } from './shown-lines.ts';
 
-/** Place, bytes and what of them is ASCII, as `hexdump -C` has it. `perLine`: a multiple of 8. */
+/** Shows offset, hex bytes and ASCII, like `hexdump -C`. `perLine` must be a multiple of 8. */
 export function hexLines(bytes: Uint8Array, perLine = 16): ShownLines {
   return {
     count: Math.max(1, Math.ceil(bytes.length / perLine)),

@@ -1,24 +1,28 @@
 /**
- * JSON with one member a line. Only the places of the lines are kept; a line is cut out of the text, unchanged but for its
- * white space, when somebody looks at it. So numbers of any length stay as they are, and five megabytes take no time.
+ * Pretty-prints JSON with one member per line. It stores only the line boundaries, and slices a
+ * line from the source text when it is displayed, changing nothing but whitespace. Numbers of any
+ * length therefore stay exact, and even five megabytes are fast.
  */
 import { JsonTokens, NotJson, type JsonToken } from './json-tokens.ts';
 import { cutBefore, NumberList, type ShownLines, type Span, type SpanKind } from './shown-lines.ts';
 import { withUnseen } from './unseen.ts';
 
 const INDENT = 2;
-/** What is nested deeper is not moved further to the right. */
+/** Deeper nesting is not indented further. */
 const INDENTS_MAX = 24;
-/** However far to the right it begins, a line has room for so many characters. */
+/** A line holds at least this many characters, however deeply it is indented. */
 const ROOM_MIN = 24;
-/** Deeper than anybody nests on purpose; such a text is shown as it is. */
+/** JSON nested deeper than this is shown as plain text. */
 const DEPTH_MAX = 10_000;
 
-/** How a piece begins: within a string that began in the piece before, and whether its first string is a key. */
+/**
+ * Flags for a piece (a displayed line): it starts inside a string from the previous piece, or its
+ * first string is a key.
+ */
 const IN_STRING = 1;
 const KEY_FIRST = 2;
 
-/** Undefined if the text is not JSON. `columns`: longer lines are cut into several. */
+/** Returns undefined if the text is not JSON. Lines longer than `columns` are wrapped. */
 export function jsonLines(text: string, columns: number): ShownLines | undefined {
   try {
     return indexed(text, columns);
@@ -38,7 +42,8 @@ function indexed(text: string, columns: number): ShownLines {
     const isClosing = kind === '}' || kind === ']';
     const wasOpened = before === '{' || before === '[';
     const isKey = order.take(kind, start);
-    // A value goes on in the line of its key, a comma in that of its value, and an empty container in its own.
+    // A value stays on the line of its key, a comma on the line of its value, and an empty
+    // container on one line.
     if (before === undefined || before === ',' || wasOpened !== isClosing) {
       const isOpening = kind === '{' || kind === '[';
       pieces.begin(start, isOpening ? order.depth - 1 : order.depth);
@@ -51,7 +56,7 @@ function indexed(text: string, columns: number): ShownLines {
   return pieces;
 }
 
-/** Whether a token may stand where it stands. */
+/** Checks that the tokens follow the JSON grammar. */
 class JsonOrder {
   /** Whether each open container is an object. */
   private readonly open: boolean[] = [];
@@ -61,7 +66,7 @@ class JsonOrder {
     return this.open.length;
   }
 
-  /** Returns whether it is a key. Throws NotJson. */
+  /** Returns true if the token is a key. Throws NotJson. */
   take(kind: JsonToken, at: number): boolean {
     const { next } = this;
     if (kind === '}' || kind === ']') {
@@ -99,7 +104,7 @@ class JsonOrder {
   }
 }
 
-/** The lines, and where a long one is cut, the pieces of it. */
+/** The displayed lines. A long line is wrapped into several pieces. */
 class Pieces implements ShownLines {
   private readonly text: string;
   private readonly columns: number;
@@ -129,7 +134,7 @@ class Pieces implements ShownLines {
     this.flag = 0;
   }
 
-  /** The next token of the line. What is too long for it goes on in further pieces. */
+  /** Appends a token to the current line, wrapping into more pieces if it is too long. */
   extend(start: number, end: number, isKey: boolean): void {
     if (isKey) this.flag |= KEY_FIRST;
     const room = Math.max(this.columns - this.depth * INDENT, ROOM_MIN);
@@ -161,7 +166,10 @@ class Pieces implements ShownLines {
     this.flag = flag;
   }
 
-  /** The next piece must not begin within an escape or a surrogate pair. `from`: where an escape may begin. */
+  /**
+   * Adjusts a wrap position so that it does not split an escape or a surrogate pair. `from` is the
+   * earliest position where an escape may start.
+   */
   private wholeEscape(from: number, wanted: number): number {
     let backslashes = 0;
     while (wanted - backslashes > from && this.text[wanted - 1 - backslashes] === '\\') {
@@ -178,7 +186,9 @@ class Pieces implements ShownLines {
   }
 }
 
-/** A token, or a string whose end is in the next piece; then the white space behind it. */
+/**
+ * Matches a string (which may continue in the next piece), punctuation, a literal or whitespace.
+ */
 const TOKEN = /("(?:[^"\\]|\\.)*(?:"|\\?$))|([[\]{}:,])|([^\s"[\]{}:,]+)|\s+/gs;
 const REST_OF_STRING = /^(?:[^"\\]|\\.)*(?:"|\\?$)/s;
 

@@ -1,6 +1,7 @@
 /**
- * The tokens of a JSON text, with their places. Nothing becomes a number on the way: JSON.parse rounds integers of more than
- * 53 bits. As strict as JSON.parse about every single token; their order is up to the caller.
+ * Tokenizes JSON text and reports each token's position. It never converts numbers, because
+ * JSON.parse rounds integers of more than 53 bits. Individual tokens are checked as strictly as by
+ * JSON.parse, but the caller must check their order.
  */
 
 export type JsonToken = '{' | '}' | '[' | ']' | ':' | ',' | 'string' | 'number' | 'word';
@@ -53,7 +54,10 @@ export class JsonTokens {
     return true;
   }
 
-  /** Piece by piece: one expression for all of a string of megabytes would need a stack as deep. */
+  /**
+   * Scans in pieces, because a single regular expression would overflow the stack on a string of
+   * several megabytes.
+   */
   private endOfString(): number {
     const { text } = this;
     let at = this.start + 1;

@@ -1,11 +1,13 @@
-/** A long text as lines that are made when they are looked at: a list shows some of them, however many there are. */
+/**
+ * A long text as lazily built lines, so that a list can show a few of them however many there are.
+ */
 
 export type SpanKind = 'plain' | 'key' | 'string' | 'number' | 'word' | 'place' | 'unseen';
 
 export interface Span {
   readonly kind: SpanKind;
   readonly text: string;
-  /** What an unseen character is, for people. */
+  /** The name of an invisible character, for its tooltip. */
   readonly title?: string;
 }
 
@@ -14,7 +16,7 @@ export interface ShownLines {
   line(index: number): readonly Span[];
 }
 
-/** Numbers that are appended, in a typed array: hundreds of thousands of lines take some bytes each. */
+/** A growable typed array, which keeps the index small for hundreds of thousands of lines. */
 export class NumberList {
   length = 0;
   private numbers = new Uint32Array(256);
@@ -34,7 +36,7 @@ export class NumberList {
   }
 }
 
-/** The place before `at` at which a text may be cut: not within a surrogate pair. */
+/** Returns `at`, or the position before it if cutting there would split a surrogate pair. */
 export function cutBefore(text: string, at: number): number {
   const unit = text.charCodeAt(at);
   return unit >= 0xdc00 && unit <= 0xdfff ? at - 1 : at;

@@ -1,7 +1,7 @@
 import { cutBefore, NumberList, type ShownLines } from './shown-lines.ts';
 import { withUnseen } from './unseen.ts';
 
-/** A text as it is; lines with more than `columns` characters are cut into several. */
+/** Splits plain text into lines, wrapping those longer than `columns`. */
 export function textLines(text: string, columns: number): ShownLines {
   const starts = new NumberList();
   const ends = new NumberList();

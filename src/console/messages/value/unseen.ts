@@ -1,7 +1,10 @@
 import { visibleParts } from '../../text.ts';
 import type { Span, SpanKind } from './shown-lines.ts';
 
-/** `text` as spans of this kind; each character that nobody could see is one of its own. Tabs do their work. */
+/**
+ * Splits `text` into spans of this kind, with a separate span for each invisible character. Tabs
+ * are kept as they are.
+ */
 export function withUnseen(text: string, kind: SpanKind = 'plain'): Span[] {
   return visibleParts(text).map(({ text: shown, mark: title }): Span => {
     if (title === undefined) return { kind, text: shown };
