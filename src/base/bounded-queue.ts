@@ -1,6 +1,9 @@
 import { invariant } from './invariant.ts';
 
-/** First in, first out, with a bound in items: `offer` says no when it is full, and the caller decides. */
+/**
+ * A FIFO queue with a maximum number of items. `offer` returns false when it is full, and the
+ * caller decides what to do.
+ */
 export class BoundedQueue<T> {
   private items: (T | undefined)[] = [];
   private head = 0;
@@ -16,7 +19,7 @@ export class BoundedQueue<T> {
     return this.items.length - this.head;
   }
 
-  /** What `poll` would give. */
+  /** The item that `poll` would return. */
   get first(): T | undefined {
     return this.items[this.head];
   }

@@ -1,11 +1,17 @@
-/** The bytes do not hold what the format says. Thrown by every decoder; carries no stack to a user. */
+/**
+ * The bytes do not match the expected format. Thrown by every decoder; users never see its stack
+ * trace.
+ */
 export class MalformedBytes extends Error {
   override readonly name = 'MalformedBytes';
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Big-endian reader over a view. Never reads past the end, never allocates what a length field claims. */
+/**
+ * Big-endian reader over a view. It never reads past the end, and never allocates memory based on a
+ * length field.
+ */
 export class ByteReader {
   private readonly source: Uint8Array;
   private readonly view: DataView;
@@ -58,7 +64,8 @@ export class ByteReader {
   /** Zigzag varint of at most 10 bytes that holds a safe integer. */
   varint(): number {
     const first = this.uint8();
-    // Without the sign bit, which is the lowest: a large value with it would not be exact any more.
+    // Keep the sign bit (the lowest bit) separate: including it would make large values lose
+    // precision.
     let half = (first & 0x7f) >>> 1;
     let scale = 0x40;
     let byte = first;
@@ -75,14 +82,14 @@ export class ByteReader {
     throw new MalformedBytes('a varint is longer than 10 bytes');
   }
 
-  /** A view, not a copy. */
+  /** Returns a view, not a copy. */
   bytes(length: number): Uint8Array {
     if (length < 0) throw new MalformedBytes('a length is negative');
     const at = this.take(length);
     return this.source.subarray(at, at + length);
   }
 
-  /** uint16 length and UTF-8. */
+  /** Reads a uint16 length followed by UTF-8 bytes. */
   string(): string {
     const encoded = this.bytes(this.uint16());
     try {

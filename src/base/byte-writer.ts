@@ -2,7 +2,10 @@ import { invariant } from './invariant.ts';
 
 const encoder = new TextEncoder();
 
-/** Big-endian writer that grows. All lengths are bytes; 64-bit numbers are safe integers. */
+/**
+ * Big-endian writer with a growing buffer. All lengths are in bytes; 64-bit numbers are safe
+ * integers.
+ */
 export class ByteWriter {
   private buffer: Uint8Array<ArrayBuffer>;
   private view: DataView;
@@ -55,11 +58,11 @@ export class ByteWriter {
     return this;
   }
 
-  /** Zigzag varint, as record fields have it. Safe integers. */
+  /** Writes a safe integer as a zigzag varint, the encoding of record fields. */
   varint(value: number): this {
     invariant(Number.isSafeInteger(value), 'a varint holds a safe integer');
-    // Doubled, as zigzag has it, a large one would not be safe any more: so the sign bit goes into the first
-    // byte by hand, and only the rest is a number.
+    // Zigzag encoding doubles the value, which could exceed the safe integer range. So the sign bit
+    // is put into the first byte separately, and only the rest is handled as a number.
     const half = value >= 0 ? value : -value - 1;
     let byte = (half % 0x40) * 2 + (value < 0 ? 1 : 0);
     let rest = Math.floor(half / 0x40);
@@ -82,7 +85,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** uint16 length and UTF-8. */
+  /** Writes a uint16 length followed by UTF-8 bytes. */
   string(value: string): this {
     const encoded = encoder.encode(value);
     invariant(encoded.length <= 0xffff, 'a string field has at most 65,535 bytes');

@@ -1,6 +1,9 @@
 import { crc32cPure, installNativeCrc32c, type Crc32c } from './crc32c.ts';
 
-/** Throws, and installs nothing, if its results are not those of the pure one. */
+/**
+ * Throws, and installs nothing, if the candidate's results differ from those of the JavaScript
+ * implementation.
+ */
 export function installCheckedCrc32c(candidate: Crc32c): void {
   if (!agreesWithPure(candidate)) {
     throw new Error('its results differ from the JavaScript version');
@@ -8,7 +11,7 @@ export function installCheckedCrc32c(candidate: Crc32c): void {
   installNativeCrc32c(candidate);
 }
 
-/** Chained over uneven pieces of a buffer that does not start at its ArrayBuffer's start. */
+/** Checks chaining over uneven chunks of a view that has a nonzero offset into its ArrayBuffer. */
 function agreesWithPure(candidate: Crc32c): boolean {
   const bytes = Uint8Array.from({ length: 1021 }, (_, i) => (i * 167 + 13) & 0xff).subarray(7);
   let chained = 0;

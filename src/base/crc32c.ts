@@ -1,11 +1,11 @@
 /**
- * CRC-32C (Castagnoli), the checksum of record batch v2 and of every file of ours. A seed chains chunks:
- * `crc32c(b, crc32c(a))` equals `crc32c(a ++ b)`. The pure version is slicing-by-8; `node/` installs a
- * native one at start, which gives the same numbers 10 times faster.
+ * CRC-32C (Castagnoli), the checksum of record batch v2 and of all Flotilla files. A seed chains
+ * chunks: `crc32c(b, crc32c(a))` equals `crc32c(a ++ b)`. The JavaScript version uses slicing-by-8.
+ * At startup, `nodejs/` installs a native version that returns the same values 10 times faster.
  */
 export type Crc32c = (bytes: Uint8Array, seed?: number) => number;
 
-/** Eight tables of 256, one behind the other. */
+/** Eight consecutive tables of 256 entries. */
 const TABLES = makeTables();
 
 function makeTables(): Int32Array {
@@ -26,7 +26,10 @@ export function crc32cPure(bytes: Uint8Array, seed = 0): number {
   return crc32cOfFew(bytes, 0, bytes.length, seed);
 }
 
-/** The checksum of the bytes in `[from, to)`. For a header, a view and a native call would cost more than its checksum. */
+/**
+ * The checksum of the bytes in `[from, to)`. For something as short as a header, creating a view
+ * and making a native call would cost more than the checksum itself.
+ */
 export function crc32cOfFew(bytes: Uint8Array, from: number, to: number, seed = 0): number {
   const t = TABLES;
   let c = ~seed;

@@ -1,23 +1,31 @@
 /**
- * Cuts a byte stream into frames: uint32 big-endian length, then as many bytes. Memory grows with the bytes that
- * came, never with the length that was declared: pieces are kept as they came and joined once, when the frame
- * is whole. A frame that lies within one piece is a view of it.
+ * Splits a byte stream into frames: a big-endian uint32 length, followed by that many bytes. Memory
+ * grows with the bytes received, never with the declared length: chunks are kept as they arrive and
+ * joined once the frame is complete. A frame that lies within one chunk is returned as a view of
+ * it.
  *
- * Who can say where it reads to (`room`) has the rest of a large frame read into its place, and nothing is joined.
+ * A caller that can choose its read buffer (see `room`) reads the rest of a large frame directly
+ * into the frame's own buffer, so nothing has to be joined.
  */
 export const FRAME_HEADER_BYTES = 4;
-/** Pieces below this are copied behind each other: a list of one-byte pieces would cost 100 times their bytes. */
+/**
+ * Smaller chunks are copied into a pooled buffer, because a list of one-byte chunks would take 100
+ * times their size.
+ */
 const SMALL_PIECE_BYTES = 4 * 1024;
 const POOL_BYTES = 64 * 1024;
-/** From this size on a frame gets a buffer of its own. */
+/** Frames of at least this size get their own buffer. */
 const LARGE_FRAME_BYTES = 128 * 1024;
-/** What the first large frame of a stream gets on its header alone; then twice what came, again and again. */
+/**
+ * The initial buffer size for the first large frame of a stream. After that, the buffer grows to
+ * twice the bytes received.
+ */
 const PLACE_BYTES_MIN = 64 * 1024;
 /** A peer that has sent a whole frame of some size is trusted to send another one of that size, up to this limit. */
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 
 export function frameHeader(bodyBytes: number): Uint8Array {
-  // By hand: a DataView for four bytes costs more than the bytes.
+  // Written manually, because creating a DataView for four bytes is slower.
   const header = new Uint8Array(FRAME_HEADER_BYTES);
   header[0] = bodyBytes >>> 24;
   header[1] = bodyBytes >>> 16;
@@ -35,7 +43,10 @@ export class FrameTooLong extends Error {
   }
 }
 
-/** How requests of other protocols begin, read as a length: those that come to the wrong port. */
+/**
+ * The first four bytes of other protocols' requests, used to recognize clients that connect to the
+ * wrong port.
+ */
 const HTTP_METHODS = new Set(['GET ', 'HEAD', 'POST', 'PUT ', 'DELE', 'OPTI', 'CONN', 'PRI ']);
 const TLS_HANDSHAKE = 0x1603;
 
@@ -50,18 +61,21 @@ export class FrameAssembler {
   private heldBytes = 0;
   private pool = new Uint8Array(0);
   private poolUsed = 0;
-  /** Undefined until the header is there. */
+  /** The declared length of the current frame. Undefined until its header has arrived. */
   private declared: number | undefined;
-  /** Holds the first bytes of the frame, and no piece holds any; undefined while pieces do. */
+  /**
+   * The buffer of a large frame, which holds all of its bytes received so far. Undefined while they
+   * are in `pieces`.
+   */
   private place: Uint8Array | undefined;
   private placeUsed = 0;
   private trustedBytes = 0;
 
-  /** The longest allowed frame, for frames whose length is still to come. */
+  /** The maximum frame size. A change applies to frames whose length has not been read yet. */
   frameBytesMax: number;
   private readonly allocate: (bytes: number) => Uint8Array;
 
-  /** `allocate` may give memory with anything in it: every byte is overwritten. */
+  /** `allocate` may return uninitialized memory, because every byte is overwritten. */
   constructor(
     frameBytesMax: number,
     allocate: (bytes: number) => Uint8Array = (bytes) => new Uint8Array(bytes),
@@ -70,7 +84,7 @@ export class FrameAssembler {
     this.allocate = allocate;
   }
 
-  /** Takes over the piece. */
+  /** Takes ownership of `piece`. */
   push(piece: Uint8Array): void {
     this.heldBytes += piece.length;
     if (this.place !== undefined && this.placeUsed < this.declared!) piece = this.putInPlace(piece);
@@ -80,8 +94,9 @@ export class FrameAssembler {
   }
 
   /**
-   * Where the next bytes of the stream are best read to: the rest of a large frame whose header was seen. Undefined:
-   * anywhere, and pushed. `filled` says how many were read there, before anything else is pushed.
+   * Returns the buffer into which the next bytes of the stream should be read: the rest of a large
+   * frame whose header has arrived. After reading into it, call `filled` with the byte count before
+   * pushing anything else. If this returns undefined, read into any buffer and call `push`.
    */
   room(): Uint8Array | undefined {
     const { declared } = this;
@@ -96,27 +111,32 @@ export class FrameAssembler {
     this.placeUsed += count;
   }
 
-  /** Some of the next frame is there, but not all of it, once `next` gave undefined. */
+  /**
+   * True if part of the next frame has arrived. Only meaningful after `next` has returned
+   * undefined.
+   */
   get hasPartialFrame(): boolean {
     return this.declared !== undefined || this.heldBytes > 0;
   }
 
-  /** Undefined while even its length is not there. */
+  /** The length of the partial frame. Undefined until its header has arrived. */
   get declaredBytes(): number | undefined {
     return this.declared;
   }
 
-  /** What has come of it. */
+  /** The bytes of the partial frame received so far. */
   get partialBytes(): number {
     return this.heldBytes;
   }
 
-  /** What it takes. */
+  /** The memory that the partial frame occupies. */
   get memoryBytes(): number {
     return Math.max(this.heldBytes, this.place?.length ?? 0);
   }
 
-  /** The next whole frame, or undefined until more comes. Throws FrameTooLong. */
+  /**
+   * Returns the next complete frame, or undefined if more bytes are needed. Throws FrameTooLong.
+   */
   next(): Uint8Array | undefined {
     if (this.declared === undefined) {
       if (this.heldBytes < FRAME_HEADER_BYTES) return undefined;
@@ -141,7 +161,10 @@ export class FrameAssembler {
     return frame;
   }
 
-  /** The place of the frame that comes, with room for its first `count` bytes; what is held of it lies there. */
+  /**
+   * Returns the buffer of the current frame, large enough for its first `count` bytes and
+   * containing the bytes received so far.
+   */
   private placeFor(count: number): Uint8Array {
     const { place, declared } = this;
     if (place !== undefined && count <= place.length) return place;
@@ -155,7 +178,10 @@ export class FrameAssembler {
     return larger;
   }
 
-  /** Gives what is of the frames behind it. */
+  /**
+   * Copies `piece` into the current frame's buffer. Returns the remainder, which belongs to later
+   * frames.
+   */
   private putInPlace(piece: Uint8Array): Uint8Array {
     const ofFrame = piece.subarray(0, this.declared! - this.placeUsed);
     const place = this.placeFor(this.placeUsed + ofFrame.length);
@@ -179,7 +205,7 @@ export class FrameAssembler {
     this.poolUsed = end;
   }
 
-  /** `count` is at most what is held. */
+  /** `count` must not exceed `heldBytes`. */
   private take(count: number): Uint8Array {
     this.heldBytes -= count;
     const first = this.pieces[0] ?? new Uint8Array(0);
@@ -211,7 +237,7 @@ export class FrameAssembler {
   }
 }
 
-/** Gives where it ends. */
+/** Returns the end offset of the copy in `target`. */
 function copy(source: Uint8Array, target: Uint8Array, at: number): number {
   target.set(source, at);
   return at + source.length;

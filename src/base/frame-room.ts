@@ -1,17 +1,18 @@
 /**
- * Memory for the large frames that are coming in over all connections of a door. Only bytes that have arrived count, so
- * a client cannot reserve memory by announcing a large frame. When the room is full, only the oldest frame continues,
- * beyond the limit if necessary. So one frame after the other is completed, and the others wait unread.
+ * A memory budget for the large frames being received on all connections of a listener. Only bytes
+ * that have arrived count, so a client cannot reserve memory by declaring a large frame. When the
+ * budget is used up, only the oldest frame continues, beyond the limit if necessary. Frames are
+ * then completed one at a time while the other connections are paused.
  */
 export interface RoomHolder {
-  /** Called when there is room, after `hold` has refused. */
+  /** Called when memory is available again after `hold` returned false. */
   goOn(): void;
 }
 
 export class FrameRoom {
   private readonly bytesMax: number;
   private used = 0;
-  /** The bytes that each holder has, in the order in which they came. */
+  /** The bytes used by each holder, oldest holder first. */
   private readonly held = new Map<RoomHolder, number>();
   private readonly waiting = new Set<RoomHolder>();
 
@@ -19,7 +20,10 @@ export class FrameRoom {
     this.bytesMax = bytesMax;
   }
 
-  /** `bytes`: of the frame that comes in, in all. False: the holder is not to read on before it is told to. */
+  /**
+   * `bytes` is the total for the incoming frame so far. If this returns false, the holder must stop
+   * reading until `goOn` is called.
+   */
   hold(holder: RoomHolder, bytes: number): boolean {
     this.used += bytes - (this.held.get(holder) ?? 0);
     this.held.set(holder, bytes);
@@ -28,7 +32,7 @@ export class FrameRoom {
     return false;
   }
 
-  /** The frame is whole, or never will be. */
+  /** Call this when the frame is complete or abandoned. */
   release(holder: RoomHolder): void {
     const bytes = this.held.get(holder);
     if (bytes === undefined) return;

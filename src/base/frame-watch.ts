@@ -2,28 +2,37 @@ import type { FrameAssembler } from './frame-assembler.ts';
 import type { FrameRoom, RoomHolder } from './frame-room.ts';
 
 const KIB = 1024;
-/** Up to here a frame takes no room of others: a producer of Kafka sends 1 MiB unless it is told otherwise. */
+/**
+ * Frames up to this size do not count against the shared memory budget. By default, a Kafka
+ * producer sends up to 1 MiB.
+ */
 const SMALL_FRAME_BYTES = 2 * KIB * KIB;
-/** How much of a large frame must arrive within each `frameMsMax`. A sender of one byte a second is not a client. */
+/**
+ * How much of a large frame must arrive within each `frameMsMax`. A connection that sends one byte
+ * per second is not a real client.
+ */
 export const PROGRESS_BYTES_MIN = 256 * KIB;
 
 export interface FrameWatchOptions {
   readonly frameMsMax: number;
-  /** The room for large frames. If left out, no frame ever waits. */
+  /** The memory budget for large frames. If omitted, frames never wait. */
   readonly room?: FrameRoom | undefined;
 }
 
 export interface FrameWatchModules {
   readonly assembler: FrameAssembler;
-  /** Gives what cancels it. */
+  /** Returns a function that cancels the timer. */
   readonly setTimer: (afterMs: number, fire: () => void) => () => void;
-  /** The frame does not get on. */
+  /** Called when the frame makes too little progress. */
   readonly stuck: (reason: string) => void;
-  /** Called when there is room again and the connection may be read. */
+  /** Called when memory is available again and reading may resume. */
   readonly goOn: () => void;
 }
 
-/** Sees to it that the frame that comes next gets on, and that it waits while large ones have taken all room. */
+/**
+ * Checks that the incoming frame makes progress, and pauses it while other large frames have used
+ * up the memory budget.
+ */
 export class FrameWatch implements RoomHolder {
   private readonly options: FrameWatchOptions;
   private readonly modules: FrameWatchModules;
@@ -35,7 +44,10 @@ export class FrameWatch implements RoomHolder {
     this.modules = modules;
   }
 
-  /** After every piece that came, and when reading stops or goes on. False: nothing is to be read before `goOn`. */
+  /**
+   * Call this after every received chunk, and when reading pauses or resumes. If it returns false,
+   * do not read until `goOn` is called.
+   */
   look(isReading: boolean): boolean {
     const { assembler } = this.modules;
     if (!assembler.hasPartialFrame) {
@@ -54,7 +66,7 @@ export class FrameWatch implements RoomHolder {
     this.modules.goOn();
   }
 
-  /** Called when the frame is whole or the connection is closed. */
+  /** Called when the frame is complete or the connection is closed. */
   ended(): void {
     this.stopTimer();
     this.options.room?.release(this);

@@ -1,14 +1,16 @@
-/** A programmer error, never a user's: the state that it guards must not be used any further. */
+/** Indicates a bug, never a user error. The affected state must not be used any further. */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 }
 
-/** Stays on in production. State one fact a call, so that the message names what broke. */
+/**
+ * Stays enabled in production. Check one fact per call, so that the message identifies what broke.
+ */
 export function invariant(condition: boolean, fact: string): asserts condition {
   if (!condition) throw new InvariantViolation(fact);
 }
 
-/** Marks a place that the types already rule out. */
+/** Marks a branch that the types already rule out. */
 export function unreachable(value: never): never {
   throw new InvariantViolation(`unreachable: ${JSON.stringify(value)}`);
 }

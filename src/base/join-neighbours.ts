@@ -1,9 +1,9 @@
-/** To ask V8 for the buffer of a smaller array makes it one first. */
+/** Accessing the `buffer` of a smaller array forces V8 to allocate one. */
 const BYTES_MIN = 65;
 
 /**
- * The same bytes in fewer chunks, without a copy. Batches that were read from a file lie behind each other in memory, also for
- * everybody else who gets them.
+ * Merges chunks that are adjacent in memory, without copying. Batches that were read from a file
+ * are adjacent for every reader that receives them.
  */
 export function joinNeighbours(chunks: readonly Uint8Array[]): Uint8Array[] {
   const joined: Uint8Array[] = [];

@@ -1,9 +1,10 @@
 /**
- * What makes one JSON value into another, itself as JSON. For a page that shows a large value of which little changes.
+ * A diff between two JSON values, itself expressed as JSON. Used by pages that display a large
+ * value of which little changes.
  *
- *   [value]               is the new value
- *   [{key: change}, keys] changes an object: what differs or is new, and the keys that are gone
- *   [length, {at: change}] changes an array: its new length, and the elements that differ
+ *   [value]                replaces the value
+ *   [{key: change}, keys]  patches an object: changed or new keys, and removed keys
+ *   [length, {at: change}] patches an array: its new length, and the changed elements
  */
 export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -15,7 +16,7 @@ export type JsonChange =
   | readonly [changes: Changes, gone: readonly string[]]
   | readonly [length: number, changes: Changes];
 
-/** Undefined if they are equal. Takes what JSON.parse gives. */
+/** Returns undefined if the values are equal. Expects values as returned by JSON.parse. */
 export function changeBetween(before: Json, after: Json): JsonChange | undefined {
   if (before === after) return undefined;
   if (Array.isArray(before) && Array.isArray(after)) return changeOfArray(before, after);
@@ -23,7 +24,7 @@ export function changeBetween(before: Json, after: Json): JsonChange | undefined
   return [after];
 }
 
-/** The parts that did not change are those of `before`, so a reader can compare them by identity. */
+/** Unchanged parts are shared with `before`, so callers can compare them by identity. */
 export function applyChange(before: Json | undefined, change: JsonChange): Json {
   if (change.length === 1) return change[0];
   const [first, second] = change;
@@ -41,7 +42,7 @@ export function applyChange(before: Json | undefined, change: JsonChange): Json 
   for (const key of second as readonly string[]) fields.delete(key);
   for (const [key, one] of Object.entries(first))
     fields.set(key, applyChange(fields.get(key), one));
-  // Unlike an assignment, this also makes a field with the name __proto__.
+  // Unlike an assignment, this can also create a field named __proto__.
   return Object.fromEntries(fields);
 }
 

@@ -1,4 +1,7 @@
-/** The text of a small file. Editors and shells of Windows begin theirs with a byte order mark, which is no part of it. */
+/**
+ * Decodes a small text file. Windows editors and shells write a byte order mark, which is not part
+ * of the text.
+ */
 export function textOf(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);

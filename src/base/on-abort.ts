@@ -1,4 +1,7 @@
-/** Any number of requests can wait for the end of one connection, but Node warns of a leak from the eleventh listener of a signal. */
+/**
+ * Callbacks share one listener per signal. Any number of requests can wait for a connection to
+ * close, but Node warns of a leak when a signal has more than ten listeners.
+ */
 const callbacksOf = new WeakMap<AbortSignal, Set<() => void>>();
 
 /** Calls back when the signal is aborted, or at once if it already is. Returns a function that cancels the callback. */

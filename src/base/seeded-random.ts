@@ -1,4 +1,7 @@
-/** sfc32: small, fast, and the same numbers on every machine. Not for secrets. */
+/**
+ * The sfc32 generator: small, fast, and produces the same sequence on every machine. Not
+ * cryptographically secure.
+ */
 export class SeededRandom {
   private a: number;
   private b: number;

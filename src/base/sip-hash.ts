@@ -1,6 +1,6 @@
 /**
- * SipHash-2-4 with 128 bits (Aumasson and Bernstein). Who does not know the key can make no two inputs with the same hash, so
- * clients cannot make the broker take one of their keys for another.
+ * SipHash-2-4 with 128-bit output (Aumasson and Bernstein). Collisions cannot be constructed
+ * without the hash key, so clients cannot make the broker mistake one record key for another.
  */
 import { invariant } from './invariant.ts';
 
@@ -21,7 +21,10 @@ export class SipHash implements KeyedHash {
     this.key = Uint32Array.from({ length: 4 }, (_, i) => uint32At(key, 4 * i));
   }
 
-  /** All words have 64 bits, as a low and a high half. One loop for blocks and both ends keeps them in registers. */
+  /**
+   * Each 64-bit word is held as a low and a high half. A single loop for the blocks and both
+   * finalization steps keeps them in registers.
+   */
   of(bytes: Uint8Array, start: number, end: number): void {
     const { key, hash } = this;
     let v0l = key[0]! ^ 0x70736575;

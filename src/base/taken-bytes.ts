@@ -1,16 +1,22 @@
-/** What Node's own time-outs of sockets look at. Over TLS, only the handle below shows parts of a large write. */
+/**
+ * The internal handle that Node's own socket timeouts inspect. With TLS, only the parent handle
+ * shows the progress of a large write.
+ */
 interface Handle {
   readonly bytesWritten?: number;
   readonly writeQueueSize?: number;
   readonly _parent?: Handle | null;
 }
 
-/** A socket of Node, or a stream that stands for one in a test. */
+/** A Node socket, or a stream that replaces one in a test. */
 export interface WritingSocket {
   readonly _handle?: Handle | null;
 }
 
-/** How much the network has taken so far. A socket itself counts a large write when all of it is done. */
+/**
+ * The bytes that the network has accepted so far. The socket itself counts a large write only when
+ * it is complete.
+ */
 export function takenBytesOf(socket: WritingSocket): number {
   const { _handle: own } = socket;
   const { bytesWritten = 0, writeQueueSize = 0 } = own?._parent ?? own ?? {};

@@ -4,7 +4,7 @@ interface Timed<T> {
   readonly item: T;
 }
 
-/** A binary heap ordered by time, then by the order of the pushes: nothing is left to chance. */
+/** A binary heap ordered by time, then by insertion order, so the order is deterministic. */
 export class TimeQueue<T> {
   private readonly heap: Timed<T>[] = [];
   private sequence = 0;

@@ -3,7 +3,10 @@ import { invariant } from './invariant.ts';
 const TWO_TO_32 = 0x1_0000_0000;
 const TWO_TO_53 = 0x20_0000_0000_0000;
 
-/** Uniform over [low, high], both included, from uniform 32-bit draws; a draw that would bias it is drawn again. */
+/**
+ * Returns a uniformly distributed integer in [low, high], inclusive, from uniform 32-bit values.
+ * Uses rejection sampling to avoid bias.
+ */
 export function uniformInteger(uint32: () => number, low: number, high: number): number {
   invariant(
     Number.isSafeInteger(low) && Number.isSafeInteger(high),

@@ -1,4 +1,7 @@
-/** What `import ... from 'flotilla'` and 'flotilla/client' give in a browser: the same as index.ts, on the WebSocket that is there. */
+/**
+ * The browser entry point of 'flotilla' and 'flotilla/client'. It has the same API as index.ts, but
+ * uses the global WebSocket.
+ */
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import * as plain from './browser/browser-connect.ts';
 import { browserPlatform } from './browser/browser-platform.ts';

@@ -1,4 +1,4 @@
-/** The log of who brings none: one line of JSON an entry, as kafkajs writes it. */
+/** The default logger: one line of JSON per entry, in the format of kafkajs. */
 import { logLevel } from './constants.ts';
 import type { logCreator } from './types/config.ts';
 

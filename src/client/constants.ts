@@ -1,4 +1,6 @@
-/** kafkajs's enumerations. They are objects here, so a member is a value and not a type of its own. */
+/**
+ * The enums of kafkajs. They are plain objects here, so a member is only a value and not a type.
+ */
 
 export const logLevel = { NOTHING: 0, ERROR: 1, WARN: 2, INFO: 4, DEBUG: 5 } as const;
 export type logLevel = (typeof logLevel)[keyof typeof logLevel];
@@ -13,7 +15,7 @@ export const ConfigResourceTypes = {
   BROKER_LOGGER: 8,
   GROUP: 32,
 } as const;
-/** Without GROUP, which kafkajs lacks: our answers must fit its types. */
+/** Excludes GROUP, which kafkajs lacks, because responses must match the types of kafkajs. */
 export type ConfigResourceTypes = (typeof ConfigResourceTypes)[Exclude<
   keyof typeof ConfigResourceTypes,
   'GROUP'

@@ -1,4 +1,4 @@
-/** What a Kafka object hands to the producers, consumers and admins that it makes. */
+/** What a Kafka object passes to the producers, consumers and admins that it creates. */
 import { Cluster } from './cluster/cluster.ts';
 import { logLevel } from './constants.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
@@ -37,14 +37,14 @@ export interface ClientKind<Namespace extends string> {
   readonly namespace: Namespace;
   /** Event types besides those that all clients have. */
   readonly eventTypes?: readonly string[];
-  /** What the application gave for it. */
+  /** The application's config for this client. */
   readonly config: { readonly retry?: RetryOptions; readonly metadataMaxAge?: number };
 }
 
 const CONNECTION_TIMEOUT_MS = 1000;
 export const METADATA_MAX_AGE_MS = 300_000;
 
-/** A cluster of its own, its events and its logger, wired together. */
+/** Creates a client's own Cluster, event emitter and logger, and wires them together. */
 export function createParts<Namespace extends string, Payloads extends object = object>(
   context: ClientContext,
   kind: ClientKind<Namespace>,
@@ -65,7 +65,8 @@ export function createParts<Namespace extends string, Payloads extends object = 
     logger,
     metadataMaxAgeMs: optionalNumber(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
     retry: retryOptions(context.retry, config.retry),
-    // People wait for what an admin asks; producers and consumers would rather go on.
+    // Admin requests fail fast because a person is waiting for them. Producers and consumers keep
+    // waiting for a connection.
     ...(namespace === 'admin' ? { connectionWaitMsMax: context.connectionTimeoutMs } : {}),
     listeners: {
       isObserved: () => networkTypes.some((type) => emitter.hasListeners(type)),
@@ -81,7 +82,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
   };
 }
 
-/** Throws for what cannot be meant. */
+/** Throws if the config is invalid. */
 export function contextOf(config: KafkaConfig, defaults: ClientPlatform): ClientContext {
   checkConfig(config);
   const platform = {
@@ -107,7 +108,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
 }
 
 function checkConfig(config: KafkaConfig): void {
-  // Null and a variable that is not set are as good as left out.
+  // `null` and `undefined` are treated as unset.
   const { brokers, ssl, socketFactory }: KafkaConfig & { socketFactory?: unknown } = config;
   if (!brokers || (Array.isArray(brokers) && brokers.length === 0)) {
     throw new KafkaJSNonRetriableError(

@@ -1,6 +1,7 @@
 /**
- * `flotilla/client/core`, for pages that count bytes: one connection, batches and their records. It repeats nothing and
- * reconnects nothing; that, and kafkajs's names, are in `flotilla/client/light` and `flotilla/client`.
+ * `flotilla/client/core`, for pages where bundle size matters: one connection, batches and records.
+ * It neither retries nor reconnects. For that, and for the kafkajs API, use `flotilla/client/light`
+ * or `flotilla/client`.
  */
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import type { Bytes } from './types/bytes.ts';
@@ -20,7 +21,7 @@ export interface RecordToSend {
   readonly timestampMs?: number;
 }
 
-/** What `produce` takes as `records`. */
+/** Builds the `records` argument of `produce`. */
 export function toBatch(records: readonly RecordToSend[]): Uint8Array {
   const builder = new BatchBuilder();
   for (const { key = null, value, headers = [], timestampMs = Date.now() } of records) {
@@ -29,7 +30,10 @@ export function toBatch(records: readonly RecordToSend[]): Uint8Array {
   return builder.finish();
 }
 
-/** The records of what `fetch` and `subscribe` give, from `offset` on: a batch may begin before what was asked for. */
+/**
+ * Decodes the batches from `fetch` or `subscribe`. Skips records before `offset`, because a batch
+ * may begin before the requested offset.
+ */
 export async function fromBatches(
   batches: readonly Uint8Array[],
   offset = 0,

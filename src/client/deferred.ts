@@ -1,11 +1,11 @@
-/** A promise and what settles it. */
+/** A promise together with its resolve and reject functions. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   readonly resolve: (value: T) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** A rejection that nobody waits for is no failure of the process. */
+/** The promise never causes an unhandled rejection. */
 export function deferred<T>(): Deferred<T> {
   let resolve!: (value: T) => void;
   let reject!: (error: unknown) => void;

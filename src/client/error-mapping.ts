@@ -9,7 +9,7 @@ import {
 } from './errors.ts';
 import { isLoginRefused } from './login/is-refused.ts';
 
-/** Where kafkajs keeps an older name of Kafka's. */
+/** Errors for which kafkajs uses Kafka's older name. */
 const KAFKAJS_TYPES: Readonly<Record<string, string>> = {
   UNKNOWN_SERVER_ERROR: 'UNKNOWN',
   NOT_LEADER_OR_FOLLOWER: 'NOT_LEADER_FOR_PARTITION',
@@ -18,13 +18,16 @@ const KAFKAJS_TYPES: Readonly<Record<string, string>> = {
   NOT_COORDINATOR: 'NOT_COORDINATOR_FOR_GROUP',
 };
 
-/** Everything that the client throws goes through here. What is no BrokerError stays as it is. */
+/**
+ * Every error that the client throws passes through this function. Errors other than BrokerError
+ * are returned unchanged.
+ */
 export function toKafkaJSError(error: unknown, broker = ''): Error {
   if (isLoginRefused(error))
     return new KafkaJSSASLAuthenticationError(error.message, { cause: error });
   if (error instanceof BrokerError) {
-    // Either this connection failed, or the one to the broker that was asked in turn. The outcome is unknown in both
-    // cases.
+    // Either this connection failed, or the one over which the broker forwarded the request. The
+    // outcome is unknown in both cases.
     if (error.errorName === 'NETWORK_EXCEPTION') {
       return new KafkaJSConnectionClosedError(error.message, { broker, cause: error });
     }

@@ -1,6 +1,7 @@
 /**
- * kafkajs's errors, by name and inheritance, so that `instanceof`, `name`, `type`, `code` and `retriable` of an
- * existing program keep their meaning. What a broker refuses is a KafkaJSProtocolError (error-mapping.ts).
+ * The error classes of kafkajs, with the same names and inheritance, so that `instanceof`, `name`,
+ * `type`, `code` and `retriable` keep their meaning in existing applications. A broker's rejection
+ * becomes a KafkaJSProtocolError (error-mapping.ts).
  */
 import type { ProduceTrace } from '../model/produce-trace.ts';
 
@@ -35,7 +36,7 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
   }
 }
 
-/** What the constructors of protocol errors read off the reason. */
+/** The fields that protocol error constructors read from their reason. */
 export interface ProtocolReason {
   readonly message: string;
   readonly type: string;
@@ -48,7 +49,7 @@ export class KafkaJSProtocolError extends KafkaJSError {
   /** Kafka's name of the error, as kafkajs spells it. */
   readonly type: string;
   readonly code: number;
-  /** Ours: how far a batch came that was sent with `trace: true`. */
+  /** Flotilla extension: how far a batch sent with `trace: true` got. */
   declare trace?: ProduceTrace;
 
   constructor(reason: ProtocolReason, metadata: KafkaJSErrorMetadata = {}) {
@@ -195,7 +196,7 @@ export class KafkaJSTimeout extends KafkaJSNonRetriableError {
   override name = 'KafkaJSTimeout';
 }
 
-/** Never thrown; kept for programs that ask for it by name. */
+/** Never thrown. Exists for applications that refer to it by name. */
 export class KafkaJSFetcherRebalanceError extends Error {
   override name = 'KafkaJSFetcherRebalanceError';
 }
@@ -264,15 +265,19 @@ export class KafkaJSAggregateError extends Error {
   }
 }
 
-/** Ours: the producer's buffer stayed full (`bufferBytesMax`, `bufferWaitMsMax`). Nothing of this send has gone out. */
+/**
+ * Flotilla extension: the producer's buffer stayed full (`bufferBytesMax`, `bufferWaitMsMax`). None
+ * of this call's records were sent.
+ */
 export class FlotillaBufferFull extends KafkaJSError {
   override name = 'FlotillaBufferFull';
 }
 
 /**
- * Ours: these records may or may not have been written, and to send them again could write them twice: a batch before them
- * failed in doubt, the broker lost what it knew of this producer, or the producer was closed. From `commit`: the transaction
- * may or may not have committed.
+ * Flotilla extension: these records may or may not have been written, and sending them again could
+ * duplicate them. This happens if an earlier batch failed with an unknown outcome, the broker lost
+ * this producer's state, or the producer was closed. If `commit` throws it, the transaction may or
+ * may not have committed.
  */
 export class FlotillaOutcomeUnknown extends KafkaJSNonRetriableError {
   override name = 'FlotillaOutcomeUnknown';

@@ -46,13 +46,13 @@ export class EventEmitter<Payloads extends object> {
     }
     const listeners = this.listeners.get(type) ?? new Set();
     this.listeners.set(type, listeners);
-    // The same function may listen twice, and each of the two ends by itself.
+    // The same function may be registered twice, and each registration is removed separately.
     const entry: Listener = (event) => listener(event);
     listeners.add(entry);
     return () => void listeners.delete(entry);
   }
 
-  /** A listener that throws is logged: what happened to the client does not depend on who watches it. */
+  /** Errors thrown by listeners are only logged, so that listeners cannot affect the client. */
   emit<Type extends keyof Payloads & string>(type: Type, payload: Payloads[Type]): void {
     const listeners = this.listeners.get(type);
     if (listeners === undefined || listeners.size === 0) return;

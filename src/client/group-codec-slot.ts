@@ -1,4 +1,4 @@
-/** Where connections find what group-codec.ts has installed, without importing it. */
+/** Lets connections use the codec that group-codec.ts installs, without importing that module. */
 import type { GroupRequest, GroupResponse } from '../group/requests.ts';
 
 export const installed: {

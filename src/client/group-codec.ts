@@ -1,4 +1,7 @@
-/** The messages of groups. Builds with groups install them at their start; `core` and `light` load them if they ever need them. */
+/**
+ * The codec for group messages. Builds with group support install it at startup; `core` and `light`
+ * load it on demand.
+ */
 import { decodeGroupResponse, encodeGroupRequest } from '../group/codec.ts';
 import { installed } from './group-codec-slot.ts';
 

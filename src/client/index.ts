@@ -1,4 +1,4 @@
-/** What `import ... from 'flotilla'` and 'flotilla/client' give in Node. */
+/** The Node entry point of 'flotilla' and 'flotilla/client'. */
 import { createAssignerProtocol } from './consumer/index.ts';
 import { nodePlatform } from './node/node-platform.ts';
 import { createPartitioners } from './producer/partitioners.ts';

@@ -1,4 +1,7 @@
-/** What a Kafka object has in every build: its configuration, its logger, producers, and reading without a group. */
+/**
+ * The part of the Kafka class that every build has: configuration, logger, producers, and reading
+ * without a group.
+ */
 import { type ClientContext, contextOf } from './context.ts';
 import type { ClientPlatform } from './platform.ts';
 import { createProducer } from './producer/producer.ts';
@@ -20,8 +23,9 @@ export class KafkaCore {
   }
 
   /**
-   * The records of a topic, without a group: `for await (const record of kafka.read('orders', { since: '24h' }))`. In order within
-   * a partition. `break` ends everything that runs.
+   * Reads a topic without a group: `for await (const record of kafka.read('orders', { since: '24h'
+   * }))`. Records are ordered within a partition. `break` stops the read and releases its
+   * resources.
    */
   read(topic: string, options?: ReadOptions): RecordLoop {
     return readRecords(this.context, topic, options);

@@ -1,4 +1,4 @@
-/** The whole client, as kafkajs has it, on whatever platform. */
+/** The complete kafkajs-compatible client, independent of the platform. */
 import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/index.ts';
 import { KafkaCore } from './kafka-core.ts';
@@ -8,12 +8,18 @@ import type { Consumer, ConsumerConfig } from './types/consumer.ts';
 import type { ShareConsumer, ShareConsumerConfig } from './types/share.ts';
 
 export class Kafka extends KafkaCore {
-  /** With a `groupId` in a group, else of all partitions of its topics. */
+  /**
+   * With a `groupId`, the consumer joins that group. Without one, it reads all partitions of its
+   * topics.
+   */
   consumer(config: ConsumerConfig = {}): Consumer {
     return createConsumer(this.context, config);
   }
 
-  /** A worker of a queue: each record goes to one worker, which acknowledges it, retries it or gives it up. */
+  /**
+   * Creates a queue worker. Each record goes to one worker, which acknowledges, retries or rejects
+   * it.
+   */
   shareConsumer(config: ShareConsumerConfig): ShareConsumer {
     return createShareConsumer(this.context, config);
   }

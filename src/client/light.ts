@@ -1,4 +1,7 @@
-/** `flotilla/client/light`: producers and consumers as kafkajs has them, without groups and without admin. */
+/**
+ * `flotilla/client/light`: kafkajs-compatible producers and consumers, without groups or the admin
+ * client.
+ */
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import { browserPlatform } from './browser/browser-platform.ts';
 import { createGrouplessConsumer } from './consumer/groupless.ts';

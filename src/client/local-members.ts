@@ -1,4 +1,7 @@
-/** What a transaction knows of the consumers that run in a group, and come from the same Kafka object as its producer. */
+/**
+ * What a transaction knows about the group consumers that were created by the same Kafka object as
+ * its producer.
+ */
 import type { MemberIdentity } from '../group/requests.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Committer } from './consumer/committer.ts';
@@ -6,7 +9,7 @@ import type { Positions } from './consumer/positions.ts';
 
 export interface LocalMembers {
   readonly running: Set<LocalMember>;
-  /** One for each open transaction. Every generation that begins is entered in all of them. */
+  /** One map per open transaction. Every new generation is added to all of them. */
   readonly histories: Set<Map<MemberTurn, LocalMember>>;
   /** Whether the Kafka object has created a transactional producer. */
   hasTransactions: boolean;
@@ -21,7 +24,7 @@ export interface LocalMember {
   reads(topic: string): boolean;
   /** The handlers that are running on the partition, whichever generation started them. */
   handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
-  /** Whether a handler of an earlier generation is still at work on the partition. */
+  /** True if a handler of an earlier generation is still running on the partition. */
   hasZombie(tp: TopicPartition): boolean;
 }
 
@@ -30,12 +33,16 @@ export interface MemberTurn {
   readonly identity: MemberIdentity;
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
-  /** It stands for some partitions that were given back. Work on the member's other partitions is not affected. */
+  /**
+   * True if this entry only represents some revoked partitions. Work on the member's other
+   * partitions is not affected.
+   */
   readonly isPart?: boolean;
   owns(tp: TopicPartition): boolean;
   /**
-   * The group rejected offsets of this generation. The member rejoins if the error says that the generation is over. Resolves when
-   * the member knows, so that the error cannot leave a handler that still counts as current.
+   * Called when the group rejects offsets of this generation. The member rejoins if the error means
+   * that the generation has ended. Resolves once the member has updated its state, so that a
+   * handler cannot throw the error while it still counts as current.
    */
   refused(error: unknown): Promise<void> | void;
 }

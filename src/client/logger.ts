@@ -8,7 +8,10 @@ interface LoggerOptions {
   readonly clock: Clock;
 }
 
-/** The root; `namespace` gives one for a part of the client. A level that is set later holds for all that have none of their own. */
+/**
+ * Creates the root logger; `namespace` creates a child logger. A level that is set later applies to
+ * all loggers without their own level.
+ */
 export function createLogger({ level, logCreator, clock }: LoggerOptions): Logger {
   const write = logCreator(level);
   let rootLevel = level;

@@ -1,25 +1,29 @@
 /**
- * Numbers and times as applications give them: as numbers, bigints and dates, and as text, since kafkajs writes offsets and
- * times so and settings come from the environment. What JavaScript makes 0 or 1 of without a word (null, '', [], true) is none.
+ * Parses the numbers and times that applications pass in: numbers, bigints, dates and strings.
+ * Strings are accepted because kafkajs uses them for offsets and timestamps, and settings come from
+ * the environment. Values that JavaScript silently coerces to 0 or 1 (null, '', [], true) are not
+ * numbers.
  */
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 /** Returns NaN if the value is not a number. */
 export function toNumber(value: unknown): number {
   if (typeof value === 'number') return value;
-  // Whatever it is: a date is a number by its `valueOf`.
+  // `valueOf` converts a date to a number.
   const text = String((value as Date | undefined)?.valueOf()).trim();
   return text === '' ? Number.NaN : Number(text);
 }
 
-/** An offset, a time, a partition. */
+/** Parses an integer such as an offset, a timestamp or a partition. */
 export function wholeNumber(what: string, value: unknown, min?: number): number {
   const number = toNumber(value);
   if (Number.isSafeInteger(number) && number >= (min ?? number)) return number;
   throw notValid(what, value, `a whole number${min === undefined ? '' : ` of ${min} or more`}`);
 }
 
-/** Reads an optional number. null counts as left out, and a value below `min` counts as `min`. */
+/**
+ * Reads an optional number. `null` is treated as unset, and a value below `min` is raised to `min`.
+ */
 export function optionalNumber<Name extends string, Default extends number | undefined>(
   options: { readonly [name in Name]?: number | null | undefined },
   name: Name,

@@ -1,6 +1,7 @@
 /**
- * Calls `act` when the signal is aborted; returns what ends that. All who wait share one listener, because Node 20 warns of
- * more than ten at a signal, and an application may give the same one to hundreds of sends.
+ * Calls `act` when the signal is aborted. Returns a function that cancels this. All callbacks share
+ * one listener, because Node 20 warns about more than ten listeners on a signal, and an application
+ * may pass the same signal to hundreds of sends.
  */
 export function onAbort(signal: AbortSignal | undefined, act: () => void): () => void {
   if (signal === undefined) return () => undefined;
@@ -15,7 +16,7 @@ class Waiting {
   private readonly acts = new Set<{ readonly act: () => void }>();
   private readonly aborted = (): void => {
     this.end();
-    // One of them may end the waiting of another.
+    // One callback may cancel another.
     for (const entry of this.acts) {
       this.acts.delete(entry);
       entry.act();

@@ -1,4 +1,4 @@
-/** What the core of the client takes from where it runs: Node, a browser, or a simulation. */
+/** What the client core needs from its environment: Node, a browser, or a simulation. */
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import type { CreateSocket } from './connection/open-connection.ts';

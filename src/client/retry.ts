@@ -1,4 +1,4 @@
-/** kafkajs's way to try again: waits that grow, each drawn around its mean, and an end by number. */
+/** Retries as in kafkajs: exponential backoff with jitter, and a maximum number of retries. */
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
@@ -7,13 +7,15 @@ import { onAbort } from './on-abort.ts';
 import type { RetryOptions } from './types/config.ts';
 
 const UINT32_COUNT = 0x1_0000_0000;
-/** kafkajs's. */
+/** The defaults of kafkajs. */
 export const RETRIES = 5;
 export const INITIAL_RETRY_MS = 300;
 
 const NUMBERS = ['maxRetryTime', 'initialRetryTime', 'factor', 'multiplier', 'retries'] as const;
 
-/** Combines options of several levels, from the general to the special one. A later value replaces an earlier one. */
+/**
+ * Merges retry options, ordered from general to specific. A later value replaces an earlier one.
+ */
 export function retryOptions(
   ...levels: readonly (RetryOptions | null | undefined)[]
 ): RetryOptions {
@@ -34,7 +36,7 @@ export interface RetryDeps {
   readonly random: Random;
 }
 
-/** The wait before each try: `next()` gives them one by one. */
+/** Each call of `next()` returns the delay before the next attempt. */
 export class Backoff {
   private readonly options: Required<Omit<RetryOptions, 'restartOnFailure' | 'retries'>>;
   private readonly random: Random;
@@ -65,7 +67,7 @@ export class Backoff {
   }
 }
 
-/** The pause before the n-th retry in a row, counted from 1. */
+/** The backoff before the n-th consecutive retry, counting from 1. */
 export function pauseBefore(count: number, options: RetryOptions, random: Random): number {
   const backoff = new Backoff(options, random);
   let delayMs = backoff.next();
@@ -74,8 +76,9 @@ export function pauseBefore(count: number, options: RetryOptions, random: Random
 }
 
 /**
- * Errors with `retriable: false`, and what only a bug can throw, end it at once as they are; when the retries are used
- * up, KafkaJSNumberOfRetriesExceeded has the last error as its cause.
+ * Errors with `retriable: false`, and errors that are not KafkaJSErrors, are rethrown immediately.
+ * When the retries are used up, throws KafkaJSNumberOfRetriesExceeded with the last error as its
+ * cause.
  */
 export async function retry<T>(
   deps: RetryDeps,
@@ -104,7 +107,7 @@ export function isRetriable(error: unknown): error is Error {
   return error instanceof KafkaJSError && error.retriable;
 }
 
-/** Rejects with the signal's reason when it is aborted meanwhile. */
+/** Rejects with the signal's reason if the signal is aborted first. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return abortable((resolve) => {
     const timer = clock.setTimer(delayMs, resolve);
@@ -112,7 +115,10 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   }, signal);
 }
 
-/** A promise that a signal can end. `start` returns what clears up after it. */
+/**
+ * Creates a promise that the signal can reject. `start` returns a cleanup function, which is called
+ * on abort.
+ */
 export function abortable<T>(
   start: (resolve: (value: T) => void, reject: (error: unknown) => void) => () => void,
   signal?: AbortSignal,
@@ -134,9 +140,12 @@ export function abortable<T>(
   });
 }
 
-/** The outcome of `work`, or the signal's reason if that comes first. The work goes on. */
+/**
+ * Settles like `work`, or rejects with the signal's reason if it is aborted first. The work itself
+ * is not canceled.
+ */
 export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  // Then nobody looks at its outcome, and a failure of it is none of the process.
+  // Nothing will await `work` in this case, so prevent an unhandled rejection.
   if (signal?.aborted) work.catch(() => undefined);
   return abortable((resolve, reject) => {
     work.then(resolve, reject);
@@ -144,7 +153,7 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefin
   }, signal);
 }
 
-/** The outcome of `work`, or `late` as a rejection if that takes longer. The work goes on. */
+/** Settles like `work`, or rejects with `late` after `msMax`. The work itself is not canceled. */
 export function within<T>(clock: Clock, msMax: number, work: Promise<T>, late: Error): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(msMax, () => reject(late));

@@ -1,4 +1,7 @@
-/** A connection gets this from whoever opens it, so that `flotilla/client/core` stays small without it. */
+/**
+ * The code that opens a connection passes this codec in, so that `flotilla/client/core` can omit it
+ * and stay small.
+ */
 import { decodeTransactionResponse, encodeTransactionRequest } from '../transaction/codec.ts';
 
 export const transactionCodec = {

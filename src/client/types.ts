@@ -1,4 +1,7 @@
-/** Every public type of the client, by kafkajs's names. Offsets and timestamps are decimal text, as there. */
+/**
+ * All public types of the client, with the names that kafkajs uses. As in kafkajs, offsets and
+ * timestamps are decimal strings.
+ */
 export type * from './types/bytes.ts';
 export type * from './types/config.ts';
 export type * from './types/login.ts';

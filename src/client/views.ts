@@ -7,13 +7,16 @@ import { guarded, type ServerFrame } from '../protocol/client-frame.ts';
 import type { flotilla } from '../protocol/generated/flotilla.js';
 
 export interface WatchOptions {
-  /** One of the JSON views of HTTP, such as `/v1/topics`, with its query. */
+  /** The path and query of a JSON view of the HTTP API, such as `/v1/topics`. */
   readonly path: string;
-  /** The time between two looks of the broker at the view. Default: 1000 ms. */
+  /** How often the broker checks the view for changes. Default: 1000 ms. */
   readonly intervalMs?: number;
-  /** The whole view, at first and whenever it has changed. Parts that did not change are the same objects as before. */
+  /**
+   * Called with the whole view, initially and after every change. Unchanged parts are the same
+   * objects as before.
+   */
   readonly onView: (view: Json) => void;
-  /** There is no view at the moment; the next `onView` says that there is one again. */
+  /** Called when the view is temporarily unavailable. The next `onView` signals recovery. */
   readonly onStalled?: (error: BrokerError) => void;
   /** Called when the view or its connection ends, but not after `close`. */
   readonly onEnded: (error: BrokerError) => void;
@@ -23,9 +26,9 @@ export interface Watch {
   readonly close: () => void;
 }
 
-/** What the connection does for them. */
+/** The requests that views send through the connection. */
 export interface WatchRequests {
-  /** Throws, or has sent it when it returns. */
+  /** Sends the request synchronously, or throws. */
   watch(request: flotilla.v1.WatchRequest.$Properties): {
     readonly id: number;
     readonly answer: Promise<unknown>;
@@ -40,7 +43,7 @@ interface Active {
 
 function nextView(last: Json | undefined, { watch, viewChanged }: ServerFrame): Json {
   if (watch) return JSON.parse(watch.json ?? '') as Json;
-  // It is as it was when an error ended.
+  // An empty change means that the view has recovered from an error and is unchanged.
   if (!viewChanged?.change) return last!;
   return applyChange(last, JSON.parse(viewChanged.change) as JsonChange);
 }
@@ -72,7 +75,10 @@ export class Views {
     };
   }
 
-  /** Looks at every frame. Gives what is wrong with it, if it is one that cannot be. */
+  /**
+   * Called for every frame. Returns a description of the problem if the frame violates the
+   * protocol.
+   */
   receive(frame: ServerFrame): string | undefined {
     const watch = this.active.get(frame.correlationId);
     const error = frame.viewChanged?.error;

@@ -1,6 +1,7 @@
 /**
- * Builds record batches, byte for byte as a Java or kafkajs client does: deltas to the first record's timestamp,
- * attributes 0 per record, -1 for null. On the client's hot path: one growing buffer, no object per record.
+ * Builds record batches that are byte-identical to those of the Java client or kafkajs: timestamp
+ * deltas relative to the first record, record attributes 0, and length -1 for null. This is on the
+ * client's hot path, so it uses one growing buffer and no object per record.
  */
 import { invariant } from '../base/invariant.ts';
 import {
@@ -18,14 +19,17 @@ import type { RecordHeader } from './record-cursor.ts';
 
 export interface BatchBuilderOptions {
   readonly compression?: CompressionId;
-  /** The producer's numbers for the first batch. The builder counts on from there. */
+  /**
+   * The producer id, epoch and sequence of the first batch. The builder advances the sequence for
+   * later batches.
+   */
   readonly producer?: BatchProducer;
   readonly timestampType?: 'create-time' | 'log-append-time';
-  /** Undefined: records outside a transaction. */
+  /** Undefined for records outside a transaction. */
   readonly kind?: keyof typeof KIND_BITS;
   /** The expected size of the first batch. Later ones start with the size of the previous one. */
   readonly capacityBytes?: number;
-  /** Gives a buffer of at least this size, whatever it has in it. */
+  /** Returns a buffer of at least this size. It need not be zeroed. */
   readonly allocate?: (bytes: number) => Uint8Array;
 }
 
@@ -36,11 +40,16 @@ export interface NewRecord {
   readonly timestampMs: number;
 }
 
-/** The most that a record takes besides its key, value and headers: length, attributes, deltas, four varints. */
+/**
+ * The maximum size of a record apart from its key, value and headers: length, attributes, deltas
+ * and varints.
+ */
 const RECORD_OVERHEAD_BYTES_MAX = 5 + 1 + 8 + 5 + 5 + 5 + 5;
-/** Spare room, so that the next batch of the same size does not double its buffer for a few bytes. */
+/**
+ * Extra capacity, so that a next batch of similar size does not double its buffer for a few bytes.
+ */
 const CAPACITY_SLACK_BYTES = 64;
-/** `set` has a fixed cost that a loop over this many bytes stays below (measured). */
+/** Up to this many bytes, a loop is faster than `set`, which has a fixed cost (measured). */
 const LOOP_COPY_BYTES_MAX = 24;
 
 const KIND_BITS = {
@@ -54,7 +63,10 @@ const encoder = new TextEncoder();
 export class BatchBuilder {
   private readonly options: BatchBuilderOptions;
   private buffer: Uint8Array = NO_BYTES;
-  /** The size of the next buffer, which is made for its first record: most builders build one batch. */
+  /**
+   * The size of the next buffer. It is allocated with the batch's first record, because most
+   * builders build only one batch.
+   */
   private capacityBytes: number;
   private at = BATCH_HEADER_BYTES;
   private recordsCount = 0;
@@ -72,7 +84,7 @@ export class BatchBuilder {
     return this.recordsCount;
   }
 
-  /** Never less than what `finish` will give: exact without compression. */
+  /** An upper bound on the size that `finish` returns. Exact without compression. */
   get sizeBytes(): number {
     return this.at;
   }
@@ -114,8 +126,9 @@ export class BatchBuilder {
   }
 
   /**
-   * The batch of what was appended, with base offset 0. The bytes belong to the caller; the builder is empty
-   * afterwards and ready for the next batch. `of` says whose batch it is when that was not known before.
+   * Returns the appended records as a batch with base offset 0. The caller owns the bytes, and the
+   * builder is ready for the next batch. `of` supplies the producer identity if it was not known at
+   * construction.
    */
   finish(of?: BatchProducer): Uint8Array {
     invariant(this.recordsCount > 0, 'a batch has at least one record');
@@ -139,7 +152,8 @@ export class BatchBuilder {
     if (producer !== undefined) {
       this.nextSequence = (this.nextSequence + this.recordsCount) % SEQUENCE_COUNT;
     }
-    // A compressed batch is a copy already, so its buffer serves again; a plain one goes out as it is.
+    // A compressed batch is a copy, so the buffer can be reused. An uncompressed batch takes the
+    // buffer with it.
     if (!isCompressed) this.buffer = NO_BYTES;
     this.capacityBytes = this.at + CAPACITY_SLACK_BYTES;
     this.at = BATCH_HEADER_BYTES;
@@ -196,7 +210,9 @@ export class BatchBuilder {
   }
 }
 
-/** At most what `append` adds to `sizeBytes`: to know beforehand whether a record still fits. */
+/**
+ * An upper bound on what `append` adds to `sizeBytes`, for checking whether a record still fits.
+ */
 export function recordBytesMax(record: NewRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES_MAX + (record.key?.length ?? 0) + (record.value?.length ?? 0);
   if (record.headers === undefined) return bytes;
@@ -228,7 +244,7 @@ function fieldBytes(bytes: Uint8Array | null): number {
   return bytes === null ? 1 : varintBytes(bytes.length) + bytes.length;
 }
 
-/** Fits 32 bits, where shifts do. */
+/** True if the value fits in 32 bits, so that shifts work on it. */
 function isSmall(value: number): boolean {
   return value === (value | 0);
 }
@@ -248,7 +264,7 @@ function varintBytes(value: number): number {
   return count;
 }
 
-/** `plain` itself when the codec saves nothing: then the batch goes out uncompressed. */
+/** Returns `plain` if compression saves nothing, in which case the batch is sent uncompressed. */
 function compressBatch(compression: CompressionId, plain: Uint8Array): Uint8Array {
   const records = compressRecords(compression, plain.subarray(BATCH_HEADER_BYTES));
   if (records.length >= plain.length - BATCH_HEADER_BYTES) return plain;

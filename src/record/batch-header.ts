@@ -1,9 +1,11 @@
 /**
- * The 61 bytes in front of every record batch v2, read and patched where they lie (docs/formats/record-batch.md).
+ * Reads and patches the 61-byte header of a v2 record batch in place
+ * (docs/formats/record-batch.md).
  *
- * The single-field readers take no DataView: one costs more to make than the field to read. They trust that
- * 61 bytes are there at `at`; `readBatchHeader` checks it. Bytes 0 to 20 (base offset, length, leader epoch, magic)
- * are outside of the batch's CRC, so a broker may patch them without touching it.
+ * The single-field readers do not use a DataView, because creating one costs more than reading the
+ * field. They assume that 61 bytes are available at `at`; `readBatchHeader` checks that. Bytes 0 to
+ * 20 (base offset, length, leader epoch, magic) are not covered by the batch's CRC, so a broker can
+ * patch them without recomputing it.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { crc32c } from '../base/crc32c.ts';
@@ -20,21 +22,27 @@ export const COMPRESSION_MASK = 0x07;
 export const LOG_APPEND_TIME_BIT = 0x08;
 export const TRANSACTIONAL_BIT = 0x10;
 export const CONTROL_BIT = 0x20;
-/** Then baseTimestamp says until when the deletions in the batch stay (compact-batch.ts). */
+/**
+ * If set, baseTimestamp holds the time until which the batch's tombstones are kept
+ * (compact-batch.ts).
+ */
 export const DELETE_HORIZON_BIT = 0x40;
 
-/** Kafka's -1 of a batch without idempotent producer, for id, epoch and sequence; also "no timestamp". */
+/**
+ * Kafka's -1: the producer id, epoch and sequence of a non-idempotent batch, and also "no
+ * timestamp".
+ */
 export const NONE = -1;
 
 export interface BatchHeader {
   readonly baseOffset: number;
-  /** Without the first 12 bytes. */
+  /** Excludes the first 12 bytes. */
   readonly batchLength: number;
   readonly leaderEpoch: number;
   readonly magic: number;
   readonly crc: number;
   readonly attributes: number;
-  /** -1 in a marker (marker.ts), else the number of offsets less one. */
+  /** -1 in a marker (marker.ts), otherwise the number of offsets minus one. */
   readonly lastOffsetDelta: number;
   readonly baseTimestamp: number;
   readonly maxTimestamp: number;
@@ -52,7 +60,9 @@ function int32At(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }
 
-/** Exact for safe integers, rounded beyond them; who reads foreign bytes asks Number.isSafeInteger. */
+/**
+ * Exact for safe integers, rounded beyond them. Check untrusted values with Number.isSafeInteger.
+ */
 function int64At(bytes: Uint8Array, at: number): number {
   return int32At(bytes, at) * 0x1_0000_0000 + (int32At(bytes, at + 4) >>> 0);
 }
@@ -69,7 +79,7 @@ function setInt64(bytes: Uint8Array, at: number, value: number): void {
   setInt32(bytes, at + 4, value);
 }
 
-/** The whole batch, first byte to last. The claim of the bytes themselves: check it before you trust it. */
+/** The total size of the batch, as declared by its header. Validate it before use. */
 export function batchSizeAt(bytes: Uint8Array, at = 0): number {
   return BATCH_OVERHEAD_BYTES + int32At(bytes, at + 8);
 }
@@ -102,7 +112,10 @@ export function baseTimestampAt(bytes: Uint8Array, at = 0): number {
   return int64At(bytes, at + 27);
 }
 
-/** When the batch began, or about then: compaction may have written something else there. */
+/**
+ * The batch's first timestamp, or its max timestamp if compaction has replaced baseTimestamp with a
+ * delete horizon.
+ */
 export function startTimestampAt(bytes: Uint8Array, at = 0): number {
   const isMarked = (attributesAt(bytes, at) & DELETE_HORIZON_BIT) !== 0;
   return isMarked ? maxTimestampAt(bytes, at) : baseTimestampAt(bytes, at);
@@ -155,14 +168,14 @@ export function crcIsTrue(batchBytes: Uint8Array): boolean {
   return crc32c(batchBytes.subarray(CRC_FROM)) === crcAt(batchBytes);
 }
 
-/** Writes offset and epoch into a batch before the leader proposes it. The CRC stays correct. */
+/** Writes offset and epoch into a batch before the leader proposes it. The CRC stays valid. */
 export function stampBatch(bytes: Uint8Array, baseOffset: number, leaderEpoch: number): void {
   invariant(Number.isSafeInteger(baseOffset) && baseOffset >= 0, 'a base offset is not negative');
   setInt64(bytes, 0, baseOffset);
   setInt32(bytes, 12, leaderEpoch);
 }
 
-/** For a topic with LogAppendTime: readers then take maxTimestamp for every record of the batch. */
+/** For topics with LogAppendTime. Readers then use maxTimestamp for every record of the batch. */
 export function stampLogAppendTime(batchBytes: Uint8Array, timestampMs: number): void {
   const attributes = attributesAt(batchBytes) | LOG_APPEND_TIME_BIT;
   batchBytes[21] = attributes >>> 8;
@@ -170,14 +183,17 @@ export function stampLogAppendTime(batchBytes: Uint8Array, timestampMs: number):
   stampMaxTimestamp(batchBytes, timestampMs);
 }
 
-/** Sets maxTimestamp and the CRC that follows from it. */
+/** Sets maxTimestamp and updates the CRC. */
 export function stampMaxTimestamp(batchBytes: Uint8Array, timestampMs: number): void {
   invariant(Number.isSafeInteger(timestampMs), 'a timestamp is a safe integer');
   setInt64(batchBytes, 35, timestampMs);
   stampCrc(batchBytes);
 }
 
-/** KIP-98: whose batch it is, and the place of its first record among all that this producer wrote to the partition. */
+/**
+ * KIP-98: the batch's producer, and the sequence number of its first record among that producer's
+ * writes to the partition.
+ */
 export interface BatchProducer {
   readonly id: number;
   readonly epoch: number;
@@ -185,10 +201,10 @@ export interface BatchProducer {
 }
 
 export const PRODUCER_EPOCH_MAX = 0x7fff;
-/** Sequences are 31 bits wide, and 0 comes after the last. */
+/** Sequences are 31 bits wide and wrap around to 0. */
 export const SEQUENCE_COUNT = 0x8000_0000;
 
-/** For a batch that goes out under another epoch: nothing else of it changes. */
+/** Restamps a batch that is resent under another epoch. The rest of the batch is unchanged. */
 export function stampProducer(batchBytes: Uint8Array, producer: BatchProducer): void {
   setInt64(batchBytes, 43, producer.id);
   batchBytes[51] = producer.epoch >>> 8;
@@ -197,7 +213,10 @@ export function stampProducer(batchBytes: Uint8Array, producer: BatchProducer): 
   stampCrc(batchBytes);
 }
 
-/** A copy of a batch whose transaction has committed, which readers and replicas take without a marker. */
+/**
+ * Copies a batch of a committed transaction and clears its transactional bit, so that readers and
+ * replicas need no marker for it.
+ */
 export function outsideTransaction(batchBytes: Uint8Array): Uint8Array {
   const plain = new Uint8Array(batchBytes);
   plain[22] = plain[22]! & ~TRANSACTIONAL_BIT;
@@ -215,7 +234,10 @@ export type BatchHeaderFields = Omit<
   'batchLength' | 'crc' | 'magic' | 'baseOffset' | 'leaderEpoch'
 >;
 
-/** Writes the header of the batch that fills `batchBytes`, whose records are in place already, and its CRC. */
+/**
+ * Writes the header and CRC of the batch that fills `batchBytes`. The records must already be in
+ * place.
+ */
 export function writeBatchHeader(batchBytes: Uint8Array, fields: BatchHeaderFields): void {
   invariant(batchBytes.length >= BATCH_HEADER_BYTES, 'there is room for the header');
   setInt64(batchBytes, 0, 0);
@@ -236,8 +258,8 @@ export function writeBatchHeader(batchBytes: Uint8Array, fields: BatchHeaderFiel
 }
 
 /**
- * The same batch with its records in another compression, or with fewer of them; its CRC follows. The old one must have been
- * checked before.
+ * Copies a batch with differently compressed or fewer records, and computes a new CRC. The caller
+ * must have verified the old CRC.
  */
 export function replaceRecords(
   batchBytes: Uint8Array,
@@ -258,16 +280,16 @@ export function replaceRecords(
   return replaced;
 }
 
-/** What compaction left of a batch. */
+/** Describes the records that remain in a batch after compaction. */
 interface LeftRecords {
   readonly compression: number;
   readonly recordsCount: number;
   readonly maxTimestamp: number;
-  /** Until when its deletions stay, if that is to be set. */
+  /** The delete horizon to set, if any. */
   readonly horizonMs: number | undefined;
 }
 
-/** The same batch with fewer records; its CRC follows. */
+/** Copies a batch with only the remaining records, and computes a new CRC. */
 export function writeLeftBatch(
   batchBytes: Uint8Array,
   records: Uint8Array,

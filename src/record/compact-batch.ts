@@ -1,13 +1,15 @@
 /**
- * What compaction leaves of a batch: the newest record of each key, and deletions (records without a value) until their time is
- * over. The batch keeps its place, its producer and its codec.
+ * Compacts one batch. It keeps the newest record of each key, and tombstones (records without a
+ * value) until they expire. The batch keeps its offset range, producer and codec.
  *
- * A tombstone has to stay for a while, so that consumers learn of it. That time starts only when no replica can serve an older
- * value of its key any more. The next pass then sets bit 6 of the attributes and writes the end of that time, the delete horizon,
- * into baseTimestamp, as Kafka does. So all timestamp deltas change with it.
+ * A tombstone must stay for a while so that consumers see it. That period starts only when no
+ * replica can serve an older value of its key. As in Kafka, the next pass then sets bit 6 of the
+ * attributes and writes the end of the period, the delete horizon, into baseTimestamp. All
+ * timestamp deltas change accordingly.
  *
- * A pass removes the records of aborted transactions, and makes plain batches of the others. So nothing below the clean end of
- * a replica depends on a marker, and markers can go as soon as that holds for every replica and no stored table needs them.
+ * A pass removes the records of aborted transactions, and turns committed batches into
+ * non-transactional ones. Nothing below a replica's clean end then depends on a marker, so markers
+ * can be removed once that holds for every replica and no stored transaction table needs them.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { openRecordsInBackground, RECORDS_PER_STEP, type Pause } from './background-records.ts';
@@ -29,43 +31,53 @@ import { compressAgainInBackground, TooManyBytes } from './compression.ts';
 import type { RecordCursor } from './record-cursor.ts';
 import { isInTransaction, isTransactionMarker } from './transaction-marker.ts';
 
-/** With its sign, a delta has to be a safe integer. */
+/** A delta must still be a safe integer after zigzag encoding. */
 const DELTA_MS_MAX = 2 ** 52;
 
 export interface CompactionRules {
-  /** Records from here on stay as they are. */
+  /** Records at or after this offset are left unchanged. */
   readonly before: number;
-  /** The offset of the newest record with this key, if that is known. The key lies in `bytes`. */
+  /**
+   * Returns the offset of the newest record with this key, if known. The key is `bytes[keyStart,
+   * keyEnd)`.
+   */
   readonly newestOf: (bytes: Uint8Array, keyStart: number, keyEnd: number) => number | undefined;
-  /** Deletions whose time ends before may go. */
+  /** Tombstones whose delete horizon is at or before this time may be removed. */
   readonly nowMs: number;
-  /** The delete horizon for tombstones that get theirs in this pass. */
+  /** The delete horizon for tombstones that get one in this pass. */
   readonly newHorizonMs: number;
   /** No replica has an older record of a key that was deleted below this offset. */
   readonly cleanEverywhere: number;
-  /** The producer's numbers of this batch are still needed. */
+  /** True if this batch's producer id and sequence are still needed. */
   readonly isRemembered: (baseOffset: number) => boolean;
-  /** The batch belongs to an aborted transaction. Undefined: none does. */
+  /** True if the batch belongs to an aborted transaction. If omitted, no batch does. */
   readonly isAborted?: (baseOffset: number) => boolean;
-  /** A stored table of transactions may depend on this marker. Undefined: none does. */
+  /**
+   * True if a stored transaction table may depend on this marker. If omitted, no marker is needed.
+   */
   readonly isMarkerNeeded?: (producerId: number, baseOffset: number) => boolean;
-  /** A batch that grows may have so many bytes. */
+  /** The size limit for a batch that grows when it is rewritten. */
   readonly batchBytesMax: number;
   readonly pause: Pause;
 }
 
 export interface LeftBatch {
-  /** The same bytes if nothing changes. Undefined: nothing is left. */
+  /** The original bytes if nothing changes. Undefined if the batch is removed. */
   readonly bytes: Uint8Array | undefined;
-  /** When the last of its deletions may go. */
+  /** When the batch's last tombstone may be removed. */
   readonly horizonMs?: number;
-  /** It has tombstones that get their delete horizon once `cleanEverywhere` has passed the batch. */
+  /**
+   * The batch has tombstones that get their delete horizon once `cleanEverywhere` has passed it.
+   */
   readonly awaitsHorizon?: true;
-  /** Older records are still in it, since the batch would be too large without them. */
+  /** The batch still contains superseded records, because it is too large to rewrite. */
   readonly isUnclean?: true;
 }
 
-/** `batch` is whole and sound. What cannot be decoded stays, since no reader can take a value from it. */
+/**
+ * `batch` must be complete and intact. A batch that cannot be decoded is kept, since no reader can
+ * get a value from it.
+ */
 export async function leftOfBatch(batch: Uint8Array, rules: CompactionRules): Promise<LeftBatch> {
   const baseOffset = baseOffsetAt(batch);
   if (baseOffset >= rules.before) return { bytes: batch };
@@ -78,7 +90,7 @@ export async function leftOfBatch(batch: Uint8Array, rules: CompactionRules): Pr
   return { bytes: rules.isRemembered(baseOffset) ? headerOf(batch) : undefined };
 }
 
-/** The header says what the producer has written: a retry is still known by it. */
+/** Keeps only the header, so that a producer's retry is still detected as a duplicate. */
 function headerOf(batch: Uint8Array): Uint8Array {
   const left = { compression: 0, recordsCount: 0, maxTimestamp: NONE, horizonMs: undefined };
   return outsideTransaction(writeLeftBatch(batch, new Uint8Array(), left));
@@ -136,7 +148,7 @@ class BatchRest {
     const bytes = await this.written(isMarkedNow ? horizonMs : undefined);
     const isTooLarge = bytes.length > Math.max(batch.length, rules.batchBytesMax);
     if (!isTooLarge) return { bytes, ...deletions };
-    // Without its mark a deletion stays for ever, which harms nobody.
+    // Without a delete horizon, a tombstone stays forever, which is harmless.
     return areAll ? { bytes: batch } : { bytes: batch, isUnclean: true };
   }
 
@@ -165,14 +177,17 @@ class BatchRest {
     return lastOffset < rules.cleanEverywhere ? { horizonMs } : { awaitsHorizon: true };
   }
 
-  /** Undefined if a timestamp is too far from it for an exact delta. Then the deletions stay without a mark. */
+  /**
+   * Undefined if a timestamp is too far from the horizon for an exact delta. The tombstones then
+   * stay without a horizon.
+   */
   private newHorizon(): number | undefined {
     const { newHorizonMs } = this.rules;
     const farthest = Math.max(newHorizonMs - this.minTimestamp, this.maxTimestamp - newHorizonMs);
     return farthest < DELTA_MS_MAX ? newHorizonMs : undefined;
   }
 
-  /** The header says what the producer has written: a retry is still known by it. */
+  /** Keeps the header if it is still needed to detect a producer's retry as a duplicate. */
   private async withoutRecords(): Promise<LeftBatch> {
     const { batch, baseOffset } = this;
     if (!this.rules.isRemembered(baseOffset)) return { bytes: undefined };
@@ -199,7 +214,7 @@ class BatchRest {
 interface Kept {
   readonly starts: readonly number[];
   readonly ends: readonly number[];
-  /** What each timestamp delta gains. */
+  /** Added to each timestamp delta. */
   readonly shiftMs: number;
 }
 
@@ -227,7 +242,10 @@ async function joinRecords(
   return joined.subarray(0, at);
 }
 
-/** A record is its length, a byte of attributes, the timestamp delta, and what does not change (record-cursor.ts). */
+/**
+ * A record consists of its length, an attributes byte, the timestamp delta, and fields that do not
+ * change (record-cursor.ts).
+ */
 function writeShifted(
   target: Uint8Array,
   start: number,

@@ -1,17 +1,20 @@
 /**
- * Compression of the records of a batch (attributes bits 0 to 2). Which codecs there are is said from outside:
- * `nodejs/record-codecs.ts` installs all for a broker and the commands, browsers have none here. Nothing is decompressed without
- * a bound.
+ * Compresses and decompresses the records of a batch (attribute bits 0 to 2). Codecs are installed
+ * from outside: `nodejs/record-codecs.ts` installs all of them for the broker and the CLI, and
+ * browsers install none here. Decompression always has a size limit.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 
 export const COMPRESSION_NAMES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export type CompressionName = (typeof COMPRESSION_NAMES)[number];
-/** What stands in the attributes: 1 gzip, 2 snappy, 3 lz4, 4 zstd. 0, none, needs no codec. */
+/**
+ * The codec in the attributes: 1 gzip, 2 snappy, 3 lz4, 4 zstd. 0 means uncompressed and needs no
+ * codec.
+ */
 export type CompressionId = 1 | 2 | 3 | 4;
 
-/** The bytes may be sound, but they decompress to more than the caller allows. */
+/** The bytes may be valid, but they decompress to more than the caller allows. */
 export class TooManyBytes extends MalformedBytes {
   constructor(bytesMax: number) {
     super(`it decompresses to more than ${bytesMax} bytes`);
@@ -22,7 +25,7 @@ export class TooManyBytes extends MalformedBytes {
 export type Decompress = (bytes: Uint8Array, bytesMax: number) => Uint8Array;
 
 export interface Codec {
-  /** A broker writes batches of its own, and those that compaction has made smaller. */
+  /** Needed for the broker's own batches, and for batches that compaction has rewritten. */
   readonly compress?: (bytes: Uint8Array) => Uint8Array;
   readonly decompress: Decompress;
 }
@@ -33,7 +36,7 @@ export interface BackgroundCodec {
   readonly decompress: (bytes: Uint8Array, bytesMax: number) => Promise<Uint8Array>;
 }
 
-/** The batch is sound, but its codec is not installed in this process. */
+/** The batch is valid, but its codec is not installed in this process. */
 export class CodecMissing extends Error {
   override readonly name = 'CodecMissing';
 }
@@ -49,7 +52,7 @@ const backgroundCodecs = new Map<number, BackgroundCodec>();
 /** Below this size, handing the bytes to another thread costs more than the work. */
 const BACKGROUND_BYTES_MIN = 4096;
 
-/** Called by the composition root, once a codec. */
+/** Called by the composition root, once per codec. */
 export function installCodec(id: CompressionId, codec: Codec): void {
   codecs.set(id, codec);
 }
@@ -69,8 +72,8 @@ export function compressRecords(id: CompressionId, bytes: Uint8Array): Uint8Arra
 }
 
 /**
- * In the codec that the records had. Where that one cannot be written, gzip takes its place: every client reads it. Plain if that is
- * no longer.
+ * Recompresses records with their original codec. If that codec cannot compress here, uses gzip,
+ * which every client can read. Leaves the records uncompressed if compression saves nothing.
  */
 export function compressAgain(id: number, records: Uint8Array): Packed {
   if (id === 0 || records.length === 0) return { bytes: records, compression: 0 };
@@ -95,7 +98,10 @@ function smallerOf(records: Uint8Array, bytes: Uint8Array, compression: number):
     : { bytes: records, compression: 0 };
 }
 
-/** Throws CodecMissing, MalformedBytes for what the codec cannot read, or TooManyBytes for what grows past `bytesMax`. */
+/**
+ * Throws CodecMissing, MalformedBytes if the codec cannot read the data, or TooManyBytes if the
+ * result exceeds `bytesMax`.
+ */
 export function decompressRecords(id: number, bytes: Uint8Array, bytesMax: number): Uint8Array {
   const codec = installedCodec(id);
   let records: Uint8Array;

@@ -4,12 +4,13 @@ import type { RecordView } from './records.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** The JSON text, in UTF-8, that a schema makes of the key or the value. */
+/** The key or value as decoded with its schema, as UTF-8 JSON text. */
 type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
 
 /**
- * Without the newline. What is not UTF-8 comes as `keyBase64` or `valueBase64` instead. These fields always hold the original
- * bytes, so that the line can be imported again; decoded values are added as `keyDecoded` and `valueDecoded`.
+ * Returns the line without a newline. Data that is not UTF-8 is written as `keyBase64` or
+ * `valueBase64` instead. These fields always hold the original bytes, so that the line can be
+ * imported again; decoded values are added as `keyDecoded` and `valueDecoded`.
  */
 export function jsonLineOf(
   from: TopicPartition,

@@ -1,31 +1,36 @@
-/** A batch without some of its records, as after compaction: the others keep their offsets, and the batch its place. */
+/**
+ * Filters a batch by key prefix. As after compaction, the remaining records keep their offsets, and
+ * the batch keeps its offset range.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { BATCH_HEADER_BYTES, recordsCountAt, replaceRecords } from './batch-header.ts';
 import { TooManyBytes } from './compression.ts';
 import { DECOMPRESSED_BYTES_MAX, openRecords } from './records.ts';
 
-/** The key of a record begins with one of them. */
+/** A record matches if its key starts with one of these prefixes. */
 export type KeyPrefixes = readonly Uint8Array[];
 
-/** Where the records of a batch lie in its uncompressed bytes. */
+/** The positions of a batch's records in its uncompressed bytes. */
 interface Places {
   readonly bytes: Uint8Array;
   readonly starts: Uint32Array;
   readonly ends: Uint32Array;
   readonly keyStarts: Uint32Array;
-  /** -1: null. */
+  /** -1 for a null key. */
   readonly keyLengths: Int32Array;
 }
 
 /**
- * By the bytes of the batch. Each reader may have keys of its own, and there may be thousands: the batch is decompressed and
- * walked over once for all that want it at about the same time. The next garbage collection frees the result.
+ * Caches record positions per batch. There may be thousands of readers with different keys, so a
+ * batch is decompressed and parsed once for all that read it at about the same time. The next
+ * garbage collection frees the result.
  */
 const known = new WeakMap<Uint8Array, WeakRef<Places>>();
 
 /**
- * The same bytes if every record is kept. Of a batch that cannot be decoded nothing is kept, since nobody can read it. Throws
- * TooManyBytes for one that is too large to look into.
+ * Returns the original bytes if every record is kept. A batch that cannot be decoded keeps no
+ * records, since no reader could read them. Throws TooManyBytes if the batch is too large to
+ * decompress.
  */
 export function keepRecords(batchBytes: Uint8Array, prefixes: KeyPrefixes): Uint8Array {
   const places = placesIn(batchBytes);
@@ -43,12 +48,18 @@ export function keepRecords(batchBytes: Uint8Array, prefixes: KeyPrefixes): Uint
   return replaceRecords(batchBytes, records, 0, kept.length);
 }
 
-/** What `keepRecords` has to walk over. Costs nothing more in the same turn. */
+/**
+ * The number of bytes that `keepRecords` has to scan. Within one turn of the event loop, the two
+ * calls share the work.
+ */
 export function plainBytesOf(batchBytes: Uint8Array): number {
   return placesIn(batchBytes).bytes.length;
 }
 
-/** Whether every record has a key that begins so. Throws MalformedBytes if the batch cannot be decoded. */
+/**
+ * True if every record's key starts with one of the prefixes. Throws MalformedBytes if the batch
+ * cannot be decoded.
+ */
 export function everyKey(batchBytes: Uint8Array, prefixes: KeyPrefixes): boolean {
   if (batchBytes.length < BATCH_HEADER_BYTES) throw new MalformedBytes('a batch is cut off');
   const cursor = openRecords(batchBytes, DECOMPRESSED_BYTES_MAX);
@@ -96,7 +107,7 @@ function placesFor(count: number, bytes: Uint8Array): Places {
   };
 }
 
-/** In the order of the batch. */
+/** Returns the indexes of the matching records, in batch order. */
 function recordsWith(prefixes: KeyPrefixes, places: Places): readonly number[] {
   const [first, ...others] = prefixes;
   if (first === undefined) return [];
@@ -115,7 +126,7 @@ function recordsWithPrefix(prefix: Uint8Array, places: Places): number[] {
   return found;
 }
 
-/** From the end: the keys of a topic often begin alike. */
+/** Compares backward, because the keys of a topic often share their first bytes. */
 function beginsWith(
   bytes: Uint8Array,
   keyStart: number,

@@ -1,4 +1,4 @@
-/** The keys of the records of a batch, where they lie in its plain bytes. */
+/** Locates the record keys in a batch's uncompressed bytes. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { openRecordsInBackground, RECORDS_PER_STEP, type Pause } from './background-records.ts';
 
@@ -9,8 +9,8 @@ export interface KeyPlace {
 }
 
 /**
- * Visits every record with a key, until `visit` returns false; then returns the offset delta of that record. A batch that cannot be
- * decoded to its end has no keys.
+ * Visits every record with a key until `visit` returns false, and returns the offset delta of that
+ * record. A batch that cannot be decoded completely is treated as having no keys.
  */
 export async function findKey(
   batch: Uint8Array,

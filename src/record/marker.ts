@@ -1,7 +1,8 @@
 /**
- * Raft's own entries as they stand in the log: a control batch that spans no offset (lastOffsetDelta -1, recordsCount 0),
- * whose body says which marker it is. A gap has the same form, and its body says where it ends. No client ever sees one,
- * and `validateIncomingBatch` takes none from a client.
+ * Encodes Raft's own log entries. Each is a control batch that spans no offset (lastOffsetDelta -1,
+ * recordsCount 0), and its body identifies the kind of marker. A gap has the same form, and its
+ * body holds its end offset. Clients never see these batches, and `validateIncomingBatch` rejects
+ * them.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -63,7 +64,9 @@ export function isMarkerAt(bytes: Uint8Array, at = 0): boolean {
   return lastOffsetDeltaAt(bytes, at) === -1 && (attributesAt(bytes, at) & CONTROL_BIT) !== 0;
 }
 
-/** `bytes` is exactly one marker, `prev` where the entry before it ends. Verifies the CRC. */
+/**
+ * `bytes` must be exactly one marker, and `prev` the end of the previous entry. Verifies the CRC.
+ */
 export function decodeMarker(bytes: Uint8Array, prev: Position): MarkerEntry | GapEntry {
   checkHeader(bytes, prev);
   const reader = new ByteReader(bytes.subarray(BATCH_HEADER_BYTES));

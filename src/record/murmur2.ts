@@ -3,7 +3,7 @@ const SEED = 0x9747b28c;
 const M = 0x5bd1e995;
 const R = 24;
 
-/** A signed 32-bit number. */
+/** Returns a signed 32-bit integer. */
 export function murmur2(bytes: Uint8Array): number {
   const length = bytes.length;
   const view = new DataView(bytes.buffer, bytes.byteOffset, length);

@@ -1,6 +1,7 @@
 /**
- * A batch from which a few records are taken again and again. A queue hands out ten records of a batch of ten thousand; sending
- * the whole batch each time would make the work grow with the square of its size.
+ * A batch from which a few records are extracted repeatedly. A queue may deliver ten records from a
+ * batch of ten thousand; sending the whole batch each time would make the work quadratic in its
+ * size.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
@@ -13,7 +14,7 @@ import {
 import { CodecMissing } from './compression.ts';
 import { DECOMPRESSED_BYTES_MAX, iterateRecords, openRecords, type RecordView } from './records.ts';
 
-/** Where the records lie in the uncompressed bytes, in the order of their offsets. */
+/** The positions of the records in the uncompressed bytes, in offset order. */
 interface Places {
   readonly bytes: Uint8Array;
   readonly deltas: Uint32Array;
@@ -26,14 +27,17 @@ export class OpenBatch {
   readonly baseOffset: number;
   /** Exclusive. */
   readonly endOffset: number;
-  /** Its bytes, and what looking into it has taken. */
+  /** The batch's size, plus the memory used for decoding it. */
   heldBytes: number;
   private readonly count: number;
-  /** Null: it cannot be decoded here. Then every offset counts as a record, and the reader gets all of it. */
+  /**
+   * Null if the batch cannot be decoded here. Every offset then counts as a record, and the reader
+   * gets the whole batch.
+   */
   private found: Places | null | undefined;
   private readonly grew: (bytes: number) => void;
 
-  /** `grew` hears of the memory that looking into it takes. */
+  /** `grew` is called with the additional memory that decoding uses. */
   constructor(bytes: Uint8Array, grew: (bytes: number) => void) {
     this.bytes = bytes;
     this.heldBytes = bytes.length;
@@ -43,7 +47,9 @@ export class OpenBatch {
     this.grew = grew;
   }
 
-  /** The offset of the first record at `offset` or behind it. Compaction may have removed some. */
+  /**
+   * The offset of the first record at or after `offset`. Compaction may have removed some records.
+   */
   firstFrom(offset: number): number | undefined {
     const from = Math.max(offset, this.baseOffset);
     if (this.count === 0 || from >= this.endOffset) return undefined;
@@ -53,13 +59,16 @@ export class OpenBatch {
     return delta === undefined ? undefined : this.baseOffset + delta;
   }
 
-  /** A batch with at least the records at these offsets, which rise. It is never larger than the whole one. */
+  /**
+   * Returns a batch with at least the records at these ascending offsets. It is never larger than
+   * the original batch.
+   */
   cut(offsets: readonly number[]): Uint8Array {
     const only = offsets.length < this.count ? this.only(offsets, this.bytes.length) : undefined;
     return only ?? this.bytes;
   }
 
-  /** Undefined if it has no such record, or cannot be decoded. */
+  /** Undefined if the batch has no such record or cannot be decoded. */
   recordAt(offset: number): RecordView | undefined {
     const batch = this.firstFrom(offset) === offset ? this.only([offset], Infinity) : undefined;
     return batch && (iterateRecords(batch).next().value ?? undefined);
@@ -95,7 +104,7 @@ export class OpenBatch {
     return found;
   }
 
-  /** Of the first record at `offset` or behind it. */
+  /** The index of the first record at or after `offset`. */
   private indexOf({ deltas }: Places, offset: number): number {
     let [low, high] = [0, deltas.length];
     while (low < high) {
@@ -110,7 +119,7 @@ export class OpenBatch {
 function placesIn(batch: Uint8Array, count: number): Places | null {
   try {
     const cursor = openRecords(batch, DECOMPRESSED_BYTES_MAX);
-    // A record has several bytes, whatever the header claims.
+    // Do not trust the header's count: every record takes several bytes.
     if (count > cursor.bytes.length) return null;
     const [deltas, starts, ends] = [
       new Uint32Array(count),

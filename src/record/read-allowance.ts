@@ -1,15 +1,19 @@
 /**
- * How much the broker decompresses to look at what producers send. Its one thread does nothing else meanwhile, and
- * followers elect another leader after 0.6 s of silence: 16 MiB take up to half of that. Small batches always have room.
+ * Limits how much the broker decompresses to validate produced batches. Decompression blocks its
+ * only thread, and followers start an election after 0.6 s of silence; 16 MiB take up to half of
+ * that. Small batches are always allowed.
  */
 import type { Clock } from '../platform/clock.ts';
 
 const MIB = 1024 * 1024;
-/** The most bytes to decompress for one batch, and for all large ones within a second. */
+/** The maximum to decompress for one batch, and for all large batches within a second. */
 export const READ_BYTES_MAX = 16 * MIB;
-/** A batch of up to this size is small. */
+/** Batches that decompress to at most this size count as small. */
 const SMALL_BYTES_MAX = MIB;
-/** With so much left, a batch that has to be read may take all that one may, and others wait for longer. */
+/**
+ * If at least this much is left, a batch that must be read gets the full limit, and later batches
+ * wait longer.
+ */
 const ENOUGH_BYTES = 12 * MIB;
 
 export class ReadAllowance {
@@ -22,7 +26,7 @@ export class ReadAllowance {
     this.leftAtMs = clock.monotonic();
   }
 
-  /** For the next batch. */
+  /** The limit for the next batch. */
   get bytesMax(): number {
     const nowMs = this.clock.monotonic();
     const gained = ((nowMs - this.leftAtMs) / 1000) * READ_BYTES_MAX;
@@ -32,18 +36,19 @@ export class ReadAllowance {
   }
 
   /**
-   * For a batch that is refused unless it is read. If it got what is left, it would use that up in vain with each try, and never
-   * have enough. So it gets all, or what costs little.
+   * The limit for a batch that is rejected unless it can be read. If it got only what is left, each
+   * retry would use that up and never have enough. So it gets either the full limit or the small
+   * one.
    */
   get wholeBytesMax(): number {
     return this.bytesMax >= ENOUGH_BYTES ? READ_BYTES_MAX : SMALL_BYTES_MAX;
   }
 
-  /** A batch had so many. What cannot be read counts as if it had had all that it was allowed. */
+  /** Charges a batch's decompressed size. An unreadable batch is charged its whole limit. */
   use(bytes: number): void {
     if (bytes <= SMALL_BYTES_MAX) return;
     this.left -= bytes;
-    // Others have to get their turn first: the time that this took brings no more.
+    // The time spent decompressing does not refill the allowance, so that other work can run first.
     this.leftAtMs = this.clock.monotonic();
   }
 }

@@ -1,4 +1,4 @@
-/** Batches that compaction has taken records from, and headers without records, as readers meet them. */
+/** Helpers for serving compacted batches and empty batches to readers. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
   baseOffsetAt,
@@ -12,10 +12,10 @@ import {
 import { CodecMissing } from './compression.ts';
 import { openRecords } from './records.ts';
 
-/** A larger batch is not looked into: then the reader does it. */
+/** Larger batches are not inspected here; that is left to the reader. */
 const DECOMPRESSED_BYTES_MAX = 1 << 20;
 
-/** False if compaction has left no record of the batch from `offset` on. */
+/** False if compaction has removed all of the batch's records at or after `offset`. */
 export function hasRecordsFrom(batch: Uint8Array, offset: number): boolean {
   const count = recordsCountAt(batch);
   if (count === 0) return false;
@@ -36,8 +36,8 @@ function lastOffsetOf(batch: Uint8Array): number {
 }
 
 /**
- * A header without records that ends at `end`, so that a reader goes on there. It has only the offset before, since an offset
- * delta has 31 bits and a gap may be longer.
+ * Builds an empty batch that ends at `end`, so that a reader continues there. It covers only the
+ * offset before `end`, because an offset delta has 31 bits and a gap may be longer.
  */
 export function emptyBatchBefore(end: number, leaderEpoch: number): Uint8Array {
   const batch = new Uint8Array(BATCH_HEADER_BYTES);

@@ -1,9 +1,11 @@
 /**
- * Walks over the records of a batch, uncompressed, without an object per record: the fields of the cursor
- * describe the record that `next` stepped on. Strict: every length is checked, and a record ends where it says.
+ * Iterates over the uncompressed records of a batch without allocating an object per record: the
+ * cursor's fields describe the current record. Parsing is strict: every length is checked, and a
+ * record must end at its declared length.
  *
- * record: length varint, attributes int8, timestampDelta varint, offsetDelta varint, keyLength varint (-1 null), key,
- * valueLength varint (-1 null), value, header count varint, then per header keyLength, key, valueLength, value.
+ * record: length varint, attributes int8, timestampDelta varint, offsetDelta varint, keyLength
+ * varint (-1 null), key, valueLength varint (-1 null), value, header count varint, then per header
+ * keyLength, key, valueLength, value.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 
@@ -16,8 +18,9 @@ export interface RecordHeader {
 }
 
 /**
- * Bytes of a header's key that are not UTF-8 become U+FFFD, as in Kafka's clients. The broker does not look into keys,
- * and librdkafka sends any bytes as one: a consumer that threw here would never get past the batch.
+ * Invalid UTF-8 in a header key becomes U+FFFD, as in Kafka's clients. The broker does not validate
+ * header keys, and librdkafka allows any bytes in them, so a consumer that threw here would never
+ * get past the batch.
  */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -25,10 +28,10 @@ export class RecordCursor {
   timestampDelta = 0;
   offsetDelta = 0;
   keyStart = 0;
-  /** -1: null. */
+  /** -1 for a null key. */
   keyLength = 0;
   valueStart = 0;
-  /** -1: null. */
+  /** -1 for a null value. */
   valueLength = 0;
   headersCount = 0;
 
@@ -50,7 +53,7 @@ export class RecordCursor {
     }
   }
 
-  /** False once all records were read; then no byte is left over. */
+  /** Returns false after the last record. Throws if any bytes are left over. */
   next(): boolean {
     if (this.left === 0) {
       if (this.at !== this.end) throw new MalformedBytes('there are bytes behind the last record');
@@ -105,7 +108,7 @@ export class RecordCursor {
   }
 
   private skipHeaders(recordEnd: number): void {
-    // Two lengths are the least that a header takes, so an absurd count cannot keep this loop busy.
+    // A header takes at least two bytes, so an absurd count cannot keep this loop busy.
     if (this.headersCount < 0 || this.headersCount * 2 > recordEnd - this.at) {
       throw new MalformedBytes('a record has an impossible number of headers');
     }
@@ -132,7 +135,7 @@ export class RecordCursor {
     }
   }
 
-  /** Zigzag. Bytes past the end read as undefined, which `| 0` and the comparisons turn into a refusal. */
+  /** Reads a zigzag varint. Throws MalformedBytes if it is cut off. */
   private varint(): number {
     const first = this.bytes[this.at];
     if (first === undefined) throw new MalformedBytes('a varint is cut off');
@@ -150,7 +153,7 @@ export class RecordCursor {
       this.at += 1;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
-        // Beyond 2^53 the lowest bit, which is the sign, is lost already.
+        // Beyond 2^53, the lowest bit, which is the sign, has already been lost.
         if (value > Number.MAX_SAFE_INTEGER) throw new MalformedBytes('a varint is out of range');
         return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
       }

@@ -1,4 +1,6 @@
-/** The records of a batch as people read them: absolute offsets and timestamps, views instead of copies. */
+/**
+ * Reads the records of a batch, with absolute offsets and timestamps, and views instead of copies.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
   attributesAt,
@@ -19,7 +21,10 @@ import { RecordCursor, type RecordHeader } from './record-cursor.ts';
 
 export type { RecordHeader } from './record-cursor.ts';
 
-/** Views into the batch (into the decompressed records if it is compressed); copy what outlives it. */
+/**
+ * The fields are views into the batch, or into its decompressed records. Copy anything that must
+ * outlive the batch.
+ */
 export interface RecordView {
   readonly offset: number;
   readonly timestampMs: number;
@@ -28,15 +33,18 @@ export interface RecordView {
   readonly headers: readonly RecordHeader[];
 }
 
-/** A batch of max.message.bytes (1 MiB) that decompresses to more than this is taken for a bomb. */
+/**
+ * A batch of max.message.bytes (1 MiB) that decompresses to more than this is treated as a
+ * decompression bomb.
+ */
 export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 
 const NO_HEADERS: readonly RecordHeader[] = Object.freeze([]);
 
 /**
- * Exactly one whole batch. Offsets rise but may have gaps (compaction). Throws MalformedBytes at the first
- * contradiction, and CodecMissing for a compression that is not installed. A marker has no records. Does not check the
- * CRC: that is up to the code that has read the bytes.
+ * `batchBytes` must be exactly one batch. Offsets ascend, but compaction may leave gaps. Throws
+ * MalformedBytes at the first inconsistency, and CodecMissing if the codec is not installed. A
+ * marker has no records. The CRC is not checked; that is up to the code that read the bytes.
  */
 export function* iterateRecords(
   batchBytes: Uint8Array,
@@ -69,7 +77,10 @@ export function* iterateRecords(
   }
 }
 
-/** A cursor before the first record, over decompressed bytes if need be. The frame is checked already. */
+/**
+ * Returns a cursor before the first record, decompressing if necessary. The caller must have
+ * checked the batch's size and magic.
+ */
 export function openRecords(batchBytes: Uint8Array, decompressedBytesMax: number): RecordCursor {
   const count = recordsCountAt(batchBytes);
   if (count < 0) throw new MalformedBytes(`a batch has ${count} records`);

@@ -17,9 +17,12 @@ import {
 import { iterateRecords } from './records.ts';
 
 const VERSION = 0;
-/** In the order of Kafka's numbers for them. */
+/** Indexed by Kafka's control record type. */
 const OUTCOMES: readonly TransactionOutcome[] = ['abort', 'commit'];
-/** A header, because clients and Kafka's tools skip those. */
+/**
+ * The transaction number is stored in a record header, because clients and Kafka's tools ignore
+ * those.
+ */
 const NUMBER_HEADER = 'number';
 
 export function encodeTransactionMarker(
@@ -40,7 +43,7 @@ export function encodeTransactionMarker(
   return builder.finish({ id: producerId, epoch: producerEpoch, baseSequence: NONE });
 }
 
-/** For a batch that takes offsets. */
+/** Only valid for batches that occupy offsets, which excludes Raft's markers. */
 export function isTransactionMarker(batch: Uint8Array): boolean {
   return (attributesAt(batch) & CONTROL_BIT) !== 0;
 }

@@ -1,9 +1,10 @@
 /**
- * What a producer may send, in the order and with the errors of Kafka's broker. A batch that passes can be read by
- * every consumer: a malformed one that got into the log would stop each of them at its offset for good.
+ * Validates produced batches, with the same order of checks and the same errors as Kafka's broker.
+ * Every consumer can read a batch that passes; a malformed batch in the log would block all
+ * consumers at its offset forever.
  *
- * The base offset and the leader epoch of the client are ignored, and so are epoch and sequence without a producer id:
- * kafkajs sends 0 there where Java sends -1.
+ * The client's base offset and leader epoch are ignored. So are epoch and sequence if there is no
+ * producer id, because kafkajs sends 0 there where Java sends -1.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -27,31 +28,34 @@ import { READ_BYTES_MAX, type ReadAllowance } from './read-allowance.ts';
 import type { RecordCursor } from './record-cursor.ts';
 import { openRecords } from './records.ts';
 
-/** So many are named in a refusal. */
+/** The maximum number of invalid records listed in an error. */
 const FAULTY_RECORDS_MAX = 100;
 
 export interface BatchLimits {
-  /** max.message.bytes: of the whole batch, compressed if it is, header included. */
+  /** max.message.bytes. It applies to the whole batch as sent, including the header. */
   readonly bytesMax: number;
-  /** message.timestamp.before.max.ms and .after.max.ms; undefined: without limit. Leave both out for LogAppendTime. */
+  /**
+   * message.timestamp.before.max.ms and .after.max.ms. Undefined means no limit. Omit both for
+   * LogAppendTime.
+   */
   readonly timestampBeforeMaxMs?: number | undefined;
   readonly timestampAfterMaxMs?: number | undefined;
   readonly nowMs: number;
-  /** Of a compacted topic: each record needs a key. */
+  /** True for a compacted topic, in which every record needs a key. */
   readonly needsKeys?: boolean;
-  /** Undefined: every batch may take all that one may. */
+  /** If omitted, every batch may use the full decompression limit. */
   readonly allowance?: Pick<ReadAllowance, 'bytesMax' | 'wholeBytesMax' | 'use'>;
 }
 
-/** The timestamps of the records of a batch. */
+/** The range of a batch's record timestamps. */
 interface Times {
   readonly min: number;
   readonly max: number;
 }
 
 /**
- * Returns the header, or throws a BrokerError. May correct maxTimestamp (and the CRC) in place, as Kafka's broker
- * does: lookups by time rest on it.
+ * Returns the header, or throws a BrokerError. Like Kafka's broker, it may correct maxTimestamp
+ * (and the CRC) in place, because lookups by timestamp depend on it.
  */
 export function validateIncomingBatch(bytes: Uint8Array, limits: BatchLimits): BatchHeader {
   checkFrame(bytes, limits.bytesMax);
@@ -90,7 +94,8 @@ function checkFrame(bytes: Uint8Array, bytesMax: number): void {
     throw new BrokerError('CORRUPT_MESSAGE', `The record batch declares ${claimed} bytes.`);
   }
   if (claimed > bytes.length) {
-    // Kafka's code as well: after CORRUPT_MESSAGE, producers would send the same again and again.
+    // Kafka also returns INVALID_RECORD here. CORRUPT_MESSAGE would make producers resend the same
+    // batch repeatedly.
     throw refuse(`The record batch declares ${claimed} bytes, but ${bytes.length} were sent`);
   }
   if (claimed < bytes.length) {
@@ -145,9 +150,10 @@ function checkSafeTimestamps(header: BatchHeader): void {
 }
 
 /**
- * This is the price for never storing what no consumer can get past. Plain records cost about 50 ns each: 2 % of what a
- * record of 1 KiB costs three replicas in all, up to 10 % at 100 bytes. A compressed batch of 16 KiB costs three replicas
- * 10 to 30 % more than if it were taken unseen, and twice as much with zstd before Node 22.15.
+ * Parses every record, so that the log never contains a batch that blocks consumers. Uncompressed
+ * records cost about 50 ns each. That is 2 % of the total cost of a 1 KiB record on three replicas,
+ * and up to 10 % at 100 bytes. For a compressed batch of 16 KiB, parsing adds 10 to 30 % to the
+ * cost on three replicas, and doubles it with zstd before Node 22.15.
  */
 function walkRecords(
   bytes: Uint8Array,
@@ -191,7 +197,10 @@ function keysMissing(records: readonly number[]): BrokerError {
   return error;
 }
 
-/** After the second error, Java's producer sends the same records in smaller batches. */
+/**
+ * The error for a batch whose keys could not be checked. After MESSAGE_TOO_LARGE, Java's producer
+ * resends the records in smaller batches.
+ */
 function unseenKeys(bytesMax: number): BrokerError {
   if (bytesMax < READ_BYTES_MAX) {
     return new BrokerError(
@@ -220,7 +229,10 @@ function decompressed(
   }
 }
 
-/** Older releases of sarama leave the max timestamp out. What is not read is as late as its first record. */
+/**
+ * Older releases of sarama omit the max timestamp, so for a batch that is not parsed, it is at
+ * least the first record's timestamp.
+ */
 function unseenTimes({ baseTimestamp, maxTimestamp }: BatchHeader): Times {
   return { min: baseTimestamp, max: Math.max(baseTimestamp, maxTimestamp) };
 }

@@ -1,4 +1,4 @@
-/** Shows values of Avro's binary encoding with the schema by which they were written. */
+/** Decodes values in Avro's binary encoding with their writer schema. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { shownAvroBytes, shownAvroInteger } from './avro-logical-types.ts';
 import { Bounds } from './bounds.ts';
@@ -31,7 +31,7 @@ export function readAvro(schema: AvroSchema, payload: Uint8Array): Shown {
   return shown;
 }
 
-/** Nobody has validated the schema, and an invalid one can fail in many ways. */
+/** The schema has not been validated, and an invalid one can fail in many ways. */
 function readerOf({ schemas }: AvroSchema): Read {
   try {
     const root = unwrapped(schemas.at(-1) ?? malformed('it is empty'));
@@ -45,7 +45,10 @@ function readerOf({ schemas }: AvroSchema): Read {
   }
 }
 
-/** Gives `"int"`, `{"type": "int"}` and `{"type": {"type": "int"}}` one form, whose `type` is a name or a union. */
+/**
+ * Normalizes `"int"`, `{"type": "int"}` and `{"type": {"type": "int"}}` to one form, whose `type`
+ * is a name or a union.
+ */
 function unwrapped(type: AvroType): AvroComplex {
   if (typeof type === 'string' || Array.isArray(type)) return { type };
   const complex = type as AvroComplex;

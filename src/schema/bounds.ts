@@ -4,7 +4,10 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 /** The longest JSON text of one key or value. */
 export const DECODED_BYTES_MAX = 16 << 20;
 
-/** Parts that take no bytes, such as null. Others take at least one, which a record shares with its first field. */
+/**
+ * The allowance for parts that take no bytes, such as null. Any other part takes at least one byte,
+ * which a record shares with its first field.
+ */
 const EMPTY_PARTS_MAX = 1000;
 const PARTS_PER_BYTE_MAX = 16;
 /** Field names and defaults come from the schema, so even an empty value can have a long text. */

@@ -1,6 +1,9 @@
 import type { DecodeFailure } from './record-decoder.ts';
 
-/** What `flotilla consume` and the console say about a failure. It contains no characters that a terminal would act on. */
+/**
+ * The message that `flotilla consume` and the console show for a decoding failure. It contains no
+ * terminal control characters.
+ */
 export function decodeNotice(
   { partition, offset }: { readonly partition: number; readonly offset: number },
   { part, schemaId, reason }: DecodeFailure,

@@ -2,7 +2,10 @@
 import { dateTimeText, decimalText } from './value-text.ts';
 import type { Shown } from './wire.ts';
 
-/** A decoded message. Fields go by number, because the copies of these types that are in use spell the names differently. */
+/**
+ * A decoded message. Fields are accessed by number, because different copies of these types spell
+ * the names differently.
+ */
 export interface KnownMessage {
   readonly value: (number: number) => Shown | undefined;
   readonly bytes: (number: number) => Uint8Array;

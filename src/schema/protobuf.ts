@@ -1,7 +1,8 @@
 /**
- * Shows a Protobuf message by the JSON mapping, including the defaults of fields without presence. It departs from the mapping
- * in three ways, to match the schema's text and Avro values: fields keep their names, 64-bit integers are numbers where that is
- * exact, and bytes are hex. Fields that the schema lacks are shown under their numbers.
+ * Decodes a Protobuf message according to the JSON mapping, including the defaults of fields
+ * without presence. It departs from the mapping in three ways, to match the schema's text and Avro
+ * values: fields keep their names, 64-bit integers are numbers where that is exact, and bytes are
+ * hex. Fields that the schema lacks are shown under their numbers.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { Bounds } from './bounds.ts';
@@ -221,7 +222,10 @@ class MessageReader {
 
 const withDefaults = new WeakMap<MessageFields, readonly number[]>();
 
-/** The fields that are shown even when they are absent. Cached, so that a message costs no time for the others. */
+/**
+ * The fields that are shown even when they are absent. Cached, so that decoding a message does not
+ * iterate over all other fields.
+ */
 function numbersWithDefaults(fields: MessageFields): readonly number[] {
   let numbers = withDefaults.get(fields);
   if (numbers === undefined) {

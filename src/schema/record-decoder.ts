@@ -12,7 +12,7 @@ export type DecodedParts = Readonly<Partial<Record<RecordPart, Uint8Array>>>;
 export interface DecodeFailure {
   readonly part: RecordPart;
   readonly schemaId: SchemaQuery['id'];
-  /** One or more sentences. They can quote a schema, so they are untrusted text. */
+  /** A message that may quote a schema, so it is untrusted text. */
   readonly reason: string;
   /** The same for failures with the same cause, which need only one notice. */
   readonly cause: string;

@@ -1,9 +1,10 @@
 /**
- * Schemas of a registry, as far as it takes to show values: what `/v1/schemas/ID` answers. The console and the commands decode with
- * it, so that a record of which somebody lies costs them time and not the broker.
+ * The parts of registry schemas that are needed to display values, as returned by `/v1/schemas/ID`.
+ * Decoding happens in the console and the CLI, so that a malicious record costs their time and not
+ * the broker's.
  */
 
-/** As in the registry; JSON is text and needs no schema to be shown. */
+/** The types are those of the registry. JSON is text, and needs no schema to be displayed. */
 export type Schema = AvroSchema | ProtobufSchema | { readonly type: 'JSON' };
 
 export interface AvroSchema {
@@ -29,17 +30,20 @@ export interface AvroComplex {
 
 export interface ProtobufSchema {
   readonly type: 'PROTOBUF';
-  /** In the order of the file: a value names its message by indexes. */
+  /** In file order, because a value identifies its message type by indexes. */
   readonly messages: readonly MessagePlace[];
   readonly fields: Readonly<Record<string, MessageFields>>;
-  /** The name of each number. */
+  /** Maps each enum's numbers to their names. */
   readonly enums: Readonly<Record<string, Readonly<Record<number, string>>>>;
 }
 
 export interface MessagePlace {
   readonly name: string;
   readonly messages: readonly MessagePlace[];
-  /** The entry of a map, where the schema spells it out as a message. It is never the type of a whole value. */
+  /**
+   * True for a map entry that the schema spells out as a message. It is never the type of a whole
+   * value.
+   */
   readonly isMapEntry?: boolean;
 }
 
@@ -51,7 +55,7 @@ export interface ProtobufField {
   /** A scalar type, or the full name of a message or an enum. */
   readonly type: string;
   readonly isRepeated?: boolean;
-  /** Of a map; `type` is that of its values. */
+  /** Set for a map field, in which case `type` is the value type. */
   readonly keyType?: string;
   /** The field does not track presence: when it is absent, it has the default value of its type. */
   readonly isImplicit?: boolean;

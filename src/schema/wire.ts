@@ -1,14 +1,14 @@
-/** What Avro and Protobuf have in common: varints, and numbers with the lowest byte first. */
+/** Primitives shared by Avro and Protobuf: varints and little-endian numbers. */
 import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 
-/** As JSON has it; numbers that JavaScript cannot hold are text. */
+/** A JSON value. Numbers that JavaScript cannot represent are strings. */
 export type Shown =
   null | boolean | number | string | readonly Shown[] | { readonly [name: string]: Shown };
 
 export function varint(reader: ByteReader): bigint {
   let low = 0;
   let scale = 1;
-  // Seven groups of 7 bits are exact.
+  // Seven groups of 7 bits fit exactly in a JavaScript number.
   for (let group = 0; group < 7; group += 1) {
     const byte = reader.uint8();
     low += (byte & 0x7f) * scale;

@@ -25,7 +25,7 @@ import { TestingError } from './testing-error.ts';
 /** One broker of a test cluster. */
 export interface TestBroker {
   readonly id: number;
-  /** The URL of its WebSocket and HTTP door. It stays the same after a restart. */
+  /** The URL of the broker's WebSocket and HTTP listener. It stays the same after a restart. */
   readonly url: string;
   readonly httpPort: number;
   /** `host:port` for Kafka clients. It stays the same after a restart. */
@@ -51,7 +51,7 @@ export interface BrokerSlotOptions {
   readonly config: BrokerConfig;
   readonly meta: MetaProperties;
   readonly ports: BrokerPorts;
-  /** This and the next four stay when the broker dies. */
+  /** This field and the next four outlive the broker's crashes and restarts. */
   readonly storage: BrokerStorage;
   readonly clock: DrivenClock;
   readonly network: LocalNetwork;
@@ -65,7 +65,7 @@ interface Running {
   readonly gateways: Gateways;
 }
 
-/** The place of one broker in the cluster. Each start puts a new broker into it. */
+/** The slot of one broker id in the cluster. Each start creates a new broker instance in it. */
 export class BrokerSlot implements TestBroker, Slot {
   readonly id: number;
   readonly httpPort: number;
@@ -121,13 +121,16 @@ export class BrokerSlot implements TestBroker, Slot {
     }
   }
 
-  /** Like kill -9: the broker tells nobody and flushes nothing, and its connections are cut. */
+  /**
+   * Like kill -9: the broker sends no notifications and flushes nothing, and its connections are
+   * cut.
+   */
   async kill(): Promise<void> {
     if (this.state === 'down') throw this.downAlready();
     await this.end(this.incarnation);
   }
 
-  /** Like a power cut of its machine: writes that were not synced are lost or torn. */
+  /** Like a power failure of the broker's machine: unsynced writes are lost or torn. */
   async crash(cut: PowerCut): Promise<void> {
     const { cutPower } = this.options.storage;
     if (cutPower === undefined) {
@@ -156,7 +159,7 @@ export class BrokerSlot implements TestBroker, Slot {
     if (!running.incarnation.isOver) await this.end(running.incarnation);
   }
 
-  /** Ends the broker, whatever it is doing. */
+  /** Terminates the broker in any state, and closes its ports. */
   async dispose(): Promise<void> {
     if (this.state !== 'down') await this.end(this.incarnation);
     await Promise.all(this.ports.map((port) => port.close()));

@@ -1,12 +1,13 @@
 /**
- * The time of a test cluster, for the application under test: `advance` moves it together with the brokers and the clients. Each
- * function works without its object, so an application can take `now` or `setTimeout` alone.
+ * The test cluster's clock, for the application under test. `advance` moves it together with the
+ * brokers and clients. The functions do not use `this`, so an application can take `now` or
+ * `setTimeout` on its own.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import { millisecondsOf, type Duration } from './duration.ts';
 
 export interface ClusterClock extends Clock {
-  /** Ms since 1970, as `Date.now()`. */
+  /** Milliseconds since 1970, like `Date.now()`. */
   readonly now: () => number;
   readonly monotonic: () => number;
   readonly setTimer: (delayMs: number, fire: () => void) => Timer;
@@ -38,7 +39,7 @@ export function clusterClock(clock: Clock): ClusterClock {
       }),
     setTimeout: (callback, delayMs = 0, ...args) => setTimer(delayMs, () => callback(...args)),
     setInterval: (callback, delayMs = 0, ...args) => {
-      // As Node: never more often than each millisecond.
+      // As in Node, the minimum interval is one millisecond.
       const everyMs = Math.max(delayMs, 1);
       const again = (): Timer =>
         setTimer(everyMs, () => {

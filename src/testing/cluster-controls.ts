@@ -1,6 +1,7 @@
 /**
- * What a test can do with a cluster: cause faults, wait for leaders, let time pass. It works for brokers on the real
- * clock (cluster.ts) and on a virtual one (simulated-cluster.ts).
+ * The operations that a test can perform on a cluster: inject faults, wait for leaders, and advance
+ * time. They work for brokers on the real clock (cluster.ts) and on a virtual one
+ * (simulated-cluster.ts).
  */
 import { connect, connectAny, type FlotillaConnection } from '../client/connection/connection.ts';
 import { Kafka } from '../client/node/kafka.ts';
@@ -14,14 +15,17 @@ import { TestingError } from './testing-error.ts';
 import { until } from './until.ts';
 import type { Links, Slot } from './slot.ts';
 
-/** `both`: nothing arrives on either side. `a-to-b`: only what the first sends to the second does not arrive. */
+/**
+ * `both` blocks traffic in both directions. `a-to-b` blocks only traffic from the first side to the
+ * second.
+ */
 export type Direction = 'both' | 'a-to-b';
 
 export interface CrashOptions {
   /**
-   * Tears writes that were not synced: some of their sectors reach the disk and others do not, and the same happens to
-   * new names in directories. Without this option they are lost as a whole. A disk in memory syncs at once unless
-   * `slowDisk` makes it slow.
+   * Tears unsynced writes: some of their sectors reach the disk and others do not, and the same
+   * applies to new directory entries. Without this option, they are lost completely. An in-memory
+   * disk syncs immediately unless `slowDisk` slows it down.
    */
   readonly tornWrite?: boolean;
 }
@@ -29,21 +33,21 @@ export interface CrashOptions {
 const CRASH_OPTIONS = ['tornWrite'] as const satisfies readonly (keyof CrashOptions)[];
 
 export interface ClientOptions {
-  /** Connects to this broker. Default: any that runs. */
+  /** Connects to this broker. Default: any running broker. */
   readonly broker?: number;
   /** Appears in the broker's log. */
   readonly clientName?: string;
-  /** How long an answer may take beyond what the request itself allows. */
+  /** How long a response may take, in addition to the time that the request itself allows. */
   readonly requestTimeoutMs?: number;
 }
 
-/** What clients need from their surroundings. */
+/** What clients need from their environment. */
 export type ClientWorld = Pick<KafkaConfig, 'clock' | 'random' | 'createSocket' | 'logLevel'>;
 
 export interface ControlsModules {
   readonly slots: readonly Slot[];
   readonly links: Links;
-  /** The clock of those who wait for the cluster. */
+  /** The clock for timeouts while waiting for the cluster. */
   readonly waitingClock: Clock;
   /** The clock of the brokers and of the clients from `kafka()`. */
   readonly clock: Clock;
@@ -54,7 +58,7 @@ const WAIT_MS_MAX = 10_000;
 const EXPIRY_CHECK_MS = 601_000;
 
 export abstract class ClusterControls {
-  /** The time of brokers and clients, for the application under test. `advance` moves it. */
+  /** The clock of the brokers and clients, for the application under test. `advance` moves it. */
   readonly clock: ClusterClock;
   private readonly places: readonly Slot[];
   private readonly links: Links;
@@ -75,7 +79,7 @@ export abstract class ClusterControls {
     return this.places.map(({ url }) => url);
   }
 
-  /** The URL of the first broker that runs. */
+  /** The URL of the first running broker. */
   get url(): string {
     return this.runningUrls()[0]!;
   }
@@ -89,7 +93,7 @@ export abstract class ClusterControls {
     return new Kafka({ brokers: this.urls, ...this.clientWorld(), ...config });
   }
 
-  /** Opens a connection for the WebSocket protocol itself. It is closed when the cluster ends. */
+  /** Opens a low-level WebSocket protocol connection. It is closed when the cluster ends. */
   async client({ broker, ...options }: ClientOptions = {}): Promise<FlotillaConnection> {
     this.assertAlive();
     const { clock, createSocket } = this.clientWorld();
@@ -107,14 +111,17 @@ export abstract class ClusterControls {
   }
 
   /**
-   * Like kill -9: the broker tells nobody and flushes nothing, and its connections are cut. After a restart it has
-   * everything that it had written.
+   * Like kill -9: the broker sends no notifications and flushes nothing, and its connections are
+   * cut. After a restart, it still has everything that it had written.
    */
   async kill(id: number): Promise<void> {
     await this.place(id).kill();
   }
 
-  /** Like a power cut of its machine: what its disk had not synced is gone. Not possible with storage `disk`. */
+  /**
+   * Like a power failure of the broker's machine: unsynced writes are lost. Not available with
+   * storage `disk`.
+   */
   async crash(id: number, options: CrashOptions = {}): Promise<void> {
     refuseUnknownOptions('crash', options, CRASH_OPTIONS);
     const { tornWrite = false } = options;
@@ -124,8 +131,9 @@ export abstract class ClusterControls {
   }
 
   /**
-   * Makes each sync of its disk take `ms` longer. 0 ends that. Stay below 150 ms if partitions should keep their
-   * leaders: one whose disk takes as long as an election time-out steps down, and so would its successor.
+   * Adds `ms` to each sync of the broker's disk; 0 restores normal speed. Stay below 150 ms if
+   * partitions should keep their leaders: a leader whose disk takes as long as an election timeout
+   * steps down, and so would its successor.
    */
   slowDisk(id: number, ms: number): void {
     this.place(id).syncDelayMs = millisecondsOf(ms);
@@ -140,28 +148,32 @@ export abstract class ClusterControls {
   }
 
   /**
-   * Moves the time forward for all brokers and for the clients from `kafka()`, for example `advance('7d')`. This is
-   * like a machine that slept: nothing happens in between, and everything that was due happens once, now. For example,
-   * retention runs and offsets expire. Members of groups count as silent for that time, so they are removed and join
-   * again.
+   * Moves time forward for all brokers and for the clients from `kafka()`, for example
+   * `advance('7d')`. The effect is that of a machine waking from sleep: nothing happens in between,
+   * and everything that was due happens once, now. For example, retention runs and offsets expire.
+   * Group members count as silent for that time, so they are removed and rejoin.
    */
   async advance(duration: Duration): Promise<void> {
     this.assertAlive();
     const ms = millisecondsOf(duration);
     const lastMs = Math.min(ms, EXPIRY_CHECK_MS);
-    // After a long sleep, a broker first warns of the offsets that are due, and deletes them at its next check.
+    // Advance in two steps: after a long sleep, a broker first warns about expired offsets, and
+    // deletes them at its next check.
     if (ms > lastMs) await this.passTime(ms - lastMs);
     await this.passTime(lastMs);
   }
 
-  /** Like SIGTERM: the broker hands over its leaderships, answers its requests and closes its connections. */
+  /**
+   * Like SIGTERM: the broker hands over its leaderships, completes its requests and closes its
+   * connections.
+   */
   async stop(id: number): Promise<void> {
     await this.place(id).stop();
   }
 
   /**
-   * Starts the broker again, on the same ports and with the data on its disk. Resolves when it has found the cluster,
-   * or at once if too few others run for that.
+   * Starts the broker again, on the same ports and with the data on its disk. Resolves when it has
+   * rejoined the cluster, or immediately if too few other brokers are running for that.
    */
   async restart(id: number): Promise<void> {
     const slot = this.place(id);
@@ -198,7 +210,7 @@ export abstract class ClusterControls {
     }
   }
 
-  /** Ends all partitions. Messages that waited at a cut arrive. */
+  /** Heals all network partitions. Messages that were held back are delivered. */
   heal(): void {
     this.assertAlive();
     this.links.heal();
@@ -223,8 +235,8 @@ export abstract class ClusterControls {
   }
 
   /**
-   * Resolves when every partition of these topics has a leader and all brokers that are not cut off know it. Default:
-   * all topics.
+   * Resolves when every partition of these topics has a leader, and all brokers that are not cut
+   * off know that leader. Default: all topics.
    */
   async ready(...topics: string[]): Promise<void> {
     this.assertAlive();

@@ -16,10 +16,13 @@ export interface TestClusterModules {
   readonly removeStorage: () => Promise<void>;
 }
 
-/** Real brokers in this process, with ways to cause faults. `await using` ends them with the test. */
+/**
+ * Real brokers in this process, with fault injection. `await using` shuts them down when the test
+ * ends.
+ */
 export class TestCluster extends ClusterControls implements AsyncDisposable {
   readonly clusterId: string;
-  /** The seed for the random numbers of the brokers. Pass it to startCluster to repeat them. */
+  /** The seed of the brokers' random numbers. Pass it to startCluster to reproduce them. */
   readonly seed: number;
   readonly brokers: readonly TestBroker[];
   private readonly slots: readonly BrokerSlot[];
@@ -43,7 +46,7 @@ export class TestCluster extends ClusterControls implements AsyncDisposable {
     return this.brokers.map((broker) => broker.kafkaAddress);
   }
 
-  /** Ends all brokers at once and removes their files. A second call waits for the first. */
+  /** Kills all brokers immediately and removes their files. A second call waits for the first. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.disposing ??= this.dispose();
     await this.disposing;

@@ -1,12 +1,12 @@
 /**
- * The real clock, which a test can move forward. Timers that become due fire once, in order, as on a machine that
- * slept.
+ * A real-time clock that a test can move forward. Timers that become due fire once, in order, as on
+ * a machine waking from sleep.
  */
 import { NodeClock } from '../nodejs/clock.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import { startLongTimer } from '../platform/long-timer.ts';
 
-/** Those of Node itself. A test may replace the global ones by fakes. */
+/** Node's real timer functions, captured because a test may replace the globals with fakes. */
 const { setTimeout, clearTimeout } = globalThis;
 
 interface Waiting {
@@ -53,8 +53,8 @@ export class DrivenClock implements Clock {
   }
 
   /**
-   * Timers still fire, but the process does not wait for them. A client that a failed test did not disconnect looks for its
-   * brokers for ever.
+   * After this, timers still fire but no longer keep the process alive. A client that a failed test
+   * did not disconnect would otherwise try to reconnect forever.
    */
   end(): void {
     this.hasEnded = true;

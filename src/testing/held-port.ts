@@ -16,12 +16,13 @@ export class HeldPort {
     this.address = { host: address, port };
     this.server = server;
     server.on('connection', (socket) => this.accept(socket));
-    // For example, there is no file descriptor left for a new connection. The others go on.
+    // Ignore errors such as running out of file descriptors for a new connection. Other connections
+    // keep working.
     server.on('error', () => undefined);
   }
 
   static open(host: string): Promise<HeldPort> {
-    // http needs half-open connections, to answer a client that has ended its side.
+    // HTTP needs half-open connections to respond to a client that has closed its side.
     const server = createServer({ allowHalfOpen: true, noDelay: true });
     return new Promise((resolve, reject) => {
       server.once('error', reject);

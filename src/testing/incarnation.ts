@@ -1,7 +1,7 @@
 /**
- * One life of a broker, in a process that continues after it. `end` has the effect of `kill -9`: it takes away the
- * clock and the disk. Timers never fire, disk operations never complete, files are closed. So nothing can wake the
- * broker up any more, and it is garbage.
+ * One incarnation of a broker, in a process that outlives it. `end` has the effect of `kill -9` by
+ * taking away the clock and the disk: timers never fire, disk operations never complete, and files
+ * are closed. Nothing can wake the broker after that, so it is garbage collected.
  */
 import { NodeClock } from '../nodejs/clock.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
@@ -18,7 +18,7 @@ export interface IncarnationOptions {
 export class Incarnation {
   readonly lifetime = new Lifetime();
   readonly clock: Clock;
-  /** Resolves when this life ends. The broker itself no longer resolves anything then. */
+  /** Resolves when this incarnation ends. The broker's own promises never settle after that. */
   readonly over: Promise<void>;
   private readonly timers = new Set<Timer>();
   private readonly files = new Set<DiskFile>();
@@ -26,7 +26,9 @@ export class Incarnation {
   private readonly syncDelayMs: () => number;
   private tellOver!: () => void;
 
-  /** `syncDelayMs` is called before each sync or written-through write, and returns how much longer it should take. */
+  /**
+   * `syncDelayMs` is called before each sync or write-through write, and returns the delay to add.
+   */
   constructor({ clock: real = new NodeClock(), syncDelayMs = () => 0 }: IncarnationOptions = {}) {
     this.over = new Promise((resolve) => (this.tellOver = resolve));
     this.syncDelayMs = syncDelayMs;
@@ -41,7 +43,10 @@ export class Incarnation {
     return this.lifetime.isOver;
   }
 
-  /** When this returns, nothing of the broker runs any more. When it resolves, all its files are closed. */
+  /**
+   * The broker stops running as soon as this is called. The promise resolves when all its files are
+   * closed.
+   */
   async end(): Promise<void> {
     this.lifetime.end();
     this.tellOver();
@@ -85,14 +90,17 @@ export class Incarnation {
     };
   }
 
-  /** While this waits, the data has not reached the disk, and a power cut loses it. */
+  /** During the delay, the data has not reached the disk, so a power failure loses it. */
   private async sync(operation: () => Promise<void>): Promise<void> {
     const delayMs = this.syncDelayMs();
     if (delayMs > 0) await new Promise<void>((go) => void this.clock.setTimer(delayMs, go));
     await this.run(operation);
   }
 
-  /** Like the kernel, this finishes an operation that has begun when the process dies, but does not report it. */
+  /**
+   * Like the kernel, this completes an operation that is in progress when the process dies, but
+   * does not report the result.
+   */
   private run<T>(operation: () => Promise<T>): Promise<T> {
     if (this.isOver) return never();
     const running = operation();

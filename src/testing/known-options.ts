@@ -1,8 +1,14 @@
-/** Refuses unknown options. A misspelt one would have no effect, and the test would not test what it seems to. */
+/**
+ * Rejects unknown options. A misspelled option would have no effect, and the test would not check
+ * what it appears to.
+ */
 import { nearestName } from '../config/nearest-name.ts';
 import { TestingError } from './testing-error.ts';
 
-/** `what` takes the options `known`. Throws a TestingError that names the first other one. */
+/**
+ * Throws a TestingError for the first option that is not in `known`. `what` names the caller in the
+ * message.
+ */
 export function refuseUnknownOptions(what: string, asked: object, known: readonly string[]): void {
   const unknown = Object.keys(asked).find((name) => !known.includes(name));
   if (unknown === undefined) return;

@@ -1,4 +1,4 @@
-/** Finds out who leads by looking at all brokers at once. */
+/** Determines partition leaders by inspecting all brokers directly. */
 import type { TopicDescription } from '../broker/api.ts';
 import { BrokerError } from '../model/errors.ts';
 import { partitionKey } from '../model/topic-partition.ts';
@@ -9,7 +9,7 @@ export interface View {
   readonly links: Links;
 }
 
-/** Undefined if no running broker has heard of the topic yet. */
+/** Undefined if no running broker knows the topic yet. */
 export async function describe(
   { slots }: View,
   topic: string,

@@ -5,7 +5,7 @@ export interface LocalConnectionOptions {
   readonly remote: Address;
   /** While true, nothing arrives at this end. */
   readonly isCut: () => boolean;
-  /** Called when nothing is on its way to this end and nothing more will be sent. */
+  /** Called when nothing is in transit to this end and nothing more will be sent. */
   readonly gone: () => void;
 }
 
@@ -15,12 +15,15 @@ type Arrival =
 
 const HIGH_MARK_BYTES = 8 * 1024 * 1024;
 const LOW_MARK_BYTES = 1024 * 1024;
-/** The connection is closed if the sender ignores the `false` from `send` until this much waits. */
+/**
+ * The connection is closed if the sender ignores the `false` from `send` until this many bytes are
+ * buffered.
+ */
 const BUFFERED_BYTES_MAX = 136 * 1024 * 1024;
 
 /**
- * One end of a connection. Received chunks wait here until they are taken. Each is delivered in its own turn, as from a
- * socket.
+ * One end of a connection. Received chunks are buffered here, and delivered in a later turn of the
+ * event loop, as from a socket.
  */
 export class LocalConnection implements Connection {
   readonly node: number;
@@ -85,8 +88,8 @@ export class LocalConnection implements Connection {
   }
 
   /**
-   * The process of this end died. The other end receives what was sent, and then the end. The handlers of this end are
-   * not called any more.
+   * Simulates the death of this end's process. The other end receives what was already sent, and
+   * then the close. This end's handlers are no longer called.
    */
   die(): void {
     this.handlers = undefined;
@@ -155,7 +158,7 @@ export class LocalConnection implements Connection {
     this.peer?.flowed();
   }
 
-  /** Runs in its own turn, so that no callback runs inside a call. */
+  /** Runs in a later turn of the event loop, so that callbacks are never invoked synchronously. */
   private tellClosed(reason: string): void {
     setImmediate(() => this.handlers?.closed(reason));
   }

@@ -14,7 +14,10 @@ import { never, type Lifetime } from '../sim/lifetime.ts';
 import { LocalConnection } from './local-connection.ts';
 
 const HOST = '127.0.0.1';
-/** The first port for connections and listeners that did not ask for one. Other listeners use lower ports. */
+/**
+ * The first port assigned to connections and listeners that do not request one. Other listeners use
+ * lower ports.
+ */
 const FIRST_FREE_PORT = 40_000;
 
 interface Place {
@@ -36,7 +39,7 @@ export class LocalNetwork {
   private readonly waiting = new Set<() => void>();
   private lastPort = FIRST_FREE_PORT;
 
-  /** Returns the network for one life of a broker. */
+  /** Returns the network for one incarnation of a broker. */
   of(node: number, incarnation: Lifetime): Network {
     return {
       listen: (address, accept) => this.listen({ node, incarnation }, address.port, accept),
@@ -105,7 +108,7 @@ export class LocalNetwork {
         resolve(near);
         place.accept(far);
       };
-      // This must not run in the caller's turn.
+      // Never connect in the caller's turn of the event loop.
       setImmediate(attempt);
     });
   }

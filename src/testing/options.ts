@@ -20,7 +20,8 @@ export interface ClusterOptions {
   /** Default 3. */
   readonly brokers?: number;
   /**
-   * Topics by name. A number stands for that many partitions. When the cluster is ready, they exist and have leaders.
+   * Topics by name. A number is shorthand for the partition count. When the cluster is ready, these
+   * topics exist and have leaders.
    */
   readonly topics?: Readonly<Record<string, number | TopicOptions>>;
   /**
@@ -29,15 +30,15 @@ export interface ClusterOptions {
    */
   readonly storage?: 'memory' | 'disk';
   /**
-   * The seed for the random numbers of the brokers: ids and election time-outs. The order of events still depends on
-   * the real clock.
+   * The seed of the brokers' random numbers, which determine ids and election timeouts. The order
+   * of events still depends on the real clock.
    */
   readonly seed?: number;
   /** Broker settings by name, as in docs/configuration.md. They apply to all brokers. */
   readonly config?: Readonly<
     Partial<Record<Exclude<SettingName, DecidedHere>, string | number | boolean | string[]>>
   >;
-  /** Called with each line that a broker logs. Without it they log nothing. */
+  /** Called with each line that a broker logs. Without it, brokers log nothing. */
   readonly log?: (line: string) => void;
 }
 
@@ -85,9 +86,10 @@ const DECIDED_HERE = [
 ] as const satisfies readonly SettingName[];
 
 /**
- * The defaults that differ from those of a real broker. Times are a quarter: a message within one process takes well
- * under a millisecond, and if the process stalls, it stalls for all brokers, so no election time-out passes. Consumer
- * groups form at once, and a test need not wait six seconds until a member counts as dead.
+ * The defaults that differ from those of a real broker. Timeouts are a quarter as long: a message
+ * within one process takes well under a millisecond, and if the process stalls, all brokers stall
+ * together, so no election timeout expires. Consumer groups form immediately, and a test need not
+ * wait six seconds for a member to be considered dead.
  */
 const DEFAULTS = {
   'raft.tick.ms': 10,
@@ -98,7 +100,7 @@ const DEFAULTS = {
   'group.initial.rebalance.delay.ms': 0,
   'group.min.session.timeout.ms': 100,
   'auto.create.topics.enable': true,
-  // Disks are in memory, as a rule.
+  // Disks are usually in memory.
   'disk.reserve.bytes': 256 * 1024,
 };
 
@@ -113,7 +115,7 @@ export function peerPortOf(id: number): number {
   return FIRST_PEER_PORT + id;
 }
 
-/** Returns the settings that the test chose. Throws if the test sets one that is decided here. */
+/** Returns the test's own settings. Throws if they include one that the test cluster controls. */
 function askedOf(options: Pick<ClusterOptions, 'config'>): NonNullable<ClusterOptions['config']> {
   const asked = options.config ?? {};
   const decided = DECIDED_HERE.find((name) => name in asked);

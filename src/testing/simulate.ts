@@ -31,10 +31,10 @@ const SEED_MAX = 0xffff_ffff;
 const SEED_VARIABLE = 'FLOTILLA_SEED';
 
 /**
- * Runs a test in a world with virtual time: brokers, disks, network and the clients of `cluster.kafka()`. With the same
- * version of Flotilla and major version of Node, the same seed repeats the run event by event. A failure names its
- * seed, so it can be replayed. The test must wait with `sleep`, `until` or calls of clients. Virtual time does not wait
- * for setTimeout or for real input and output.
+ * Runs a test in virtual time, with simulated brokers, disks, network and `cluster.kafka()`
+ * clients. With the same Flotilla version and Node major version, the same seed reproduces the run
+ * event by event. A failure reports its seed, so it can be replayed. The test must wait with
+ * `sleep`, `until` or client calls, because virtual time does not wait for setTimeout or real I/O.
  */
 export async function simulate(
   options: SimulateOptions,
@@ -42,7 +42,7 @@ export async function simulate(
 ): Promise<void> {
   refuseUnknownOptions('simulate', options, SIMULATE_OPTIONS);
   await installNatives(traceLogger(() => undefined, {}));
-  // A consumer could not load it in virtual time.
+  // Preload the lazily imported modules, because clients cannot load them in virtual time.
   await import('../client/consumer/by-record.ts');
   await import('../client/share/index.ts');
   await import('../client/producer/schedule.ts');
@@ -112,7 +112,8 @@ function checked(asked: number | string, name: string): number {
 }
 
 /**
- * Returns the error itself, so that a test runner can show the difference. Adds to its message how to repeat the run.
+ * Appends replay instructions to the error's message. Returns the same error object, so that a test
+ * runner can still show its diff.
  */
 function withSeed(error: unknown, seed: number): Error {
   const failure = error instanceof Error ? error : new Error(String(error));

@@ -18,8 +18,8 @@ export interface SimulatedClusterModules {
 }
 
 /**
- * Whole brokers in virtual time. The seed decides everything, including the random numbers of clients and when they get
- * answers.
+ * Complete brokers in virtual time. The seed determines everything, including the clients' random
+ * numbers and the timing of their responses.
  */
 export class SimulatedCluster extends ClusterControls {
   readonly seed: number;
@@ -47,12 +47,15 @@ export class SimulatedCluster extends ClusterControls {
     return this.simulation.now;
   }
 
-  /** Lets this much virtual time pass, while everything goes on. */
+  /** Lets this much virtual time pass while the cluster keeps running. */
   sleep(duration: Duration): Promise<void> {
     return new Promise((resolve) => this.simulation.after(millisecondsOf(duration), resolve));
   }
 
-  /** Repeats the question until the answer is true. Throws a TestingError if that takes too long. */
+  /**
+   * Polls `isTrue` until it returns true. Throws a TestingError if that takes longer than
+   * `withinMax`.
+   */
   async until(
     isTrue: () => boolean | Promise<boolean>,
     withinMax: Duration = '30s',

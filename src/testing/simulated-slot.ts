@@ -10,7 +10,9 @@ import { TestingError } from './testing-error.ts';
 export const GATEWAY_PORT = 8080;
 const DRAIN_MS = 200;
 
-/** The place of a simulated broker and its door. Each start puts a new broker into it. */
+/**
+ * The slot of a simulated broker and its gateway. Each start creates a new broker instance in it.
+ */
 export class SimulatedSlot implements Slot {
   readonly id: number;
   readonly url: string;
@@ -18,7 +20,7 @@ export class SimulatedSlot implements Slot {
   private readonly cluster: SimCluster;
   private state: 'down' | 'starting' | 'running' | 'stopping' = 'down';
   private gateway: SessionGateway | undefined;
-  /** Resolves the promise of those who wait for the end of the present life. */
+  /** Wakes a `start` or `stop` that is waiting when the current incarnation ends. */
   private endLife: () => void = () => undefined;
 
   constructor(

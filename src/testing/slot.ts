@@ -1,15 +1,15 @@
-/** The places of a cluster's brokers, and the links between them. */
+/** The broker slots of a cluster, and the links between them. */
 import type { BrokerNode } from '../broker/node.ts';
 import type { PowerCut } from '../sim/disk-tree.ts';
 
-/** The place of one broker in the cluster. Each start puts a new broker into it. */
+/** The slot of one broker id in the cluster. Each start creates a new broker instance in it. */
 export interface Slot {
   readonly id: number;
   readonly url: string;
   readonly isRunning: boolean;
   /** Undefined while the broker is down. */
   readonly node: BrokerNode | undefined;
-  /** Each sync takes this much longer than the disk needs. It stays after a restart. */
+  /** The delay added to each disk sync. It persists across restarts. */
   syncDelayMs: number;
   start(): Promise<void>;
   kill(): Promise<void>;

@@ -2,7 +2,7 @@ import type { Clock } from '../platform/clock.ts';
 
 const POLL_MS = 2;
 
-/** Repeats the question until there is an answer. Returns undefined if there is none in time. */
+/** Polls `attempt` until it returns a value. Returns undefined after `msMax`. */
 export async function until<T>(
   clock: Clock,
   msMax: number,

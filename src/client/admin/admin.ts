@@ -1,4 +1,4 @@
-/** kafkajs's admin client. */
+/** The kafkajs-compatible admin client. */
 import { type ClientContext, createParts } from '../context.ts';
 import { KafkaJSNotImplemented } from '../errors.ts';
 import { clientEvents } from '../events.ts';

@@ -1,4 +1,7 @@
-/** Checks the arguments of an application before a broker is asked. Each mistake gives one sentence. */
+/**
+ * Validates the application's arguments before a request is sent. Each mistake produces a
+ * one-sentence error.
+ */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
 export function checkName(what: string, name: unknown): asserts name is string {
@@ -6,7 +9,7 @@ export function checkName(what: string, name: unknown): asserts name is string {
   throw new KafkaJSNonRetriableError(`${String(name)} is not a valid ${what}.`);
 }
 
-/** Checks that there is at least one name and none twice. */
+/** Checks that `names` is an array of valid names without duplicates. */
 export function checkNames(what: string, names: unknown): asserts names is string[] {
   if (!Array.isArray(names)) throw new KafkaJSNonRetriableError(`The ${what}s must be an array.`);
   for (const name of names) checkName(what, name);
@@ -14,7 +17,10 @@ export function checkNames(what: string, names: unknown): asserts names is strin
   throw new KafkaJSNonRetriableError(`A ${what} is named twice.`);
 }
 
-/** Reads settings by name. Null means the default, as if the entry was left out. */
+/**
+ * Converts config entries to a record keyed by name. A null value means the default, as if the
+ * entry were omitted.
+ */
 export function configsOf(topic: string, entries: unknown): Record<string, string> {
   if (!Array.isArray(entries)) {
     throw new KafkaJSNonRetriableError(`The configEntries of ${topic} must be an array.`);

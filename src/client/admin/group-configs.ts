@@ -1,4 +1,6 @@
-/** The configs of groups. A page loads this, and the messages of cluster.proto, only when it asks for them. */
+/**
+ * Group configs. A browser loads this module, and the messages of cluster.proto, only on demand.
+ */
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -12,7 +14,7 @@ export async function groupEntries(cluster: Cluster, groupId: string): Promise<G
   return JSON.parse(groupConfigs?.configs ?? '[]') as GroupConfigEntry[];
 }
 
-/** With `replacesAll`, what `configs` does not name goes back to its default. */
+/** With `replacesAll`, settings that are not in `configs` return to their defaults. */
 export async function changeGroupConfigs(
   cluster: Cluster,
   groupId: string,
@@ -25,10 +27,15 @@ export async function changeGroupConfigs(
   await cluster.request('AlterConfigs', (broker) => broker.administer(request));
 }
 
-/** A worker sets these without the application's knowledge. If they went back to their defaults, the group would drop failed jobs. */
+/**
+ * A worker sets these configs without the application's knowledge. If they were reset, the group
+ * would drop failed jobs.
+ */
 const SET_BY_WORKERS = /^(?:errors\.deadletterqueue\.|share\.isolation\.level$)/;
 
-/** What `configs` does not name goes back to its default, except for the configs that workers set. */
+/**
+ * Settings that are not in `configs` return to their defaults, except for those that workers set.
+ */
 export async function replaceGroupConfigs(
   cluster: Cluster,
   groupId: string,

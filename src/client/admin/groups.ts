@@ -43,7 +43,10 @@ export async function describeGroups(
   };
 }
 
-/** All or an error that says of each which one failed; what may pass is tried again first. */
+/**
+ * Deletes all groups, or throws an error that lists each group that failed. Retriable failures are
+ * retried first.
+ */
 export async function deleteGroups(
   cluster: Cluster,
   groupIds: string[],

@@ -27,7 +27,10 @@ export async function fetchTopicOffsets(
   );
 }
 
-/** The end of the partition where no record is that late, and without a time. -1 and -2 are the two ends, as Kafka has it. */
+/**
+ * Returns the end of the partition if no record is at or after the timestamp, or if no timestamp is
+ * given. As in Kafka, -1 means latest and -2 means earliest.
+ */
 export async function fetchTopicOffsetsByTimestamp(
   cluster: Cluster,
   topic: string,
@@ -45,7 +48,7 @@ export async function fetchTopicOffsetsByTimestamp(
   );
 }
 
-/** '-1' where the group has committed nothing. */
+/** The offset is '-1' for partitions in which the group has not committed. */
 export async function fetchOffsets(
   cluster: Cluster,
   request: Parameters<Admin['fetchOffsets']>[0],
@@ -77,7 +80,7 @@ export async function fetchOffsets(
   return Promise.all(found.map((one) => resolveCommitted(cluster, groupId, one)));
 }
 
-/** Sets offsets, only while the group has no members: they would not notice. */
+/** Only allowed while the group has no members, because members would not notice the change. */
 export async function setOffsets(
   cluster: Cluster,
   { groupId, topic, partitions }: Parameters<Admin['setOffsets']>[0],
@@ -112,7 +115,7 @@ export async function resetOffsets(
   await setOffsets(cluster, await endsOf(cluster, request));
 }
 
-/** What a reset sets: the same end of each partition. */
+/** The offsets that a reset sets: earliest or latest for every partition. */
 export async function endsOf(
   cluster: Cluster,
   { groupId, topic, earliest = false }: Parameters<Admin['resetOffsets']>[0],
@@ -127,7 +130,7 @@ export async function endsOf(
   return { groupId, topic, partitions };
 }
 
-/** Commits the end of each partition where nothing was committed, as kafkajs does. */
+/** Commits the end offset of each partition that has no committed offset, as kafkajs does. */
 async function resolveCommitted(
   cluster: Cluster,
   groupId: string,

@@ -16,14 +16,17 @@ import { checkNames, configsOf } from './checks.ts';
 
 const TIMEOUT_MS = 5000;
 const POLL_MS = 100;
-/** Every broker has heard of a new topic by then. */
+/** Enough time for every broker to learn of a new topic. */
 const NEWS_MS = 100;
 
 export async function listTopics(cluster: Cluster): Promise<string[]> {
   return (await cluster.topics.listAll()).map(({ name }) => name);
 }
 
-/** False when all that failed existed already; another failure is an aggregate of one error a topic. */
+/**
+ * Returns false if the only failures are topics that already exist. Any other failure throws an
+ * aggregate error with one error per failed topic.
+ */
 export async function createTopics(
   cluster: Cluster,
   request: Parameters<Admin['createTopics']>[0],
@@ -85,7 +88,7 @@ export async function createPartitions(
   return true;
 }
 
-/** All topics when none is named. */
+/** Describes all topics if none is given. */
 export async function fetchTopicMetadata(
   cluster: Cluster,
   given?: string[],
@@ -103,7 +106,8 @@ export async function fetchTopicMetadata(
       return topics;
     });
   let found = await ask();
-  // Programs ask so to learn whether they have to create the topic, and should not wait for all retries.
+  // Applications use this call to find out whether they must create a topic, so retry once instead
+  // of using all retries.
   if (found.some(({ error }) => error)) {
     await sleep(cluster.options.platform.clock, NEWS_MS);
     found = await ask();

@@ -1,9 +1,12 @@
-/** gzip as browsers have it: streams, that is, and since 2023 in all of them. The rest is for CompressionCodecs to bring. */
+/**
+ * gzip based on compression streams, which all browsers have had since 2023. Other codecs must be
+ * registered in CompressionCodecs.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { type CompressionCodec, CompressionCodecs } from '../codecs/compression-codecs.ts';
 import { CompressionTypes } from '../constants.ts';
 
-/** The constructors of Node's types and of the browser's differ in detail. */
+/** A minimal stream type, because Node's and the browser's type declarations differ slightly. */
 interface Through {
   readonly readable: { getReader(): ReadableStreamDefaultReader<Uint8Array> };
   readonly writable: { getWriter(): Writer };
@@ -30,7 +33,7 @@ async function readInput(
   bytesMax: number,
 ): Promise<Uint8Array> {
   const writer = writable.getWriter();
-  // What fails here fails the reading too, which is where it is told.
+  // A write failure also fails the read, which reports it.
   void writer.write(bytes as Uint8Array<ArrayBuffer>).catch(() => undefined);
   void writer.close().catch(() => undefined);
   const reader = readable.getReader();

@@ -1,4 +1,4 @@
-/** The low-level connection on the WebSocket that is there. */
+/** The low-level connection, using the global WebSocket. */
 import { BrokerError } from '../../model/errors.ts';
 import { openStandardWebSocket, type StandardWebSocketClass } from './browser-socket.ts';
 import {

@@ -1,4 +1,4 @@
-/** What browsers, Deno and Bun have alike. */
+/** The client platform for browsers, Deno and Bun. */
 import { uniformInteger } from '../../base/uniform-integer.ts';
 import { openGlobalWebSocket } from './browser-connect.ts';
 import { consoleLog } from '../console-log.ts';
@@ -19,6 +19,7 @@ export const browserPlatform: ClientPlatform = {
   createSocket: openGlobalWebSocket,
   logCreator: consoleLog,
   toBytes: ({ buffer, byteOffset, length }) =>
-    // Where this is compiled Node's types are there, so Bytes is Buffer; in a browser it is TextBytes.
+    // This file is compiled with Node's types, in which Bytes is Buffer. In a browser it is
+    // TextBytes.
     new Utf8Bytes(buffer as ArrayBuffer, byteOffset, length) as Uint8Array as Bytes,
 };

@@ -1,4 +1,4 @@
-/** The WebSocket that browsers, Deno and Bun have, as a platform Connection. */
+/** Adapts the standard WebSocket of browsers, Deno and Bun to a platform Connection. */
 import { BrokerError } from '../../model/errors.ts';
 import type { Connection, ConnectionHandlers } from '../../platform/network.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
@@ -11,7 +11,7 @@ export interface StandardWebSocket {
   send(data: Uint8Array<ArrayBuffer>): void;
   close(code?: number, reason?: string): void;
   addEventListener(type: 'open', listener: () => void): void;
-  /** Browsers give no message. */
+  /** Browsers do not provide a message. */
   addEventListener(type: 'error', listener: (event: { readonly message?: string }) => void): void;
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void;
   addEventListener(
@@ -74,12 +74,14 @@ interface Page {
 }
 
 /**
- * A page is not told why, so that it cannot explore the network behind the browser. But it may learn whether a web server answers
- * there: then the broker refuses pages of this origin, the most frequent cause while a page is developed. Never rejects.
+ * Browsers hide the reason for a failed connection, so that pages cannot scan the local network. A
+ * page can still find out whether a web server responds at that address. If one does, the broker
+ * probably rejects this origin, which is the most common cause during development. This function
+ * never rejects.
  */
 async function likelyCause(url: string, signal: AbortSignal | undefined): Promise<string> {
   const { location, fetch } = globalThis as Page;
-  // The origin of a file is the text `null`, which is no URL.
+  // The origin of a local file is the string `null`, which is not a URL.
   if (!fetch || location?.origin === undefined || new URL(url).host === location.host) {
     return 'the browser does not say why';
   }
@@ -96,7 +98,7 @@ class BrowserConnection implements Connection {
   readonly showsOnlyFrames = true;
   private readonly socket: StandardWebSocket;
   private sentBytes = 0;
-  /** The state of the buffer when `hasMoved` looked at it last. */
+  /** The state of the send buffer at the last call of `hasMoved`. */
   private seen = { leftBytes: 0, isEmpty: true };
 
   constructor(socket: StandardWebSocket, url: string) {
@@ -109,7 +111,7 @@ class BrowserConnection implements Connection {
     return this.socket.bufferedAmount;
   }
 
-  /** What leaves an empty buffer at once says nothing of the other side. */
+  /** Bytes that immediately leave an empty buffer do not prove that the peer is reading. */
   hasMoved(): boolean {
     const { bufferedBytes, seen } = this;
     const leftBytes = this.sentBytes - bufferedBytes;
@@ -127,8 +129,8 @@ class BrowserConnection implements Connection {
   }
 
   /**
-   * A browser can only send a message as one piece. Always true: the client bounds what it has in flight, and browsers tell
-   * nobody when their buffer has drained.
+   * A browser can only send a message in one piece. Always returns true: the client limits its
+   * requests in flight, and browsers have no drain event.
    */
   send(chunks: readonly Uint8Array[]): boolean {
     const message = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
@@ -142,13 +144,13 @@ class BrowserConnection implements Connection {
     return true;
   }
 
-  /** Browsers have no way to stop a WebSocket from receiving; fetches bound what comes. */
+  /** Browsers cannot pause a WebSocket. Fetch limits bound the incoming data instead. */
   pause(): void {}
 
   resume(): void {}
 
   close(reason: string): void {
-    // A page may use 1000 and 3000 to 4999 only.
+    // Browsers only allow the close codes 1000 and 3000 to 4999.
     this.socket.close(1000, reason.slice(0, CLOSE_REASON_CHARACTERS_MAX));
   }
 }

@@ -1,14 +1,15 @@
 /**
- * Whether the broker at the other end of a connection is in touch with the rest of its cluster. One that is cut off from
- * the others, or from one of them, keeps its connections to clients and answers them, only not well: it knows no leader, or
- * cannot reach it, or its writes time out. While it says so of the same thing for longer than an election takes, and has
- * done nothing well for it meanwhile, another broker may be better off. If that is not so, because there is no leader for
- * anybody, each next broker is given twice the time; trouble that begins a minute later has nothing to do with it.
+ * Tracks whether the connected broker can reach the rest of its cluster. A broker that is cut off
+ * from some or all other brokers keeps its client connections, but responds with errors: it knows
+ * no leader, cannot reach the leader, or its writes time out. If requests for the same target fail
+ * like this for longer than an election takes, with no success in between, the client tries another
+ * broker. If that does not help, because there is no leader at all, each further broker gets twice
+ * as much time. Failures that begin a minute later are treated as unrelated.
  */
 import { KafkaJSProtocolError } from '../errors.ts';
 import type { ApiName } from './request-observer.ts';
 
-/** A majority elects in half of this, with the default settings. */
+/** With the default settings, a majority elects a leader in half this time. */
 const UNHEALTHY_MS = 2000;
 const PATIENCE_MS_MAX = 32_000;
 const CALM_MS = 60_000;
@@ -22,20 +23,23 @@ const OUT_OF_TOUCH: readonly string[] = [
   'REQUEST_TIMED_OUT',
 ];
 
-/** Answered from what a broker remembers, however far from the others it is. */
+/** A broker answers these from its own state, even when it is cut off from the cluster. */
 const FROM_MEMORY: readonly ApiName[] = ['Metadata'];
 
-/** All that is not about one partition. */
+/** The key for all requests that do not concern a single partition. */
 const ALL = '';
 
 export class BrokerHealth {
   /** Since when each kind of request fails. */
   private readonly outSinceMs = new Map<string, number>();
   private patienceMs = UNHEALTHY_MS;
-  /** The request because of which the client left the last broker. */
+  /** The kind of request that made the client leave the previous broker. */
   private leftFor: string | undefined;
   private leftMs = -Infinity;
-  /** From when a broker is given up until the next one is there: until then requests still go to the first. */
+  /**
+   * True from the decision to leave a broker until the next one is connected. Meanwhile, requests
+   * still go to the old broker.
+   */
   private isLeaving = false;
 
   succeeded(api: ApiName, about = ALL): void {
@@ -56,7 +60,7 @@ export class BrokerHealth {
     return this.longest(nowMs) !== undefined;
   }
 
-  /** The broker is left because it is lost. */
+  /** Called when the client leaves the broker because `isLost` is true. */
   left(nowMs: number): void {
     const about = this.longest(nowMs);
     const patienceMs = about === undefined ? this.patienceMs : this.patienceFor(about);
@@ -66,13 +70,16 @@ export class BrokerHealth {
     this.leaving();
   }
 
-  /** For whatever reason. What fails until `moved` says nothing new: it was asked of the broker that is left. */
+  /**
+   * Called when the client leaves the broker for any reason. Failures are ignored until `moved`,
+   * because those requests went to the old broker.
+   */
   leaving(): void {
     this.isLeaving = true;
     this.outSinceMs.clear();
   }
 
-  /** What the next broker has to do with is yet to be seen. */
+  /** Called once the next broker is connected. It starts with no recorded failures. */
   moved(): void {
     this.isLeaving = false;
     this.outSinceMs.clear();

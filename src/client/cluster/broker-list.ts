@@ -1,4 +1,4 @@
-/** Where the brokers are: the configured ones first, then those that a broker told of. */
+/** The broker addresses: the configured ones first, then those discovered from the cluster. */
 import type { ClusterDescription } from '../../broker/api.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
@@ -6,10 +6,14 @@ import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
 import type { BrokersFunction } from '../types/config.ts';
 
-/** How many announced brokers are remembered. A client needs only one that answers. */
+/** How many discovered brokers are remembered. A client needs only one that responds. */
 const LEARNED_MAX = 32;
 
-/** Two brokers that are cut off from each other would send a client to and fro, past the one that hears both. */
+/**
+ * How long a broker that the client left stays at the end of the list. Otherwise the client could
+ * alternate between two brokers that are cut off from each other, and never try the one that
+ * reaches both.
+ */
 const LEFT_MS = 60_000;
 
 const LEARN_MS = 300_000;
@@ -24,7 +28,7 @@ export class BrokerList {
   private readonly isSecure: boolean;
   private learned: readonly string[] = [];
   private rotation = 0;
-  /** When the client left each broker, in this order. */
+  /** When the client left each broker, oldest first. */
   private readonly leftAtMs = new Map<string, number>();
 
   constructor(configured: readonly string[] | BrokersFunction, options: { isSecure: boolean }) {
@@ -38,7 +42,10 @@ export class BrokerList {
     this.leftAtMs.set(url, nowMs);
   }
 
-  /** Another one stands first each time; those that were left stand last, the one that was left last behind the others. */
+  /**
+   * The starting broker rotates on each call. Brokers that the client left come last, with the most
+   * recent at the very end.
+   */
   async urls(nowMs: number): Promise<string[]> {
     const given = await this.given();
     if (!Array.isArray(given)) {
@@ -59,7 +66,10 @@ export class BrokerList {
     return [...all.filter((url) => !left.includes(url)), ...left];
   }
 
-  /** The function may ask what is down for a while. Then there are the brokers that were told of, or the next try. */
+  /**
+   * The `brokers` function may depend on a service that is temporarily down. In that case, use the
+   * discovered brokers, or throw a retriable error.
+   */
   private async given(): Promise<readonly string[]> {
     const { configured } = this;
     if (typeof configured !== 'function') return configured;
@@ -75,14 +85,14 @@ export class BrokerList {
   }
 
   /**
-   * Asks it for all brokers, now and again while it is open. So the client survives when those that are configured are gone
-   * but others live.
+   * Periodically fetches the broker list while the connection is open, so the client keeps working
+   * if the configured brokers are gone but others are up.
    */
   follow(connection: Teller, clock: Clock): void {
     let timer: Timer | undefined;
     const learn = async (): Promise<void> => {
       const cluster = await connection.describeCluster().catch(() => undefined);
-      // One that has just started does not know its cluster yet.
+      // A broker that has just started does not know its cluster yet.
       const isTold = cluster === undefined || this.learn(cluster, connection.url);
       timer = clock.setTimer(isTold ? LEARN_MS : LEARN_AGAIN_MS, () => void learn());
       if (isClosed) timer.cancel();
@@ -95,10 +105,13 @@ export class BrokerList {
     });
   }
 
-  /** With the scheme of the connection over which they were told. False if there are none: then the old ones stay. */
+  /**
+   * Stores the brokers, using the scheme of the connection that reported them. If there are none,
+   * keeps the old list and returns false.
+   */
   learn(cluster: Pick<ClusterDescription, 'brokers' | 'pathPrefix'>, from: string): boolean {
     const scheme = schemeOf(from);
-    // Port 0: the broker has no listener of the kind through which this client came.
+    // Port 0 means that the broker has no listener of the kind that this client uses.
     const reachable = cluster.brokers.filter(({ httpPort }) => httpPort > 0);
     if (reachable.length === 0) return false;
     this.learned = reachable
@@ -109,7 +122,8 @@ export class BrokerList {
 
   private secured(url: string): string {
     const scheme = /^(\w+):\/\//.exec(url)?.[1]?.toLowerCase();
-    // Also an environment variable that is not set: ws://undefined would be looked up for a while.
+    // This also catches an unset environment variable, which would otherwise cause a slow lookup of
+    // ws://undefined.
     if (!url || (scheme !== undefined && !SCHEMES.has(scheme))) {
       throw new KafkaJSNonRetriableError(
         `"${url}" is not a broker address; use one such as ws://127.0.0.1:8081.`,

@@ -1,10 +1,12 @@
 /**
- * The brokers as one client sees them. It has one connection at a time, to the broker that answers first, and replaces
- * it when it is lost. Any broker accepts any request, so a lost broker costs a new connection and nothing else.
+ * The cluster as seen by one client. The client has one connection at a time, to the first broker
+ * that responds, and replaces it when it is lost. Any broker accepts any request, so losing a
+ * broker only costs a new connection.
  *
  *   closed -- connect --> connecting --> connected -- lost or draining --> connecting ... ; disconnect --> closed
  *
- * A broker that drains is left for another one while its answers still come in.
+ * When a broker drains, the client moves to another one while the outstanding responses still
+ * arrive.
  */
 import type { TopicDescription } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -53,7 +55,10 @@ export interface ClusterOptions {
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly metadataMaxAgeMs: number;
-  /** How long one try of a request waits for a connection. Undefined: until a round of connecting has ended. */
+  /**
+   * How long one attempt of a request waits for a connection. If undefined, it waits until the
+   * current round of connection attempts ends.
+   */
   readonly connectionWaitMsMax?: number;
   readonly retry: RetryOptions;
   readonly listeners: RequestListeners;
@@ -66,20 +71,32 @@ export interface RequestOptions extends Abortable {
 
 interface ConnectionListener {
   readonly connected: (connection: FlotillaConnection) => void;
-  /** The brokers do not let this client in any more. */
+  /** Called when the brokers no longer accept this client's login. */
   readonly refused: (error: Error) => void;
 }
 
-/** People who come from kafkajs often name this port. Browsers do not say why a connection failed. */
+/**
+ * Users who migrate from kafkajs often configure this port, and browsers do not report why a
+ * connection failed.
+ */
 const KAFKA_PORT_HINT =
   ' Port 9092 is for Kafka clients; use http.port of the broker, such as 8081.';
-/** A round of connecting that ran out of time gives the next one twice as much, up to this: some links are slow. */
+/**
+ * After a round of connection attempts times out, the next one gets twice as long, up to this
+ * limit, because some links are slow.
+ */
 const ROUND_MS_MAX = 8000;
-/** A wait between two rounds of connecting is drawn from 0 up to a bound that doubles up to here. */
+/**
+ * The backoff between rounds of connection attempts is random, from 0 to a bound that doubles up to
+ * this limit.
+ */
 const RECONNECT_MS_MAX = 20_000;
-/** When several connections in a row end sooner, the next ones wait: else a client connects as fast as it is thrown out. */
+/**
+ * If several consecutive connections last less than this, the client backs off. Otherwise it would
+ * reconnect as fast as it is disconnected.
+ */
 const STEADY_MS = 1000;
-/** Time added to what a draining broker announced. */
+/** Added to the deadline that a draining broker announces. */
 const DRAIN_GRACE_MS = 1000;
 /** How long a broker that the client leaves may still answer requests in flight. */
 const LEAVE_GRACE_MS = 1000;
@@ -92,18 +109,24 @@ export class Cluster {
   private readonly feed = new StatusFeed();
   private readonly listeners = new Set<ConnectionListener>();
   private current: FlotillaConnection | undefined;
-  /** Settles when the current round of connecting has ended. */
+  /** Settles when the current round of connection attempts ends. */
   private next: Deferred<FlotillaConnection> = deferred();
   /** Aborted by `disconnect`; undefined while closed. */
   private life: AbortController | undefined;
-  /** The life for which `reconnect` is under way. One that has ended may still wait for a socket to close. */
+  /**
+   * The `life` for which `reconnect` is running. An aborted one may still be waiting for a socket
+   * to close.
+   */
   private connectingFor: AbortController | undefined;
-  /** Whether a login was refused: the client tries again only when the program asks. */
+  /**
+   * True after a login was rejected. The client then reconnects only when the application makes a
+   * request.
+   */
   private isRefused = false;
   private roundMs: number;
-  /** How many connections in a row did. */
+  /** How many consecutive connections ended within `STEADY_MS`. */
   private endedSoon = 0;
-  /** Since when `current` is there. */
+  /** When `current` was established. */
   private connectedMs = -Infinity;
   private readonly brokerHealth = new BrokerHealth();
   private readonly inFlight = new InFlight();
@@ -127,7 +150,7 @@ export class Cluster {
     });
   }
 
-  /** Resolves when a broker has answered; with the retries of the options, then it gives up. */
+  /** Resolves when a broker responds. Rejects when the configured retries are used up. */
   async connect({ signal }: Abortable = {}): Promise<void> {
     if (this.life) return void (await this.connection(signal));
     const life = new AbortController();
@@ -139,7 +162,8 @@ export class Cluster {
       const { platform, retry: options } = this.options;
       const attempt = (retryCount: number) => this.firstOpen(life.signal, retryCount);
       const connection = await retry(platform, options, attempt, life.signal);
-      // Disconnected meanwhile, and perhaps connected again: that is another life.
+      // The client may have been disconnected in the meantime, and possibly connected again with a
+      // new `life`.
       if (life.signal.aborted) void connection.close();
       throwIfAborted(life.signal);
       this.adopt(connection);
@@ -173,17 +197,19 @@ export class Cluster {
     return this.current !== undefined;
   }
 
-  /** `connect` was called and `disconnect` was not; the connection itself may come and go. */
+  /** True between `connect` and `disconnect`, even while the connection itself is down. */
   isOpen(): boolean {
     return this.life !== undefined;
   }
 
-  /** The connection of now, for requests whose order matters; undefined between two connections. */
+  /** The current connection, for requests whose order matters. Undefined while reconnecting. */
   currentConnection(): FlotillaConnection | undefined {
     return this.current;
   }
 
-  /** Waits for the round of connecting that is on; rejects when no broker answers in it. */
+  /**
+   * Waits for the current round of connection attempts, and rejects if no broker responds in it.
+   */
   async connection(signal?: AbortSignal): Promise<FlotillaConnection> {
     if (this.current) return this.current;
     if (!this.life) {
@@ -196,7 +222,7 @@ export class Cluster {
     return unlessAborted(promise, signal);
   }
 
-  /** Within `connectionWaitMsMax`, if there is such a limit. */
+  /** Like `connection`, but waits at most `connectionWaitMsMax` if that is set. */
   private async connectionSoon(signal?: AbortSignal): Promise<FlotillaConnection> {
     const { platform, connectionWaitMsMax: msMax } = this.options;
     if (this.current || msMax === undefined) return this.connection(signal);
@@ -204,7 +230,10 @@ export class Cluster {
     return within(platform.clock, msMax, this.connection(signal), error);
   }
 
-  /** Called with each new connection, and at once with the one that is there. Returns what ends it. */
+  /**
+   * Calls the listener for each new connection, and immediately for the current one. Returns a
+   * function that removes the listener.
+   */
   onConnection(listener: ConnectionListener): () => void {
     this.listeners.add(listener);
     if (this.current) listener.connected(this.current);
@@ -226,11 +255,15 @@ export class Cluster {
     const once = async (): Promise<T> =>
       this.send(api, await this.connectionSoon(signal), call, { signal });
     if (override === false) return once();
-    // Between two tries a request would outlive the client, and keep its process alive.
+    // Without the signal, a request that is waiting to retry would outlive the client and keep the
+    // process alive.
     return retry(platform, options, once, signal ?? this.life?.signal);
   }
 
-  /** One try on one connection. The request leaves before this returns. `about`: the partition that it is for. */
+  /**
+   * Makes one attempt on one connection. The request is sent before this returns. `about`
+   * identifies the request's partition.
+   */
   async send<T>(
     api: ApiName,
     connection: FlotillaConnection,
@@ -264,12 +297,15 @@ export class Cluster {
     }
   }
 
-  /** A subscription heard from the leader of its partition. */
+  /** Called when a subscription receives data from its partition's leader. */
   pushed(about: string): void {
     this.brokerHealth.succeeded('Fetch', about);
   }
 
-  /** Handles a refused subscription like a refused request. `startedMs`: since when its partition is not served. */
+  /**
+   * Handles a rejected subscription like a rejected request. `startedMs` is when its partition
+   * became unavailable.
+   */
   refused(error: BrokerError, asked: { readonly startedMs: number; readonly about: string }): void {
     const { current } = this;
     if (current) this.failed(current, toKafkaJSError(error, current.url), asked);
@@ -285,7 +321,10 @@ export class Cluster {
       this.leaveAlone(connection);
   }
 
-  /** The broker seems to be cut off from others. What is in flight there may still be answered. */
+  /**
+   * Leaves a broker that seems to be cut off from the others. Requests in flight may still get
+   * their responses.
+   */
   private leaveAlone(connection: FlotillaConnection): void {
     const { clock } = this.options.platform;
     this.brokerHealth.left(clock.monotonic());
@@ -301,8 +340,9 @@ export class Cluster {
   }
 
   /**
-   * A request that waits there, as a JoinGroup does for others of its group, is not cut off. A write is: its partition's
-   * next ones must not overtake it, and wait until it is repeated at the next broker.
+   * Closes the old connection after a grace period. Long-waiting requests, such as a JoinGroup, may
+   * finish. Produce requests may not: later writes to the partition must not overtake them, and are
+   * blocked until they are retried on the next broker.
    */
   private closeInTime(connection: FlotillaConnection): void {
     const { platform, requestTimeoutMs } = this.options;
@@ -311,7 +351,8 @@ export class Cluster {
     const unlisten = onAbort(life, close);
     const latest = platform.clock.setTimer(requestTimeoutMs, close);
     const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
-      // Still the current one: no broker answers, and new requests would go on to it.
+      // If it is still the current connection, no other broker has responded, and new requests
+      // would keep using it.
       if (connection === this.current || this.inFlight.hasProduces(connection)) close();
       else this.inFlight.whenIdle(connection, close);
     });
@@ -322,7 +363,7 @@ export class Cluster {
     });
   }
 
-  /** A wrong address shows at once and not only when the last retry is over. */
+  /** Logs each failure, so that a wrong address is visible before the last retry. */
   private async firstOpen(signal: AbortSignal, retryCount: number): Promise<FlotillaConnection> {
     try {
       return await this.open(signal);
@@ -338,7 +379,7 @@ export class Cluster {
 
   private async open(signal: AbortSignal): Promise<FlotillaConnection> {
     const { platform, clientId, requestTimeoutMs } = this.options;
-    // The application may take its time for both.
+    // Both steps call application code, which may be slow.
     const urls = await unlessAborted(this.brokers.urls(platform.clock.monotonic()), signal);
     const login = hasLogin(this.options.login)
       ? await unlessAborted(this.prepareLogin(), signal)
@@ -347,7 +388,7 @@ export class Cluster {
     const giveUp = (): void => round.abort();
     if (signal.aborted) giveUp();
     const unlisten = onAbort(signal, giveUp);
-    // The last broker of the list is tried late when those before it are silent.
+    // The last broker in the list is tried late if the earlier ones do not respond.
     const roundMsMax = this.roundMs + NEXT_BROKER_MS * (urls.length - 1);
     const timer = platform.clock.setTimer(roundMsMax, () => {
       this.roundMs = Math.max(this.roundMs, Math.min(this.roundMs * 2, ROUND_MS_MAX));
@@ -409,7 +450,10 @@ export class Cluster {
     void this.reconnect();
   }
 
-  /** The broker says that it stops: another one takes over at once, and what is in flight gets its answers. */
+  /**
+   * The broker announced its shutdown. Connect to another one immediately, and let requests in
+   * flight complete.
+   */
   private leave(connection: FlotillaConnection, withinMs: number): void {
     if (this.current !== connection) return;
     this.brokerHealth.leaving();
@@ -421,7 +465,7 @@ export class Cluster {
     void this.reconnect();
   }
 
-  /** Reconnects until a broker answers, or `disconnect` is called. */
+  /** Reconnects until a broker responds or `disconnect` is called. */
   private async reconnect(): Promise<void> {
     const { life } = this;
     if (!life || this.connectingFor === life) return;
@@ -449,7 +493,8 @@ export class Cluster {
       } catch (error) {
         if (life.signal.aborted) break;
         const isRefused = error instanceof KafkaJSSASLAuthenticationError;
-        // The application may bring a valid token next time, and a user that is new may not be known everywhere.
+        // Rejected logins are retried first: the application may supply a valid token next time,
+        // and a new user may not have reached every broker yet.
         if (isRefused && attempt > (options.retries ?? RETRIES)) {
           this.isRefused = true;
           this.settleRound((round) => round.reject(error));
@@ -470,7 +515,10 @@ export class Cluster {
   }
 }
 
-/** The function may ask a service that never answers. Then no timer outlives the client. */
+/**
+ * Adds a timeout, because the `brokers` function may call a service that never responds. The timer
+ * does not outlive the client.
+ */
 function answeredInTime(
   brokers: readonly string[] | BrokersFunction,
   clock: Clock,
@@ -484,7 +532,9 @@ function answeredInTime(
   };
 }
 
-/** The brokers may not make topics by themselves: to ask again would change nothing. */
+/**
+ * This error means that the brokers do not create topics automatically, so a retry would not help.
+ */
 function notMade(error: unknown): Error {
   if (error instanceof BrokerError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') {
     return toKafkaJSError(error);
@@ -492,7 +542,10 @@ function notMade(error: unknown): Error {
   throw error;
 }
 
-/** A broker that cannot say whether there is a topic has not answered: after some more of that, another one is asked. */
+/**
+ * If a broker cannot tell whether a topic exists, treat the request as failed. After repeated
+ * failures, the client moves to another broker.
+ */
 function informed(topics: TopicDescription[]): TopicDescription[] {
   const unanswered = topics.find(({ error }) => error?.name === 'LEADER_NOT_AVAILABLE');
   if (unanswered === undefined) return topics;

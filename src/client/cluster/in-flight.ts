@@ -1,18 +1,21 @@
-/** The requests that wait for an answer, by connection: so that one that is left ends when it is of no use any more. */
+/**
+ * Counts the requests in flight per connection, so that an abandoned connection can be closed once
+ * it is idle.
+ */
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ApiName } from './request-observer.ts';
 
 interface Waiting {
   produces: number;
   others: number;
-  /** Called when none is left. */
+  /** Called when no requests are left. */
   onIdle: (() => void) | undefined;
 }
 
 export class InFlight {
   private readonly connections = new Map<FlotillaConnection, Waiting>();
 
-  /** `call` is made before this returns. */
+  /** Invokes `call` synchronously. */
   async during<T>(
     api: ApiName,
     connection: FlotillaConnection,
@@ -37,7 +40,7 @@ export class InFlight {
     return (this.connections.get(connection)?.produces ?? 0) > 0;
   }
 
-  /** Calls `act` when nothing is in flight there, which may be at once. */
+  /** Calls `act` when the connection has no requests in flight, which may be immediately. */
   whenIdle(connection: FlotillaConnection, act: () => void): void {
     const waiting = this.connections.get(connection);
     if (waiting === undefined) act();

@@ -1,10 +1,13 @@
-/** The network events of kafkajs, for the requests of one client. Costs nothing while nobody listens. */
+/**
+ * Emits kafkajs's network events for the requests of one client. Has no overhead while there are no
+ * listeners.
+ */
 import type { Clock } from '../../platform/clock.ts';
 import { KafkaJSProtocolError } from '../errors.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import type { RequestEvent, RequestQueueSizeEvent, RequestTimeoutEvent } from '../types/events.ts';
 
-/** Our operations by the names and keys of the Kafka APIs that correspond. */
+/** The names and keys of the Kafka APIs that correspond to Flotilla's operations. */
 const APIS = {
   Produce: 0,
   Fetch: 1,
@@ -41,7 +44,7 @@ const APIS = {
 export type ApiName = keyof typeof APIS;
 
 export interface RequestListeners {
-  /** Whether anyone listens. */
+  /** True if there is at least one listener. */
   isObserved(): boolean;
   request(payload: RequestEvent['payload']): void;
   requestTimeout(payload: RequestTimeoutEvent['payload']): void;
@@ -61,7 +64,7 @@ export class RequestObserver {
     this.listeners = listeners;
   }
 
-  /** Calls before it returns: requests leave in the order of the calls. */
+  /** Invokes `call` synchronously, so requests are sent in call order. */
   async observe<T>(apiName: ApiName, broker: string, call: () => Promise<T>): Promise<T> {
     const { listeners, clientId } = this;
     this.count += 1;

@@ -1,14 +1,20 @@
-/** `status()`: what happens to a client's connection, for as many as want to know. */
+/**
+ * Implements `status()`: broadcasts changes of the client's connection state to any number of
+ * readers.
+ */
 import type { ClientStatus } from '../types/events.ts';
 
-/** A reader that takes none loses the oldest: the present state is worth more than the history. */
+/**
+ * A reader that falls behind loses the oldest entries, because the current state matters more than
+ * the history.
+ */
 const UNREAD_MAX = 64;
 
 export class StatusFeed {
   private readonly readers = new Set<StatusReader>();
   private last: ClientStatus | undefined;
 
-  /** Begins with how it stands now. */
+  /** The iterator starts with the current status. */
   read(): AsyncIterableIterator<ClientStatus> {
     const reader = new StatusReader(() => this.readers.delete(reader));
     this.readers.add(reader);

@@ -1,4 +1,4 @@
-/** What the brokers said about topics, for `metadataMaxAge`. */
+/** Caches topic metadata for `metadataMaxAge`. */
 import type { PartitionLeadership, TopicDescription } from '../../broker/api.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -7,7 +7,7 @@ import { protocolError } from '../error-mapping.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 
 const LEADER_NOT_AVAILABLE = ERRORS.LEADER_NOT_AVAILABLE.code;
-/** Topics beyond it are asked for again; the oldest go first. */
+/** Beyond this limit, the oldest topics are evicted and must be fetched again. */
 const TOPICS_MAX = 10_000;
 
 interface Known {
@@ -18,9 +18,9 @@ interface Known {
 export interface TopicCacheOptions {
   readonly clock: Clock;
   readonly maxAgeMs: number;
-  /** Asks a broker, with retries. */
+  /** Fetches the metadata from a broker, with retries. */
   readonly describe: (names: readonly string[] | undefined) => Promise<TopicDescription[]>;
-  /** Gives the error that tells why no topic may be made so. */
+  /** Resolves with an error if topics cannot be created automatically. */
   readonly createTopic: (name: string) => Promise<Error | undefined>;
 }
 
@@ -40,22 +40,28 @@ export class TopicCache {
     return known && clock.monotonic() - known.fetchedAt < maxAgeMs ? known.metadata : undefined;
   }
 
-  /** In the order of the partitions. An unknown topic: KafkaJSProtocolError, or it is made when `create` says so. */
+  /**
+   * Returns the partitions in order. An unknown topic is created if `create` is set, and otherwise
+   * throws KafkaJSProtocolError.
+   */
   async partitionsOf(topic: string, { create = false } = {}): Promise<PartitionMetadata[]> {
     return this.fresh(topic) ?? (await this.refresh(topic, { create })).metadata;
   }
 
-  /** Asks a broker, however fresh it is. Until the answer is there, `peek` gives what was known. */
+  /**
+   * Fetches the metadata even if the cached copy is fresh. Until the response arrives, `peek`
+   * returns the old copy.
+   */
   async renewed(topic: string): Promise<PartitionMetadata[]> {
     return (await this.refresh(topic, { create: false })).metadata;
   }
 
-  /** Looks up a topic without asking, however old the answer is. */
+  /** Returns the cached partitions regardless of their age, without sending a request. */
   peek(topic: string): PartitionMetadata[] | undefined {
     return this.known.get(topic)?.metadata;
   }
 
-  /** The next one who asks gets it fresh. */
+  /** Evicts the topic, so that the next lookup fetches it again. */
   forget(topic: string): void {
     this.known.delete(topic);
   }
@@ -64,7 +70,7 @@ export class TopicCache {
     return this.options.describe(undefined);
   }
 
-  /** One question at a time for a topic, whoever wants to know. */
+  /** Concurrent callers share one request per topic. */
   private refresh(topic: string, { create }: { create: boolean }): Promise<Known> {
     const key = `${create}/${topic}`;
     const asking = this.asking.get(key);
@@ -94,7 +100,8 @@ export class TopicCache {
   private keep(topic: string, description: TopicDescription | undefined): Known {
     if (description?.error) {
       const error = topicError(description.error);
-      // A broker that knows nothing at the moment does not know that it is gone.
+      // Other errors do not prove that the topic is gone; the broker may just have no metadata at
+      // the moment.
       if (isUnknownTopic(error)) this.known.delete(topic);
       throw error;
     }

@@ -1,4 +1,7 @@
-/** Whole batches, from plain to compressed and back. The codecs may take their time: some platforms have no others. */
+/**
+ * Compresses and decompresses whole batches. Codecs are asynchronous, because some platforms have
+ * no synchronous ones.
+ */
 import {
   attributesAt,
   BATCH_HEADER_BYTES,
@@ -20,7 +23,7 @@ import {
 
 type ToBytes = ClientPlatform['toBytes'];
 
-/** The batch itself when the codec saves nothing: readers take either. */
+/** Returns the original batch if compression saves nothing. Readers accept both. */
 export async function compressBatch(
   type: CompressionTypes,
   batch: Uint8Array,
@@ -36,7 +39,10 @@ export function isCompressed(batch: Uint8Array): boolean {
   return (attributesAt(batch) & COMPRESSION_MASK) !== 0;
 }
 
-/** A plain batch with the same records. Rejects with a KafkaJSError that says why it cannot be read. */
+/**
+ * Returns an uncompressed batch with the same records. Rejects with a KafkaJSError if the batch
+ * cannot be read.
+ */
 export async function decompressBatch(
   batch: Uint8Array,
   toBytes: ToBytes,

@@ -1,13 +1,17 @@
 /**
- * kafkajs's registry of codecs: `CompressionCodecs[CompressionTypes.Snappy] = () => myCodec` puts in another one. node/
- * and browser entries fill it with what there is.
+ * The kafkajs-compatible codec registry. Register a codec with
+ * `CompressionCodecs[CompressionTypes.Snappy] = () => myCodec`. The Node and browser entry points
+ * register the codecs that their platform provides.
  */
 import type { CompressionTypes } from '../constants.ts';
 import type { Bytes } from '../types/bytes.ts';
 
 export interface CompressionCodec {
   compress(encoder: { readonly buffer: Bytes }): Promise<Uint8Array>;
-  /** Must fail rather than give, or allocate, more than `bytesMax`; what it gives is checked. */
+  /**
+   * Must fail rather than return or allocate more than `bytesMax`. The size of the result is
+   * checked.
+   */
   decompress(bytes: Bytes, bytesMax?: number): Promise<Uint8Array>;
 }
 

@@ -1,9 +1,11 @@
 /**
- * BrokerApi over one connection to a broker: requests out, answers in, many at once. It knows nothing of sockets and
- * runs as it is in Node, in a browser and in the simulator. It repeats nothing and reconnects nothing.
+ * Implements BrokerApi over one broker connection, with many requests in flight. It does not depend
+ * on a socket implementation, and runs unchanged in Node, browsers and the simulator. It neither
+ * retries nor reconnects.
  *
- * Every request ends: with its answer, after its time, or with the connection. An error after a request was sent says
- * so by its name: REQUEST_TIMED_OUT and NETWORK_EXCEPTION leave open whether a write has happened.
+ * Every request ends with a response, a timeout, or the loss of the connection. REQUEST_TIMED_OUT
+ * and NETWORK_EXCEPTION can occur after the request was sent, so the outcome of a write is then
+ * unknown.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type * as api from '../../broker/api.ts';
@@ -49,9 +51,9 @@ import { Views, type Watch, type WatchOptions } from '../views.ts';
 
 export interface BrokerClientOptions {
   readonly clientName: string;
-  /** Beyond what the request itself may take (`timeoutMs`, `waitMsMax`). */
+  /** Added to the time that the request itself allows (`timeoutMs`, `waitMsMax`). */
   readonly requestTimeoutMs: number;
-  /** After so long without a sign of life the broker is asked for one (liveness.ts). */
+  /** After this much silence, the client probes the broker (liveness.ts). */
   readonly silenceMsMax: number;
   /** Without it, `transaction` rejects. */
   readonly transactionCodec?: TransactionCodec | undefined;
@@ -59,9 +61,12 @@ export interface BrokerClientOptions {
   readonly askShare?: AskShare | undefined;
 }
 
-/** The handshake asks the broker for nothing that it does not know. */
+/**
+ * A short timeout is enough, because the broker can answer the handshake without waiting for
+ * anything.
+ */
 const HELLO_MS_MAX = 5000;
-/** How long a silent broker has to answer; at most what it has for any answer. */
+/** How long a silent broker has to answer the probe. Capped by the request timeout. */
 const PROBE_MS_MAX = 10_000;
 const LARGE_BYTES_MIN = 128 * 1024;
 const NO_BYTES = new Uint8Array();
@@ -71,7 +76,7 @@ type AnsweredKind = Exclude<RequestKind, 'addCredit'>;
 type AnswerOf<Kind extends AnsweredKind> = NonNullable<ServerFrame[Kind]>;
 
 export class BrokerClient implements api.BrokerApi {
-  /** Resolves with the reason, as soon as nothing can be asked any more. */
+  /** Resolves with the reason as soon as no more requests can be sent. */
   readonly closed: Promise<string>;
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
@@ -128,7 +133,10 @@ export class BrokerClient implements api.BrokerApi {
     });
   }
 
-  /** The first request; the others wait for its answer. `login`: what it carries of one. */
+  /**
+   * Sends the first request; all others must wait for its response. `login` holds the login fields
+   * of the hello.
+   */
   greet(clientVersion: string, login?: HelloLogin): Promise<AnswerOf<'hello'>> {
     const version = { protocolVersionMin: PROTOCOL_VERSION, protocolVersionMax: PROTOCOL_VERSION };
     const { clientName } = this.options;
@@ -137,7 +145,10 @@ export class BrokerClient implements api.BrokerApi {
     return this.call('hello', { hello }, HELLO_MS_MAX);
   }
 
-  /** The hello after which requests may follow: a listener may want a login before. */
+  /**
+   * Accepts the final hello response, after which requests may be sent. A listener may require a
+   * login first.
+   */
   begin(hello: AnswerOf<'hello'>): ServerHello {
     this.greeting = helloFromWire(hello);
     return this.greeting;
@@ -155,19 +166,23 @@ export class BrokerClient implements api.BrokerApi {
     await this.gone;
   }
 
-  /** The records of one partition as they are committed; see subscription.ts. */
+  /** Streams the records of one partition as they are committed; see subscription.ts. */
   subscribe(options: SubscribeOptions): Subscription {
     return this.subscriptions.open(options);
   }
 
-  /** A JSON view of HTTP, whenever it changes; see views.ts. Throws if the connection has ended. */
+  /**
+   * Delivers a JSON view of the HTTP API whenever it changes; see views.ts. Throws if the
+   * connection has ended.
+   */
   watch(options: WatchOptions): Watch {
     return this.views.open(options);
   }
 
   /**
-   * Called once, when the broker says that it stops soon; at once if it has said so already. What is in flight is still
-   * answered if that is done in time; what comes next belongs on another broker. Gives a function that takes the listener away.
+   * Calls the listener once when the broker announces its shutdown, or immediately if it already
+   * has. Requests in flight still get a response if they finish in time; new requests should go to
+   * another broker. Returns a function that removes the listener.
    */
   onDraining(listener: (withinMs: number) => void): () => void {
     if (this.drainingMs === undefined) this.drainListeners.add(listener);
@@ -188,7 +203,7 @@ export class BrokerClient implements api.BrokerApi {
     );
   }
 
-  /** The records are not copied here; they must not change until the receipt is there. */
+  /** The records are not copied, so they must not change until the receipt arrives. */
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     const produce = requests.produceRequest.toWire(request);
     return responses.produceReceipt.fromWire(
@@ -253,7 +268,7 @@ export class BrokerClient implements api.BrokerApi {
     );
   }
 
-  /** For programs that write the messages of cluster.proto themselves. */
+  /** For callers that encode the messages of cluster.proto themselves. */
   async administer(request: Uint8Array): Promise<Uint8Array> {
     return this.call('administer', { administer: request });
   }
@@ -314,7 +329,7 @@ export class BrokerClient implements api.BrokerApi {
     return this.options.requestTimeoutMs + Math.max(ownMs, 0);
   }
 
-  /** Sends before it returns, so requests leave in the order of the calls. */
+  /** Sends synchronously, so requests go out in call order. */
   private async call<Kind extends AnsweredKind>(
     kind: Kind,
     request: Pick<Request, Kind>,
@@ -344,13 +359,19 @@ export class BrokerClient implements api.BrokerApi {
     return { id, answer };
   }
 
-  /** The time to send a request: on a slow line, a large one takes longer than its answer. */
+  /**
+   * Extra time for sending the request. On a slow link, sending a large request takes longer than
+   * waiting for its response.
+   */
   private sendingMs(chunks: readonly Uint8Array[]): number {
     const bytes = this.connection.bufferedBytes + sizeOf(chunks);
     return bytes < LARGE_BYTES_MIN ? 0 : transferMs(bytes);
   }
 
-  /** A frame that the broker must refuse would end the connection and everything else in flight on it. */
+  /**
+   * An oversized frame would make the broker close the connection, which fails all other requests
+   * in flight.
+   */
   private checkSize(chunks: readonly Uint8Array[]): void {
     const bytesMax = this.greeting?.limits.frameBytesMax;
     const bytes = sizeOf(chunks);
@@ -386,7 +407,10 @@ export class BrokerClient implements api.BrokerApi {
     this.drainListeners.clear();
   }
 
-  /** The broker does not speak the protocol, so nothing that it says can be trusted. */
+  /**
+   * Closes the connection after a protocol violation, because nothing else from this broker can be
+   * trusted.
+   */
   private breakOff(fault: string): BrokerError {
     const reason = `the broker violated the protocol: ${fault}`;
     this.abandon(reason);
@@ -421,7 +445,7 @@ function noSubscriptions(): BrokerError {
   );
 }
 
-/** A sync waits for the member that assigns, which has as long as the longest join. */
+/** A sync waits for the group leader's assignment, which may take as long as the longest join. */
 const SYNC_MS_MAX = 300_000;
 
 function membersWaitMsOf(request: GroupRequest): number {

@@ -1,6 +1,6 @@
 import type { BrokerDescription, ClusterDescription } from '../../broker/api.ts';
 
-/** The scheme of the other brokers' URLs is that of the broker which named them. */
+/** Discovered brokers use the same URL scheme as the broker that reported them. */
 export function schemeOf(url: string): 'ws' | 'wss' {
   return /^(wss|https):/i.test(url) ? 'wss' : 'ws';
 }

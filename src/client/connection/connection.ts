@@ -1,4 +1,4 @@
-/** The client for Node. In a browser take browser.ts, which has the same functions. */
+/** The low-level client for Node. In a browser, use browser.ts, which has the same functions. */
 import { installGroupCodec } from '../group-codec.ts';
 import { socketsWith } from '../node/web-socket.ts';
 import {
@@ -27,7 +27,7 @@ export function connect(url: string, options: ConnectOptions = {}): Promise<Flot
   return openConnection(createSocket, secured(url, options), { ...USUAL, ...options });
 }
 
-/** Connects to the first broker of the list that answers. */
+/** Connects to the first broker in the list that responds. */
 export function connectAny(
   urls: readonly string[],
   options: ConnectOptions = {},

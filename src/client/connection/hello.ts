@@ -2,7 +2,7 @@ import { nodeIdOf, uuidOf } from '../../broker/wire/fields.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 
-/** How the broker introduced itself. */
+/** The broker's handshake response. */
 export interface ServerHello {
   readonly protocolVersion: number;
   readonly serverVersion: string;
@@ -28,7 +28,7 @@ export interface ServerLimits {
 
 export function helloFromWire(wire: flotilla.v1.HelloResponse.$Properties): ServerHello {
   const limits = wire.limits ?? {};
-  // A limit that the broker does not state is none that we know.
+  // A limit that the broker does not report is treated as unlimited.
   const limitOf = (value: number | null | undefined): number => value || Number.MAX_SAFE_INTEGER;
   return {
     protocolVersion: wire.protocolVersion ?? 0,

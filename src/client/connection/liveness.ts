@@ -1,26 +1,31 @@
 /**
- * Notices a broker that is gone without a word: a cable, a frozen machine. A browser can neither send pings nor see those
- * of the broker, so the check is one of the application: after a while without any sign of life the broker is asked
- * something small; when even then nothing comes, it counts as gone. Anything that comes is a sign of life, and so is part of a
- * message. Where these cannot be seen, the broker says before a large message how long it is.
+ * Detects a broker that disappears without closing the connection, for example after a cable is
+ * pulled or a machine freezes. Browsers can neither send pings nor see the broker's, so the check
+ * is at the application level: after a period of silence the client sends a small request, and
+ * gives up if nothing arrives even then. Any incoming data counts as activity, including part of a
+ * message. If the client cannot see partial messages, the broker announces the size of a large
+ * message first.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 
 export interface LivenessOptions {
-  /** The silence after which the client asks the broker for a sign of life. */
+  /** How long the broker may be silent before the client probes it. */
   readonly silenceMs: number;
-  /** How long it then has. */
+  /** How long the broker has to answer the probe. */
   readonly answerMs: number;
   readonly probe: () => void;
   readonly giveUp: (silentMs: number) => void;
-  /** Whether part of a message was seen to come or go since the last call. */
+  /** True if part of a message was sent or received since the last call. */
   readonly hasMoved: () => boolean;
 }
 
-/** Bytes per ms of the slowest lines: phones that have used up their plan get 64 kbit/s. */
+/**
+ * The speed of the slowest links, in bytes per ms: phones that have used up their data plan get 64
+ * kbit/s.
+ */
 const RATE_MIN = 8;
 
-/** How long so many bytes may take. */
+/** The longest time that transferring `bytes` may take. */
 export function transferMs(bytes: number): number {
   return bytes / RATE_MIN;
 }
@@ -28,7 +33,7 @@ export function transferMs(bytes: number): number {
 export class Liveness {
   private readonly clock: Clock;
   private readonly options: LivenessOptions;
-  /** Later than now while a large message is on its way. */
+  /** Lies in the future while a large message is in transit. */
   private heardAtMs: number;
   private timer: Timer;
 
@@ -43,7 +48,7 @@ export class Liveness {
     this.heardAtMs = this.clock.monotonic();
   }
 
-  /** The next message has so many bytes. */
+  /** Extends the deadline for an announced message of this size. */
   expect(bytes: number): void {
     this.heardAtMs = this.clock.monotonic() + transferMs(bytes);
   }
@@ -64,7 +69,7 @@ export class Liveness {
       this.timer = this.listen(leftMs);
       return;
     }
-    // Also after a sleep of this machine, which no silence proves anything about: first it is asked.
+    // Always probe before giving up: if this machine was asleep, the silence proves nothing.
     const heardAtMs = this.heardAtMs;
     this.timer = this.clock.setTimer(answerMs, () => {
       this.look();

@@ -1,4 +1,7 @@
-/** Connecting, on whatever sockets: connection.ts and browser.ts say which. */
+/**
+ * Opens connections on any socket implementation. connection.ts and browser.ts supply the
+ * implementation.
+ */
 import type { BrokerApi, ShareApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -19,25 +22,28 @@ export type CreateSocket = (url: string, signal: AbortSignal | undefined) => Pro
 
 export interface ConnectOptions extends LoginOptions {
   readonly createSocket?: CreateSocket;
-  /** Shows in the broker's log. */
+  /** Appears in the broker's log. */
   readonly clientName?: string;
-  /** How long an answer may take beyond what the request itself allows. */
+  /** How long a response may take, in addition to the time that the request itself allows. */
   readonly requestTimeoutMs?: number;
-  /** After so long without a sign of life the broker is asked for one; without an answer the connection counts as gone. */
+  /**
+   * After this much silence, the client probes the broker. Without a response, the connection is
+   * considered lost.
+   */
   readonly silenceMsMax?: number;
-  /** Gives up connecting; an open connection is ended by `close`. */
+  /** Aborts the connection attempt. To end an open connection, call `close`. */
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
-  /** Every build but `core` brings it along. */
+  /** Supplied by every build except `core`. */
   readonly transactionCodec?: TransactionCodec;
-  /** `connect` of `flotilla/client` brings it along. */
+  /** Supplied by `connect` of `flotilla/client`. */
   readonly askShare?: AskShare;
 }
 
-/** Here nothing has a clock of its own: connection.ts and browser.ts bring the system's. */
+/** This module has no default clock; connection.ts and browser.ts pass the system clock. */
 export type TimedConnectOptions = ConnectOptions & {
   readonly clock: Clock;
-  /** Undefined: to be prepared. */
+  /** If undefined, the login is prepared from the options. */
   readonly login?: Login | undefined;
 };
 
@@ -47,17 +53,24 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly url: string;
   /** Resolves with the reason when the connection has ended, on either side. */
   readonly closed: Promise<string>;
-  /** Takes a ClusterRequest of cluster.proto, and gives the ClusterResponse. */
+  /** Sends a ClusterRequest of cluster.proto and returns the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
-  /** Takes a ShareRequest of share.proto that may wait so long, and gives the ShareResponse. */
+  /**
+   * Sends a ShareRequest of share.proto that may wait up to `waitMs`, and returns the
+   * ShareResponse.
+   */
   shareBytes(request: Uint8Array, waitMs: number): Promise<Uint8Array>;
-  /** The records of one partition as they are committed, pushed as long as there is credit. */
+  /** Streams the records of one partition as they are committed, as long as there is credit. */
   subscribe(request: SubscribeOptions): Subscription;
-  /** A JSON view of HTTP, such as `/v1/topics`, whenever it changes. Throws if the connection has ended. */
+  /**
+   * Delivers a JSON view of the HTTP API, such as `/v1/topics`, whenever it changes. Throws if the
+   * connection has ended.
+   */
   watch(options: WatchOptions): Watch;
   /**
-   * Called once, when the broker says that it stops within so many ms; at once if it has said so already. What is in flight
-   * is answered if that is done in time; what comes next belongs on another broker. Gives a function that takes the listener away.
+   * Calls the listener once when the broker announces that it will stop within `withinMs`, or
+   * immediately if it already has. Requests in flight still get a response if they finish in time;
+   * new requests should go to another broker. Returns a function that removes the listener.
    */
   onDraining(listener: (withinMs: number) => void): () => void;
   /** Requests in flight fail with NETWORK_EXCEPTION. */
@@ -66,9 +79,9 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
 
 const CLIENT_VERSION = '0.1.0';
 export const REQUEST_TIMEOUT_MS = 30_000;
-/** Longer than the broker's ping interval, so that a quiet connection in Node is never asked. */
+/** Longer than the broker's ping interval, so that an idle connection in Node is never probed. */
 const SILENCE_MS_MAX = 20_000;
-/** How long one broker may be silent before the next is tried beside it. */
+/** How long to wait for one broker before trying the next one in parallel. */
 export const NEXT_BROKER_MS = 250;
 
 export async function openConnection(
@@ -105,15 +118,15 @@ export function hasLogin({ sasl, getToken }: LoginOptions): boolean {
   return Boolean(sasl || getToken);
 }
 
-/** Programs that do not log in need not load the code. */
+/** Imported on demand, so that applications without a login do not load the code. */
 export async function prepareLogin(options: LoginSettings): Promise<Login> {
   const { Login } = await import('../login/login.ts');
   return Login.prepare(options);
 }
 
 /**
- * The first broker that answers: they are tried in order, the next one as soon as one fails or is silent for a
- * moment. When one has answered, the others are given up.
+ * Connects to the first broker that responds. Brokers are tried in order, and the next attempt
+ * starts as soon as one fails or is briefly silent. Once one succeeds, the others are aborted.
  */
 export async function openAnyConnection(
   createSocket: CreateSocket,
@@ -169,7 +182,7 @@ export async function openAnyConnection(
   return connection;
 }
 
-/** `host:port` and http URLs are what people have at hand. */
+/** Also accepts `host:port` and HTTP URLs, because users often have those at hand. */
 function webSocketUrl(url: string): string {
   if (/^wss?:\/\//i.test(url)) return url;
   if (/^https?:\/\//i.test(url)) return url.replace(/^http/i, 'ws');

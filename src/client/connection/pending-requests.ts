@@ -9,17 +9,17 @@ interface Pending {
 }
 
 const CORRELATION_ID_MAX = 0xffff_ffff;
-/** Beyond this the caller does not wait for answers at all. */
+/** A caller that reaches this limit is evidently not waiting for responses. */
 const PENDING_MAX = 65_536;
 
-/** The requests that wait for an answer. Each ends exactly once. */
+/** The requests that are waiting for a response. Each one completes exactly once. */
 export class PendingRequests {
   private readonly clock: Clock;
   private readonly isTaken: (id: number) => boolean;
   private readonly requests = new Map<number, Pending>();
   private lastId = 0;
 
-  /** `isTaken`: by something that is not a pending request. */
+  /** `isTaken` reports whether an id is used by something other than a pending request. */
   constructor(clock: Clock, isTaken: (id: number) => boolean) {
     this.clock = clock;
     this.isTaken = isTaken;
@@ -51,7 +51,7 @@ export class PendingRequests {
     });
   }
 
-  /** An answer that nobody waits for is late, and dropped. */
+  /** A response without a pending request arrived too late, and is dropped. */
   resolve(id: number, frame: ServerFrame): void {
     this.take(id)?.resolve(frame);
   }

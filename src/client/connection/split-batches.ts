@@ -1,7 +1,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt } from '../../record/batch-header.ts';
 
-/** The record batches of a fetch lie one behind the other; the results are views. */
+/** Splits the concatenated record batches of a fetch response into views. */
 export function splitBatches(records: Uint8Array): Uint8Array[] {
   const batches: Uint8Array[] = [];
   let at = 0;

@@ -13,21 +13,21 @@ import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { splitBatches } from './split-batches.ts';
 import type { SubscribeOptions, Subscription, SubscriptionStart } from './subscription.ts';
 
-/** What the connection does for them. */
+/** The requests that subscriptions send through the connection. */
 export interface SubscriptionRequests {
-  /** Throws, or has sent it when it returns. */
+  /** Sends the request synchronously, or throws. */
   subscribe(request: flotilla.v1.SubscribeRequest.$Properties): {
     readonly id: number;
     readonly answer: Promise<unknown>;
   };
   unsubscribe(id: number): Promise<unknown>;
-  /** Sends a request that gets no answer. */
+  /** Sends a request that has no response. */
   post(request: Request): void;
 }
 
 interface Active {
   readonly options: SubscribeOptions;
-  /** Undefined until it has started. */
+  /** The next offset. Undefined until the subscription has started. */
   next: Offset | undefined;
   start: SubscriptionStart | undefined;
 }
@@ -60,7 +60,8 @@ export class Subscriptions {
       () => subscription.start!,
       (error: unknown) => {
         this.active.delete(id);
-        // The broker may still start the subscription later, and would send records that nobody takes.
+        // The broker may still start the subscription later, and would then send records that
+        // nothing reads.
         if (isTimeOut(error)) void this.requests.unsubscribe(id).catch(() => undefined);
         throw error;
       },
@@ -74,17 +75,20 @@ export class Subscriptions {
       close: async () => {
         if (!isActive()) return;
         this.active.delete(id);
-        // After a close, nobody waits for the start any more.
+        // After `close`, the caller may no longer handle a rejection of `started`.
         started.catch(() => undefined);
         await this.requests.unsubscribe(id).catch(() => undefined);
       },
     };
   }
 
-  /** Looks at every frame. Gives what is wrong with it, if it is one that cannot be. */
+  /**
+   * Called for every frame. Returns a description of the problem if the frame violates the
+   * protocol.
+   */
   receive(frame: ServerFrame): string | undefined {
     const subscription = this.active.get(frame.correlationId);
-    // One that was closed here may still be sending there.
+    // The broker may still send frames for a subscription that the client has closed.
     if (subscription === undefined) return undefined;
     try {
       this.take(subscription, frame);
@@ -112,7 +116,10 @@ export class Subscriptions {
     }
   }
 
-  /** The connection is gone. Those that have not started hear it from their request. */
+  /**
+   * Called when the connection is lost. Subscriptions that have not started get the error from
+   * their pending request.
+   */
   endAll(error: BrokerError): void {
     for (const [id, { options, next }] of this.active) {
       if (next === undefined) continue;

@@ -1,4 +1,7 @@
-/** A consumer as applications get it: functions without `this`, which may be handed on one by one. */
+/**
+ * Builds the public consumer object. Its functions do not use `this`, so they can be passed around
+ * individually.
+ */
 import type { ClientContext } from '../context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
@@ -11,7 +14,8 @@ export function assembleConsumer(
   config: ConsumerConfig,
   createOwnership: CreateOwnership,
 ): Consumer {
-  // Not left out but undefined is a variable that was not set: without a group every consumer would read all.
+  // An explicit undefined is probably an unset variable. Without a group, every consumer would read
+  // all records.
   if ('groupId' in config && (typeof config.groupId !== 'string' || config.groupId === '')) {
     throw new KafkaJSNonRetriableError(
       'Consumer groupId must be a non-empty string; omit it to read without a group.',

@@ -1,6 +1,6 @@
 /**
- * What Kafka's consumers write into the opaque fields of the group protocol (consumer protocol, version 0 and the
- * front of the later ones), so that one group may have members of several clients.
+ * Encodes the opaque fields of the group protocol as Kafka consumers do (consumer protocol version
+ * 0, which is a prefix of the later versions), so that a group can mix different clients.
  */
 import { ByteReader } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -26,7 +26,7 @@ export function encodeMemberMetadata(fields: Metadata): Uint8Array {
   return writeUserData(writer, fields.userData);
 }
 
-/** Throws MalformedBytes. What later versions have behind these fields is left aside. */
+/** Throws MalformedBytes. Fields that later versions append are ignored. */
 export function decodeMemberMetadata(bytes: Uint8Array): Required<Metadata> {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
@@ -44,7 +44,7 @@ export function encodeMemberAssignment(fields: PartitionsByTopic): Uint8Array {
   return writeUserData(writer, fields.userData);
 }
 
-/** Null for no bytes at all, which is what a member gets that the leader assigned nothing. */
+/** Returns null for empty input, which a member receives if the leader assigned it nothing. */
 export function decodeMemberAssignment(bytes: Uint8Array): {
   version: number;
   assignment: Assignment;
@@ -60,7 +60,7 @@ export function decodeMemberAssignment(bytes: Uint8Array): {
   return { version, assignment: Object.fromEntries(entries), userData: readUserData(reader) };
 }
 
-/** Grows with what is there, whatever the count claims: the reader refuses as soon as the bytes end. */
+/** Does not preallocate from the declared count. The reader throws as soon as the bytes run out. */
 function readArray<Item>(reader: ByteReader, readItem: () => Item): Item[] {
   const items: Item[] = [];
   for (let left = reader.int32(); left > 0; left -= 1) items.push(readItem());

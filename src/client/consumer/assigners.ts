@@ -14,13 +14,17 @@ import {
   encodeMemberMetadata,
 } from './assigner-protocol.ts';
 
-/** Its name is part of the protocol: kafkajs's assigner has the same one, and assigns the same. */
+/**
+ * The name is part of the protocol. The kafkajs assigner has the same name and produces the same
+ * assignment.
+ */
 const NAME = 'RoundRobinAssigner';
 const VERSION = 0;
 
 /**
- * All partitions of all topics, dealt out one by one to the members in the order of their ids. A member that has not
- * subscribed to a topic is passed over; kafkajs would give it the partition, and nobody would read it.
+ * Assigns all partitions of all topics round-robin to the members, sorted by id. Members that do
+ * not subscribe to a topic are skipped; kafkajs would assign them the partition, and it would not
+ * be read.
  */
 const roundRobin: PartitionAssigner = ({ cluster }) => ({
   name: NAME,
@@ -60,7 +64,7 @@ export interface AssignerProtocols {
   readonly MemberAssignment: ISerializer<MemberAssignment>;
 }
 
-/** For assigners of the application's own, in the bytes that it knows. */
+/** Encoders for custom assigners, which return the platform's byte type. */
 export function createAssignerProtocol(toBytes: (bytes: Uint8Array) => Bytes): AssignerProtocols {
   return {
     MemberMetadata: {

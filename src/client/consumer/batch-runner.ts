@@ -1,4 +1,4 @@
-/** One batch through the application's handler: `eachMessage` or `eachBatch`, as kafkajs calls them. */
+/** Passes one batch to the application's `eachMessage` or `eachBatch` handler, as kafkajs does. */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { protocolError } from '../error-mapping.ts';
 import { wholeNumber } from '../numbers.ts';
@@ -9,21 +9,27 @@ import { reasonOf } from './failed-handler.ts';
 import type { KafkaBatch } from './kafka-batch.ts';
 import type { PartitionWorker } from './partition-worker.ts';
 
-/** Our own handlers also get what stands behind the batch. */
+/** Internal handlers also receive the partition's worker. */
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
   eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>;
 }
 
-/** What the consumer does for a handler. */
+/** The consumer operations that a handler can trigger. */
 export interface RunnerHost {
   isRunning(): boolean;
   isPaused(tp: TopicPartition): boolean;
-  /** Returns what resumes it. */
+  /** Returns a function that resumes the partition. */
   pause(tp: TopicPartition): () => void;
   commitIfDue(): Promise<void>;
-  /** Commits for `autoCommit`: a failure is the consumer's, not the handler's. Undefined when nothing is due. */
+  /**
+   * Commits for `autoCommit`. A failure is reported to the consumer, not to the handler. Returns
+   * undefined if no commit is due.
+   */
   autoCommitIfDue(): Promise<void> | undefined;
-  /** Rejects for a worker whose partition was given back: others may be further by now. */
+  /**
+   * Rejects if the worker's partition was revoked, because another member may have advanced
+   * further.
+   */
   commit(offsets: Offsets, worker: PartitionWorker): Promise<void>;
   uncommittedOffsets(): Offsets;
 }
@@ -39,7 +45,7 @@ export class BatchRunner {
     this.host = host;
   }
 
-  /** Rejects with what the handler rejected with. */
+  /** Rejects with the handler's error. */
   async run(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
     const { eachMessage, eachBatch } = this.config;
     const ended = reportBatch(this.context, batch);
@@ -89,7 +95,8 @@ export class BatchRunner {
         });
       throw error;
     }
-    // A handler that was told to stop may have stopped anywhere: what it has resolved itself counts, and no more.
+    // A handler that was told to stop may have stopped anywhere, so only the offsets that it
+    // resolved explicitly count.
     const { eachBatchAutoResolve = true } = this.config;
     const isAutoResolved = eachBatchAutoResolve && !wasToldToStop;
     if (isAutoResolved) worker.resolve(batch.endOffset);
@@ -105,7 +112,8 @@ export class BatchRunner {
       batch,
       resolveOffset: (offset) => {
         const last = batch.messages.at(-1)?.offset;
-        // Behind the last record there may be offsets without one, which nobody could resolve.
+        // The last record may be followed by offsets without a record, which the handler cannot
+        // resolve.
         worker.resolve(offset === last ? batch.endOffset : wholeNumber('offset', offset, -1) + 1);
       },
       heartbeat: heartbeatOf(host, worker),
@@ -120,8 +128,8 @@ export class BatchRunner {
 }
 
 /**
- * Heartbeats are sent without the handler's help. What is left of kafkajs's is that it rejects when the partition is
- * wanted back, so that a handler which calls it between its steps ends soon.
+ * Heartbeats are sent in the background. The kafkajs-style `heartbeat` function only rejects when
+ * the partition is being revoked, so that a handler that calls it between steps ends early.
  */
 export function heartbeatOf(
   host: RunnerHost,
@@ -142,7 +150,9 @@ export function logFailure(
   logger.error(`${handler} failed: ${reasonOf(error)}`, { ...where, stack });
 }
 
-/** Emits that a batch begins, if somebody listens. Returns what to call at its end. */
+/**
+ * Emits the batch start event if there are listeners. Returns a function that emits the end event.
+ */
 export function reportBatch(
   { emitter, platform }: ConsumerContext,
   batch: KafkaBatch,

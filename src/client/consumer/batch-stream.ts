@@ -1,10 +1,14 @@
 /**
- * `for await (const batch of consumer.stream())`: the loop is the handler, and pulls.
+ * Implements `for await (const batch of consumer.stream())`. The loop acts as the handler and pulls
+ * batches.
  *
  *   new -- next --> open -- abort --> ending -- next --> over
- *   and from everywhere, at once: over, when the loop is left, the consumer is stopped, or has crashed for good
  *
- * An abort lets the loop finish the batch in hand. To stop the consumer does not wait for the loop, which may be what stops it.
+ * Any state goes directly to `over` when the loop exits, or the consumer stops or crashes without
+ * restarting.
+ *
+ * An abort lets the loop finish its current batch. Stopping the consumer does not wait for the
+ * loop, because the loop itself may be the caller.
  */
 import { deferred, type Deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -13,18 +17,21 @@ import type { KafkaBatch } from './kafka-batch.ts';
 import type { PartitionWorker } from './partition-worker.ts';
 
 export interface StreamSource {
-  /** Hands batches to `handle` from now on. */
+  /** Starts passing batches to `handle`. */
   start(handle: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>): void;
   /** Calls `end`. */
   stop(): Promise<void>;
-  /** Rejects for a worker whose partition was given back: what it resolved can be committed no more. */
+  /**
+   * Rejects if the worker's partition was revoked, because its resolved offsets can no longer be
+   * committed.
+   */
   commitResolved(worker: PartitionWorker): Promise<void>;
 }
 
 interface Offer {
   readonly batch: KafkaBatch;
   readonly worker: PartitionWorker;
-  /** The handler's end. */
+  /** Resolving this completes the handler call. */
   readonly done: Deferred<void>;
 }
 
@@ -50,7 +57,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     this.signal = signal;
   }
 
-  /** To ask for the next batch says that the one before is processed. */
+  /** Requesting the next batch marks the previous one as processed. */
   async next(): Promise<Result> {
     if (this.waiting) throw new KafkaJSNonRetriableError('Request one batch at a time.');
     if (this.state === 'new') this.open();
@@ -70,7 +77,10 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     return this.waiting.promise;
   }
 
-  /** The loop was left. Its last batch is not resolved, so the next reader gets it again. */
+  /**
+   * Called when the loop exits early. Its last batch is not resolved, so the next reader gets it
+   * again.
+   */
   async return(): Promise<Result> {
     this.looping?.resolve();
     if (this.state === 'new') this.end();
@@ -78,7 +88,10 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     return OVER;
   }
 
-  /** Without a failure the loop just ends. No worker may be able to hand out batches any more. */
+  /**
+   * Ends the loop, with an error if `failure` is given. Call this only when no worker can deliver
+   * batches any more.
+   */
   end(failure?: Error): void {
     if (this.state === 'over') return;
     this.state = 'over';
@@ -108,7 +121,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   private async offer(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
     const offer: Offer = { batch, worker, done: deferred() };
     this.offers.add(offer);
-    // A batch that nobody has taken need not delay the group.
+    // A batch that the loop has not taken yet should not delay a rebalance.
     worker.onStale(() => {
       if (this.offers.delete(offer)) offer.done.resolve();
     });

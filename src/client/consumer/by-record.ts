@@ -1,6 +1,6 @@
 /**
- * What `concurrency` and `retryLater` add to a run. It is loaded only for these, so that pages without them stay small. In
- * virtual time nothing can be loaded, so such worlds import it before they begin.
+ * The code for `concurrency` and `retryLater`. It is loaded on demand to keep browser bundles
+ * small. Modules cannot be loaded in virtual time, so simulations import it before they start.
  */
 export { createRecordWorkers } from './record-handler.ts';
 export { Retries } from './retries/retries.ts';

@@ -1,7 +1,7 @@
 /**
- * Commits what the application has resolved, and nothing else: after so many records, after so much time, at the end of
- * each batch. One commit is on its way at a time; what is resolved meanwhile goes with the next one, so that many small
- * batches do not cost a commit each.
+ * Commits only the offsets that the application has resolved: after a number of records, after an
+ * interval, or at the end of each batch. At most one commit is in flight. Offsets resolved in the
+ * meantime go into the next one, so that many small batches do not need a commit each.
  */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -15,7 +15,7 @@ export interface CommitterOptions {
   readonly intervalMs: number | undefined;
   readonly threshold: number | undefined;
   readonly commit: (offsets: readonly OffsetToCommit[]) => Promise<void>;
-  /** An automatic commit failed for good. */
+  /** Called when an automatic commit fails permanently. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -30,7 +30,7 @@ export class Committer {
   constructor(options: CommitterOptions) {
     this.options = options;
     this.lastCommitMs = options.clock.monotonic();
-    // At 0 there is a commit after each record anyway.
+    // With an interval of 0, every record is committed anyway, so no timer is needed.
     if (options.isAutomatic && options.intervalMs) this.arm(options.intervalMs);
   }
 
@@ -39,8 +39,8 @@ export class Committer {
   }
 
   /**
-   * Commits for the consumer itself. A failure is its own, and not one of the caller's. Undefined when nothing is due, since
-   * this is asked after each message.
+   * Commits automatically. A failure goes to `failed`, not to the caller. Returns undefined instead
+   * of a promise if no commit is due, because this runs after every message.
    */
   automaticallyIfDue(): Promise<void> | undefined {
     if (!this.options.isAutomatic || !this.isDue()) return undefined;
@@ -52,7 +52,7 @@ export class Committer {
     if (this.options.isAutomatic) this.all().catch(this.options.failed);
   }
 
-  /** All that is resolved when its turn comes. */
+  /** Queues a commit of everything that is resolved by the time it is sent. */
   all(): Promise<void> {
     if (this.queued) return this.queued;
     const commit = this.last.then(() => {
@@ -64,29 +64,29 @@ export class Committer {
     return commit;
   }
 
-  /** Resolves when the commits that were asked for so far have their answers. */
+  /** Resolves when all commits requested so far have completed. */
   settled(): Promise<void> {
     return this.last;
   }
 
-  /** Commits the rest before the partitions go to another member. */
+  /** Commits the remaining offsets before the partitions move to another member. */
   async finish(): Promise<void> {
     this.timer?.cancel();
     await this.flush();
   }
 
-  /** The same if only some of them go. */
+  /** Like `finish`, for when only some partitions are revoked. */
   flush(): Promise<void> {
     return this.options.isAutomatic ? this.all() : this.last;
   }
 
-  /** Stops: nothing is sent any more. */
+  /** No commits are sent after this. */
   close(): void {
     this.isClosed = true;
     this.timer?.cancel();
   }
 
-  /** When the threshold or the interval is reached. */
+  /** True when the threshold or the interval is reached. */
   private isDue(): boolean {
     const { clock, positions, intervalMs, threshold } = this.options;
     if (threshold !== undefined && positions.uncommittedCount() >= threshold) return true;

@@ -1,4 +1,4 @@
-/** What the parts of one consumer share. */
+/** The state and settings shared by the components of one consumer. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { type ClientContext, createParts, METADATA_MAX_AGE_MS } from '../context.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
@@ -44,7 +44,7 @@ export interface ConsumerSettings {
 }
 
 export interface ConsumerContext {
-  /** For other clients of the same application. */
+  /** Used to create other clients for the same application. */
   readonly client: ClientContext;
   readonly platform: ClientPlatform;
   readonly cluster: Cluster;
@@ -52,7 +52,7 @@ export interface ConsumerContext {
   readonly logger: Logger;
   readonly clientId: string;
   readonly retry: RetryOptions;
-  /** The pause before the n-th retry in a row, counted from 1. */
+  /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
   readonly settings: ConsumerSettings;
 }
@@ -73,7 +73,10 @@ export function createConsumerContext(
   return { client, platform, clientId, settings, retry, cluster, emitter, logger, backOffMs };
 }
 
-/** Turns an error into one of kafkajs's classes. An unknown one is a fault of the program and is not retried. */
+/**
+ * Converts an error to a kafkajs error class. An unknown error is treated as a bug and is not
+ * retried.
+ */
 export function asKafkaJSError(error: unknown): Error {
   const known = toKafkaJSError(error);
   return 'retriable' in known ? known : new KafkaJSNonRetriableError(known, { cause: known });
@@ -82,7 +85,7 @@ export function asKafkaJSError(error: unknown): Error {
 function settingsOf(config: ConsumerConfig): ConsumerSettings {
   const sessionTimeout = optionalNumber(config, 'sessionTimeout', 30_000);
   const heartbeatInterval = optionalNumber(config, 'heartbeatInterval', 3000);
-  // As with kafkajs, null is no.
+  // As in kafkajs, `null` means false.
   const { allowAutoTopicCreation = true } = config;
   if (heartbeatInterval >= sessionTimeout) {
     throw new KafkaJSNonRetriableError(

@@ -1,4 +1,7 @@
-/** A consumer between `run` and `stop`, or a crash: where its partitions come from, and the handlers at work on them. */
+/**
+ * One run of a consumer, from `run` until `stop` or a crash: the source of its partitions, and the
+ * handlers that process them.
+ */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -21,7 +24,7 @@ import type { Retries } from './retries/retries.ts';
 import { isByRecord, retryTopicsOf } from './run-options.ts';
 import type { SubscribedTopics } from './subscribed-topics.ts';
 
-/** What outlives a run. */
+/** The state that outlives a run. */
 export interface RunOptions {
   readonly context: ConsumerContext;
   readonly config: ConsumerConfig;
@@ -29,13 +32,13 @@ export interface RunOptions {
   readonly createOwnership: CreateOwnership;
   readonly topics: SubscribedTopics;
   readonly assigned: readonly PartitionStart[] | undefined;
-  /** Begins with this run, or with the crash before it. */
+  /** The pauses set during this run, or since the crash that preceded it. */
   readonly paused: PausedPartitions;
-  /** Made while it has no partitions, for the next ones that it gets. */
+  /** Seeks made while the consumer has no partitions. They apply to its next assignment. */
   readonly seeks: PartitionMap<FeedStart>;
-  /** Handlers at work, also those that earlier runs gave up. */
+  /** The running handlers, including those abandoned by earlier runs. */
   readonly handlers: PartitionMap<Set<Promise<void>>>;
-  /** Resolves when no loop of a stream has a batch. */
+  /** Resolves when no stream loop is processing a batch. */
   readonly looping: () => Promise<void>;
   readonly failed: (error: Error) => void;
 }
@@ -77,7 +80,8 @@ export class ConsumerRun {
         topics,
         assigned,
         takeSeek: (tp) => this.takeSeek(tp),
-        // Kept, they would put back or skip the group when a partition comes here later.
+        // Leftover seeks would rewind or advance the group if their partition were assigned to this
+        // consumer later.
         dropSeeks: () => options.seeks.clear(),
         consume: (partitions, progressed) => this.consume(partitions, progressed),
         handlersOf: (tp) => options.handlers.get(tp) ?? [],
@@ -87,7 +91,7 @@ export class ConsumerRun {
     });
   }
 
-  /** Resolves when there are partitions, or the run is over. */
+  /** Resolves when partitions are assigned, or the run has ended. */
   async start(): Promise<void> {
     await this.prepare();
     if (!this.isRunning) return;
@@ -113,7 +117,7 @@ export class ConsumerRun {
     this.ownership.consumption?.wake();
   }
 
-  /** What the application commits itself. */
+  /** Handles an explicit commit by the application. */
   async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
     const early = offsets.find((one) => this.ownership.consumption?.positions.isAhead(one));
     if (early === undefined) return this.ownership.commit(offsets);
@@ -134,7 +138,7 @@ export class ConsumerRun {
     const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
     if (wanted) this.retries = new NewRetries(context, wanted);
     const own = (await this.retries?.open(topics.names)) ?? [];
-    // Stopped meanwhile, perhaps for a run that wants other topics.
+    // The run was stopped in the meantime, and a newer run may need different topics.
     if (!this.isRunning) return;
     await topics.setOwn(own, wanted ? [wanted.parkIn] : []);
     const { retries, runnerHost: host } = this;
@@ -149,7 +153,7 @@ export class ConsumerRun {
     await this.ownership.commit(commitsOf(list));
   }
 
-  /** Others may have the partition by now, and be further. */
+  /** Another member may own the partition by now, and may have advanced further. */
   private requireOwned(worker: PartitionWorker): void {
     if (!this.ownership.consumption?.has(worker)) throw protocolError('REBALANCE_IN_PROGRESS');
   }
@@ -197,7 +201,7 @@ export class ConsumerRun {
     });
   }
 
-  /** New partitions, and new topics that match a pattern. */
+  /** Checks for new partitions, and for new topics that match a pattern. */
   private async lookAtTopics(): Promise<void> {
     if (this.isLooking || !this.isRunning) return;
     this.isLooking = true;

@@ -1,4 +1,4 @@
-/** The consumer that an application holds: kafkajs's, and what that one lacks. */
+/** The application's consumer: the kafkajs API plus Flotilla's extensions. */
 import type { Timer } from '../../platform/clock.ts';
 import { describeGroups } from '../admin/groups.ts';
 import { protocolError } from '../error-mapping.ts';
@@ -36,7 +36,7 @@ export class FlotillaConsumer {
   private readonly config: ConsumerConfig;
   private readonly createOwnership: CreateOwnership;
   private readonly topics: SubscribedTopics;
-  /** The pauses of the present run, or of the next one. */
+  /** The paused partitions of the current run, or of the next one. */
   private pauses = new PausedPartitions();
   private readonly seeks = new PartitionMap<FeedStart>();
   private readonly handlers = new PartitionMap<Set<Promise<void>>>();
@@ -45,9 +45,12 @@ export class FlotillaConsumer {
   private stopping: Promise<void> | undefined;
   private streaming: BatchStream | undefined;
   private restartTimer: Timer | undefined;
-  /** Whether the consumer has crashed and will run again by itself. */
+  /** True if the consumer has crashed and will restart automatically. */
   private isRestarting = false;
-  /** How often the application has said stop: a crash must not start again what was stopped meanwhile. */
+  /**
+   * Counts the calls of `stop`, so that crash recovery does not restart a consumer that was stopped
+   * in the meantime.
+   */
   private stops = 0;
 
   constructor(context: ConsumerContext, config: ConsumerConfig, createOwnership: CreateOwnership) {
@@ -94,7 +97,7 @@ export class FlotillaConsumer {
     }));
   }
 
-  /** Resolves when there are partitions for the first time. What fails from then on is a crash. */
+  /** Resolves after the first assignment. Any later failure is reported as a crash. */
   async run(run: RunConfig = {}): Promise<void> {
     if (this.stopping) {
       const { stops } = this;
@@ -123,7 +126,7 @@ export class FlotillaConsumer {
     return stream;
   }
 
-  /** Waits for the handlers at work; not for the loop of a stream. */
+  /** Waits for running handlers, but not for a stream's loop. */
   async stop(): Promise<void> {
     this.stops += 1;
     this.isRestarting = false;
@@ -172,7 +175,7 @@ export class FlotillaConsumer {
   }
 
   private runStream(stream: BatchStream, run: RunConfig): void {
-    // The loop before this one may just have ended; `run` waits for that.
+    // The previous loop may have just ended, in which case `run` waits for the stop to finish.
     if (this.current && !this.stopping) {
       return stream.end(new KafkaJSNonRetriableError('The consumer is already running.'));
     }
@@ -201,7 +204,7 @@ export class FlotillaConsumer {
       paused: this.pauses,
       failed: (error) => void this.crash(error, started, run),
     });
-    // Before anything is waited for, so that `seek` works right after `run`.
+    // Set before the first await, so that `seek` works right after `run`.
     this.current = started;
     this.isRestarting = false;
     try {
@@ -249,7 +252,7 @@ export class FlotillaConsumer {
     const { retryTime = 0 } = error as { retryTime?: number };
     const delayMs = retryTime || (retry.initialRetryTime ?? RESTART_MS);
     this.restartTimer = platform.clock.setTimer(delayMs, () => {
-      // The application may have called `run` when it heard of the crash.
+      // The application may have called `run` from its crash listener.
       if (!this.current) void this.start(config);
     });
   }
@@ -269,7 +272,7 @@ export class FlotillaConsumer {
   private running(): ConsumerRun {
     this.checkRunning();
     if (this.current) return this.current;
-    // It has no partitions for the moment, as in a rebalance.
+    // The consumer is restarting and has no partitions, as during a rebalance.
     throw protocolError('REBALANCE_IN_PROGRESS');
   }
 

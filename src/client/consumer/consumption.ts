@@ -1,7 +1,8 @@
 /**
- * The partitions that this consumer has at the moment, and the handlers at work on them: from one assignment to the next
- * with the classic protocol, else as long as it is a member, or runs. At most `concurrency` partitions are with the
- * application at a time; the others wait their turn.
+ * The partitions that this consumer currently owns, and the handlers running on them. With the
+ * classic protocol, an instance lasts for one assignment; otherwise it lasts for the whole
+ * membership or run. At most `concurrency` partitions are processed at a time, and the others are
+ * queued.
  */
 import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -12,23 +13,29 @@ import { PartitionMap } from './partition-map.ts';
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 import { Positions } from './positions.ts';
 
-/** A hung handler of another consumer must not block the partition for good. */
+/** A hung handler of another consumer must not block the partition forever. */
 const OTHER_HANDLERS_WAIT_MS = 60_000;
 
 export interface ConsumptionOptions {
   readonly concurrency: number;
   readonly createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
-  /** Where a partition goes on whose wanted offset is gone. */
+  /** Where to continue if the requested offset no longer exists. */
   readonly resetTo: (topic: string) => 'earliest' | 'latest';
   readonly isPaused: (tp: TopicPartition) => boolean;
-  /** The broker does not know the partition as we do. */
+  /** Called when the broker does not know a partition that is in the client's metadata. */
   readonly metadataIsStale: (topic: string) => void;
   readonly failed: (error: Error) => void;
-  /** A batch is done, or a seek: there may be something to commit. */
+  /** Called after a batch or a seek, when there may be something to commit. */
   readonly progressed: () => void;
-  /** Handlers at work. Those that an earlier generation gave up keep their partition until they end. */
+  /**
+   * The running handlers. A handler abandoned by an earlier generation blocks its partition until
+   * it ends.
+   */
   readonly running: PartitionMap<Set<Promise<void>>>;
-  /** Handlers of other consumers in this process for which a new owner of the partition must wait, too. */
+  /**
+   * The handlers of other consumers in this process, which the partition's new owner must also wait
+   * for.
+   */
   readonly runningElsewhere: (tp: TopicPartition) => readonly Promise<void>[];
 }
 
@@ -36,17 +43,26 @@ export interface PartitionStart {
   readonly tp: TopicPartition;
   readonly start: FeedStart;
   readonly committed?: number;
-  /** What the reader before had finished behind that. */
+  /** Lists the records after the committed offset that the previous consumer had finished. */
   readonly note?: string;
 }
 
-/** Less would be a round trip for each small batch; only a consumer with very many partitions comes to it. */
+/**
+ * Less credit would cost a round trip per small batch. Only consumers with very many partitions
+ * reach this minimum.
+ */
 const CREDIT_BYTES_MIN = 16 * 1024;
-/** A broker refuses twice as much. */
+/** The broker rejects twice this amount. */
 const CREDIT_BYTES_MAX = 2 ** 30;
-/** Beside the bytes, since empty records are small in bytes and large in memory. */
+/**
+ * Records are limited as well as bytes, because empty records are small on the wire but large in
+ * memory.
+ */
 const CREDIT_RECORDS = 100_000;
-/** Between two tries to subscribe: longer, and a partition would stand still though it has a leader again. */
+/**
+ * The maximum backoff between subscribe attempts. A longer one would stall a partition that already
+ * has a leader again.
+ */
 const REFUSED_MS_MAX = 5000;
 
 export class Consumption {
@@ -58,7 +74,7 @@ export class Consumption {
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
   private readonly handling = new Set<Promise<void>>();
-  /** Workers whose partitions are being given back. */
+  /** Workers whose partitions are being revoked. */
   private readonly leaving = new Set<Worker>();
   private readonly unlisten: () => void;
   private isStopped = false;
@@ -84,7 +100,7 @@ export class Consumption {
     return this.workers.partitions();
   }
 
-  /** Partitions that came later. */
+  /** Adds partitions that were assigned later. */
   add(partitions: readonly PartitionStart[]): void {
     const share = this.creditBytes(this.workers.size + partitions.length);
     for (const partition of partitions) {
@@ -92,39 +108,46 @@ export class Consumption {
     }
   }
 
-  /** False for one of an earlier assignment, whatever it is still at. */
+  /** False for a worker of an earlier assignment, even if it is still running. */
   has(worker: Worker): boolean {
     return this.workers.get(worker.tp) === worker;
   }
 
-  /** Whether the partition is of this assignment. */
+  /** True if the partition belongs to this assignment. */
   owns(tp: TopicPartition): boolean {
     return this.workers.has(tp);
   }
 
-  /** Whether this assignment started the handler, and it is still at work. */
+  /** True if this assignment started the handler and it is still running. */
   isHandling(handler: Promise<void>): boolean {
     return this.handling.has(handler);
   }
 
-  /** False when it is over, and the seek is for the next assignment. A partition of another consumer stays as it is. */
+  /**
+   * Returns false if consumption has stopped, so that the seek applies to the next assignment. A
+   * seek on a partition that this consumer does not own is ignored.
+   */
   seek(tp: TopicPartition, start: FeedStart): boolean {
     if (this.isStopped) return false;
     const worker = this.workers.get(tp);
     if (worker === undefined) return true;
     this.positions.mayGoBack(tp);
     worker.seek(start);
-    // Its handler may have put a record off. The last commit tells the next owner.
+    // The handler may have deferred a record by seeking back. The final commit passes that position
+    // to the next owner.
     if (this.leaving.has(worker)) worker.stop();
     return true;
   }
 
-  /** Something that kept partitions from being processed may be over. */
+  /** Rechecks all partitions, because a condition that blocked them may have cleared. */
   wake(): void {
     for (const worker of this.workers.values()) worker.wake();
   }
 
-  /** Hands out nothing more and waits for the handlers; true when none is left at work after `waitMsMax`. */
+  /**
+   * Stops delivering records and waits for the handlers. Returns true if all of them finish within
+   * `waitMsMax`.
+   */
   async stop(waitMsMax?: number): Promise<boolean> {
     this.isStopped = true;
     this.unlisten();
@@ -135,7 +158,7 @@ export class Consumption {
     return this.ended([...this.handling], waitMsMax);
   }
 
-  /** As `stop`, for some partitions. They can be committed until `remove`. */
+  /** Like `stop`, for some partitions. Their offsets can be committed until `remove`. */
   release(partitions: readonly TopicPartition[], waitMsMax: number): Promise<boolean> {
     for (const tp of partitions) {
       const worker = this.workers.get(tp)!;
@@ -146,7 +169,10 @@ export class Consumption {
     return this.ended(this.handlersOf(partitions), waitMsMax);
   }
 
-  /** After `release`. Their handlers that are still at work make room for others. */
+  /**
+   * Call this after `release`. Handlers that are still running on these partitions no longer count
+   * toward the concurrency limit.
+   */
   remove(partitions: readonly TopicPartition[]): void {
     for (const handler of this.handlersOf(partitions)) this.handling.delete(handler);
     for (const tp of partitions) {
@@ -186,7 +212,8 @@ export class Consumption {
         retriesMax: context.retry.retries ?? 5,
         backOffMs: context.backOffMs,
         openFeed: (at, readable) => this.openFeed(tp, at, { creditBytes, readable }),
-        // Half of what may lie here, so that the other half comes in while the application is at work.
+        // Half of the prefetch buffer, so that the other half can arrive while the application is
+        // processing.
         batchBytesMax: () => creditBytes / 2,
         ready: (ready) => this.enqueue(ready),
         failed: options.failed,
@@ -278,7 +305,7 @@ export class Consumption {
     return worker.isUrgent ? this.urgent : this.queue;
   }
 
-  /** Partitions take turns. One that has more to hand out stands in line again. */
+  /** Serves partitions round-robin. A partition with more records goes to the back of the queue. */
   private dispatch(): void {
     while (this.handling.size < this.options.concurrency) {
       const worker = firstOf(this.urgent) ?? firstOf(this.queue);
@@ -294,7 +321,7 @@ export class Consumption {
   private process(worker: Worker): void {
     const { running } = this.options;
     const { tp } = worker;
-    // Before the handler begins: the first thing that it does may be to stop this.
+    // Register the handler before it starts, because it may stop the consumer right away.
     const { promise: handled, resolve: ended } = deferred<void>();
     const atWork = running.get(tp) ?? new Set();
     if (atWork.size === 0) running.set(tp, atWork);

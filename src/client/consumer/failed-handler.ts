@@ -1,4 +1,4 @@
-/** What becomes of records whose handler failed. */
+/** Decides what happens to a record whose handler failed. */
 import {
   KafkaJSError,
   KafkaJSNonRetriableError,
@@ -7,7 +7,7 @@ import {
 
 export interface RetryRules {
   readonly retriesMax: number;
-  /** The pause before the n-th retry in a row, counted from 1. */
+  /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
 }
 
@@ -20,10 +20,13 @@ export function reasonOf(thrown: unknown): string {
   }
 }
 
-/** Faults of the program, which do not go away when it runs again. */
+/** Errors that indicate a bug in the application, which a retry would not fix. */
 const UNRECOVERABLE = new Set(['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError']);
 
-/** The pause before the next try, or the error that ends the run. `failures`: in a row, with this one. */
+/**
+ * Returns the backoff before the next attempt, or the error that ends the run. `failures` counts
+ * consecutive failures, including this one.
+ */
 export function retryAfter(
   failure: unknown,
   failures: number,
@@ -45,8 +48,9 @@ function isFaultOfProgram({ name, cause }: Error): boolean {
 }
 
 /**
- * Whether the handler says that no retry can succeed. On the client's own errors, `retriable: false` only means that the failed
- * call must not be repeated: the producer may be connected again, or the leader back, when the record comes next time.
+ * True if the handler's error says that no retry can succeed. On the client's own errors,
+ * `retriable: false` only means that the failed call must not be repeated: by the next delivery,
+ * the producer may have reconnected or the leader may be back.
  */
 export function isFinal(thrown: unknown): boolean {
   const { retriable } = Object(thrown) as { retriable?: unknown };

@@ -1,11 +1,12 @@
 /**
- * Which records of a partition are finished, when they finish in any order. A group keeps one offset: the first record that is
- * not finished. What is finished behind it goes into a note beside that offset, so that whoever reads on there skips it:
+ * Tracks which records of a partition are finished when they can finish out of order. A group
+ * commits one offset: the first unfinished record. Finished records after it are listed in a note
+ * in the offset's metadata, so that the next consumer skips them:
  *
  *   offsets   100 101 102 103 104 105       finished: 101, 102, 104
- *   committed 100, note `finished 100/7: 1+2 1+1`   (after 1 unfinished record 2 finished ones, after 1 another 1)
+ *   committed 100, note `finished 100/7: 1+2 1+1`   (1 unfinished, 2 finished, 1 unfinished, 1 finished)
  *
- * The note counts only beside its own offset, and for records up to its epoch, 7.
+ * The note is valid only with its own offset, and for records up to its epoch (7 in this example).
  */
 interface Range {
   readonly start: number;
@@ -13,25 +14,31 @@ interface Range {
   readonly end: number;
 }
 
-/** Below the 4,096 that brokers take by default. What does not fit is handled again after a crash. */
+/**
+ * Below the brokers' default limit of 4,096. Records that do not fit into the note are handled
+ * again after a crash.
+ */
 const NOTE_LENGTH_MAX = 4000;
 const NOTE = /^finished (\d+)\/(\d+):((?: \d+\+\d+)*)$/;
 
 export class FinishedRecords {
-  /** Records that were read, in the order of the log. */
+  /** Records that were read but not finished, in log order. */
   private readonly unfinished = new Set<number>();
   /** Exclusive: everything before it was read. */
   private end: number;
-  /** Of the last record that was read or noted: a record of a later epoch is none of those in a note. */
+  /**
+   * The epoch of the last record that was read or listed in a note. A note never covers records of
+   * a later epoch.
+   */
   private epoch = -1;
-  /** Where each epoch begins, of those that still matter. */
+  /** The start offset of each epoch that is still needed. */
   private epochs: { readonly start: number; readonly epoch: number }[] = [];
-  /** Finished records at and behind `end`, as they were noted. */
+  /** Finished records at or after `end`, taken from the note. */
   private ahead: Range[] = [];
-  /** How many were finished in all. */
+  /** The total number of finished records. */
   count = 0;
 
-  /** `lastEpoch`: of the record before `offset`. */
+  /** `lastEpoch` is the epoch of the record before `offset`. */
   constructor(start: { readonly offset: number; readonly lastEpoch?: number }, note = '') {
     const { offset, lastEpoch } = start;
     this.end = offset;
@@ -59,7 +66,7 @@ export class FinishedRecords {
     this.epoch = Math.max(epoch, this.epoch);
   }
 
-  /** Whether the record still has to be handled; then it is unfinished from now on. */
+  /** Returns true if the record still has to be handled, and marks it as unfinished. */
   read(offset: number): boolean {
     if (this.ahead.some(({ start, end }) => start <= offset && offset < end)) return false;
     this.unfinished.add(offset);
@@ -77,7 +84,7 @@ export class FinishedRecords {
     this.count += 1;
   }
 
-  /** What to commit. */
+  /** Returns the offset and metadata to commit. */
   progress(): {
     readonly offset: number;
     readonly leaderEpoch?: number;

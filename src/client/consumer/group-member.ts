@@ -1,4 +1,7 @@
-/** Carries out what membership.ts decides: its requests to the coordinator, its timer, its one task at a time. */
+/**
+ * Executes the effects of the state machine in membership.ts: requests to the coordinator, the
+ * timer, and one task at a time.
+ */
 import type { SyncGroupRequest, JoinedMember } from '../../group/requests.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
@@ -24,7 +27,7 @@ export interface GroupMemberOptions extends MembershipOptions {
     members: readonly JoinedMember[],
   ) => Promise<SyncGroupRequest['assignments']>;
   readonly adopt: (generation: Generation) => void;
-  /** Resolves when all partitions are handed back. Never rejects. */
+  /** Resolves when all partitions are released. Never rejects. */
   readonly revoke: (reason: 'rebalance' | 'lost') => Promise<void>;
   readonly failed: (error: Error) => void;
 }
@@ -52,7 +55,7 @@ export class GroupMember {
     this.step({ kind: 'start' });
   }
 
-  /** A commit was refused. */
+  /** Called when a commit is rejected. */
   fenced(generationId: number, error: KafkaJSError): void {
     this.step({ kind: 'fenced', generationId, error });
   }
@@ -61,7 +64,10 @@ export class GroupMember {
     this.step({ kind: 'subscription-changed', topicsDiffer });
   }
 
-  /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
+  /**
+   * Makes a single attempt; if it fails, the coordinator removes the member after the session
+   * timeout. Never rejects.
+   */
   async leave(): Promise<void> {
     const { cluster, logger } = this.context;
     const removalNotices = this.membership.step({ kind: 'leave' }, this.nowMs());
@@ -168,7 +174,10 @@ async function answerOf(broker: FlotillaConnection, effect: Requests): Promise<M
   return { kind: 'beaten', request };
 }
 
-/** A member that ran out of retries starts again, even if the last answer was that its generation is over. */
+/**
+ * A member that ran out of retries restarts, even if the last error was that its generation has
+ * ended.
+ */
 function failureOf({ error, retries }: MemberEffect & { kind: 'fail' }): Error {
   if (retries === 0) return error;
   return new KafkaJSNumberOfRetriesExceeded(error, { retryCount: retries - 1, retryTime: 0 });

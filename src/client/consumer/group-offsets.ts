@@ -1,4 +1,4 @@
-/** Reads and commits the offsets of a group's member. Both group protocols do that in the same way. */
+/** Fetches and commits offsets for a group member. Shared by both group protocols. */
 import type { CommittedOffset, MemberIdentity, OffsetToCommit } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
@@ -15,11 +15,17 @@ import type { OwnershipOptions } from './ownership.ts';
 import { groupByTopic, PartitionMap } from './partition-map.ts';
 import type { Positions } from './positions.ts';
 
-/** A batch may be minutes of work, which a crash would repeat. */
+/** Also commit within a batch, because a batch may be minutes of work that a crash would repeat. */
 const COMMIT_INTERVAL_MS = 1000;
-/** Before a consumer that stops, or joins again, gives up on its last commit. Orchestrators kill after 30 s. */
+/**
+ * How long a stopping or rejoining consumer waits for its final commit. Orchestrators kill a
+ * process after 30 s.
+ */
 const LAST_COMMIT_MS_MAX = 10_000;
-/** Between two questions for offsets that an open transaction may still change. The coordinator waits, too. */
+/**
+ * The delay between fetches of offsets that an open transaction may still change. The coordinator
+ * also waits.
+ */
 const UNSTABLE_PAUSE_MS = 100;
 
 export class GroupOffsets {
@@ -34,7 +40,9 @@ export class GroupOffsets {
     this.intervalMs = optionalNumber(options.run, 'autoCommitInterval', usualMs);
   }
 
-  /** Where the partitions begin. The answer means nothing if `isWanted` has become false. */
+  /**
+   * Returns the start position of each partition. Ignore the result if `isWanted` has become false.
+   */
   async fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]> {
     if (partitions.length === 0) return [];
     const offsets = await this.stableOffsets(partitions, isWanted);
@@ -48,7 +56,10 @@ export class GroupOffsets {
     });
   }
 
-  /** Seeks that waited for these partitions replace their offsets. Call `noteSeeks` once they are consumed. */
+  /**
+   * Replaces committed offsets with pending seeks. Call `noteSeeks` once the partitions are being
+   * consumed.
+   */
   withSeeks(committed: readonly PartitionStart[]): {
     readonly partitions: PartitionStart[];
     readonly noteSeeks: (positions: Positions) => void;
@@ -74,7 +85,7 @@ export class GroupOffsets {
     positions: Positions,
     { commit, failed }: Pick<CommitterOptions, 'commit' | 'failed'>,
   ): Committer {
-    // As in kafkajs, null means no.
+    // As in kafkajs, `null` means false.
     const { autoCommit = true } = this.options.run;
     return new Committer({
       clock: this.options.context.platform.clock,
@@ -84,7 +95,8 @@ export class GroupOffsets {
       threshold: this.threshold,
       commit: (offsets) =>
         commit(offsets).catch((error: unknown) => {
-          // The broker may allow shorter notes than ours. They save work after a crash, and no more.
+          // The broker's metadata limit may be lower than the size of the notes. They only save
+          // work after a crash, so drop them.
           if (typeOf(error) !== 'OFFSET_METADATA_TOO_LARGE') throw error;
           return commit(offsets.map((one) => ({ ...one, metadata: '' })));
         }),
@@ -92,7 +104,10 @@ export class GroupOffsets {
     });
   }
 
-  /** `member` is asked before each attempt, because a retry may come when the partitions have another owner. */
+  /**
+   * `member` is called before each attempt, because the partitions may have another owner by the
+   * time of a retry.
+   */
   async send(
     offsets: readonly OffsetToCommit[],
     member: () => MemberIdentity | undefined,
@@ -120,7 +135,10 @@ export class GroupOffsets {
     emitter.emit('consumer.commit_offsets', payload);
   }
 
-  /** Waits for the commit before partitions go to another member, but not for ever. Never rejects. */
+  /**
+   * Waits a limited time for the final commit before partitions move to another member. Never
+   * rejects.
+   */
   async lastCommit(isIdle: boolean, commit: Promise<void>): Promise<void> {
     const { logger, platform, cluster } = this.options.context;
     if (!isIdle)
@@ -132,7 +150,10 @@ export class GroupOffsets {
     );
   }
 
-  /** To start before an offset that a transaction is about to commit would repeat its work. */
+  /**
+   * Waits for pending transactional commits. Starting before such an offset would repeat the
+   * transaction's work.
+   */
   private async stableOffsets(
     partitions: TopicPartition[],
     isWanted: () => boolean,

@@ -1,7 +1,8 @@
 /**
- * Gets partitions from a group with the classic protocol, one generation after another: joins, fetches the committed offsets, consumes.
- * When the group rebalances, it gives all partitions back: it starts no new batches, lets running handlers finish as
- * long as the group waits, commits what they resolved, and only then rejoins.
+ * Obtains partitions through the classic group protocol. In each generation it joins, fetches the
+ * committed offsets, and consumes. On a rebalance it releases all partitions: it starts no new
+ * batches, lets running handlers finish within the rebalance timeout, commits what they resolved,
+ * and only then rejoins.
  */
 import type {
   JoinedMember,
@@ -58,7 +59,10 @@ export class GroupOwnership implements Ownership, LocalMember {
   /** The generation whose committed offsets are being fetched. */
   private adopting: Generation | undefined;
   private stopping: Promise<void> | undefined;
-  /** What was still at work when it stopped. Later handlers belong to the next run. */
+  /**
+   * The handlers that were still running when this member stopped. Later handlers belong to the
+   * next run.
+   */
   private leftOver: Promise<void>[] | undefined;
 
   constructor(options: OwnershipOptions) {
@@ -162,7 +166,7 @@ export class GroupOwnership implements Ownership, LocalMember {
         numbers.map((partition) => ({ topic, partition })),
       );
       const committed = await this.offsets.fetch(partitions, () => this.adopting === generation);
-      // Another rebalance or a stop may have come first.
+      // A rebalance or a stop may have happened during the fetch.
       if (this.adopting !== generation) return;
       this.begin(generation, committed);
       this.reportJoin(generation, assignment);
@@ -212,7 +216,8 @@ export class GroupOwnership implements Ownership, LocalMember {
   private async finish(): Promise<void> {
     this.adopting = undefined;
     await this.endTurn();
-    // Without this member, the group would take the offsets of that work unchecked, though others read the same records.
+    // Stay registered until these handlers end. Otherwise their offsets would be committed without
+    // a membership check, while other members read the same records.
     this.leftOver = this.host.atWork();
     void Promise.all(this.leftOver).then(() => this.context.client.members.running.delete(this));
     await this.member.leave();
@@ -265,7 +270,8 @@ export class GroupOwnership implements Ownership, LocalMember {
       );
     }
     const { topics } = this.host;
-    // What is new is assigned below if members know it already; a new topic that nobody knew takes another generation.
+    // New partitions of known topics are assigned below. A newly discovered topic needs another
+    // generation.
     if ((await topics.refresh()) === 'topics') this.member.subscriptionChanged(true);
     // Members may subscribe to different topics, and only the leader knows all of them.
     const theirs = members.flatMap(({ metadata }) => decodeMemberMetadata(metadata).topics);

@@ -1,4 +1,4 @@
-/** Chooses the protocol with which a consumer is a member of its group. */
+/** Selects the group protocol that a consumer uses. */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -23,7 +23,10 @@ export function groupOwnership(options: OwnershipOptions): Ownership {
   return isNew ? new NewOrClassic(options) : new GroupOwnership(options);
 }
 
-/** The new protocol, until a join is refused because brokers or group cannot have it. The next run tries it again. */
+/**
+ * Uses the new protocol, and falls back to the classic one if the brokers or the group do not
+ * support it. The next run tries the new protocol again.
+ */
 class NewOrClassic implements Ownership {
   private current: Ownership;
   private classicStart: Promise<void> | undefined;

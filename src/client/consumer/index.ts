@@ -1,4 +1,4 @@
-/** Makes consumers; kafka.ts says with what. */
+/** Creates consumers from the context that kafka.ts supplies. */
 import type { ClientContext } from '../context.ts';
 import { installGroupCodec } from '../group-codec.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';

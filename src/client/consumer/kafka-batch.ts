@@ -1,4 +1,6 @@
-/** Record batches as kafkajs shows them to an application. Nothing is decoded before somebody looks. */
+/**
+ * Presents record batches to the application as kafkajs does. Records are decoded on first access.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { crcIsTrue, leaderEpochAt } from '../../record/batch-header.ts';
 import { iterateRecords, type RecordHeader, type RecordView } from '../../record/records.ts';
@@ -15,7 +17,7 @@ export class KafkaBatch implements Batch {
   readonly topic: string;
   readonly partition: number;
   readonly highWatermark: string;
-  /** Exclusive: where the log goes on behind it, also when its last records are gone by compaction. */
+  /** The offset after this batch (exclusive), even if compaction has removed its last records. */
   readonly endOffset: number;
   private readonly toBytes: ToBytes;
   private taken: TakenBatches;
@@ -34,7 +36,10 @@ export class KafkaBatch implements Batch {
     return this.taken.batches.some(({ bytes }) => isCompressed(bytes));
   }
 
-  /** Before anybody looks: codecs take their time. Rejects with a KafkaJSError for a batch that cannot be read. */
+  /**
+   * Must be called before the records are accessed, because codecs are asynchronous. Rejects with a
+   * KafkaJSError if a batch cannot be read.
+   */
   async decompress(): Promise<void> {
     const batches = await Promise.all(
       this.taken.batches.map(async (batch) => ({
@@ -55,13 +60,13 @@ export class KafkaBatch implements Batch {
     return messages;
   }
 
-  /** One at a time. Throws a KafkaJSError for a batch that cannot be read. */
+  /** Decodes one message at a time. Throws a KafkaJSError if a batch cannot be read. */
   *iterate(): Generator<KafkaMessage, void, undefined> {
     if (this.decoded) return yield* this.decoded;
     for (const record of this.records()) yield toMessage(record);
   }
 
-  /** The records as the log has them: with all headers in their order. */
+  /** The records as stored in the log, with all headers in their original order. */
   *records(): Generator<RecordView, void, undefined> {
     for (const { bytes, from } of this.taken.batches) {
       const records = recordsOf(this.toBytes(bytes));
@@ -107,7 +112,9 @@ function* recordsOf(bytes: Uint8Array): Generator<RecordView, void, undefined> {
   }
 }
 
-/** Gives what iterating gives, without three generators a record. */
+/**
+ * Produces the same messages as `iterate`, without passing each record through three generators.
+ */
 function decodeInto(messages: KafkaMessage[], bytes: Bytes, from: number): void {
   try {
     for (const record of intactRecords(bytes)) {
@@ -127,7 +134,10 @@ function explained(error: unknown): unknown {
   return error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
 }
 
-/** The fields of a record are views of its batch, and of the batch's type: a second view of each cost a fifth of the decoding. */
+/**
+ * A record's fields are views of its batch and already have the right byte type. Creating a second
+ * view of each took a fifth of the decoding time.
+ */
 function toMessage(record: RecordView): KafkaMessage {
   return {
     key: record.key as Bytes | null,
@@ -140,7 +150,7 @@ function toMessage(record: RecordView): KafkaMessage {
   };
 }
 
-/** A key that comes more than once has an array. Like kafkajs, a header without a value gives null. */
+/** A repeated header key maps to an array. As in kafkajs, a header without a value is null. */
 function headersOf(headers: readonly RecordHeader[]): MessageHeaders {
   if (headers.length === 0) return {};
   const byKey = new Map<string, Bytes | Bytes[]>();

@@ -1,21 +1,30 @@
-/** Which records may be handled: of each key only the first that is not finished. Records without a key wait for nobody. */
+/**
+ * Decides which records may be handled: only the first unfinished record of each key. Records
+ * without a key never wait.
+ */
 interface Keyed {
   readonly offset: number;
   readonly key: string | undefined;
 }
 
 export class KeyOrder<Job extends Keyed> {
-  /** One job of each key at most; the earliest comes last. */
+  /** At most one job per key, sorted so that the earliest is last. */
   private startable: Job[] = [];
-  /** The jobs behind the one of their key that is startable, at work, or waits for its next try. */
+  /**
+   * For each key, the jobs queued behind the one that is startable, running, or waiting for a
+   * retry.
+   */
   private readonly behind = new Map<string, Job[]>();
 
-  /** The earliest that may begin, so that little lies behind the first unfinished record. */
+  /** The earliest startable job, which keeps the gap after the first unfinished record small. */
   get next(): Job | undefined {
     return this.startable.at(-1);
   }
 
-  /** In the order of the log, when nothing is startable. `isBusy`: whether somebody is at work on it already. */
+  /**
+   * Call this with jobs in log order, when nothing is startable. `isBusy` reports whether a handler
+   * is already running for a job.
+   */
   add(jobs: readonly Job[], isBusy: (job: Job) => boolean): void {
     const startable: Job[] = [];
     for (const job of jobs) {
@@ -31,7 +40,7 @@ export class KeyOrder<Job extends Keyed> {
     return this.startable.pop();
   }
 
-  /** The next one of its key may begin. */
+  /** Lets the next job with the same key start. */
   finish({ key }: Job): void {
     if (key === undefined) return;
     const next = this.behind.get(key)?.shift();
@@ -39,7 +48,7 @@ export class KeyOrder<Job extends Keyed> {
     else this.putBack(next);
   }
 
-  /** It may begin again. */
+  /** Makes the job startable again. */
   putBack(job: Job): void {
     const { startable } = this;
     let low = 0;

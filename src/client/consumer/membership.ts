@@ -1,14 +1,15 @@
 /**
- * One member of a consumer group, as a state machine: what happened goes in, what to do comes out. It sends nothing and
- * knows no clock; group-member.ts carries its effects out.
+ * The state machine of a consumer group member. It takes events and returns effects. It does no I/O
+ * and has no clock; group-member.ts executes the effects.
  *
  *   outside -> joining -> (assigning, as the leader) -> syncing -> stable -> revoking -> joining ...
  *                 ^______________________ backing-off, after a failure
- *   and from everywhere: left (asked to) and failed (nothing that a retry could mend).
  *
- * The generation is known from `stable` to the end of `revoking`, and no longer than it is valid: who commits asks for
- * it first, so nothing is committed for a generation that is known to be lost. Heartbeats have their own timer and go
- * on while partitions are handed back.
+ * Any state can go to `left` (on request) or `failed` (a retry cannot help).
+ *
+ * The generation is available from `stable` to the end of `revoking`, and only while it is valid.
+ * Every commit reads it first, so nothing is committed for a generation that is known to be lost.
+ * Heartbeats have their own timer and continue while partitions are being revoked.
  */
 import type {
   GroupProtocol,
@@ -31,15 +32,18 @@ export interface MembershipOptions {
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** Failures one after the other; one more and the member fails. */
+  /** The number of consecutive failures that are retried. One more fails the member. */
   readonly retriesMax: number;
-  /** How long to wait before the n-th retry, from 1. */
+  /** The backoff before the n-th retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
   /** Called before each join, because the subscription may have changed. */
   readonly protocols: () => readonly GroupProtocol[];
 }
 
-/** `request` is the number that the effect had: an answer to anything but the latest request of its kind is late. */
+/**
+ * `request` is the number from the effect. Only the response to the latest request of its kind is
+ * used.
+ */
 export type MemberInput =
   | { readonly kind: 'start' }
   | { readonly kind: 'joined'; readonly request: number; readonly response: JoinGroupResponse }
@@ -50,13 +54,13 @@ export type MemberInput =
     }
   | { readonly kind: 'synced'; readonly request: number; readonly response: SyncGroupResponse }
   | { readonly kind: 'beaten'; readonly request: number }
-  /** A join, an assignment, a sync or a heartbeat. */
+  /** A join, assignment, sync or heartbeat failed. */
   | { readonly kind: 'refused'; readonly request: number; readonly error: KafkaJSError }
-  /** A commit found out that its generation is over. */
+  /** A commit was rejected because its generation has ended. */
   | { readonly kind: 'fenced'; readonly generationId: number; readonly error: KafkaJSError }
-  /** All partitions are handed back. */
+  /** All partitions have been released. */
   | { readonly kind: 'revoked' }
-  /** Other topics, or other partitions of them. */
+  /** The subscribed topics or their partitions have changed. */
   | { readonly kind: 'subscription-changed'; readonly topicsDiffer: boolean }
   | { readonly kind: 'tick' }
   | { readonly kind: 'leave' };
@@ -72,11 +76,14 @@ export type MemberEffect =
   | { readonly kind: 'sync'; readonly request: number; readonly body: SyncGroupRequest }
   | { readonly kind: 'heartbeat'; readonly request: number; readonly body: HeartbeatRequest }
   | { readonly kind: 'leave'; readonly body: LeaveGroupRequest }
-  /** Start on these partitions. */
+  /** Start consuming the partitions of this generation. */
   | { readonly kind: 'adopt'; readonly generation: Generation }
-  /** Hand all partitions back and say 'revoked'. When the generation is lost, others may have them already. */
+  /**
+   * Release all partitions, then send the 'revoked' input. If the generation is lost, other members
+   * may already own them.
+   */
   | { readonly kind: 'revoke'; readonly reason: 'rebalance' | 'lost' }
-  /** `retries`: so many were in vain; 0: no retry would mend it. */
+  /** `retries` is the number of failed attempts, or 0 if the error is not retriable. */
   | { readonly kind: 'fail'; readonly error: KafkaJSError; readonly retries: number };
 
 export interface Generation extends MemberIdentity {
@@ -92,7 +99,10 @@ type State =
   | { readonly kind: 'stable'; readonly generation: Generation }
   | { readonly kind: 'revoking'; readonly generation: Generation | undefined };
 
-/** After a refusal, if that is sooner than the next: the session runs on while a coordinator is looked for. */
+/**
+ * The delay after a failed heartbeat, unless the next one is due sooner. The session keeps running
+ * while there is no coordinator.
+ */
 const HEARTBEAT_RETRY_MS = 1000;
 
 const GENERATION_OVER: ReadonlySet<string> = new Set(['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID']);
@@ -123,13 +133,13 @@ export class Membership {
   step(input: MemberInput, nowMs: number): readonly MemberEffect[] {
     this.effects = [];
     const { kind } = this.state;
-    // A member that failed may still be in the group, and can do nothing any more but leave it.
+    // A failed member may still be in the group. The only thing it can do is leave.
     if (kind === 'failed' && input.kind === 'leave') this.leave();
     else if (kind !== 'failed' && kind !== 'left') this.take(input, nowMs);
     return this.effects;
   }
 
-  /** When to say 'tick'. */
+  /** When the next 'tick' input is due. */
   nextTickMs(): number | undefined {
     if (this.state.kind === 'backing-off') return this.state.untilMs;
     return this.generation !== undefined && this.heartbeatInFlight === 0
@@ -261,7 +271,8 @@ export class Membership {
     if (!isAwaited || request !== this.lastRequest) return;
     const name = typeOf(error);
     if (name === 'UNKNOWN_MEMBER_ID') this.memberId = '';
-    // It is normal that a rebalance starts again, and the group waits for this member.
+    // A restarted rebalance is normal, and the group is waiting for this member, so rejoin without
+    // a backoff.
     if (name === 'REBALANCE_IN_PROGRESS') return this.join();
     if (!GENERATION_OVER.has(name) && !error.retriable) return this.fail(error);
     this.retries += 1;
@@ -278,7 +289,8 @@ export class Membership {
   private heartbeatRefused(error: KafkaJSError, nowMs: number): void {
     const name = typeOf(error);
     if (name === 'REBALANCE_IN_PROGRESS') return this.revoke('rebalance');
-    // The coordinator is away or out of reach: the next heartbeat tries again, and a commit in vain does no harm.
+    // The coordinator is down or unreachable. The next heartbeat tries again, and a rejected commit
+    // does no harm.
     if (error.retriable && !GENERATION_OVER.has(name)) {
       this.heartbeatDueMs = Math.min(this.heartbeatDueMs, nowMs + HEARTBEAT_RETRY_MS);
       return;
@@ -304,7 +316,10 @@ export class Membership {
     this.effects.push({ kind: 'revoke', reason });
   }
 
-  /** If a follower joined again with the same topics, nothing would change. So it leaves this to the leader. */
+  /**
+   * A follower that rejoins with the same topics changes nothing, so only the leader rejoins for
+   * new partitions.
+   */
   private subscriptionChanged(topicsDiffer: boolean): void {
     if (this.state.kind !== 'stable') {
       if (topicsDiffer) this.missedChange = 'topics';
@@ -316,7 +331,7 @@ export class Membership {
 
   private leave(): void {
     const { groupId, groupInstanceId } = this.options;
-    // A static member's place is kept for it until its session times out (KIP-345).
+    // A static member does not leave. It stays in the group until its session times out (KIP-345).
     if (this.memberId !== '' && groupInstanceId === undefined) {
       const members = [{ memberId: this.memberId, reason: 'the consumer is stopping' }];
       this.effects.push({ kind: 'leave', body: { kind: 'leave', groupId, members } });

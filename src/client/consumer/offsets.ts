@@ -1,11 +1,11 @@
-/** The offsets and partitions that an application gives. */
+/** Validates the offsets and partitions that an application passes in. */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../numbers.ts';
 import type { TopicPartitionOffsetAndMetadata } from '../types/consumer.ts';
 
-/** Kafka's own words for the two ends. */
+/** Kafka's special offsets for the two ends of a log. */
 export const LATEST = -1;
 export const EARLIEST = -2;
 

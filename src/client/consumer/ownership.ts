@@ -1,4 +1,4 @@
-/** Where a consumer's partitions come from: a group, or its own word. */
+/** The source of a consumer's partitions: a group, or the consumer's own choice. */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
@@ -9,39 +9,42 @@ import type { Consumption, PartitionStart } from './consumption.ts';
 import type { FeedStart } from './partition-feed.ts';
 import type { SubscribedTopics, TopicsChange } from './subscribed-topics.ts';
 
-/** The functions of the consumer that an owner of partitions uses. */
+/** The consumer functions that an Ownership uses. */
 export interface OwnershipHost {
   readonly topics: SubscribedTopics;
   /** The partitions given to `assign`; undefined without it. */
   readonly assigned: readonly PartitionStart[] | undefined;
-  /** A `seek` that waits for its partition, once. */
+  /** Removes and returns the pending seek of a partition. */
   takeSeek(tp: TopicPartition): FeedStart | undefined;
-  /** The assignment is complete. Seeks that still wait were for partitions of other consumers. */
+  /**
+   * Called when the assignment is complete. Any remaining seeks were for partitions of other
+   * consumers.
+   */
   dropSeeks(): void;
-  /** Begins to consume. `progressed`: there may be something to commit. */
+  /** Starts consuming. `progressed` is called when there may be something to commit. */
   consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption;
-  /** The handlers at work on a partition, also those that earlier assignments gave up. */
+  /** The handlers running on a partition, including those abandoned by earlier assignments. */
   handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
-  /** The handlers of all partitions, and the loop of a stream. */
+  /** The running handlers of all partitions, and the loop of a stream. */
   atWork(): Promise<void>[];
   failed(error: Error): void;
 }
 
 export interface Ownership {
-  /** The partitions of now. */
+  /** The currently owned partitions. */
   readonly consumption: Consumption | undefined;
-  /** Resolves when there are partitions for the first time, or never will be. */
+  /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;
-  /** Waits for the handlers, commits, and gives the partitions back. Never rejects. */
+  /** Waits for the handlers, commits, and releases the partitions. Never rejects. */
   stop(): Promise<void>;
-  /** Whether the partition may still come with the assignment that is under way. */
+  /** True if the partition may still arrive with the assignment in progress. */
   awaits?(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;
   commitIfDue(): Promise<void>;
-  /** Undefined when nothing is due. */
+  /** Returns undefined if no commit is due. */
   autoCommitIfDue(): Promise<void> | undefined;
   commit(offsets: readonly OffsetToCommit[]): Promise<void>;
-  /** All that is resolved. */
+  /** Commits all resolved offsets. */
   commitResolved(): Promise<void>;
   uncommittedOffsets(): Offsets;
 }

@@ -1,11 +1,11 @@
 /**
- * The records of one partition, in order, over whatever connections there are: a subscription that is opened again where
- * it was cut off. Nothing is repeated and nothing is left out in silence: what retention took or a truncation changed is
- * told as a gap.
+ * Delivers the records of one partition in order, across reconnects, by reopening the subscription
+ * where it was interrupted. No record is repeated or silently skipped: records lost to retention or
+ * truncation are reported as a gap.
  *
- * Memory is bounded by the credit: what the broker may send, what lies here and what was taken and not given back sum up
- * to it, but for the one batch by which a broker may overdraw it. So an application that does not take pauses the
- * broker, and a paused partition costs nothing.
+ * Credit bounds the memory. What the broker may still send, what is buffered, and what was taken
+ * but not yet returned add up to the credit, plus at most one batch. So an application that stops
+ * taking records pauses the broker, and a paused partition costs nothing.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term, Uuid } from '../../model/ids.ts';
@@ -31,12 +31,13 @@ export type FeedStart =
 /** Records that the reader will not get. */
 export type Gap =
   | Exclude<Continuity, { kind: 'contiguous' }>
-  /** The wanted offset is beyond the end of the log: it is another log than the one that the offset is from. */
+  /** The requested offset is beyond the end of the log, so it must come from a different log. */
   | { readonly kind: 'out-of-range'; readonly from: number };
 
 /**
- * After a gap: 'reset' goes on at `resetTo`, 'continue' at the next record that there is, 'fail' ends the feed. After a
- * truncation 'reset' and 'continue' both go on where the log was cut, since what comes there was never read.
+ * After a gap, 'reset' continues at `resetTo`, 'continue' at the next available record, and 'fail'
+ * ends the feed. After a truncation, both 'reset' and 'continue' resume at the truncation point,
+ * because the records written there have not been read yet.
  */
 export type GapPolicy = 'reset' | 'continue' | 'fail';
 
@@ -49,39 +50,51 @@ export interface FeedOptions {
   readonly resetTo: 'earliest' | 'latest';
   readonly readUncommitted?: boolean;
   readonly clock: Clock;
-  /** The pause before the n-th retry in a row, counted from 1. */
+  /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
 }
 
-/** A connection, as far as a feed needs it. */
+/** The part of a connection that a feed uses. */
 export interface FeedLink {
   subscribe(options: SubscribeOptions): Subscription;
 }
 
 export interface FeedListener {
-  /** The broker has begun to send; `at`: where, when only the broker could know what the earliest or latest record is. */
+  /**
+   * Called when the subscription starts at offset `at`. `end` is set if the broker resolved
+   * 'earliest' or 'latest' to that offset.
+   */
   started(end: 'earliest' | 'latest' | undefined, at: number): void;
   /** Called when there is something to take. */
   readable(): void;
-  /** Called for each answer. One without batches says only that the broker reaches the leader. */
+  /**
+   * Called for each response. A response without batches only confirms that the broker can reach
+   * the leader.
+   */
   received(batchesCount: number): void;
   gap(gap: Gap): void;
-  /** Since then the broker cannot serve the partition; the feed, or the broker for it, tries again. */
+  /**
+   * The broker has been unable to serve the partition since `sinceMs`. The feed or the broker keeps
+   * retrying.
+   */
   refused(error: BrokerError, sinceMs: number): void;
-  /** Called when nothing more will come. */
+  /** Called when the feed ends with an error. */
   failed(error: BrokerError): void;
 }
 
 interface HeldBatch {
   readonly bytes: Uint8Array;
-  /** Records before it are not wanted. */
+  /** Records before this offset are skipped. */
   from: number;
   /** Exclusive. */
   readonly end: number;
 }
 
 export interface TakenBatches {
-  /** The number of the log that they come from. It changes after a truncation. */
+  /**
+   * Identifies the version of the log that the batches came from. It increases after each
+   * truncation.
+   */
   readonly log: number;
   readonly batches: readonly Readonly<HeldBatch>[];
   readonly highWatermark: number;
@@ -97,12 +110,12 @@ export class PartitionFeed {
   private readonly options: FeedOptions;
   private readonly listener: FeedListener;
   private state: State = { kind: 'detached' };
-  /** The place of the next record to receive. */
+  /** The position of the next record to receive. */
   private next: FeedStart;
-  /** The topic that `next` is of: a new one of its name is another log. */
+  /** The topic that `next` refers to. A re-created topic with the same name is a different log. */
   private topicId: Uuid | undefined;
   private held: HeldBatch[] = [];
-  /** Held and taken. */
+  /** Counts batches that are buffered or taken. */
   private usedBytes = 0;
   private usedRecords = 0;
   /** How many bytes the broker may still send. The last batch may exceed this. */
@@ -110,7 +123,7 @@ export class PartitionFeed {
   private leftRecords = 0;
   private highWatermark = 0;
   private log = 0;
-  /** Where each log was cut, by its number. */
+  /** The truncation offset of each log version, indexed by `log`. */
   private readonly cuts: Offset[] = [];
   private retries = 0;
 
@@ -124,7 +137,7 @@ export class PartitionFeed {
     return this.held.length > 0;
   }
 
-  /** Moves over to this connection; without one, waits for the next. */
+  /** Switches to this connection. If it is undefined, waits for the next one. */
   attach(link: FeedLink | undefined): void {
     if (this.state.kind === 'closed') return;
     this.detach();
@@ -132,7 +145,10 @@ export class PartitionFeed {
     if (link !== undefined) this.subscribe(link);
   }
 
-  /** At least one batch if there is any, then as long as `bytesMax` is not exceeded. To be released or put back. */
+  /**
+   * Takes at least one batch if there is any, and more up to `bytesMax`. The caller must return
+   * them with `putBack`.
+   */
   take(bytesMax: number): TakenBatches | undefined {
     if (this.held.length === 0) return undefined;
     let bytes = 0;
@@ -146,7 +162,7 @@ export class PartitionFeed {
     return { log, batches: this.held.splice(0, count), highWatermark };
   }
 
-  /** The application is done with the records before `offset`, and gets the others again. */
+  /** Frees the records before `offset`. The others will be delivered again. */
   putBack({ log, batches }: TakenBatches, offset: number): void {
     const cutAt = Math.min(Infinity, ...this.cuts.slice(log));
     const isGone = (batch: HeldBatch): boolean => batch.end <= offset || batch.end > cutAt;
@@ -188,7 +204,8 @@ export class PartitionFeed {
     const askedMs = clock.monotonic();
     this.leftBytes = Math.max(creditBytes - this.usedBytes, 0);
     this.leftRecords = Math.max(creditRecords - this.usedRecords, 0);
-    // A broker may well speak of the start and of the first records in one breath, before a promise was heard.
+    // The start response and the first records can arrive together, before the callbacks of
+    // `started` have run.
     let isStarted = false;
     const whenStarted = (act: () => void): void => {
       const actIfCurrent = (): void => {
@@ -237,7 +254,7 @@ export class PartitionFeed {
     this.retries = 0;
     this.topicId = start.topicId;
     this.highWatermark = start.highWatermark;
-    // While older records are with the application, its place is among them.
+    // While older records are still being processed, the application's position is among them.
     const end = typeof this.next === 'string' && this.usedRecords === 0 ? this.next : undefined;
     const lastEpoch = typeof this.next === 'string' ? undefined : this.next.lastEpoch;
     this.next =
@@ -245,7 +262,8 @@ export class PartitionFeed {
         ? { offset: start.startOffset }
         : { offset: start.startOffset, lastEpoch };
     this.listener.started(end, start.startOffset);
-    // A truncation frees what was held, and nothing may come that would give the credit back.
+    // A truncation frees buffered batches, and there may be no later event that returns their
+    // credit.
     if (this.follow(start.continuity, link)) this.giveCredit();
   }
 
@@ -273,7 +291,9 @@ export class PartitionFeed {
     this.next = { offset: end, lastEpoch: leaderEpochAt(bytes) as Term };
   }
 
-  /** False when the feed goes on elsewhere than the broker does. */
+  /**
+   * Applies the gap policy. Returns false if the feed does not continue at the broker's position.
+   */
   private follow(continuity: Continuity, link: FeedLink): boolean {
     if (continuity.kind === 'contiguous') return true;
     this.listener.gap(continuity);
@@ -308,7 +328,10 @@ export class PartitionFeed {
     this.next = { offset };
   }
 
-  /** The log was cut in the midst of a batch: what comes before the cut is still wanted. */
+  /**
+   * The log was truncated in the middle of a batch, so the records before the truncation point must
+   * be fetched again.
+   */
   private readAgain(offset: number): void {
     for (const { bytes } of this.held) this.free(bytes);
     this.held = [];
@@ -338,7 +361,8 @@ export class PartitionFeed {
     const delayMs = this.options.backOffMs(this.retries);
     const timer = this.options.clock.setTimer(delayMs, () => this.subscribe(link));
     this.state = { kind: 'waiting', link, timer };
-    // Mostly of this connection, and the next one ends the wait; but a broker says it, too, when it lost the leader.
+    // A network error usually concerns this connection, and the next connection ends the wait. A
+    // broker also returns it when it loses its connection to the leader.
     if (error.errorName !== 'NETWORK_EXCEPTION') this.listener.refused(error, sinceMs);
   }
 
@@ -353,8 +377,9 @@ export class PartitionFeed {
   }
 
   /**
-   * By halves, so that small batches do not cost a frame each. It cannot come to a stand: when the broker has no credit
-   * left and less than half is free, then the rest is used, and this is called again when it is put back.
+   * Returns credit once half of it is free, so that small batches do not cost a frame each. This
+   * cannot deadlock: if the broker has no credit and less than half is free, the rest is in use,
+   * and `putBack` calls this again.
    */
   private giveCredit(): void {
     if (this.state.kind !== 'subscribed') return;

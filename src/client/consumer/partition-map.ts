@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 /** Values by topic and partition. */
 export class PartitionMap<Value> {
   private readonly entries = new Map<string, { readonly tp: TopicPartition; value: Value }>();
-  /** What was asked for last: with each message it is the same partition. */
+  /** Caches the last lookup, because consecutive messages belong to the same partition. */
   private last: { readonly tp: TopicPartition; readonly value: Value | undefined } | undefined;
 
   get size(): number {
@@ -44,7 +44,7 @@ export class PartitionMap<Value> {
   }
 }
 
-/** A partition is a number, so the first slash ends it, whatever a topic is called. */
+/** The partition is a number, so the first slash is an unambiguous separator for any topic name. */
 function keyOf({ topic, partition }: TopicPartition): string {
   return `${partition}/${topic}`;
 }

@@ -1,6 +1,7 @@
 /**
- * Brings the records of one partition to the application, batch after batch, never two at a time. After each batch it
- * stands where the application has resolved to: the end of the batch, somewhere inside, or wherever a seek has put it.
+ * Delivers the records of one partition to the application, one batch at a time. After each batch
+ * it continues from the offset that the application resolved: the end of the batch, an offset
+ * inside it, or the target of a seek.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -10,16 +11,16 @@ import { KafkaBatch } from './kafka-batch.ts';
 import type { FeedLink, FeedStart, PartitionFeed } from './partition-feed.ts';
 import type { Positions } from './positions.ts';
 
-/** Who brings the records of a partition to the application. */
+/** Delivers the records of one partition to the application. */
 export interface Worker {
   readonly tp: TopicPartition;
   /** Whether `process` has something to do. */
   readonly isReady: boolean;
-  /** Goes before others that are ready. */
+  /** Urgent workers run before other ready workers. */
   readonly isUrgent: boolean;
   /** Reads over this connection; without one, waits for the next. */
   attach(link: FeedLink | undefined): void;
-  /** What kept it from being ready may be over. */
+  /** Rechecks whether the worker is ready. */
   wake(): void;
   hold(until: Promise<unknown>): void;
   seek(start: FeedStart): void;
@@ -28,7 +29,7 @@ export interface Worker {
   process(): Promise<void>;
 }
 
-/** What every worker gets from its consumption. */
+/** The options that a Consumption passes to every worker. */
 export interface WorkerOptions extends RetryRules {
   readonly tp: TopicPartition;
   readonly positions: Positions;
@@ -37,19 +38,22 @@ export interface WorkerOptions extends RetryRules {
   readonly isPaused: () => boolean;
   /** Opens a feed that is not attached yet. */
   readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFeed;
-  /** How much of what is there makes one batch. */
+  /** The maximum amount of buffered data to deliver as one batch. */
   readonly batchBytesMax: () => number;
-  /** `process` may be called. */
+  /** Called when `process` may be called. */
   readonly ready: (worker: Worker) => void;
-  /** The handler failed, and no retry is left or would help. */
+  /** Called when the handler failed and the retries are used up or cannot help. */
   readonly failed: (error: Error) => void;
-  /** There may be something to commit. */
+  /** Called when there may be something to commit. */
   readonly progressed: () => void;
 }
 
 export type HandleBatch = (batch: KafkaBatch, worker: PartitionWorker) => Promise<void>;
 
-/** Before a handler that has resolved nothing gets its records again, perhaps with more behind them. */
+/**
+ * The delay before a handler that resolved nothing gets the same records again, possibly with newer
+ * ones.
+ */
 const STANDSTILL_MS = 100;
 
 export class PartitionWorker implements Worker {
@@ -60,16 +64,16 @@ export class PartitionWorker implements Worker {
   private feed: PartitionFeed;
   private link: FeedLink | undefined;
   private batch: KafkaBatch | undefined;
-  /** The index of the next record to process, while there is a batch. */
+  /** The offset of the next record to process, while there is a batch. */
   private position = 0;
   private seekTo: FeedStart | undefined;
   private isStopped = false;
   private staleListener: (() => void) | undefined;
-  /** The partition is still with a handler of an earlier generation. */
+  /** True while a handler of an earlier generation is still running on the partition. */
   private isHeld = false;
   private failures = 0;
   private failedAt = -1;
-  /** The next batch waits for it. */
+  /** Delays the next batch. */
   private pauseTimer: Timer | undefined;
 
   constructor(options: WorkerOptions, start: FeedStart, handle: HandleBatch) {
@@ -89,12 +93,14 @@ export class PartitionWorker implements Worker {
     return this.isStopped || this.seekTo !== undefined;
   }
 
-  /** The partition is given back, or being so. */
+  /** True if the partition has been or is being revoked. */
   get isRevoked(): boolean {
     return this.isStopped;
   }
 
-  /** Calls it when the batch of now becomes stale; once, and only the last one that was given. */
+  /**
+   * Calls the listener once when the current batch becomes stale. Replaces any earlier listener.
+   */
   onStale(listener: () => void): void {
     this.staleListener = listener;
   }
@@ -124,7 +130,7 @@ export class PartitionWorker implements Worker {
 
   stop(): void {
     this.isStopped = true;
-    // Whoever has the partition next begins there.
+    // The partition's next owner starts at the seek target.
     if (typeof this.seekTo === 'object')
       this.options.positions.resolve(this.tp, this.seekTo.offset);
     this.becomeStale();
@@ -132,7 +138,10 @@ export class PartitionWorker implements Worker {
     this.feed.close();
   }
 
-  /** The handler is done with everything before `next`. Too late after a seek, or when the partition is gone. */
+  /**
+   * Marks everything before `next` as processed. Ignored after a seek, or when the partition is
+   * gone.
+   */
   resolve(next: number): void {
     const { batch } = this;
     if (batch === undefined || this.seekTo !== undefined) return;
@@ -171,7 +180,7 @@ export class PartitionWorker implements Worker {
   }
 
   private handlerFailed(error: unknown): void {
-    // The partition has another owner now, who begins at our committed offset.
+    // The partition has a new owner, which starts at the committed offset.
     if (this.isStopped) return;
     this.failures = this.position > this.failedAt ? 1 : this.failures + 1;
     this.failedAt = this.position;

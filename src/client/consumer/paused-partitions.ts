@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 /** The pauses of one topic. As with kafkajs, a partition is still paused when it comes back after a rebalance. */
 interface TopicPauses {
   isAllPaused: boolean;
-  /** Where a partition differs from `isAllPaused`. */
+  /** The partitions whose state differs from `isAllPaused`. */
   readonly exceptions: Set<number>;
 }
 
@@ -27,7 +27,7 @@ export class PausedPartitions {
     this.set(what, false);
   }
 
-  /** A topic without partitions means all that it has and will have. */
+  /** Without `partitions`, this applies to all current and future partitions of the topic. */
   private set({ topic, partitions }: TopicAndPartitions, isPaused: boolean): void {
     const pauses = this.topics.get(topic);
     if (partitions === undefined || pauses === undefined) {

@@ -1,4 +1,4 @@
-/** How far the application has got in each partition, and how far the group knows it. */
+/** Tracks the processed offset and the committed offset of each partition. */
 import type { OffsetToCommit } from '../../group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { FinishedRecords } from './finished-records.ts';
@@ -10,20 +10,23 @@ interface Entry {
   resolved: number | undefined;
   leaderEpoch: number | undefined;
   committed: number | undefined;
-  /** The offset from which resolved but uncommitted records count. */
+  /** The offset from which resolved but uncommitted records are counted. */
   countedFrom: number | undefined;
-  /** Where records finish in any order. It then has the last word on what is resolved. */
+  /** Set if records can finish out of order. It then takes precedence over `resolved`. */
   records: FinishedRecords | undefined;
-  /** What the group knows of it: the note, and how many records were finished. */
+  /** The committed state of `records`: the note, and the number of finished records. */
   note: string;
   noted: number;
-  /** How many were finished when the commit on its way was made. */
+  /** The number of finished records when the commit in flight was built. */
   noting: number;
   /** The open transaction that has an offset for the partition. A commit of the consumer would replace that offset. */
   transaction: object | undefined;
-  /** What a transaction has committed. The consumer commits nothing below it. */
+  /** The offset that a transaction has committed. The consumer commits nothing below it. */
   floor: number;
-  /** A seek is not committed yet. The group's offset may be higher than `committed`, if another client has sent it. */
+  /**
+   * True until a seek is committed. The group's offset may be higher than `committed` if another
+   * client has sent it.
+   */
   hasSought: boolean;
 }
 
@@ -47,38 +50,44 @@ export class Positions {
     });
   }
 
-  /** The partition is given back. */
+  /** Called when the partition is revoked. */
   remove(tp: TopicPartition): void {
     this.entries.delete(tp);
   }
 
-  /** For the partition's worker. A handler that outlives the partition cannot move it when it is added again. */
+  /**
+   * Returns a view for the partition's worker. If the partition is revoked and added again, a
+   * handler that is still running cannot affect the new position.
+   */
   only(tp: TopicPartition): Positions {
     const view = new Positions();
     view.entries.set(tp, this.entries.get(tp)!);
     return view;
   }
 
-  /** Whether the application has got further than the group knows. */
+  /** True if the resolved offset differs from the committed one. */
   isUncommitted(tp: TopicPartition): boolean {
     const entry = this.entries.get(tp);
     return entry?.resolved !== undefined && entry.resolved !== entry.committed;
   }
 
-  /** From now on `records` says what is resolved. */
+  /** From now on, `records` determines what is resolved. */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);
     if (entry) Object.assign(entry, { records, noted: 0, noting: 0 });
   }
 
-  /** False for records of before, when reading has begun anew at one end of the log. */
+  /**
+   * False for an outdated tracker, after reading has restarted at the earliest or latest offset.
+   */
   isFollowing(tp: TopicPartition, records: FinishedRecords | undefined): boolean {
     return this.entries.get(tp)?.records === records;
   }
 
   /**
-   * Reading begins at one end of the log. The next time that end may lie elsewhere, so the place is kept, unless nothing
-   * else would be found then: true when there is something to commit.
+   * Called when reading starts at the earliest or latest offset. That end may move, so the offset
+   * is recorded for commit, unless a restart would read the same records anyway. Returns true if
+   * there is something to commit.
    */
   startAt(tp: TopicPartition, end: 'earliest' | 'latest', at: number): boolean {
     const entry = this.entries.get(tp);
@@ -91,13 +100,16 @@ export class Positions {
     return true;
   }
 
-  /** The application begins here, unless it has begun already. */
+  /** Records where the application starts, unless it has already started. */
   begin(tp: TopicPartition, offset: number): void {
     const entry = this.entries.get(tp);
     if (entry) entry.countedFrom ??= offset;
   }
 
-  /** Everything before `next` is processed. Goes back, too: the last word of the application counts. */
+  /**
+   * Marks everything before `next` as processed. This can move backward, because the application's
+   * latest call wins.
+   */
   resolve(tp: TopicPartition, next: number, leaderEpoch?: number): void {
     const entry = this.entries.get(tp);
     if (entry === undefined) return;
@@ -105,7 +117,7 @@ export class Positions {
     entry.leaderEpoch = leaderEpoch;
   }
 
-  /** Whether a record before this offset is not finished, where the consumer knows that. */
+  /** True if a record before this offset is known to be unfinished. */
   isAhead({ offset, ...tp }: TopicPartition & { readonly offset: number }): boolean {
     const records = this.entries.get(tp)?.records;
     return records !== undefined && offset > records.progress().offset;
@@ -123,7 +135,7 @@ export class Positions {
     }
   }
 
-  /** From now on the consumer leaves the partition's offset to this transaction. */
+  /** The consumer stops committing this partition and leaves its offset to the transaction. */
   lend(tp: TopicPartition, transaction: object): void {
     const entry = this.entries.get(tp);
     if (entry) entry.transaction = transaction;
@@ -141,13 +153,16 @@ export class Positions {
     entry.hasSought = false;
   }
 
-  /** The application seeks, so its position may lie before what a transaction has committed. */
+  /** Called on a seek, after which the position may be below what a transaction has committed. */
   mayGoBack(tp: TopicPartition): void {
     const entry = this.entries.get(tp);
     if (entry) Object.assign(entry, { floor: 0, hasSought: true });
   }
 
-  /** What the consumer may commit by itself. Only a commit that is meant to go back, as after a seek, may lower the offset. */
+  /**
+   * The offsets for an automatic commit. Only a deliberate move backward, such as a seek, may lower
+   * the committed offset.
+   */
   toCommit(): OffsetToCommit[] {
     return this.uncommitted().flatMap((one): OffsetToCommit[] => {
       const { transaction, committed = 0, hasSought } = this.entries.get(one)!;

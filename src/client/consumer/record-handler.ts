@@ -1,4 +1,7 @@
-/** One record through the application's `eachMessage`, while others are with it, too: what `concurrency` and `retryLater` add. */
+/**
+ * Passes one record to the application's `eachMessage`, possibly concurrently with others. Used for
+ * `concurrency` and `retryLater`.
+ */
 import type { ConsumerContext } from './consumer-context.ts';
 import {
   heartbeatOf,
@@ -17,7 +20,7 @@ export interface RecordHandlerOptions {
   readonly context: ConsumerContext;
   readonly run: RunConfig;
   readonly host: RunnerHost;
-  /** With `retryLater`. */
+  /** Set if `retryLater` is used. */
   readonly retries: Retries | undefined;
 }
 
@@ -25,11 +28,13 @@ export function createRecordWorkers(
   options: RecordHandlerOptions,
 ): (worker: WorkerOptions, partition: PartitionStart) => RecordWorker {
   const handler = recordHandler(options);
-  // What reaches a worker then is only that a record could not be handed over, and it may not be lost.
+  // With `retryLater`, a worker only sees a failure if the record could not be written to the next
+  // topic. It must not be lost, so retry forever.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
   return (basics, { start, note }) => {
-    // After a seek, records are to be handled again, whoever is still at work on them.
+    // After a seek, records must be handled again, even if an earlier handler is still processing
+    // them.
     const before = note === undefined ? undefined : last.get(basics.tp);
     const begin = { start, before, ...(note !== undefined && { note }) };
     const worker = new RecordWorker({ ...basics, ...rules }, handler, begin);
@@ -43,7 +48,7 @@ function recordHandler(options: RecordHandlerOptions): RecordHandler {
   return {
     async handle(message, worker) {
       const { tp } = worker;
-      // A record that comes again looks as it did the first time.
+      // A retried record is presented as it was on its first attempt.
       const record = retries?.read(tp, message) ?? { ...tp, message, attempt: 1 };
       const { topic, partition, attempt } = record;
       const heartbeat = heartbeatOf(host, worker);

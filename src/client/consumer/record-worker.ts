@@ -1,9 +1,10 @@
 /**
- * Brings the records of one partition to the application, several at a time, but those of one key one after the other and
- * in order. Records without a key wait for nobody.
+ * Delivers the records of one partition to the application concurrently. Records with the same key
+ * are handled one at a time, in order. Records without a key never wait.
  *
- * It reads on only when it has nothing to hand out. A batch stays in memory until all its records are finished, so the
- * partition's credit bounds how far a slow key lets the others run ahead.
+ * The worker reads ahead only when it has nothing to deliver. A batch stays in memory until all its
+ * records are finished, so the partition's credit limits how far other keys can get ahead of a slow
+ * one.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -16,18 +17,18 @@ import type { FeedLink, FeedStart, PartitionFeed, TakenBatches } from './partiti
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 
 export interface RecordHandler {
-  /** Rejects with what the application's handler rejected with. */
+  /** Rejects with the error of the application's handler. */
   handle(message: KafkaMessage, worker: RecordWorker): Promise<void>;
-  /** Ms until the record may be handled; Infinity: until `wake` is called. */
+  /** Milliseconds until the record may be handled. Infinity means until `wake` is called. */
   delayMs(message: KafkaMessage, tp: TopicPartition): number;
-  /** A record is finished. May wait for a commit. */
+  /** Called when a record is finished. May wait for a commit. */
   finished(): Promise<void> | undefined;
-  /** The records of a batch begin. Returns what to call when all of them are finished. */
+  /** Called when a batch starts. Returns a function to call when all its records are finished. */
   batchBegins(batch: KafkaBatch): (() => void) | undefined;
   isUrgent(topic: string): boolean;
 }
 
-/** Of one feed, with what is left of it to do. */
+/** A batch taken from the feed, with the number of its unfinished records. */
 interface OpenBatch {
   readonly taken: TakenBatches;
   readonly end: number;
@@ -44,29 +45,29 @@ interface Job {
   failures: number;
 }
 
-/** A handler at work, perhaps for longer than its worker has the partition. */
+/** A running handler call, which may outlast its worker's ownership of the partition. */
 interface Work {
-  /** Of the record: with another epoch it is another record. */
+  /** The record's epoch. The same offset with another epoch is a different record. */
   readonly epoch: number;
-  /** Undefined as long as it goes on. */
+  /** Undefined while the handler is running. */
   isFinished: boolean | undefined;
-  /** After a seek: the record is to be handled again, whatever comes of this. */
+  /** Set by a seek: the record must be handled again, regardless of this call's result. */
   isForNothing?: boolean;
-  /** Who has the partition now wants to know. */
+  /** Notifies the partition's current worker when the call ends. */
   ended: (() => void) | undefined;
 }
 
 export interface Beginning {
   readonly start: FeedStart;
-  /** What the reader before had finished behind `start`. */
+  /** Lists the records after `start` that the previous consumer had finished. */
   readonly note?: string;
-  /** Had the partition last; perhaps some of its handlers are still at work. */
+  /** The partition's previous worker. Some of its handlers may still be running. */
   readonly before?: RecordWorker | undefined;
 }
 
-/** How often it is looked whether records may be handled for which nobody knows a time. */
+/** How often to recheck records whose delay is unknown. */
 const LOOK_AGAIN_MS = 1000;
-/** Gives each sequence of bytes a text of its own, as UTF-8 would not. */
+/** Unlike UTF-8, latin1 maps every byte sequence to a distinct string. */
 const decoder = new TextDecoder('latin1');
 
 export class RecordWorker implements Worker {
@@ -79,19 +80,21 @@ export class RecordWorker implements Worker {
   /** Undefined until the first batch shows where the partition begins. */
   private records: FinishedRecords | undefined;
   private readonly order = new KeyOrder<Job>();
-  /** By the offset of the record. Begins with what the worker before did not see the end of. */
+  /**
+   * Handler calls by record offset. Initially contains those that outlasted the previous worker.
+   */
   private readonly works: Map<number, Work>;
   private readonly timers = new Set<Timer>();
   private dueTimer: Timer | undefined;
-  /** They wait for nobody knows how long, and others go before them. */
+  /** Jobs with an unknown delay, which other jobs may overtake. */
   private aside: Job[] = [];
   private atWork = 0;
-  /** A batch that cannot be handed out yet; no other is taken meanwhile. */
+  /** A batch that cannot be delivered yet. No other batch is taken in the meantime. */
   private opening: TakenBatches | undefined;
   private unreadable = 0;
   private seekTo: FeedStart | undefined;
   private isStopped = false;
-  /** The partition is still with a handler that is none of `works`. */
+  /** True while a handler that is not tracked in `works` is still running on the partition. */
   private isHeld = false;
   private readonly knowsWorks: boolean;
 
@@ -113,7 +116,7 @@ export class RecordWorker implements Worker {
     return this.isOpen && !this.options.isPaused() && this.delayMs() <= 0;
   }
 
-  /** The partition is given back, or being so. */
+  /** True if the partition has been or is being revoked. */
   get isRevoked(): boolean {
     return this.isStopped;
   }
@@ -128,7 +131,10 @@ export class RecordWorker implements Worker {
     if (this.isReady) this.options.ready(this);
   }
 
-  /** Handlers of an earlier generation keep their keys, or the partition if it is unknown which these are. */
+  /**
+   * Handlers of an earlier generation block their keys, or the whole partition if their keys are
+   * unknown.
+   */
   hold(until: Promise<unknown>): void {
     if (this.knowsWorks) return;
     this.isHeld = true;
@@ -138,7 +144,9 @@ export class RecordWorker implements Worker {
     });
   }
 
-  /** Handlers at work end first: a record of their keys may come again. */
+  /**
+   * The seek waits for running handlers, because records with their keys may be delivered again.
+   */
   seek(start: FeedStart): void {
     this.seekTo = start;
     for (const [offset, work] of this.works) {
@@ -149,10 +157,10 @@ export class RecordWorker implements Worker {
     if (this.atWork === 0) this.moveToSeek();
   }
 
-  /** What handlers at work finish still counts. */
+  /** Records that running handlers finish after this still count as finished. */
   stop(): void {
     this.isStopped = true;
-    // Whoever has the partition next begins there.
+    // The partition's next owner starts at the seek target.
     if (typeof this.seekTo === 'object') this.follow(new FinishedRecords(this.seekTo));
     this.forget();
     this.feed.close();
@@ -186,7 +194,7 @@ export class RecordWorker implements Worker {
     return !this.isStopped && !this.isHeld && this.seekTo === undefined;
   }
 
-  /** Until the next record may be handled. Infinity: nobody knows. */
+  /** The time until the next record may be handled, or Infinity if unknown. */
   private delayMs(): number {
     const { next } = this.order;
     return next === undefined ? Infinity : this.handler.delayMs(next.message, this.tp);
@@ -217,7 +225,7 @@ export class RecordWorker implements Worker {
 
   private readOn(): void {
     while (this.order.next === undefined && this.opening === undefined && this.isOpen) {
-      // One batch, since each is given back by itself.
+      // Take a single batch, because each one is returned separately.
       const taken = this.feed.take(0);
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
@@ -241,9 +249,10 @@ export class RecordWorker implements Worker {
 
   private open(batch: KafkaBatch, taken: TakenBatches): void {
     const { from } = taken.batches[0]!;
-    // Reading began anew at one end of the log.
+    // Reading restarted at the earliest or latest offset.
     if (!this.options.positions.isFollowing(this.tp, this.records)) this.records = undefined;
-    // The log was cut and goes on with other records. Some before the cut may not be finished.
+    // The log was truncated and continues with different records. Some records before the
+    // truncation point may be unfinished.
     if (this.records !== undefined && from < this.records.readTo)
       return this.seek({ offset: Math.min(from, this.records.progress().offset) });
     let messages: KafkaMessage[];
@@ -276,7 +285,7 @@ export class RecordWorker implements Worker {
     records.leave(end);
     this.order.add(jobs, (job) => this.isBusy(job));
     if (open.unfinished === 0) this.close(open);
-    // No handler will end for the marker of a transaction, and the group would lag behind it.
+    // No handler runs for a transaction marker, so commit now, or the group would show lag.
     if (messages.length === 0) this.options.progressed();
   }
 
@@ -287,7 +296,7 @@ export class RecordWorker implements Worker {
   }
 
   private finish(job: Job): void {
-    // After a seek, the records of before do not count.
+    // Records from before a seek do not count.
     if (this.seekTo !== undefined) return;
     const { offset, batch } = job;
     this.records!.finish(offset);
@@ -296,7 +305,7 @@ export class RecordWorker implements Worker {
     if (!this.isStopped) this.order.finish(job);
   }
 
-  /** Whether a handler of the worker before is still at it. */
+  /** True if a handler of the previous worker is still processing this job's record. */
   private isBusy(job: Job): boolean {
     const work = this.works.get(job.offset);
     if (work?.isFinished !== undefined || work?.epoch !== job.batch.epoch) return false;
@@ -317,9 +326,9 @@ export class RecordWorker implements Worker {
     ended?.();
   }
 
-  /** Its key waits with it, and the others go on. */
+  /** Only records with the same key wait for the retry; the others continue. */
   private handlerFailed(job: Job, error: unknown): void {
-    // Whoever reads on here begins with it.
+    // The record stays unfinished, so the next reader of this offset handles it.
     if (this.isStopped || this.seekTo !== undefined) return;
     job.failures += 1;
     const next = retryAfter(error, job.failures, this.options);

@@ -1,18 +1,18 @@
-/** What an application may ask of a run, and what contradicts itself. */
+/** Validates the options of `run`, and rejects contradictory combinations. */
 import { durationMsOf } from '../../model/duration.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { ConsumerConfig, RetryLater } from '../types/consumer.ts';
 import type { RunConfig } from './batch-runner.ts';
 import type { WantedTopics } from './retries/retry-topics.ts';
 
-/** Whether records are handed out one by one, and finish in any order. */
+/** True if records are delivered individually and can finish out of order. */
 export function isByRecord({ concurrency, retryLater }: RunConfig): boolean {
-  // Of a variable that was not set, NaN is refused later, and does not mean no.
+  // NaN, typically from an unset variable, does not disable concurrency. It is rejected later.
   return (concurrency ?? 0) !== 0 || Boolean(retryLater);
 }
 
 export function checkRun(run: RunConfig, { groupId }: ConsumerConfig): void {
-  // As in kafkajs, null means no.
+  // As in kafkajs, `null` means false.
   const { eachMessage, eachBatch, concurrency, retryLater, autoCommit = true } = run;
   if (typeof eachMessage !== 'function' && typeof eachBatch !== 'function') {
     throw new KafkaJSNonRetriableError('run needs a function as eachMessage or eachBatch.');

@@ -1,4 +1,4 @@
-/** What was subscribed to, and which topics and partitions that is at the moment. */
+/** The consumer's subscriptions, and the topics and partitions that they currently match. */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { isOwnTopic, type TopicPartition } from '../../model/topic-partition.ts';
 import type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from '../types/consumer.ts';
@@ -7,7 +7,7 @@ import { typeOf } from './error-type.ts';
 
 interface Topic {
   readonly fromBeginning: boolean;
-  /** Not by a pattern. */
+  /** True if the topic was subscribed to by name, not by pattern. */
   readonly isNamed?: boolean;
   partitions: readonly number[];
 }
@@ -17,14 +17,17 @@ interface Pattern {
   readonly fromBeginning: boolean;
 }
 
-/** What a look at the cluster has brought. */
+/** What changed in a metadata refresh. */
 export type TopicsChange = 'none' | 'partitions' | 'topics';
 
 export class SubscribedTopics {
   private readonly context: ConsumerContext;
   private readonly topics = new Map<string, Topic>();
   private readonly patterns: Pattern[] = [];
-  /** Topics that the consumer reads for itself, and those that no pattern may bring. */
+  /**
+   * `own` topics are read for the consumer's internal use. `reserved` topics are excluded from
+   * patterns.
+   */
   private own: readonly string[] = [];
   private reserved: readonly string[] = [];
 
@@ -32,7 +35,7 @@ export class SubscribedTopics {
     this.context = context;
   }
 
-  /** Perhaps to a pattern that nothing matches yet. */
+  /** Also true for a pattern that matches nothing yet. */
   get isSubscribed(): boolean {
     return this.topics.size > 0 || this.patterns.length > 0;
   }
@@ -68,7 +71,7 @@ export class SubscribedTopics {
     }
   }
 
-  /** Replaces those of the run before. */
+  /** Replaces the internal topics of the previous run. */
   async setOwn(own: readonly string[], reserved: readonly string[] = []): Promise<void> {
     const named = reserved.find((name) => this.topics.get(name)?.isNamed);
     if (named !== undefined) {
@@ -88,7 +91,7 @@ export class SubscribedTopics {
     }
   }
 
-  /** Asks a broker again. */
+  /** Fetches the metadata again. */
   async refresh(): Promise<TopicsChange> {
     const before = this.topics.size;
     await this.matchPatterns();

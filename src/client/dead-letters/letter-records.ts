@@ -1,4 +1,7 @@
-/** Reads the records of dead letters: the copy in the letter, and the original in the topic that the job came from. */
+/**
+ * Reads the records of dead letters: the copy in the dead letter, and the original in the source
+ * topic.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { RecordView } from '../../record/records.ts';
@@ -6,26 +9,27 @@ import { recordsOf, type Reader, type Stretch } from '../parked/stored-records.t
 import { fingerprintOf, type DeadLetter, type Place } from './letters.ts';
 
 /**
- * `mismatched`: the topic has another record at that offset, or has not reached it. The letter is forged, or the topic was
- * recreated. `gone`: the record was deleted, or this client may not read it.
+ * `mismatched`: the topic has a different record at that offset, or has not reached it, so the dead
+ * letter is forged or the topic was re-created. `gone`: the record was deleted, or this client may
+ * not read it.
  */
 export type Original = RecordView | 'mismatched' | 'gone';
 
 interface Cursor {
   readonly name: string;
   readonly records: AsyncGenerator<RecordView, void, undefined>;
-  /** The partition has no record from here up to `next`. */
+  /** The partition has no record between this offset and `next`. */
   from: number;
   next: RecordView | 'unread' | 'end';
 }
 
 /** Reading past this many records is cheaper than another fetch. */
 const SKIPPED_MAX = 1000;
-/** Each keeps the response of a fetch. */
+/** Each cursor retains a fetch response. */
 const CURSORS_MAX = 16;
 const GONE: ReadonlySet<string> = new Set(['OFFSET_OUT_OF_RANGE', 'UNKNOWN_TOPIC_OR_PARTITION']);
 
-/** Ask in the order of the offsets, so that one fetch serves many letters. */
+/** Read in offset order, so that one fetch serves many dead letters. */
 export class LetterRecords {
   private readonly broker: Reader;
   private readonly decompress: Stretch['decompress'];
@@ -37,7 +41,10 @@ export class LetterRecords {
     this.decompress = decompress;
   }
 
-  /** The letter's copy, or the original if it has none. Undefined if that record is gone. */
+  /**
+   * Returns the dead letter's copy, or the original if it has none. Undefined if that record is
+   * gone.
+   */
   of({ hasRecord, place, source }: DeadLetter): Promise<RecordView | undefined> {
     return this.at(hasRecord ? place : source);
   }

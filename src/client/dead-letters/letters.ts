@@ -1,7 +1,8 @@
 /**
- * The dead letters of a share group that nobody has dealt with yet. Several groups may share their topic, and nothing can be
- * taken out of a log. So whoever puts letters back, or deletes them, adds a receipt to their partition that names their offsets.
- * It comes after them, and so retention never removes it before them.
+ * Lists the unresolved dead letters of a share group. Several groups may share a dead-letter topic,
+ * and records cannot be removed from a log. So putting dead letters back or deleting them appends a
+ * receipt with their offsets to the same partition. The receipt comes after them, so retention
+ * never removes it first.
  */
 import {
   showTopicPartition,
@@ -18,41 +19,52 @@ import {
   type Stretch,
 } from '../parked/stored-records.ts';
 
-/** Of a receipt: the offsets of the letters, with commas between them. */
+/** The header of a receipt: the comma-separated offsets of the dead letters. */
 export const SETTLED_HEADER = '__dlq.settled.offsets';
-/** Of a record that was put back: the group. The topic's other groups can skip the record by it. */
+/**
+ * The header of a record that was put back. It names the group, so that the topic's other groups
+ * can skip the record.
+ */
 export const PUT_BACK_HEADER = '__dlq.put.back.for';
 
 export interface Place extends TopicPartition {
   readonly offset: number;
 }
 
-/** Without its value, so that very many fit into memory. */
+/** Omits the value, so that very many dead letters fit in memory. */
 export interface DeadLetter {
-  /** `orders/0/17`: the same as `source`. */
+  /** `source` as a string, for example `orders/0/17`. */
   readonly id: string;
   readonly source: Place;
-  /** Of the letter. Brokers write it at least once, so `repeats` has the offsets of equal ones in that partition. */
+  /**
+   * The location of the dead letter itself. Brokers write it at least once, so `repeats` lists the
+   * offsets of its duplicates in that partition.
+   */
   readonly place: Place;
   readonly repeats: readonly number[];
   readonly atMs: number;
   readonly attempts: number;
   readonly reason: string;
-  /** Its beginning, as text. */
+  /** The beginning of the key, as text. */
   readonly key: string | undefined;
-  /** Otherwise only the source has the record. */
+  /**
+   * True if the dead letter contains a copy of the record. Otherwise only the source topic has it.
+   */
   readonly hasRecord: boolean;
-  /** A hash of its key and value. */
+  /** A hash of the key and value. */
   readonly fingerprint: string;
 }
 
 export interface Mailbox extends Pick<Stretch, 'decompress'> {
   readonly groupId: string;
-  /** The topic of the dead letters. */
+  /** The dead-letter topic. */
   readonly topic: string;
-  /** Put back the copy in a letter whose original is gone, although anyone who may write `topic` could have forged it. */
+  /**
+   * Puts back a dead letter's copy if the original is gone, although anyone who may write to
+   * `topic` could have forged it.
+   */
   readonly trustsCopies?: boolean;
-  /** The time of what is written. Default: `Date.now`. */
+  /** Supplies the timestamps of written records. Default: `Date.now`. */
   readonly now?: () => number;
 }
 
@@ -65,7 +77,10 @@ const OWN_HEADERS: ReadonlySet<string> = new Set([
 ]);
 const decoder = new TextDecoder();
 
-/** By partition, the oldest first. `lastOffsets`: looks only at so many at the end of each partition. */
+/**
+ * Returns the dead letters by partition, oldest first. `lastOffsets` limits the scan to that many
+ * offsets at the end of each partition.
+ */
 export async function openLetters(
   broker: Reader,
   { groupId, topic, decompress }: Mailbox,
@@ -83,7 +98,8 @@ export async function openLetters(
         const letter = letterIn(record, tp);
         if (letter) open.set(record.offset, letter);
       } else if (group === undefined) {
-        // No letter is a receipt: it has all the headers that the writer of its record chose.
+        // Never treat a dead letter as a receipt, because it carries whatever headers its original
+        // producer chose.
         const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
         for (const offset of settled) open.delete(wholeNumber(offset) ?? -1);
       }
@@ -100,7 +116,7 @@ export function topicsRead(partitions: readonly PartitionProgress[]): ReadonlySe
   );
 }
 
-/** Those that the record had before it became a letter. */
+/** The headers that the record had before it became a dead letter. */
 export function headersOfRecord({ headers }: Pick<RecordView, 'headers'>): RecordHeader[] {
   return headers.filter(({ key }) => !OWN_HEADERS.has(key));
 }
@@ -111,7 +127,10 @@ export function fingerprintOf({ key, value }: RecordView): string {
   return `${murmur2(key ?? NO_BYTES)} ${murmur2(value ?? NO_BYTES)}`;
 }
 
-/** A topic that was recreated has other records at the same offsets, so the id alone does not make a repeat. */
+/**
+ * A re-created topic has different records at the same offsets, so the id alone does not identify a
+ * duplicate.
+ */
 function withoutRepeats(all: Iterable<Found>): DeadLetter[] {
   const firsts = new Map<string, Found>();
   for (const letter of all) {
@@ -123,7 +142,7 @@ function withoutRepeats(all: Iterable<Found>): DeadLetter[] {
   return [...firsts.values()];
 }
 
-/** Undefined for what somebody else wrote there. */
+/** Returns undefined if the record is not a valid dead letter. */
 function letterIn(record: RecordView, tp: TopicPartition): Found | undefined {
   const said = (what: keyof typeof DEAD_LETTER_HEADERS) =>
     textOf(record, DEAD_LETTER_HEADERS[what]);

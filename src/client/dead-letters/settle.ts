@@ -1,6 +1,7 @@
 /**
- * Puts dead letters back, or deletes them. A record is on a majority again before its receipt is written, so an interruption
- * loses nothing. One that comes between the two writes makes the next run repeat that step's records.
+ * Puts dead letters back, or deletes them. A record is committed on a majority before its receipt
+ * is written, so an interruption loses nothing. If it falls between the two writes, the next run
+ * repeats that step's records.
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -18,14 +19,17 @@ import {
 
 type Writer = Reader & Pick<BrokerApi, 'produce'>;
 
-/** What one step has done. Whoever stops between two steps leaves nothing half done. */
+/** The result of one step. Stopping between two steps leaves nothing half done. */
 export interface Step {
   readonly settled: readonly DeadLetter[];
-  /** These and the following stay in the list. They have no copy, and the original is gone. */
+  /**
+   * Dead letters that have no copy and whose original is gone. These, like `unverified` and
+   * `mismatched`, stay in the list.
+   */
   readonly lacking: readonly DeadLetter[];
-  /** The original is gone, so nothing shows that the copy is genuine; see `trustsCopies`. */
+  /** The original is gone, so the copy cannot be verified; see `trustsCopies`. */
   readonly unverified: readonly DeadLetter[];
-  /** The copy differs from the record that the letter names. */
+  /** The copy differs from the record that the dead letter refers to. */
   readonly mismatched: readonly DeadLetter[];
 }
 
@@ -34,8 +38,9 @@ const STEP_BYTES_MAX = 512 * 1024;
 const encoder = new TextEncoder();
 
 /**
- * Each becomes a new record at the end of the partition that it came from, with all its attempts before it. What is written is the
- * original: otherwise anyone who may write a dead letter could have an operator write anything to the source topic.
+ * Appends each dead letter's record to its source partition as a new record, with a fresh attempt
+ * count. It writes the original and not the copy; otherwise anyone who may write a dead letter
+ * could make an operator write anything to the source topic.
  */
 export async function* putBack(
   broker: Writer,
@@ -92,7 +97,10 @@ export async function* discard(
   }
 }
 
-/** A step has one source and one partition of letters, so a partition that refuses makes no other repeat its records. */
+/**
+ * Each step covers one source partition and one dead-letter partition, so a rejected write does not
+ * duplicate records in other partitions.
+ */
 function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void, undefined> {
   const ways = new Map<string, DeadLetter[]>();
   for (const letter of letters) {
@@ -120,11 +128,12 @@ async function writeReceipt(
   receipt.add(
     { topic, partition },
     {
-      // With a key and a value of its own, it outlasts compaction.
+      // A unique key and a non-null value let the receipt survive compaction.
       key: encoder.encode(`${SETTLED_HEADER} ${offset}`),
       value: new Uint8Array(),
       headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
-      // Not older than its letters, whatever the clock here says: retention goes by this time.
+      // Retention uses this timestamp, so it must not be older than the dead letters, whatever the
+      // local clock says.
       timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), nowMs),
     },
   );

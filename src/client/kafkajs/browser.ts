@@ -1,11 +1,14 @@
-/** `flotilla/kafkajs` in browsers: their own WebSocket, unless another is given. kafkajs needs a global Buffer there, and so does this. */
+/**
+ * `flotilla/kafkajs` for browsers. It uses the global WebSocket unless another is given. Like
+ * kafkajs itself, it needs a global Buffer.
+ */
 import type { Socket } from 'node:net';
 import { KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket.ts';
 import type { StandardWebSocketClass } from '../browser/browser-socket.ts';
 import { createSocketFactory, type SocketRequest } from './socket-factory.ts';
 
 export interface SocketFactoryOptions {
-  /** Instead of the global one. */
+  /** Used instead of the global WebSocket. */
   readonly WebSocket?: StandardWebSocketClass;
 }
 
@@ -21,7 +24,7 @@ export function socketFactory(
   const open = (url: string) => new Class(url, KAFKA_SUBPROTOCOL);
   const factory = createSocketFactory(urls, {
     open,
-    // The name, not globalThis.Buffer: bundlers replace it by what they have for it.
+    // Use the bare name, not globalThis.Buffer, so that bundlers can substitute their polyfill.
     toBuffer: (data) => (data instanceof ArrayBuffer ? Buffer.from(data) : undefined),
   });
   return (request) => factory(request) as unknown as Socket;

@@ -1,15 +1,20 @@
-/** Opens the first WebSocket of several URLs that answers: one after the other, without waiting long for one that is silent. */
+/**
+ * Opens a WebSocket to the first of several URLs that responds. The URLs are tried in order,
+ * without waiting long for a silent one.
+ */
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
 
-/** A connection that is being made; its subprotocol is chosen. */
+/** Starts a connection attempt with the subprotocol already set. */
 export type OpenSocket = (url: string) => StandardWebSocket;
 
-/** After which the next URL is tried beside it. kafkajs gives a connection one second. */
+/**
+ * After this delay, the next URL is tried in parallel. kafkajs allows one second for a connection.
+ */
 const NEXT_URL_MS = 250;
 
 export interface Dialed {
   readonly socket: StandardWebSocket;
-  /** The index of the URL that answered. */
+  /** The index of the URL that responded. */
   readonly at: number;
 }
 
@@ -19,7 +24,7 @@ export interface DialHandlers {
   readonly failed: (sentence: string) => void;
 }
 
-/** Begins with the URL number `first`. Returns what gives it up. */
+/** Starts with the URL at index `first`. Returns a function that cancels the attempts. */
 export function dial(
   open: OpenSocket,
   { urls, first }: { readonly urls: readonly string[]; readonly first: number },
@@ -73,7 +78,7 @@ export function dial(
       return void Promise.resolve().then(down);
     }
     attempts.add(socket);
-    // Browsers do not say why, so that a page cannot explore the network behind them.
+    // Browsers give no reason, so that pages cannot scan the local network.
     socket.addEventListener('error', (event) => (why = event?.message ?? ''));
     socket.addEventListener('close', down);
     socket.addEventListener('open', () => {

@@ -1,4 +1,6 @@
-/** `flotilla/kafkajs` in Node: sockets of `ws`, unless others are given. */
+/**
+ * `flotilla/kafkajs` for Node. It uses the `ws` package unless another WebSocket class is given.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
@@ -8,13 +10,14 @@ import { CLOSE_MS_MAX, HANDSHAKE_MS_MAX, readRefusal } from '../node/web-socket.
 import { createSocketFactory, type SocketRequest } from './socket-factory.ts';
 
 export interface SocketFactoryOptions {
-  /** Instead of that of `ws`. */
+  /** Used instead of the WebSocket class of `ws`. */
   readonly WebSocket?: StandardWebSocketClass;
 }
 
 /**
- * For `new Kafka({ brokers: ['flotilla:9092'], socketFactory: socketFactory('ws://localhost:8081') })`. Of several URLs, those
- * that do not answer are passed over. What it gives has of a net.Socket what kafkajs uses.
+ * Use as `new Kafka({ brokers: ['flotilla:9092'], socketFactory:
+ * socketFactory('ws://localhost:8081') })`. If there are several URLs, unresponsive ones are
+ * skipped. The returned sockets implement the part of net.Socket that kafkajs uses.
  */
 export function socketFactory(
   urls: string | readonly string[],
@@ -32,11 +35,11 @@ function openSocket(url: string, ssl: object | undefined): StandardWebSocket {
     perMessageDeflate: false,
     handshakeTimeout: HANDSHAKE_MS_MAX,
     closeTimeout: CLOSE_MS_MAX,
-    // Masks protect proxies from scripts in browsers; all zeros cost nothing.
+    // Masking only protects proxies from browser scripts, and an all-zero mask is free.
     generateMask: (mask: Buffer) => mask.fill(0),
   };
   const socket = new WebSocket(url, KAFKA_SUBPROTOCOL, options);
-  // Instead of the number of the answer alone, as `ws` has it, the broker's sentence.
+  // Report the broker's message; `ws` would only report the status code.
   socket.once('unexpected-response', (_request, response: IncomingMessage) => {
     void readRefusal(response).then((sentence) => {
       socket.emit('error', new Error(`answered ${response.statusCode}: ${sentence}`));

@@ -1,22 +1,27 @@
 /**
- * As much of a net.Socket as kafkajs uses, over a WebSocket: bytes out, bytes in, and the events by which kafkajs learns how
- * it goes. Where a message ends means nothing.
+ * Implements the part of net.Socket that kafkajs uses, over a WebSocket: a byte stream in each
+ * direction, and the lifecycle events. Message boundaries have no meaning.
  *
  *   connecting -> open -> ended
  *
- * `end`: the broker has closed, in order. `error`: it cannot be reached, it refuses, or the connection is lost. Then `close`.
+ * `end` is emitted when the broker closes the connection cleanly. `error` is emitted when the
+ * broker is unreachable, rejects the connection, or the connection is lost. Both are followed by
+ * `close`.
  */
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket.ts';
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
 import { dial, type Dialed, type OpenSocket } from './dial.ts';
 
-/** `write` says stop from here on ... */
+/** Above this many buffered bytes, `write` returns false. */
 const HIGH_MARK_BYTES = 8 * 1024 * 1024;
-/** ... and `drain` comes when as much is left as this. Nobody tells when a WebSocket's buffer has drained. */
+/**
+ * `drain` is emitted when the buffer falls to this size. WebSockets have no drain event, so the
+ * buffer is polled.
+ */
 const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 const DRAIN_CHECK_MS = 20;
 const CLOSED_IN_ORDER: readonly number[] = [1000, 1001, 1005];
-/** No close frame came. */
+/** The connection ended without a close frame. */
 const LOST = 1006;
 
 export interface SocketEvents {
@@ -45,9 +50,9 @@ export interface KafkaSocketOptions {
   /** The index of the URL that is tried first. */
   readonly first: number;
   readonly open: OpenSocket;
-  /** Called with the index of the URL that answered. */
+  /** Called with the index of the URL that responded. */
   readonly opened: (at: number) => void;
-  /** What came, as kafkajs wants it: a Buffer. */
+  /** Converts a received message to the Buffer that kafkajs expects. */
   readonly toBuffer: (data: unknown) => Uint8Array | undefined;
 }
 
@@ -93,8 +98,8 @@ export class KafkaSocket {
   }
 
   /**
-   * Returns false if the caller should stop until `drain`; the bytes are queued all the same. They must not change
-   * afterwards.
+   * Returns false if the caller should pause until `drain`; the bytes are queued either way. They
+   * must not be modified afterwards.
    */
   write(bytes: Uint8Array): boolean {
     if (this.isEnded) {
@@ -107,7 +112,7 @@ export class KafkaSocket {
     return this.hasRoom();
   }
 
-  /** What was written still goes out. */
+  /** Bytes already written are still sent. */
   end(): this {
     return this.finish();
   }
@@ -117,7 +122,7 @@ export class KafkaSocket {
     return this.finish();
   }
 
-  /** `timeout` is told when nothing went either way for so long; 0: never. */
+  /** Emits `timeout` after `afterMs` without traffic in either direction. 0 disables it. */
   setTimeout(afterMs: number, listener?: () => void): this {
     if (listener !== undefined) this.once('timeout', listener);
     this.silenceMs = afterMs;
@@ -125,7 +130,7 @@ export class KafkaSocket {
     return this;
   }
 
-  /** The broker sees to that: it pings. */
+  /** Does nothing, because the broker sends pings. */
   setKeepAlive(): this {
     return this;
   }
@@ -231,7 +236,7 @@ export class KafkaSocket {
   }
 }
 
-/** The reason of a close frame is a sentence of the broker's. */
+/** The reason in a close frame is the broker's error message. */
 function closeError(code: number, reason: string): SocketError {
   if (code === LOST) return new SocketError('ECONNRESET', 'The connection was lost.');
   return new SocketError('EPROTO', `The broker closed the connection: ${reason} (${code})`);

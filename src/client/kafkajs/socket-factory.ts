@@ -1,21 +1,22 @@
 /**
- * What kafkajs asks for connections, with every one of them led through one WebSocket URL (docs/kafkajs-over-websocket.md).
- * Brokers have names there instead of addresses, and the name of the broker goes into the URL.
+ * A kafkajs socket factory that routes every connection through one WebSocket URL
+ * (docs/kafkajs-over-websocket.md). Brokers are advertised by name instead of by address, and the
+ * target broker is added to the URL.
  */
 import { BROKER_PARAMETER, brokerOfName } from '../../protocol/kafka/web-socket.ts';
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
 import { KafkaSocket, type KafkaSocketOptions } from './kafka-socket.ts';
 
-/** kafkajs's ISocketFactoryArgs, as far as they mean anything here. */
+/** The relevant fields of kafkajs's ISocketFactoryArgs. */
 export interface SocketRequest {
   readonly host: string;
   readonly port: number;
-  /** Its certificates, in Node. Whether there is TLS, the URL says. */
+  /** TLS certificates, in Node. The URL determines whether TLS is used. */
   readonly ssl?: object;
   readonly onConnect: () => void;
 }
 
-/** A WebSocket, and Buffers from what it brings. */
+/** Opens WebSockets, and converts their messages to Buffers. */
 interface Platform {
   readonly open: (url: string, ssl: object | undefined) => StandardWebSocket;
   readonly toBuffer: KafkaSocketOptions['toBuffer'];
@@ -28,7 +29,8 @@ export function createSocketFactory(
   const all = (Array.isArray(urls) ? urls : [urls]).map(checkedUrl);
   if (all.length === 0)
     throw new TypeError('socketFactory needs a URL, such as ws://localhost:8081.');
-  // The one that answered last: while a broker is down, nobody waits for it.
+  // Start with the URL that responded last, so that connections do not wait for a broker that is
+  // down.
   let first = 0;
   return ({ host, onConnect, ssl }) => {
     const broker = brokerOfName(host);
@@ -43,7 +45,9 @@ export function createSocketFactory(
   };
 }
 
-/** Whatever a program without types gives, such as an environment variable that is not set. */
+/**
+ * Accepts any value, because untyped callers may pass something like an unset environment variable.
+ */
 function checkedUrl(url: unknown): URL {
   const parsed = typeof url === 'string' && URL.canParse(url) ? new URL(url) : undefined;
   if (parsed?.protocol === 'ws:' || parsed?.protocol === 'wss:') return parsed;

@@ -1,6 +1,6 @@
 import { BrokerError } from '../../model/errors.ts';
 
-/** The login is wrong, and all brokers would say so. */
+/** True if the login is invalid, in which case every broker would reject it. */
 export function isLoginRefused(error: unknown): error is BrokerError {
   return error instanceof BrokerError && error.errorName.includes('SASL');
 }

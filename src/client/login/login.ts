@@ -1,7 +1,9 @@
 /**
- * Logs connections in, and again before the login expires, so that they go on. Loaded only by clients that log in.
+ * Authenticates connections, and re-authenticates them before the login expires. Only clients that
+ * log in load this module.
  *
- * The application is asked for its secret before a connection is opened: the broker gives a stranger little time.
+ * The credentials are requested from the application before the connection is opened, because the
+ * broker allows an unauthenticated connection little time.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -15,7 +17,7 @@ type HelloResponse = flotilla.v1.HelloResponse.$Properties;
 
 export interface LoginSettings extends LoginOptions {
   readonly clock: Clock;
-  /** A login could not be renewed; it is tried again while the old one lasts. */
+  /** Called when re-authentication fails. It is retried while the old login is valid. */
   readonly loginFailed?: ((error: Error) => void) | undefined;
 }
 
@@ -37,7 +39,10 @@ export class Login {
     return new Login(settings, await mechanismOf(settings));
   }
 
-  /** Instead of the client's own greeting. Gives what the broker says to a client that it knows. */
+  /**
+   * Replaces the client's plain handshake. Returns the hello that the broker sends to an
+   * authenticated client.
+   */
   async greet(client: BrokerClient, clientVersion: string): Promise<HelloResponse> {
     const { token } = this.first;
     let hello = await client.greet(clientVersion, token ? { token } : { willAuthenticate: true });
@@ -50,7 +55,7 @@ export class Login {
     const { clock, loginFailed, reauthenticationThreshold } = this.settings;
     const thresholdMs = reauthenticationThreshold ?? THRESHOLD_MS;
     const lifetimeMs = login?.lifetimeMs;
-    // Without one, or the listener asks nobody.
+    // The login does not expire, or the listener does not authenticate.
     if (!lifetimeMs) return;
     const marginMs = Math.min(Math.max(thresholdMs, lifetimeMs / 10), lifetimeMs / 2);
     let timer: Timer;
@@ -76,7 +81,10 @@ export class Login {
   }
 }
 
-/** Rejects with a BrokerError; what the application throws may pass. */
+/**
+ * Rejects with a BrokerError. An error thrown by the application becomes a retriable one, because
+ * it may be temporary.
+ */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
   const { clock } = settings;
   const timeoutMs = settings.authenticationTimeout ?? TIMEOUT_MS;
@@ -109,7 +117,7 @@ async function exchange(
     throw refused('This listener takes no logins; remove sasl, or connect to one that does.');
   }
   if (offer && !offered.includes(mechanism.name)) {
-    // Before anything secret is sent.
+    // Fail before any secret is sent.
     throw refused(`This listener does not offer ${mechanism.name}, but ${offered.join(', ')}.`);
   }
   const messages = mechanism.begin();

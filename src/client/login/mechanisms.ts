@@ -1,18 +1,18 @@
-/** How a client shows who it is: by what the application gave it. */
+/** The SASL mechanisms, selected by the credentials that the application provides. */
 import type { LoginOptions } from '../types/login.ts';
 import { refused, type Messages } from './messages.ts';
 import { scram } from './scram.ts';
 
 export interface Mechanism {
   readonly name: string;
-  /** Set if this one is a token, which a hello can carry. */
+  /** Set for token mechanisms, whose token can be sent in the hello. */
   readonly token?: string;
   begin(): Messages;
 }
 
 const encoder = new TextEncoder();
 
-/** Asks the application for what it has at this moment. */
+/** Asks the application for its current credentials. */
 export async function chooseMechanism({ sasl, getToken }: LoginOptions): Promise<Mechanism> {
   if (!sasl) return bearer(await getToken!());
   if (sasl.mechanism === 'oauthbearer') return bearer((await sasl.oauthBearerProvider()).value);

@@ -1,6 +1,9 @@
 import { BrokerError } from '../../model/errors.ts';
 
-/** What a client says in a SASL exchange: it yields its messages and gets the broker's answers. */
+/**
+ * The client's side of a SASL exchange. The generator yields its messages and receives the broker's
+ * responses.
+ */
 export type Messages = AsyncGenerator<Uint8Array, void, Uint8Array>;
 
 export function refused(sentence: string): BrokerError {

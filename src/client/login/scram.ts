@@ -31,11 +31,17 @@ const globals = globalThis as unknown as Globals;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const NONCE_BYTES = 24;
-/** The RFC's least, and as many as no honest server has: a page would stand still. */
+/**
+ * The minimum is the RFC's. The maximum is more than any legitimate server uses; higher counts
+ * would freeze a page.
+ */
 const ITERATIONS_MIN = 4096;
 const ITERATIONS_MAX = 1_000_000;
 
-/** `hash`: `SHA-256` or `SHA-512`. Throws when the server does not know the password either. */
+/**
+ * `hash` is `SHA-256` or `SHA-512`. Also throws if the server cannot prove that it knows the
+ * password.
+ */
 export async function* scram(
   hash: Hash,
   user: string,

@@ -1,6 +1,6 @@
 /**
- * What Node and the optional packages have. A package is loaded when a batch first needs it; without it, batches can be
- * read all the same, only slower, and not be written.
+ * The codecs of Node and of optional packages. A package is loaded when a batch first needs it.
+ * Without the package, batches can still be read, more slowly, but not written.
  */
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
@@ -22,7 +22,7 @@ const gzipCodec: CompressionCodec = {
     gunzip(bytes, Number.isFinite(bytesMax) ? { maxOutputLength: Math.max(bytesMax, 1) } : {}),
 };
 
-/** With a handler beside the import, bundlers take the package for one that may be missing. */
+/** A handler on the import tells bundlers that the package is optional. */
 const rethrow = (error: unknown): never => {
   throw error;
 };
@@ -33,7 +33,8 @@ const zstdPackage = new OptionalPackage('@toondepauw/node-zstd', () =>
 );
 
 const snappyCodec: CompressionCodec = {
-  // One bare block: every client reads that, @platformatic/kafka nothing else.
+  // Write a single unframed block: every client can read that, and @platformatic/kafka can read
+  // nothing else.
   compress: async ({ buffer }) => (await snappyPackage.needed()).compress(buffer),
   async decompress(bytes, bytesMax = Infinity) {
     const snappy = await snappyPackage.loaded();
@@ -56,7 +57,7 @@ const lz4Codec: CompressionCodec = {
   },
 };
 
-/** Node has had it since 22.15. */
+/** Node has zstd since 22.15. */
 const nodeZstd = zlib as typeof zlib & {
   zstdCompress?: (bytes: Uint8Array, done: (error: Error | null, result: Buffer) => void) => void;
   zstdDecompress?: (
@@ -76,13 +77,13 @@ const zstdCodec: CompressionCodec = {
   async decompress(bytes, bytesMax = Infinity) {
     const { zstdDecompress } = nodeZstd;
     if (zstdDecompress) return await decompressFrames(promisify(zstdDecompress), bytes, bytesMax);
-    // The package takes no bound.
+    // The package has no output limit, so use it only if the size is known to be within `bytesMax`.
     const zstd = zstdBytesMax(bytes) > bytesMax ? undefined : await zstdPackage.loaded();
     return zstd === undefined ? decompressZstd(bytes, bytesMax) : new zstd.Decoder().decode(bytes);
   },
 };
 
-/** Node's own decoder reads one frame. */
+/** Node's decoder reads only one frame at a time. */
 async function decompressFrames(
   decompress: (bytes: Uint8Array, options: zlib.ZlibOptions) => Promise<Uint8Array>,
   bytes: Uint8Array,

@@ -1,6 +1,9 @@
 import { certificateFault, isNotTls, type TlsError } from '../../model/tls-faults.ts';
 
-/** Says what to do, then the system's own words. When a host has several addresses, Node's error has a code but no text. */
+/**
+ * Returns advice, followed by the system's own error. If a host has several addresses, Node's error
+ * has a code but no message.
+ */
 export function describeFailure(url: string, error: Error & TlsError): string {
   const { code = '', message } = error;
   const words = `${code} ${message}`;

@@ -7,7 +7,10 @@ import { socketsWith } from './web-socket.ts';
 
 installCodecs();
 
-/** The client: `new Kafka({ brokers: ['ws://127.0.0.1:8081'] })`, then as with kafkajs. */
+/**
+ * The client. Create it with `new Kafka({ brokers: ['ws://127.0.0.1:8081'] })`, and use it like
+ * kafkajs.
+ */
 export class Kafka extends IsomorphicKafka {
   constructor(config: KafkaConfig) {
     super(withCertificates(config), nodePlatform);
@@ -18,7 +21,7 @@ export class Kafka extends IsomorphicKafka {
 /** Adds certificates from files. Browsers do not load this. */
 function withCertificates(config: KafkaConfig): KafkaConfig {
   const { ssl } = config;
-  // Null, in programs without types, is as good as left out.
+  // `null`, which untyped callers may pass, is treated as unset.
   if (!ssl || ssl === true) return config;
   return { ...config, ssl: true, createSocket: config.createSocket ?? socketsWith(ssl) };
 }

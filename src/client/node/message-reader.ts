@@ -1,15 +1,16 @@
 /**
- * Reads the messages of a broker from its socket straight to where they stay. By itself Node gives every read 64 KiB of its
- * own, and `ws` joins a message from these: more copies, and up to three times the memory for the garbage collector to count.
+ * Reads a broker's messages from the socket directly into their final buffer. By default, Node
+ * allocates 64 KiB per read and `ws` concatenates those chunks, which means more copies and up to
+ * three times the memory for the garbage collector to account for.
  *
- * It stands before `ws` and takes binary messages out of the stream. Everything else goes on to `ws`, which knows what to
- * do: the answer to the upgrade, pings, the close, and whatever a broker should not send.
+ * The reader sits in front of `ws` and extracts binary messages from the stream. Everything else is
+ * passed to `ws`: the upgrade response, pings, the close frame, and anything invalid.
  */
 import type { OnReadOpts } from 'node:net';
 
 export interface MessageReaderOptions {
   readonly messageBytesMax: number;
-  /** What the first frame of a message says of the length of all; 0 if nothing. */
+  /** Returns the total message length that the first frame announces, or 0 if it announces none. */
   readonly announcedBytes: (start: Uint8Array) => number;
   readonly message: (message: Buffer) => void;
   /** Passes bytes on to `ws`. */
@@ -19,7 +20,7 @@ export interface MessageReaderOptions {
 const KIB = 1024;
 /** All sockets share this buffer. Its content is copied before anything else is read. */
 const ANYWHERE = Buffer.allocUnsafeSlow(64 * KIB);
-/** To read less than this into its place costs more than the copy. */
+/** For fewer bytes, a direct read costs more than the copy that it saves. */
 const ROOM_BYTES_MIN = 16 * KIB;
 const ANSWER_BYTES_MAX = 64 * KIB;
 const ANSWER_END = '\r\n\r\n';
@@ -32,7 +33,7 @@ const CLOSE = 0x08;
 const OPCODE_MASK = 0x0f;
 const IS_MASKED = 0x80;
 const HEADER_BYTES_MAX = 10;
-/** `ws` refuses it: the end of a message that has not begun. */
+/** A final continuation frame without a started message, which makes `ws` fail the connection. */
 const FAULT = Buffer.of(FIN, 0);
 
 export class MessageReader {
@@ -46,16 +47,16 @@ export class MessageReader {
     },
   };
   private readonly options: MessageReaderOptions;
-  /** The answer to the upgrade, until it is complete. */
+  /** Buffers the upgrade response until it is complete. */
   private answer: Buffer | undefined = Buffer.alloc(0);
   private readonly header = Buffer.alloc(HEADER_BYTES_MAX);
   private headerBytes = 0;
-  /** How much comes that is for `ws`. */
+  /** How many of the next bytes must be passed to `ws`. */
   private passing = 0;
-  /** Undefined between two messages; then as long as is known of it. */
+  /** The buffer of the current message, sized to its known length. Undefined between messages. */
   private message: Buffer | undefined;
   private messageBytes = 0;
-  /** How much of its frame is still to come. */
+  /** The bytes still missing from the current frame. */
   private frameLeft = 0;
   private isLast = false;
 
@@ -89,7 +90,7 @@ export class MessageReader {
     }
   }
 
-  /** Gives how many of the bytes belong to the answer. */
+  /** Returns how many of the bytes belong to the upgrade response. */
   private takeAnswer(before: Buffer, bytes: Buffer): number {
     const answer = Buffer.concat([before, bytes]);
     const end = answer.indexOf(ANSWER_END);
@@ -117,7 +118,7 @@ export class MessageReader {
       const isHarmless = isControl && (first & OPCODE_MASK) !== CLOSE;
       if (!isControl && message !== undefined) this.options.pass(FAULT);
       this.options.pass(Buffer.from(header.subarray(0, headerBytes)));
-      // What follows a close or a fault is no message any more.
+      // After a close frame or a protocol error, pass all remaining bytes to `ws`.
       this.passing = isHarmless ? length : Infinity;
       return;
     }
@@ -142,7 +143,7 @@ export class MessageReader {
     this.options.message(message);
   }
 
-  /** Memory that nothing is written to costs nothing, so a broker that announces too much does no harm. */
+  /** Untouched memory costs nothing, so a broker that announces too large a size does no harm. */
   private reserve(bytes: number): void {
     const { message } = this;
     if (message !== undefined && message.length >= bytes) return;

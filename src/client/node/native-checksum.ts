@@ -5,17 +5,17 @@ import { installCheckedCrc32c } from '../../base/checked-crc32c.ts';
 
 let isWanted = false;
 
-/** Loaded once, and not before a client has begun to connect: it then has to wait anyway. */
+/** Loads the native module once, after the client has started to connect and has to wait anyway. */
 export function wantNativeChecksum(): void {
   if (isWanted) return;
   isWanted = true;
   setImmediate(installNativeChecksum);
 }
 
-/** False where there is none: everything works without it, only more slowly. */
+/** Returns false if there is no native module. Everything works without it, only more slowly. */
 export function installNativeChecksum(): boolean {
   try {
-    // Bundlers follow an `import`, and most of them cannot take the machine code behind it.
+    // Use `require`: bundlers follow an `import`, and most of them cannot bundle native code.
     const load = createRequire(import.meta.url);
     installCheckedCrc32c((load('@node-rs/crc32') as { readonly crc32c: Crc32c }).crc32c);
     return true;

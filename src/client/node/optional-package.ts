@@ -1,6 +1,8 @@
 import { KafkaJSNotImplemented } from '../errors.ts';
 
-/** A codec's package, which may not be installed, or not for this machine. It is looked for once. */
+/**
+ * A codec package that may be missing or unavailable for this platform. Loading is attempted once.
+ */
 export class OptionalPackage<T> {
   private readonly name: string;
   private readonly load: () => Promise<T>;

@@ -1,4 +1,4 @@
-/** Sockets of `ws`, for Node. */
+/** WebSockets for Node, based on `ws`. */
 import type { IncomingMessage } from 'node:http';
 import { connect, type NetConnectOpts, type OnReadOpts, type Socket } from 'node:net';
 import { WebSocket, type ClientOptions } from 'ws';
@@ -15,11 +15,11 @@ import { onAbort } from '../on-abort.ts';
 export const HANDSHAKE_MS_MAX = 5000;
 /** How long closing a connection waits for the broker, which may be frozen. */
 export const CLOSE_MS_MAX = 2000;
-/** A fetch brings at least one batch, and topics may allow large ones. */
+/** A fetch returns at least one batch, and topics may allow large ones. */
 const FRAME_BYTES_MAX = 256 * 1024 * 1024;
 const REFUSAL_BYTES_MAX = 1024;
 
-/** `ssl`: true, or nothing, trusts whom Node trusts. */
+/** If `ssl` is true or omitted, Node's default certificate authorities are trusted. */
 export function socketsWith(ssl?: boolean | TLSOptions): CreateSocket {
   const tls = typeof ssl === 'object' ? ssl : undefined;
   return (url, signal) => openWebSocket(url, signal, tls);
@@ -45,13 +45,14 @@ function openWebSocket(
     const connectPlain = (to: NetConnectOpts): Socket => (stream = openSocket(to, onread));
     const options = {
       ...(tls as ClientOptions),
-      // Over TLS, `ws` reads by itself.
+      // With TLS, `ws` reads the socket itself.
       ...(!/^(wss|https):/i.test(url) && { createConnection: connectPlain as typeof connect }),
       perMessageDeflate: false,
       handshakeTimeout: HANDSHAKE_MS_MAX,
       closeTimeout: CLOSE_MS_MAX,
       maxPayload: FRAME_BYTES_MAX,
-      // Masks protect proxies from scripts in browsers. All zeros cost nothing: 1,571 instead of 209 MB/s.
+      // Masking only protects proxies from browser scripts. An all-zero mask is free: 1,571 MB/s
+      // instead of 209 MB/s.
       generateMask: (mask: Buffer) => mask.fill(0),
     };
     const socket = new WebSocket(url, SUBPROTOCOL, options);
@@ -80,11 +81,11 @@ function openWebSocket(
 }
 
 function openSocket(to: NetConnectOpts, onread: OnReadOpts): Socket {
-  // The path is that of the request, and would be taken for the name of a local socket.
+  // `path` is the request path, which Node would mistake for the name of a local socket.
   return connect({ ...to, path: undefined, onread } as unknown as NetConnectOpts);
 }
 
-/** The sentence with which a door refuses an upgrade, without its full stop. */
+/** Reads the message with which a listener rejects an upgrade, without the final period. */
 export async function readRefusal(response: IncomingMessage): Promise<string> {
   let text = '';
   try {
@@ -93,7 +94,7 @@ export async function readRefusal(response: IncomingMessage): Promise<string> {
       if (text.length > REFUSAL_BYTES_MAX) break;
     }
   } catch {
-    // What has come so far must do.
+    // Use what has arrived so far.
   }
   return text.slice(0, REFUSAL_BYTES_MAX).trim().replace(/\.$/, '');
 }

@@ -1,4 +1,7 @@
-/** Writes records for an operator, over any connection, in the order in which they were added to each partition. */
+/**
+ * Writes records for operator tools over any connection, preserving the order within each
+ * partition.
+ */
 import type { BrokerApi } from '../../broker/api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
@@ -8,10 +11,10 @@ import { CompressionTypes } from '../constants.ts';
 import type { Bytes } from '../types/bytes.ts';
 
 const WRITE_TIMEOUT_MS = 30_000;
-/** Half of what topics take by default. A longer record has a batch of its own. */
+/** Half of the default batch size limit of topics. A larger record gets its own batch. */
 const BATCH_BYTES_MAX = 512 * 1024;
 
-/** As few for each partition as brokers take. */
+/** Packs each partition's records into as few batches as the size limit allows. */
 export class Batches {
   private readonly latest = new Map<string, BatchBuilder>();
   private readonly all: { readonly tp: TopicPartition; readonly builder: BatchBuilder }[] = [];
@@ -35,7 +38,10 @@ export class Batches {
   }
 }
 
-/** A record that came compressed may be longer than what a topic takes. */
+/**
+ * Compresses a large batch, because a record that arrived compressed may exceed the topic's size
+ * limit otherwise.
+ */
 async function packed(batch: Uint8Array): Promise<Uint8Array> {
   const { GZIP } = CompressionTypes;
   if (batch.length <= BATCH_BYTES_MAX || CompressionCodecs[GZIP] === undefined) return batch;

@@ -1,6 +1,7 @@
 /**
- * The records that `retryLater` has parked: list them, put them back, delete them. The topic is compacted, and the last word on
- * each record counts: one without a value takes it out. The command and the console do it through this, over any connection.
+ * Lists, retries and deletes the records that `retryLater` has parked. The topic is compacted: the
+ * latest record for each key counts, and a tombstone removes it. The CLI and the console use this
+ * module, over any connection.
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -21,16 +22,16 @@ import {
 import { Batches } from './batches.ts';
 import { partitionCountOf, recordsOf, type Reader } from './stored-records.ts';
 
-/** As it was in its first topic, which `facts` names. */
+/** The record as it was in its original topic, which `facts` names. */
 export interface ParkedRecord {
-  /** `orders/0/17`: topic, partition and offset of the first time. */
+  /** The original topic, partition and offset, for example `orders/0/17`. */
   readonly id: string;
   readonly facts: RetryFacts;
   readonly parkedAtMs: number;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
-  /** Of the topic with the parked records. */
+  /** The partition of the parked topic that holds this record. */
   readonly place: TopicPartition;
 }
 
@@ -39,14 +40,14 @@ type Writer = Pick<BrokerApi, 'describeTopics' | 'produce'>;
 export interface ReadOptions {
   /** Default: all. */
   readonly ids?: readonly string[];
-  /** For batches that somebody compressed. */
+  /** Needed for compressed batches. */
   readonly decompress?: (batch: Uint8Array) => Promise<Uint8Array>;
 }
 
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
-/** One after the other. The memory that it needs is for their ids, not for their values. */
+/** Yields the records one at a time. Only their ids are kept in memory, not their values. */
 export async function* readParked(
   broker: Reader,
   topic: string,
@@ -72,9 +73,10 @@ export async function* readParked(
 }
 
 /**
- * Returns the retry topic that the record names, or throws a BrokerError if that is not one of the expected group: the one that
- * the caller names, or else the one after which the topic of parked records is named. An operator may write anywhere, and the
- * author of the record's headers may not.
+ * Returns the retry topic that the record names. Throws a BrokerError unless it belongs to the
+ * expected group: `groupId`, or else the group after which the parked topic is named. The check is
+ * needed because an operator may write to any topic, while the author of the record's headers may
+ * not.
  */
 function retryTopicFor({ id, facts, place }: ParkedRecord, groupId?: string): string {
   if (facts.retryIn === undefined) {
@@ -89,7 +91,10 @@ function retryTopicFor({ id, facts, place }: ParkedRecord, groupId?: string): st
   );
 }
 
-/** Each goes to a retry topic of its group, which handles it at once, as if it were new. Only then is it no longer parked. */
+/**
+ * Writes each record to a retry topic of its group, which handles it immediately with a fresh
+ * attempt count. The record is removed from the parked topic only afterwards.
+ */
 export async function retryParked(
   broker: Writer,
   records: readonly ParkedRecord[],
@@ -127,7 +132,7 @@ export async function deleteParked(
   await deleted.write(broker);
 }
 
-/** Undefined for what somebody else wrote there. */
+/** Returns undefined if the record is not a valid parked record. */
 function parkedFrom(record: RecordView, place: TopicPartition): ParkedRecord | undefined {
   const valueOf = (name: string): Uint8Array | null =>
     record.headers.find(({ key }) => key === name)?.value ?? null;

@@ -1,4 +1,4 @@
-/** Reads what a partition has now, for an operator, over any connection. */
+/** Reads the current contents of a partition for operator tools, over any connection. */
 import type { BrokerApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -8,9 +8,9 @@ import { iterateRecords, type RecordView } from '../../record/records.ts';
 export type Reader = Pick<BrokerApi, 'describeTopics' | 'listOffsets' | 'fetch'>;
 
 export interface Stretch {
-  /** Default: the start of the log. A negative one counts from its end. */
+  /** Default: the start of the log. A negative value counts from the end. */
   readonly from?: number | undefined;
-  /** For batches that somebody compressed. */
+  /** Needed for compressed batches. */
   readonly decompress?: ((batch: Uint8Array) => Promise<Uint8Array>) | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What a lane has not sent yet, as batches. Only the last one takes records. */
+/** The unsent batches of a partition queue. Only the last one accepts records. */
 import type { Clock } from '../../platform/clock.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
@@ -11,20 +11,21 @@ export interface BatchQueueOptions {
   readonly clock: Clock;
   readonly lingerMs: number;
   readonly batchBytes: number;
-  /** How many batches of this partition have no answer yet. */
+  /** The number of this partition's batches that have no response yet. */
   readonly inFlight: () => number;
   readonly spares?: SpareBuffers;
 }
 
 const CAPACITY_BYTES_MIN = 1024;
 /**
- * Smaller batches wait for the answer to the one before, so that they grow. From here on the brokers can work on one while
- * the next is made, and a request costs little beside its records.
+ * Smaller batches wait for the previous batch's response, so that they can grow. From this size on,
+ * batches are pipelined: the brokers process one while the next is built, and the per-request
+ * overhead is small.
  */
 const PIPELINED_BYTES = 16 * 1024;
 /**
- * If one batch took everything there is, the brokers would wait while the client makes the next one, and then the client for
- * them. So the first few are smaller.
+ * The first few batches are smaller. If one batch took all queued records, the brokers would be
+ * idle while the client builds the next one, and then the client would wait for them.
  */
 const FIRST_BATCHES = 3;
 const FIRST_BATCH_BYTES = 64 * 1024;
@@ -41,7 +42,7 @@ export class BatchQueue {
   private readonly batches: OutboxBatch[] = [];
   private batchBytesMax: number;
   private isFlushing = false;
-  /** The size of the batch that left last: the next one may become as large. */
+  /** The size of the last batch sent, used to estimate the next one. */
   private lastBytes = 0;
 
   constructor(partition: number, options: BatchQueueOptions) {
@@ -81,7 +82,8 @@ export class BatchQueue {
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
-    // One of the first few that is full says nothing about the larger ones behind it.
+    // A full batch with a reduced size limit does not predict the size of the larger batches after
+    // it.
     const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
     if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;
@@ -92,12 +94,15 @@ export class BatchQueue {
     return this.batches.splice(0);
   }
 
-  /** Sends the present records without waiting for more. */
+  /** Sends the queued records without waiting for more. */
   flush(): void {
     this.isFlushing = this.batches.length > 0;
   }
 
-  /** 0: the head may go. Else how long it waits at most; undefined: until nothing is in flight any more. */
+  /**
+   * Returns 0 if the first batch may be sent, or else its maximum remaining wait. Undefined means
+   * until nothing is in flight.
+   */
   waitMs(isIdle: boolean): number | undefined {
     const { head } = this;
     if (head === undefined) return undefined;
@@ -108,21 +113,21 @@ export class BatchQueue {
     return Math.max(Math.ceil(head.openedAt + lingerMs - clock.monotonic()), 0);
   }
 
-  /** The topic takes no batches of this size. */
+  /** Lowers the batch size after the topic has rejected a batch as too large. */
   limitTo(bytes: number): void {
     this.batchBytesMax = Math.min(this.batchBytesMax, bytes);
   }
 
   /**
-   * For the records from `first` on. A buffer that grows is copied, and leaves the smaller ones to the garbage collector, so it
-   * begins with room for what is there.
+   * Opens a batch for the records from index `first` on. The buffer is sized for them up front,
+   * because growing it copies data and creates garbage.
    */
   private open(options: SendOptions, records: readonly NewRecord[], first: number): OutboxBatch {
     const { clock, lingerMs, inFlight, spares } = this.options;
     const isFirst = lingerMs === 0 && inFlight() + this.batches.length < FIRST_BATCHES;
     const bytesMax = Math.min(this.batchBytesMax, isFirst ? FIRST_BATCH_BYTES : Infinity);
     let bytes = 0;
-    // More than half of the most is as good as all.
+    // Stop counting at half the limit, because the buffer then gets the full size anyway.
     for (let at = first; at < records.length && bytes * 2 <= bytesMax; at += 1) {
       bytes += recordBytesMax(records[at]!);
     }

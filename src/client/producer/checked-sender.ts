@@ -1,4 +1,7 @@
-/** `send` and `sendBatch` of a producer or a transaction: checks what the application gives, and hands it on. */
+/**
+ * Implements `send` and `sendBatch` for producers and transactions: validates the arguments and
+ * passes them to the RecordSender.
+ */
 import type { TransactionClaim } from '../../model/transactions.ts';
 import { CompressionTypes } from '../constants.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -31,7 +34,9 @@ export class CheckedSender {
     this.options = options;
   }
 
-  /** Not `async`: for a single record that would cost as much as the record. */
+  /**
+   * Not `async`, because that overhead would be as large as the cost of sending a single record.
+   */
   send(record: ProducerRecord): Promise<RecordMetadata[]> {
     try {
       const options = this.check([record], record);
@@ -49,7 +54,7 @@ export class CheckedSender {
       );
     }
     const options = this.check(topicMessages, batch);
-    // All of them first: nothing is sent if one cannot be.
+    // Prepare all topics first, so that nothing is sent if one is invalid.
     const prepared = mergeTopics(topicMessages).map(({ topic, messages }) => {
       for (const { partition } of messages) wholeNumber('partition', partition ?? 0, 0);
       return this.options.sender.prepare(topic, messages, options);
@@ -110,7 +115,7 @@ function checkMessages({ topic, messages }: TopicMessages): void {
   }
 }
 
-/** A topic that is named twice is sent as one, in the order given. */
+/** Merges entries for the same topic, preserving the message order. */
 function mergeTopics(topicMessages: readonly TopicMessages[]): TopicMessages[] {
   if (topicMessages.length < 2) return [...topicMessages];
   const merged = new Map<string, TopicMessages>();

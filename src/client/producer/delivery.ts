@@ -1,17 +1,17 @@
-/** One `send` to one topic, until every batch that carries records of it has its outcome. */
+/** Tracks one `send` to one topic until every batch with its records has an outcome. */
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, Part, PartOwner } from './part.ts';
 
 export interface DeliveryOptions {
   readonly topic: string;
-  /** What its records take in the producer's buffer. */
+  /** The space that its records occupy in the producer's buffer. */
   readonly bytes: number;
   readonly isTraced: boolean;
 }
 
 export class Delivery implements PartOwner {
   readonly options: DeliveryOptions;
-  /** One entry a partition, in the order in which they were added. */
+  /** Resolves with one entry per partition, in the order in which they were added. */
   readonly promise: Promise<RecordMetadata[]>;
   private readonly owner: { ended(delivery: Delivery): void };
   private readonly metadata: RecordMetadata[] = [];
@@ -30,7 +30,9 @@ export class Delivery implements PartOwner {
     });
   }
 
-  /** Resolves when it has ended, well or not. Whoever sent it still has to handle a failure. */
+  /**
+   * Resolves when the delivery succeeds or fails. The caller of `send` must still handle a failure.
+   */
   end(): Promise<void> {
     return new Promise((resolve) => (this.watchers ??= []).push(resolve));
   }
@@ -61,7 +63,7 @@ export class Delivery implements PartOwner {
     for (const watcher of this.watchers ?? []) watcher();
   }
 
-  /** With acks 0 nobody knows the offset; kafkajs says nothing then. */
+  /** With acks 0 the offset is unknown, so it is omitted, as in kafkajs. */
   private note(
     metadata: RecordMetadata,
     { firstIndex }: Part,

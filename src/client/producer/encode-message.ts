@@ -1,4 +1,4 @@
-/** From what the application gives to what a batch is built from. */
+/** Converts the application's messages to records for the batch builder. */
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -12,11 +12,14 @@ export function encodeText(value: BytesLike): Uint8Array {
   const bytes = bytesOf(value);
   if (bytes !== undefined) return bytes;
   if (typeof value === 'object') checkText(value);
-  // Against its types, kafkajs takes numbers as keys; `encode` makes text of them too.
+  // Despite its types, kafkajs accepts numbers as keys. `encode` converts them to strings too.
   return encoder.encode(value as string);
 }
 
-/** The bytes below a typed array of any kind, also of another realm: an iframe, `vm`, or a test environment. */
+/**
+ * Returns the bytes of any typed array, including one from another realm: an iframe, `vm`, or a
+ * test environment.
+ */
 function bytesOf(value: unknown): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value;
   if (!ArrayBuffer.isView(value)) return undefined;
@@ -24,8 +27,9 @@ function bytesOf(value: unknown): Uint8Array | undefined {
 }
 
 /**
- * Ids and decimals of libraries may be objects with a text; "[object Object]" in a log helps nobody, nor a list without its
- * brackets.
+ * Objects with a meaningful `toString`, such as ids and decimals from libraries, are allowed. Plain
+ * objects and arrays are rejected, because "[object Object]" or a list without brackets is useless
+ * in a log.
  */
 function checkText(value: { toString(): string }): void {
   const text = String(value);
@@ -46,7 +50,7 @@ export function encodeMessage(message: Message, nowMs: number): NewRecord {
   return headers ? { ...record, headers: encodeHeaders(headers) } : record;
 }
 
-/** An array is the same header several times, in its order. */
+/** An array value repeats the header, in order. */
 function encodeHeaders(headers: IHeaders): RecordHeader[] {
   if (typeof headers !== 'object' || isList(headers)) {
     throw new KafkaJSNonRetriableError(
@@ -62,18 +66,24 @@ function encodeHeaders(headers: IHeaders): RecordHeader[] {
   });
 }
 
-/** A Map has no entries as an object, and the keys of an array are numbers: their headers would be lost. */
+/**
+ * `Object.entries` returns nothing for a Map and numeric keys for an array, so their headers would
+ * be lost.
+ */
 function isList(headers: object): boolean {
   return Symbol.iterator in headers && [...(headers as Iterable<unknown>)].length > 0;
 }
 
-/** Undefined for now. kafkajs takes the number 0 and false so, too; -1 is Kafka's word for a record without a time. */
+/**
+ * Returns undefined for "now". kafkajs also treats 0 and false that way. In Kafka, -1 means that a
+ * record has no timestamp.
+ */
 function timestampOf(given: unknown): number | undefined {
   if (given === undefined || given === null || given === 0 || given === false) return undefined;
   return wholeNumber('timestamp', given, -1);
 }
 
-/** The bytes of a key or value as partitioners get them. */
+/** Converts a message to the form that custom partitioners receive. */
 export function bytesInside(
   message: Message,
   toBytes: (bytes: Uint8Array) => Bytes,
@@ -83,7 +93,7 @@ export function bytesInside(
     return bytes === undefined ? (value as string) : toBytes(bytes);
   };
   const { key, value, headers, timestamp, ...rest } = message;
-  // Also null means now.
+  // `null` also means now.
   const time = timestamp?.valueOf();
   return {
     ...rest,

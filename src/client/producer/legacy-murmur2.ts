@@ -1,6 +1,7 @@
 /**
- * The hash of kafkajs before 2.0: murmur2 whose products are floating-point numbers instead of 32-bit ones, and that takes
- * a rest of one to three bytes in twice. Not Java's, but keys must stay in the partitions in which they are.
+ * The hash of kafkajs before 2.0: a murmur2 that multiplies in floating point instead of 32 bits,
+ * and mixes in the last one to three bytes twice. It differs from Java's, but existing keys must
+ * stay in their partitions.
  */
 const SEED = 0x9747b28c;
 const M = 0x5bd1e995;

@@ -1,6 +1,6 @@
 /**
- * One batch on its way. At first it takes records. When it is finished, its bytes no longer change, except for the
- * producer's epoch and sequence if it has to start again.
+ * One outgoing batch. It accepts records until it is finished. After that its bytes do not change,
+ * except for the producer epoch and sequence if it has to be restarted.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Acks } from '../../broker/api.ts';
@@ -19,39 +19,39 @@ export interface SendOptions {
   readonly compression: CompressionTypes;
   /** The batch carries a producer id and a sequence. */
   readonly isIdempotent: boolean;
-  /** The receipt is to say where the time went. Records with and without this share batches. */
+  /** Requests a timing trace in the receipt. Traced and untraced records can share a batch. */
   readonly isTraced?: boolean;
-  /** The same for all batches of a lane: each transaction has its own lanes. */
+  /** The same for all batches of a partition queue, because each transaction has its own queues. */
   readonly transaction?: TransactionClaim;
 }
 
 export class OutboxBatch {
   readonly options: SendOptions;
   readonly openedAt: number;
-  /** The size up to which the batch takes records; a single record may be larger. */
+  /** The size up to which the batch accepts records. A single record may be larger. */
   readonly bytesMax: number;
   readonly parts: Part[] = [];
   /** The encoded batch. */
   bytes: Uint8Array | undefined;
-  /** Ready to be sent, with a sequence if it is to have one. */
+  /** True when the batch is ready to send, and has its sequence if it needs one. */
   isSealed = false;
   isAwaitingAnswer = false;
-  /** The last time, on the monotonic clock. */
+  /** When the batch was last sent, on the monotonic clock. */
   sentAt = 0;
-  /** Since when its delivery may take no longer than the time-out. */
+  /** When the delivery timeout started. */
   timedFrom: number;
   isTraced = false;
-  /** An attempt of unknown outcome was made: it may have been written. */
+  /** True if an attempt had an unknown outcome, so the batch may have been written. */
   isInDoubt = false;
   failedAttempts = 0;
-  /** The error of the last attempt. Undefined before the first one and after a new start. */
+  /** The error of the last attempt. Undefined before the first attempt and after a restart. */
   error: Error | undefined;
-  /** `error` is the last word. */
+  /** True if `error` is final. */
   isRefused = false;
   private builder: BatchBuilder | undefined;
   private count = 0;
   private readonly spares: SpareBuffers | undefined;
-  /** The latest one from the spares. */
+  /** The most recent buffer taken from `spares`. */
   private buffer: Uint8Array | undefined;
 
   constructor(
@@ -70,7 +70,8 @@ export class OutboxBatch {
     this.openedAt = openedAt;
     this.timedFrom = openedAt;
     this.bytesMax = bytesMax;
-    // The buffer of a batch that is compressed is garbage long before the answer.
+    // Compressed batches do not use spare buffers, because their buffer becomes garbage long before
+    // the response arrives.
     this.spares = options.compression === 0 ? spares : undefined;
     const allocate = (bytes: number): Uint8Array =>
       (this.buffer = this.spares?.take(bytes)) ?? new Uint8Array(bytes);
@@ -94,7 +95,7 @@ export class OutboxBatch {
     this.count += 1;
   }
 
-  /** What was appended since `firstIndex` is one part. */
+  /** Records everything appended since `firstIndex` as one part. */
   endPart(
     owner: PartOwner,
     metadata: RecordMetadata | undefined,
@@ -141,7 +142,8 @@ export class OutboxBatch {
 
   settle(outcome: Outcome): void {
     for (const part of this.parts) part.owner.settle(part, outcome);
-    // A broker has answered, so it has read all bytes. But an attempt that failed may still wait in another socket.
+    // The response proves that the broker has read all bytes. After a failed attempt, however,
+    // another socket may still reference the buffer.
     if (outcome.kind !== 'written' || this.failedAttempts > 0 || this.buffer === undefined) return;
     this.spares?.giveBack(this.buffer);
     this.buffer = undefined;

@@ -1,27 +1,33 @@
 import type { ProduceReceipt } from '../../broker/api.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 
-/** What became of a batch. No receipt: the broker has had it for so long that it does not know its offset any more. */
+/**
+ * The outcome of a batch. There is no receipt if the batch is a duplicate so old that the broker no
+ * longer knows its offset.
+ */
 export type Outcome =
   | { readonly kind: 'written'; readonly receipt: ProduceReceipt | undefined }
   | { readonly kind: 'failed'; readonly error: Error };
 
-/** Whoever gave records to a lane, and waits for what becomes of them. */
+/** Adds records to a partition queue and waits for their outcome. */
 export interface PartOwner {
-  /** Its records for this partition come next. What it returns goes with the first part of them. */
+  /**
+   * Called before the owner's records for this partition are added. The result is attached to their
+   * first part.
+   */
   addPartition(partition: number): RecordMetadata | undefined;
   /** Called for each part, before any is settled. */
   partAdded(): void;
   settle(part: Part, outcome: Outcome): void;
 }
 
-/** The records that were added to a lane together, as far as they are in one batch. */
+/** The portion of one `add` call's records that is in one batch. */
 export interface Part {
   readonly owner: PartOwner;
   readonly metadata: RecordMetadata | undefined;
-  /** The place of the first record among those that were added together. */
+  /** The index of the part's first record among the records that were added together. */
   readonly firstAdded: number;
-  /** Its place in the batch. */
+  /** The index of that record in the batch. */
   readonly firstIndex: number;
   readonly recordsCount: number;
 }

@@ -1,19 +1,20 @@
 /**
- * The queue of one producer for one partition. Records leave in batches, in order. Failed batches are sent again in
- * order until their outcome is known; new batches wait for that.
+ * One producer's queue for one partition. Records are sent in batches, in order. Failed batches are
+ * resent in order until their outcome is known, and new batches wait for that.
  *
- * `sending --a failure--> settling --every attempt has its answer--> working --sent again--> sending`
+ *   sending --failure--> settling --all responses received--> working --resent--> sending
  *
- * A batch with a sequence number (KIP-98) may be resent any number of times, with the same bytes and the same sequence,
- * so up to `maxInFlight` batches are in flight at once. Without sequence numbers, only one batch is in flight, or a
- * retry could end up behind the next batch.
+ * A batch with a sequence number (KIP-98) may be resent any number of times with the same bytes and
+ * sequence, so up to `maxInFlight` batches are in flight at once. Without sequence numbers, only
+ * one batch is in flight, because a retry could otherwise land after the next batch.
  *
- * A batch that fails for good leaves a gap in the sequence. The lane then increases its epoch and restarts at sequence
- * 0 (KIP-360), which also rejects late copies. Batches after the gap cannot have been written and are sent again. The
- * exception: if the outcome of the failed batch is unknown, later batches with an unknown outcome fail with it, because
- * resending them could write them twice.
+ * A batch that fails permanently leaves a gap in the sequence. The queue then bumps its epoch and
+ * restarts at sequence 0 (KIP-360), which also fences late copies. Batches after the gap cannot
+ * have been written and are resent. The exception: if the outcome of the failed batch is unknown,
+ * later batches with an unknown outcome fail with it, because resending them could write them
+ * twice.
  *
- * In a transaction the epoch belongs to the coordinator. There a gap ends the lane: all later batches fail.
+ * In a transaction, the coordinator controls the epoch, so a gap fails all later batches.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { ProduceReceipt, ProducerIdentity } from '../../broker/api.ts';
@@ -34,13 +35,16 @@ import type { SpareBuffers } from './spare-buffers.ts';
 import { splitBatch } from './split-batch.ts';
 import * as verdict from './verdict.ts';
 
-/** For whoever wants to know more than what becomes of each record. */
+/** For callers that need more detail than each record's outcome. */
 export interface PartitionQueueObserver {
-  /** The batch takes no more records, and is on its way. */
+  /** Called when the batch stops accepting records and is about to be sent. */
   left(partition: number, batch: OutboxBatch): void;
-  /** An attempt at a batch failed; others may follow. */
+  /** Called when an attempt fails. The batch may still be retried. */
   failed(error: Error): void;
-  /** Called before the owners of its records hear of it. Afterwards its bytes may be those of another batch. */
+  /**
+   * Called before the owners of the batch's records are notified. Afterwards, its buffer may be
+   * reused for another batch.
+   */
   settled(settled: SettledBatch): void;
 }
 
@@ -48,7 +52,7 @@ export interface SettledBatch {
   readonly partition: number;
   readonly batch: OutboxBatch;
   readonly outcome: Outcome;
-  /** Since it was sent the last time. */
+  /** The time since the batch was last sent. */
   readonly tookMs: number;
 }
 
@@ -58,7 +62,10 @@ export interface PartitionQueueOptions {
   readonly lingerMs: number;
   readonly batchBytes: number;
   readonly deliveryTimeoutMs: number;
-  /** A batch may wait for its turn as long as it takes: only then its time-out begins. */
+  /**
+   * If set, a batch may wait in the queue indefinitely, and its timeout starts only when it leaves
+   * the queue.
+   */
   readonly hasPatientQueue?: boolean;
   /** 1 to 5: a broker remembers the last five batches of a producer. */
   readonly maxInFlight: number;
@@ -87,7 +94,7 @@ export class PartitionQueue {
   private readonly life = new AbortController();
   private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
   private unanswered = 0;
-  /** The connection of the unanswered batches. A batch on another connection could overtake them. */
+  /** The connection of the batches in flight. A batch on another connection could overtake them. */
   private connection: FlotillaConnection | undefined;
   private backoff: Backoff;
   private linger: Timer | undefined;
@@ -108,7 +115,7 @@ export class PartitionQueue {
     this.queue.add(records, options, owner);
     if (this.isScheduled) return;
     this.isScheduled = true;
-    // Wait for the end of the turn, so that all records of a turn share a batch.
+    // Defer to a microtask, so that all records added synchronously share a batch.
     void Promise.resolve().then(() => {
       this.isScheduled = false;
       this.readInput();
@@ -235,7 +242,10 @@ export class PartitionQueue {
     batch.isRefused = !isRetriable(error) && !verdict.isAboutTheSequence(error);
   }
 
-  /** Sends failed batches again, and those that waited for a connection, a producer id or their compression. */
+  /**
+   * Resends failed batches, and sends those that waited for a connection, a producer id or
+   * compression.
+   */
   private async work(): Promise<void> {
     this.state = 'working';
     for (;;) {
@@ -305,7 +315,7 @@ export class PartitionQueue {
     if (type !== '') cluster.topics.forget(this.topic);
   }
 
-  /** Removes batches that failed for good from the front. Nothing is in flight. */
+  /** Removes permanently failed batches from the front. Requires that nothing is in flight. */
   private async dropFailed(): Promise<void> {
     invariant(this.unanswered === 0, 'what is in flight is not judged');
     for (let head = this.sent[0]; head !== undefined; head = this.sent[0]) {
@@ -325,7 +335,7 @@ export class PartitionQueue {
     const { error, failedAttempts } = head;
     if (error === undefined) return;
     if (head.isRefused) {
-      // Refused this time; an earlier attempt may still have been written.
+      // This attempt was rejected, but an earlier one may have been written.
       if (head.isInDoubt && !verdict.leavesInDoubt(error)) head.refuse(outcomeUnknown(error));
       return;
     }
@@ -341,7 +351,8 @@ export class PartitionQueue {
       const last = hidesDoubt ? outcomeUnknown(error) : error;
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
     } else if (head.options.transaction) {
-      // Out of order may only mean that the batch overtook the one before, so it goes again as it is.
+      // An out-of-order error may only mean that the batch overtook its predecessor, so it is
+      // resent unchanged.
       if (verdict.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
     } else if (isSequence && head.isInDoubt && !verdict.isBehindLoss(error, head.options.acks)) {
       head.refuse(outcomeUnknown(error));
@@ -358,7 +369,7 @@ export class PartitionQueue {
     const isTooLarge = verdict.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
     if (!isTooLarge || batch.isInDoubt || batch.recordsCount < 2) return [];
     const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
-    // A lane that was closed meanwhile would neither send nor fail the parts.
+    // If the queue was closed in the meantime, it would neither send nor fail the parts.
     if (plain === undefined || this.life.signal.aborted) return [];
     this.queue.limitTo(Math.ceil(plain.length / 2));
     return splitBatch(batch, plain);
@@ -378,8 +389,8 @@ export class PartitionQueue {
   }
 
   /**
-   * The parts of a batch that was split fill its place, so later batches get the same sequences again. Behind a gap they ask
-   * for another producer id, which a transaction refuses.
+   * The halves of a split batch reuse its sequence numbers, so later batches keep theirs. After a
+   * gap, later batches request a new producer id, which fails in a transaction.
    */
   private goOnInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);
@@ -387,7 +398,7 @@ export class PartitionQueue {
     for (const batch of this.sent) this.startAgain(batch);
   }
 
-  /** A definite refusal stays one. */
+  /** A batch that was definitely rejected is not restarted. */
   private startAgain(batch: OutboxBatch): void {
     if (!batch.isRefused) batch.startAgain();
   }

@@ -1,6 +1,7 @@
 /**
- * Which partition a record goes to. Both partitioners: the one that the message names, else by the hash of its key, else
- * one after the other over the partitions that have a leader, from a random start. They differ in the hash alone.
+ * Chooses a record's partition. Both partitioners use the partition that the message specifies, or
+ * else the hash of its key. Records without a key go round-robin over the partitions that have a
+ * leader, from a random start. The partitioners differ only in the hash.
  */
 import { murmur2 } from '../../record/murmur2.ts';
 import type { Random } from '../../platform/random.ts';
@@ -13,16 +14,22 @@ import type {
 import { encodeText } from './encode-message.ts';
 import { legacyMurmur2 } from './legacy-murmur2.ts';
 
-/** Takes messages as the application gave them. */
+/** Receives messages as the application passed them. */
 export type Partitioner = (
   args: Omit<PartitionerArgs, 'message'> & { readonly message: Message },
 ) => number;
 
 const POSITIVE_MASK = 0x7fff_ffff;
-/** Topics whose turn is remembered; one that was forgotten begins at a random place again. */
+/**
+ * The number of topics whose round-robin position is remembered. An evicted topic restarts at a
+ * random position.
+ */
 const TOPICS_MAX = 10_000;
 
-/** Java's hash: a key lands where Java, librdkafka with murmur2 and kafkajs 2 put it. */
+/**
+ * Uses Java's hash, so a key goes to the same partition as with Java, librdkafka with murmur2, and
+ * kafkajs 2.
+ */
 export function defaultPartitioner(random: Random): Partitioner {
   return partitionerOf(murmur2, random);
 }

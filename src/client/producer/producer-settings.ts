@@ -7,7 +7,9 @@ import type { ProducerConfig } from '../types/producer.ts';
 
 export interface ProducerSettings {
   readonly isIdempotent: boolean;
-  /** The application asked for it by name: then nothing may go out without. */
+  /**
+   * True if the application set `idempotent: true` explicitly. Every send must then be idempotent.
+   */
   readonly isIdempotentByName: boolean;
   readonly allowAutoTopicCreation: boolean;
   readonly retry: RetryOptions & { readonly retries: number };
@@ -22,17 +24,18 @@ export interface ProducerSettings {
 }
 
 /**
- * Between two tries of a batch whose retries end with its time and not by number: a broker that is back is seen within a
- * second, as Kafka's producer does it (retry.backoff.max.ms). kafkajs's 30 s suit five retries.
+ * The maximum backoff when retries are limited by time and not by count. A recovered broker is
+ * noticed within a second, as with Kafka's producer (retry.backoff.max.ms). The kafkajs default of
+ * 30 s only suits five retries.
  */
 const RETRY_MS_MAX = 1000;
 
-/** A broker remembers as many batches of a producer. */
+/** A broker remembers this many batches per producer. */
 const IN_FLIGHT_MAX = 5;
 
 export function producerSettings(config: ProducerConfig, retry: RetryOptions): ProducerSettings {
   const isIdempotent = config.idempotent ?? true;
-  // As with kafkajs, null is no.
+  // As in kafkajs, `null` means false.
   const { allowAutoTopicCreation = true } = config;
   const usualRetries = isIdempotent ? Number.MAX_SAFE_INTEGER : (retry.retries ?? RETRIES);
   const { retries = usualRetries } = retryOptions(config.retry);

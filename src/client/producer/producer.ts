@@ -1,4 +1,4 @@
-/** kafkajs's producer. */
+/** The kafkajs-compatible producer. */
 import { durationMsOf } from '../../model/duration.ts';
 import type { ClientContext, ClientParts } from '../context.ts';
 import { createParts } from '../context.ts';
@@ -17,7 +17,10 @@ import { Transactions } from './transaction/transactions.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
 
-/** Functions without `this`, which may be handed on one by one, as kafkajs's may. */
+/**
+ * As in kafkajs, the returned functions do not use `this`, so they can be passed around
+ * individually.
+ */
 export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
   const producer = new FlotillaProducer(context, config);
   const { cluster, emitter, logger } = producer.parts;
@@ -91,7 +94,7 @@ class FlotillaProducer {
     this.parts.emitter.emit(PRODUCER_EVENTS.CONNECT, null);
   }
 
-  /** Waits as long as one request may take for records that are queued or in flight. */
+  /** Waits up to one request timeout for records that are queued or in flight. */
   disconnect(): Promise<void> {
     this.disconnecting ??= this.end().finally(() => {
       this.disconnecting = undefined;
@@ -100,7 +103,7 @@ class FlotillaProducer {
   }
 
   private async end(): Promise<void> {
-    // Perhaps it connects at the moment: then that ends here.
+    // This also aborts a `connect` in progress.
     if (this.state !== 'connected') return this.parts.cluster.disconnect();
     this.state = 'disconnecting';
     const { cluster, emitter } = this.parts;
@@ -138,7 +141,7 @@ class FlotillaProducer {
     await Promise.all([this.sender.flush(), this.transactions?.flush(), scheduled]);
   }
 
-  /** A page loads the code of scheduled records with its first call. */
+  /** Loads the scheduling code on first use. */
   async scheduling<Result>(
     call: (all: typeof Schedule, sending: Schedule.Sending) => Promise<Result>,
   ): Promise<Result> {

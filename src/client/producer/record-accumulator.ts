@@ -1,9 +1,9 @@
-/** The lanes of one producer, one for each partition that it writes to, and the producer id that they share. */
+/** One producer's partition queues, and the producer id that they share. */
 import type { ProducerIdentity } from '../../broker/api.ts';
 import { type PartitionQueueOptions, PartitionQueue } from './partition-queue.ts';
 import { SpareBuffers } from './spare-buffers.ts';
 
-/** Without `identify`, the lanes ask a broker for their producer id. */
+/** Without `identify`, the producer id is requested from a broker. */
 export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> &
   Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
@@ -31,7 +31,7 @@ export class RecordAccumulator {
     for (const partitionQueue of this.all()) partitionQueue.flush();
   }
 
-  /** What is not written yet fails. New lanes can be opened afterwards. */
+  /** Fails all records that are not written yet. New queues can be opened afterwards. */
   close(error: Error): void {
     for (const partitionQueue of this.all()) partitionQueue.close(error);
     this.accumulator.clear();
@@ -42,17 +42,17 @@ export class RecordAccumulator {
     return [...this.accumulator.values()].flatMap((accumulator) => [...accumulator.values()]);
   }
 
-  /** One producer id for all partitions, until it is spent for one of them. */
+  /** All partitions share one producer id, until one of them can no longer use it. */
   private async identify(spentId: number | undefined): Promise<ProducerIdentity> {
     const known = this.identity;
     const identity = await known;
     if (identity !== undefined && identity.producerId !== spentId) return identity;
-    // Another partition may have asked meanwhile.
+    // Another partition may have requested a new id in the meantime.
     if (this.identity === known) this.identity = undefined;
     return await (this.identity ??= this.askIdentity());
   }
 
-  /** The lanes try again, and know when a batch has waited too long. */
+  /** Does not retry, because the partition queues do that and enforce the delivery timeout. */
   private askIdentity(): Promise<ProducerIdentity> {
     const { cluster } = this.options;
     const asked = cluster.request('InitProducerId', (broker) => broker.initProducerId(), {

@@ -1,6 +1,7 @@
 /**
- * From `send` to the lanes: the partition of each message, room in the buffer, and a lane for each partition. Sends to a
- * topic take their places in the order of the calls, also while its partitions are still being looked up.
+ * The path from `send` to the partition queues: chooses each message's partition, reserves buffer
+ * space, and enqueues the records. Sends to a topic keep their call order, even while its
+ * partitions are being looked up.
  */
 import type { ProducerIdentity } from '../../model/transactions.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
@@ -29,13 +30,13 @@ interface Sending extends Queued {
   readonly options: SendOptions;
 }
 
-/** What a sender for a transaction does not make itself. */
+/** The dependencies that are passed to a transaction's sender. */
 interface Given {
   readonly buffer: SendBuffer;
   readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
 }
 
-/** Retries for a topic that is not there, or not there yet. */
+/** The retry limit for a topic that does not exist, or does not exist yet. */
 const TOPIC_RETRIES_MAX = 5;
 
 export class RecordSender {
@@ -44,7 +45,7 @@ export class RecordSender {
   private readonly settings: ProducerSettings;
   readonly partitioner: Partitioner;
   private readonly accumulator: RecordAccumulator;
-  /** The queues of topics for which records wait. */
+  /** A queue for each topic that has waiting sends. */
   private readonly queues = new Map<string, SendQueue<Sending>>();
   private readonly deliveries = new Set<Delivery>();
   /** Aborted by `close`. */
@@ -78,8 +79,8 @@ export class RecordSender {
   }
 
   /**
-   * A sender for one transaction. Its sequences begin at 0, and it shares the buffer of this one. It calls `writes` before the
-   * first batch of each partition leaves.
+   * Creates a sender for one transaction. Its sequences start at 0, and it shares this sender's
+   * buffer. It calls `writes` before it sends the first batch of each partition.
    */
   inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;
@@ -94,8 +95,9 @@ export class RecordSender {
   }
 
   /**
-   * One entry for each partition, in the order in which the messages name them first. Rejects and never throws. It is not
-   * `async`, because for a single record that would cost as much as the record.
+   * Resolves with one entry per partition, in order of first appearance in the messages. It rejects
+   * instead of throwing. It is not `async`, because that overhead would be as large as the cost of
+   * sending a single record.
    */
   send(
     topic: string,
@@ -110,7 +112,7 @@ export class RecordSender {
     }
   }
 
-  /** Throws for what no broker would take. */
+  /** Throws for invalid messages. */
   prepare(topic: string, messages: readonly Message[], options: SendOptions): Sending {
     const { clock } = this.cluster.options.platform;
     const nowMs = clock.now();
@@ -141,12 +143,12 @@ export class RecordSender {
     return unlessAborted(sent, signal);
   }
 
-  /** Does nothing while it is open: what waits then listens to the life that it began in. */
+  /** Does nothing if already open, because waiting sends listen to the current abort signal. */
   open(): void {
     if (this.life.signal.aborted) this.life = new AbortController();
   }
 
-  /** When everything that was sent before has its answer, good or bad. */
+  /** Resolves when all earlier sends have succeeded or failed. */
   async flush(): Promise<void> {
     this.accumulator.flush();
     await Promise.all([...this.queues.values()].map((queue) => queue.left()));
@@ -160,7 +162,7 @@ export class RecordSender {
     this.accumulator.close(error);
   }
 
-  /** Undefined when something has to be waited for first. */
+  /** Returns undefined if the send has to wait. */
   private sendAtOnce(sending: Sending): Delivery | undefined {
     const { topic, bytes } = sending;
     if (this.queues.has(topic)) return undefined;
@@ -190,7 +192,7 @@ export class RecordSender {
     let partitions = known;
     let assignment = this.assign(sending, partitions);
     if (!isKnown(assignment, partitions)) {
-      // The topic may have been given more partitions meanwhile.
+      // Partitions may have been added to the topic in the meantime.
       this.cluster.topics.forget(topic);
       partitions = await this.partitionsOf(topic);
       assignment = this.assign(sending, partitions);
@@ -246,7 +248,10 @@ function isKnown(assignment: Assignment, partitions: readonly PartitionMetadata[
   return [...assignment.keys()].every((partition) => has(partitions, partition));
 }
 
-/** Usually they are in order; a topic may have thousands, and each record comes by here. */
+/**
+ * Tries a direct index first: partitions are usually in order, a topic may have thousands, and this
+ * runs for every record.
+ */
 function has(partitions: readonly PartitionMetadata[], partition: number): boolean {
   if (partitions[partition]?.partitionId === partition) return true;
   return partitions.some(({ partitionId }) => partitionId === partition);

@@ -23,7 +23,7 @@ export interface Sending {
   readonly encodeMessage: typeof encodeMessage;
   readonly durationMsOf: typeof durationMsOf;
   readonly wholeNumber: typeof wholeNumber;
-  /** The class of errors for a call that is wrong. */
+  /** The error class for invalid arguments. */
   readonly Invalid: new (message: string) => Error;
 }
 
@@ -102,7 +102,7 @@ async function send(cluster: Cluster, request: flotilla.cluster.v1.ClusterReques
 async function partitionsOf({ cluster, sender }: Sending, { topic, messages }: ScheduleRecord) {
   const known = await sender.partitionsOf(topic);
   if (messages.every(({ partition }) => (partition ?? 0) < known.length)) return known;
-  // The topic may have been given more partitions.
+  // Partitions may have been added to the topic.
   cluster.topics.forget(topic);
   return sender.partitionsOf(topic);
 }

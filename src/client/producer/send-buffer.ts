@@ -1,4 +1,7 @@
-/** The bytes that a producer holds, queued and in flight: who finds it full waits, first come first served. */
+/**
+ * Accounts for a producer's queued and in-flight bytes. When the buffer is full, senders wait in
+ * FIFO order.
+ */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -8,7 +11,10 @@ import { abortable } from '../retry.ts';
 interface Waiter {
   readonly bytes: number;
   readonly admit: () => void;
-  /** It waits no more, and is passed over: there may be hundreds of thousands, among which nobody wants to look for it. */
+  /**
+   * Set when the waiter stops waiting. It is skipped later instead of removed, because the queue
+   * may have hundreds of thousands of entries.
+   */
   hasLeft?: boolean;
 }
 
@@ -29,14 +35,17 @@ export class SendBuffer {
     this.options = options;
   }
 
-  /** Takes the bytes when there is room and nobody waits for it. What is larger than the buffer has it alone. */
+  /**
+   * Reserves the bytes if there is space and no sender is waiting. A send larger than the buffer is
+   * admitted when the buffer is empty.
+   */
   tryReserve(bytes: number): boolean {
     if (this.waiting > 0 || !this.hasRoom(bytes)) return false;
     this.used += bytes;
     return true;
   }
 
-  /** Rejects with FlotillaBufferFull when no room comes up by then, on the monotonic clock. */
+  /** Rejects with FlotillaBufferFull if there is no space by `byMs`, on the monotonic clock. */
   reserve(bytes: number, byMs: number, signal?: AbortSignal): Promise<void> {
     if (this.tryReserve(bytes)) return Promise.resolve();
     const { clock, bytesMax, waitMsMax } = this.options;

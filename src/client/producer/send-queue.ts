@@ -1,6 +1,7 @@
 /**
- * Sends to one topic that cannot leave at once: its partitions are not known yet, or the buffer is full. They leave in the
- * order of the calls. Each needs its room in the buffer first, so an outage cannot fill the memory.
+ * Holds the sends to one topic that must wait, because its partitions are not known yet or the
+ * buffer is full. They proceed in call order. Each one reserves buffer space first, so an outage
+ * cannot exhaust memory.
  */
 import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
@@ -11,30 +12,32 @@ import type { SendBuffer } from './send-buffer.ts';
 
 export interface Queued {
   readonly bytes: number;
-  /** When this stops waiting for room, on the monotonic clock. */
+  /** The deadline for getting buffer space, on the monotonic clock. */
   readonly roomByMs: number;
 }
 
 export interface SendQueueOptions<Sending extends Queued> {
   readonly clock: Clock;
   readonly buffer: SendBuffer;
-  /** Asks the brokers, with retries. */
+  /** Fetches the partitions from the brokers, with retries. */
   readonly findPartitions: () => Promise<PartitionMetadata[]>;
-  /** Sends it, or throws; the bytes in the buffer are the delivery's from then on. */
+  /** Dispatches the send, or throws. The delivery then owns the reserved buffer space. */
   readonly dispatch: (sending: Sending, partitions: PartitionMetadata[]) => Promise<Delivery>;
-  /** Called when nothing waits any more. */
+  /** Called when the queue becomes empty. */
   readonly emptied: () => void;
 }
 
 interface Waiting<Sending> {
   readonly sending: Sending;
   readonly signal: AbortSignal | undefined;
-  /** Resolves when the send has its room and knows the partitions. */
+  /** Resolves when the send has buffer space and the partitions are known. */
   readonly ready: Promise<PartitionMetadata[]>;
   readonly outcome: Deferred<Delivery>;
 }
 
-/** Sends of the same moment share a question, and fail together if nobody knows the topic. */
+/**
+ * Sends within this window share one metadata request, and fail together if the topic is unknown.
+ */
 const SHARED_MS = 200;
 
 export class SendQueue<Sending extends Queued> {
@@ -52,7 +55,8 @@ export class SendQueue<Sending extends Queued> {
     const outcome = deferred<Delivery>();
     const one = { sending, signal, ready: this.prepare(sending, signal), outcome };
     this.waiting.add(one);
-    // Not only when its turn comes: what has failed keeps neither its records nor its room.
+    // Reject right away instead of in queue order, so that a failed send does not hold on to its
+    // records or buffer space.
     one.ready.catch((error: unknown) => {
       this.waiting.delete(one);
       outcome.reject(error);
@@ -61,7 +65,7 @@ export class SendQueue<Sending extends Queued> {
     return outcome.promise;
   }
 
-  /** When all that waits now has left, or failed. */
+  /** Resolves when all currently waiting sends have been dispatched or have failed. */
   async left(): Promise<void> {
     await Promise.allSettled([...this.waiting].map(({ outcome }) => outcome.promise));
   }
@@ -92,7 +96,7 @@ export class SendQueue<Sending extends Queued> {
 
   private async sendAll(): Promise<void> {
     this.isSending = true;
-    // Also those that are added meanwhile.
+    // The loop also visits sends that are added while it runs.
     for (const one of this.waiting) {
       const partitions = await one.ready.catch(() => undefined);
       if (partitions !== undefined) await this.send(one, partitions);

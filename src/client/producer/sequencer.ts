@@ -1,4 +1,4 @@
-/** The producer's identity towards one partition, and the sequence of what it writes there (KIP-98). */
+/** The producer id, epoch and next sequence number for one partition (KIP-98). */
 import { invariant } from '../../base/invariant.ts';
 import type { ProducerIdentity } from '../../broker/api.ts';
 import {
@@ -15,7 +15,7 @@ export class Sequencer {
   private spentId: number | undefined;
   private nextSequence = 0;
 
-  /** `identify` gives the producer id to write with, another one than `spentId`. */
+  /** `identify` returns a producer id other than `spentId`. */
   constructor(identify: (spentId: number | undefined) => Promise<ProducerIdentity>) {
     this.identify = identify;
   }
@@ -31,7 +31,7 @@ export class Sequencer {
     this.nextSequence = 0;
   }
 
-  /** Gives the batch its place. */
+  /** Stamps the batch with the producer identity and the next sequence number. */
   seal(batch: OutboxBatch): void {
     invariant(this.identity !== undefined, 'a batch with a sequence has a producer');
     const producer = { ...this.identity, baseSequence: this.nextSequence };
@@ -41,12 +41,12 @@ export class Sequencer {
     batch.isSealed = true;
   }
 
-  /** The next batch takes the place of this one, which no log has. */
+  /** Reuses the sequence number of a batch that is not in any log. */
   rewindTo(batch: OutboxBatch): void {
     this.nextSequence = baseSequenceAt(batch.bytes!);
   }
 
-  /** Everything sealed before is shut out as soon as a batch of the new epoch is in the log. */
+  /** All batches sealed earlier are fenced as soon as a batch of the new epoch is in the log. */
   startNewEpoch(): void {
     if (this.identity === undefined) return;
     const { id, epoch } = this.identity;

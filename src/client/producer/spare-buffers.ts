@@ -1,16 +1,20 @@
 /**
- * The buffers of batches that were written, for the next batches. New ones of this size make V8 collect its whole heap many
- * times a second, which was a third of a busy producer's CPU. They are held weakly, so an idle producer keeps none.
+ * Reuses the buffers of written batches. Allocating new ones of this size makes V8 run a full
+ * garbage collection many times per second, which took a third of a busy producer's CPU. The
+ * buffers are held weakly, so an idle producer keeps none.
  */
 
-/** Smaller ones cost little. */
+/** Smaller buffers are cheap to allocate. */
 const BYTES_MIN = 16 * 1024;
 const SPARES_MAX = 32;
 
 export class SpareBuffers {
   private readonly spares: WeakRef<Uint8Array>[] = [];
 
-  /** At least so many bytes, and at most twice as many. They may be those of an earlier batch. */
+  /**
+   * Returns a buffer of between `bytes` and twice that size. It may contain data from an earlier
+   * batch.
+   */
   take(bytes: number): Uint8Array {
     if (bytes < BYTES_MIN) return new Uint8Array(bytes);
     const { spares } = this;
@@ -23,7 +27,7 @@ export class SpareBuffers {
     return new Uint8Array(bytes);
   }
 
-  /** Nobody reads `buffer` any more, also no socket. */
+  /** Nothing may still read `buffer`, including sockets. */
   giveBack(buffer: Uint8Array): void {
     if (buffer.length < BYTES_MIN) return;
     if (this.spares.length === SPARES_MAX) this.spares.shift();

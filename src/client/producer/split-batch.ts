@@ -1,9 +1,12 @@
-/** A batch that was too large for its topic, as two of about half the records. What is too large again is split again. */
+/**
+ * Splits a batch that was too large for its topic into two, each with about half the records. A
+ * half that is still too large is split again.
+ */
 import { iterateRecords } from '../../record/records.ts';
 import { OutboxBatch } from './outbox-batch.ts';
 import type { Part } from './part.ts';
 
-/** `plain`: the bytes of the batch without compression. It has at least two records. */
+/** `plain` is the uncompressed batch. It must have at least two records. */
 export function splitBatch(batch: OutboxBatch, plain: Uint8Array): OutboxBatch[] {
   const records = [...iterateRecords(plain)];
   return halvesOf(batch.parts, records.length).map((parts) => {
@@ -20,7 +23,10 @@ export function splitBatch(batch: OutboxBatch, plain: Uint8Array): OutboxBatch[]
   });
 }
 
-/** Between two sends if it can be, so that each is written whole or not at all; else in the middle of the only one. */
+/**
+ * Splits between two sends if possible, so that each is written completely or not at all. A single
+ * send is split in the middle.
+ */
 function halvesOf(parts: readonly Part[], recordsCount: number): Part[][] {
   if (parts.length === 1) return splitPart(parts[0]!).map((part) => [part]);
   const middle = parts.findIndex(({ firstIndex }) => firstIndex >= recordsCount / 2);

@@ -1,4 +1,4 @@
-/** What an error says about the batch that it answers. */
+/** Classifies produce errors by what they imply about the batch. */
 import type { Acks } from '../../broker/api.ts';
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { KafkaJSConnectionError, KafkaJSProtocolError } from '../errors.ts';
@@ -18,14 +18,14 @@ export function isDuplicate(error: Error): boolean {
   return typeOf(error) === 'DUPLICATE_SEQUENCE_NUMBER';
 }
 
-/** After another batch, such an error only says that the other one is missing. */
+/** If an earlier batch has failed, such an error only means that the earlier batch is missing. */
 export function isAboutTheSequence(error: Error): boolean {
   return ABOUT_THE_SEQUENCE.includes(typeOf(error));
 }
 
 /**
- * A leader that dies may take with it what it alone had acknowledged. Where the batch before this one is missing, this one is
- * missing, too: a log has them in order.
+ * A leader that dies may lose batches that only it had acknowledged. If the previous batch is
+ * missing, this one is missing too, because a log holds them in order.
  */
 export function isBehindLoss(error: Error, acks: Acks): boolean {
   return acks === 1 && typeOf(error) === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
@@ -40,7 +40,9 @@ export function isLostConnection(error: Error): boolean {
   return error instanceof KafkaJSConnectionError;
 }
 
-/** Sooner or later, so that a producer without a limit of retries waits for it. */
+/**
+ * True for errors that clear up eventually, so a producer with unlimited retries waits them out.
+ */
 export function isBoundToPass(error: Error): boolean {
   return !isAboutTheSequence(error) && typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION';
 }

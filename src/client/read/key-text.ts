@@ -1,10 +1,12 @@
-/** Without this, a byte order mark would vanish, and two keys would be one. */
+/**
+ * Without `ignoreBOM`, a byte order mark would be dropped, and two different keys would collide.
+ */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const NO_TEXT = '\ufffd';
 
 /**
- * A key as text, by which a Map can find it. One that is no UTF-8 becomes U+FFFD and its bytes as characters, so that different
- * keys stay different.
+ * Converts a key to a string for use in a Map. A key that is not valid UTF-8 becomes U+FFFD
+ * followed by one character per byte, so that different keys stay different.
  */
 export function keyText(key: Uint8Array): string {
   const text = decoder.decode(key);

@@ -13,7 +13,10 @@ interface Newest<Value> extends Stamp {
 
 export class NewestOfKeys<Value> {
   private readonly found = new Map<string, Newest<Value>>();
-  /** While the topic is read for the first time: an older record of the key may still come from another partition. */
+  /**
+   * Tombstones, kept during the initial load because an older record with the same key may still
+   * arrive from another partition.
+   */
   private deleted: Map<string, Stamp> | undefined = new Map();
 
   get size(): number {
@@ -32,7 +35,7 @@ export class NewestOfKeys<Value> {
     for (const [key, { value }] of this.found) yield [key, value];
   }
 
-  /** Undefined deletes the key. False: there is a newer record. */
+  /** An undefined value deletes the key. Returns false if there is a newer record. */
   take(key: string, { partition, timestampMs }: Stamp, value: Value | undefined): boolean {
     const before = this.found.get(key) ?? this.deleted?.get(key);
     if (before && before.partition !== partition && before.timestampMs > timestampMs) return false;
@@ -46,7 +49,7 @@ export class NewestOfKeys<Value> {
     return true;
   }
 
-  /** All partitions were read to their end. */
+  /** Called when all partitions have been read to the end. */
   loaded(): void {
     this.deleted = undefined;
   }

@@ -7,7 +7,7 @@ import type { ReadOptions, ReadRecord, RecordLoop } from '../types/read.ts';
 import { TopicReader } from './topic-reader.ts';
 import { isWanted, wantedRecords } from './wanted-records.ts';
 
-/** Nothing runs before the first record is asked for. */
+/** Nothing runs until the first record is requested. */
 export function readRecords(
   context: ClientContext,
   topic: string,
@@ -47,7 +47,7 @@ export function readRecords(
   const loop = records();
   const leave = (): Promise<IteratorResult<ReadRecord, undefined>> => {
     hasLeft = true;
-    // Somebody may still wait for the next record.
+    // A call of `next` may still be waiting for a record.
     life.abort();
     return loop.return(undefined);
   };

@@ -4,10 +4,13 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { FeedStart } from '../consumer/partition-feed.ts';
 import type { WantedRecords } from './wanted-records.ts';
 
-/** What is to be read of a partition. */
+/** The range of a partition to read. */
 export interface Span {
   readonly start: FeedStart;
-  /** Exclusive: where the partition ends now, or its first open transaction begins. 0 if nobody needs to know. */
+  /**
+   * The exclusive end: the partition's current end, or the start of its first open transaction. 0
+   * if the end is not needed.
+   */
   readonly end: number;
 }
 
@@ -27,7 +30,8 @@ export async function spanOf(
     return (await ask()).offset;
   };
   const isTime = since.kind === 'time';
-  // Before the time: a record that comes between the two questions is then read.
+  // Fetch the end before the timestamp's offset, so that a record written between the two requests
+  // is not skipped.
   const end = marksNow || isTime ? ((await list({ kind: 'latest' })) ?? 0) : 0;
   if (!isTime) return { start: since.of(tp.partition), end };
   const found = await list({ kind: 'timestamp', timestampMs: since.timestampMs });

@@ -1,4 +1,7 @@
-/** `kafka.table('settings')`: the last value of each key, in memory, as the topic has it now. */
+/**
+ * Implements `kafka.table('settings')`: an in-memory map with the current value of each key of a
+ * topic.
+ */
 import type { ClientContext } from '../context.ts';
 import { checkName } from '../admin/checks.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
@@ -98,13 +101,13 @@ export class TopicTable implements Table {
   private apply(partition: number, { key: keyBytes, value, timestamp }: KafkaMessage): void {
     if (keyBytes === null || (this.wantedKeys && !isWanted(this.wantedKeys, keyBytes))) return;
     const key = keyText(keyBytes);
-    // A copy: the message is a view, which would keep its whole batch.
+    // Copy the value, because the message is a view that would keep its whole batch alive.
     const copy = value === null ? undefined : this.context.platform.toBytes(new Uint8Array(value));
     if (!this.found.take(key, { partition, timestampMs: Number(timestamp) }, copy)) return;
     for (const reader of this.readers) reader.changed(key);
   }
 
-  /** By `close`, or by an error that no retry mends. */
+  /** Called after `close`, or after an error that retries cannot fix. */
   private end(error: unknown): void {
     if (!this.life.signal.aborted) {
       this.failure = asKafkaJSError(error);
@@ -121,7 +124,10 @@ export class TopicTable implements Table {
 
 const DONE = { done: true, value: undefined } as const;
 
-/** The keys that changed and were not given yet: at most all keys of the table. */
+/**
+ * Iterates over the keys that changed and have not been delivered yet. The backlog holds each key
+ * at most once.
+ */
 class Changes implements AsyncIterableIterator<TableChange> {
   private readonly valueOf: (key: string) => Bytes | undefined;
   private readonly left: () => void;
@@ -138,7 +144,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
   }
 
   changed(key: string): void {
-    // The newest change comes last.
+    // Move the key to the end, so that the newest change comes last.
     this.keys.delete(key);
     this.keys.add(key);
     this.news.resolve();
@@ -171,7 +177,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
   private nextKey(): string | undefined {
     const { done, value } = this.cursor.next();
     if (done !== true || this.keys.size === 0) return value;
-    // An iterator that has reached the end stays there, whatever is added later.
+    // An exhausted iterator never yields keys that are added later.
     this.cursor = this.keys.values();
     return this.cursor.next().value;
   }

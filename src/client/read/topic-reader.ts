@@ -1,6 +1,7 @@
 /**
- * Reads the partitions of a topic side by side, without a group: what is there, and then what comes. Each partition has a
- * feed that outlives its connections. Whoever takes batches drives it, so memory stays within the credit of the feeds.
+ * Reads all partitions of a topic in parallel, without a group: first the existing records, then
+ * new ones. Each partition has a feed that survives reconnects. The caller pulls batches, so memory
+ * stays within the credit of the feeds.
  */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -26,17 +27,23 @@ import type { WantedRecords } from './wanted-records.ts';
 interface Reading {
   readonly tp: TopicPartition;
   readonly feed: PartitionFeed;
-  /** Exclusive: where the partition ended at the start. */
+  /** The partition's end offset (exclusive) when reading started. */
   readonly end: number;
 }
 
-/** Shared by the partitions of a reader, apart from one batch each. */
+/** The total credit of a reader's partitions. Each partition may exceed its share by one batch. */
 const CREDIT_BYTES_ALL = 10 * 1024 * 1024;
 const CREDIT_BYTES_MAX = 1024 * 1024;
 const CREDIT_BYTES_MIN = 16 * 1024;
 const CREDIT_RECORDS = 100_000;
-/** Between two tries to subscribe: longer, and a partition would stand still though it has a leader again. */
-/** How often it asks whether the topic has grown. Producers write to a new partition as soon as they know of it. */
+/**
+ * `REFUSED_MS_MAX` below caps the backoff between subscribe attempts. A longer one would stall a
+ * partition that already has a leader again.
+ */
+/**
+ * How often to check for new partitions. Producers write to a new partition as soon as they know of
+ * it.
+ */
 const NEW_PARTITIONS_MS = 10_000;
 const REFUSED_MS_MAX = 5000;
 
@@ -47,13 +54,13 @@ export class TopicReader {
   private readonly cluster: Cluster;
   private readonly logger: Logger;
   private readonly readings = new Map<number, Reading>();
-  /** Partitions that have something to take, in turn. */
+  /** Partitions with buffered records, in round-robin order. */
   private readonly readable = new Set<Reading>();
-  /** Partitions that have not come to their `end`. */
+  /** Partitions that have not reached their `end`. */
   private readonly behind = new Set<Reading>();
   private creditBytes = CREDIT_BYTES_MAX;
   private failure: Error | undefined;
-  /** Resolves when there is something to look at. */
+  /** Resolves when the reader's state changes. */
   private change: Deferred<void> = deferred();
   private timer: Timer | undefined;
 
@@ -67,8 +74,9 @@ export class TopicReader {
   }
 
   /**
-   * Batches in the order of their partition, and 'current' once everything was given that was there at the start. To ask for
-   * the next one releases the one before. Throws kafkajs's errors, and the reason of the signal.
+   * Yields batches in order within each partition, and 'current' once all records that existed at
+   * the start have been delivered. Requesting the next batch releases the previous one. Throws
+   * kafkajs errors, or the signal's abort reason.
    */
   async *batches(signal: AbortSignal): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
     let unlisten = (): void => undefined;
@@ -90,7 +98,7 @@ export class TopicReader {
     }
   }
 
-  /** Exclusive: records from there on are not wanted. */
+  /** The exclusive end of the requested range. */
   endOf(partition: number): number {
     return this.wanted.isBounded ? this.readings.get(partition)!.end : Infinity;
   }
@@ -126,7 +134,7 @@ export class TopicReader {
     await batch.decompress();
     yield batch;
     feed.putBack(taken, batch.endOffset);
-    // The others have their turn first.
+    // Go to the back of the queue, so that other partitions are served first.
     if (feed.isReadable) this.readable.add(reading);
     this.reached(reading, batch.endOffset);
   }
@@ -181,12 +189,15 @@ export class TopicReader {
         feed.attach(this.narrowed(this.cluster.currentConnection()));
       }
     } catch (error) {
-      // Whatever else it is, the feeds try again.
+      // The feeds retry on any other error.
       if (typeOf(error) === 'UNKNOWN_TOPIC_OR_PARTITION') this.fail(error);
     }
   }
 
-  /** Brokers leave out what nobody wants. Older ones do not, and a longer key may begin like the wanted one. */
+  /**
+   * Lets the broker filter by key prefix. The client still filters too, because older brokers do
+   * not, and a longer key may start with the requested one.
+   */
   private narrowed(link: FeedLink | undefined): FeedLink | undefined {
     const { keys } = this.wanted;
     if (link === undefined || keys === undefined) return link;
@@ -253,7 +264,10 @@ export class TopicReader {
   }
 }
 
-/** To go on would repeat records, or mix those of two topics. */
+/**
+ * The error for a truncated or re-created log. Continuing would repeat records or mix those of two
+ * topics.
+ */
 function otherLog(tp: TopicPartition, { from }: Gap): Error {
   return new KafkaJSOffsetOutOfRange(
     protocolError(

@@ -1,4 +1,4 @@
-/** What an application asks `kafka.read()` for, checked. */
+/** The validated options of `kafka.read()`. */
 import { durationMsOf } from '../../model/duration.ts';
 import { startOf } from '../consumer/offsets.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -13,25 +13,27 @@ export type Since =
 
 export interface WantedRecords {
   readonly since: Since;
-  /** Whether the reader says when it has given what was there at the start. */
+  /** True if the reader signals when it has delivered all records that existed at the start. */
   readonly marksNow: boolean;
-  /** Whether it ends there. */
+  /** True if reading ends at that point. */
   readonly isBounded: boolean;
-  /** Undefined: all. */
+  /** Undefined means all partitions. */
   readonly partition: number | undefined;
   readonly keys: WantedKeys | undefined;
 }
 
 export interface WantedKeys {
   readonly prefix: Uint8Array;
-  /** The key is no longer than that. */
+  /** True if the key must equal `prefix` exactly. */
   readonly isWhole: boolean;
 }
 
 const ISO_DATE = /^\d{4}-\d\d-\d\d(?:T|$)/;
 const KNOWN = ['since', 'until', 'key', 'keyPrefix', 'partition', 'signal'];
 
-/** Throws a KafkaJSNonRetriableError for what cannot be meant. As everywhere, null is as good as left out. */
+/**
+ * Throws a KafkaJSNonRetriableError for invalid options. As everywhere, `null` is treated as unset.
+ */
 export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecords {
   const { since, until, partition } = options;
   const unknown = Object.keys(options).find((name) => !KNOWN.includes(name));
@@ -85,7 +87,8 @@ function keysOf(options: ReadOptions): WantedKeys | undefined {
     throw new KafkaJSNonRetriableError('key and keyPrefix cannot be combined; use one of them.');
   }
   const given = options[name] ?? undefined;
-  // Not left out but undefined is a variable that was not set, and the loop would get everybody's records.
+  // An explicit undefined is probably an unset variable. Ignoring it would return the records of
+  // all keys.
   if (given === undefined) {
     throw new KafkaJSNonRetriableError(`${name} has no value; omit it to read all keys.`);
   }

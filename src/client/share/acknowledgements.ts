@@ -1,6 +1,7 @@
 /**
- * Tells the brokers what became of the records that a worker has acquired. What comes while a request is under way
- * travels with the next. An acknowledgement is repeated until it is stored, or until its lock is known to be lost.
+ * Sends the outcomes of a worker's acquired records to the brokers. Acknowledgements that are added
+ * while requests are in flight go into the next request. Each one is retried until it is stored or
+ * its lock is known to be lost.
  */
 import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -27,16 +28,19 @@ export interface Entry {
   readonly partition: SharedPartition;
   readonly offset: number;
   readonly verdict: Verdict;
-  /** The last fetch that brought the record, if the verdict must not reach a later attempt. */
+  /**
+   * The last fetch that delivered the record. Set if the acknowledgement must not apply to a later
+   * attempt.
+   */
   readonly upToFetch: number | undefined;
-  /** When the lock ends, by the monotonic clock. */
+  /** When the lock expires, on the monotonic clock. */
   readonly untilMs: number;
   readonly done: (isStored: boolean) => void;
 }
 
 /** More than one, so that a partition without a leader does not hold up the others. */
 const IN_FLIGHT_MAX = 3;
-/** With the longest reasons, a request stays below what a broker takes. */
+/** Keeps a request below the broker's size limit even if all reasons have the maximum length. */
 const ENTRIES_MAX = 500;
 const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']);
 
@@ -44,7 +48,7 @@ export class Acknowledgements {
   private readonly context: MemberContext;
   private readonly relieved: () => void;
   private readonly open = new Set<Entry>();
-  /** Those of them whose partition had no leader at the last try. */
+  /** The open entries whose partition had no leader at the last attempt. */
   private readonly leaderless = new Set<Entry>();
   private readonly timers = new Set<Timer>();
   private queue: Entry[] = [];
@@ -52,18 +56,21 @@ export class Acknowledgements {
   private isDue = false;
   private isClosed = false;
 
-  /** `relieved`: the backlog has shrunk without an outcome. */
+  /** `relieved` is called when the backlog shrinks although no entry has completed. */
   constructor(context: MemberContext, relieved: () => void) {
     this.context = context;
     this.relieved = relieved;
   }
 
-  /** How many have no outcome yet. */
+  /** The number of acknowledgements without an outcome. */
   get size(): number {
     return this.open.size;
   }
 
-  /** Without those that wait for a leader. Their partition adds no more to them, and must not hold up the others. */
+  /**
+   * Excludes entries that are waiting for a leader. Their partition delivers no more records, and
+   * must not hold up the others.
+   */
   get backlog(): number {
     return this.open.size - this.leaderless.size;
   }
@@ -74,14 +81,14 @@ export class Acknowledgements {
     this.queue.push(entry);
     if (this.isDue) return;
     this.isDue = true;
-    // Handlers that end together share a request.
+    // Handlers that finish together share a request.
     void Promise.resolve().then(() => {
       this.isDue = false;
       this.flush();
     });
   }
 
-  /** The locks are gone. */
+  /** Fails all open acknowledgements. Call this when the locks are gone. */
   close(): void {
     this.isClosed = true;
     this.queue = [];
@@ -99,7 +106,10 @@ export class Acknowledgements {
     }
   }
 
-  /** After a change of leaders, a worker may have had a record twice. One request cannot name it twice. */
+  /**
+   * After a leader change, a worker may have received a record twice. A request cannot list an
+   * offset twice, so duplicates stay queued.
+   */
   private takeByPartition(): Entry[][] {
     const groups = new Map<string, Map<number, Entry>>();
     for (const entry of this.queue.splice(0, ENTRIES_MAX)) {
@@ -166,7 +176,8 @@ export class Acknowledgements {
     } else for (const entry of entries) this.leaderless.delete(entry);
     if (refusal.name === 'INVALID_RECORD_STATE') {
       if (entries.length === 1) return this.finish(entries, false);
-      // One lost lock fails all of its partition. The others would stay locked until their time is up.
+      // One lost lock fails all acknowledgements of its partition. Retry in halves, or the other
+      // records would stay locked until they expire.
       const half = entries.length >> 1;
       void this.send([entries.slice(0, half)], failures);
       void this.send([entries.slice(half)], failures);
@@ -208,7 +219,7 @@ export function keyOf({ topic, topicId, partition }: SharedPartition): string {
   return `${topicId ?? topic}/${partition}`;
 }
 
-/** Neighbours with the same verdict are one range. */
+/** Merges consecutive offsets with the same acknowledgement into ranges. */
 function rangesOf(entries: readonly Entry[]): Acknowledgement[] {
   const ranges: {
     firstOffset: number;

@@ -20,16 +20,22 @@ import { Delivery, retryOf, UNSTARTED, type DeliveryHost } from './delivery.ts';
 const GAP: Verdict = { type: 'gap' };
 const RENEW: Verdict = { type: 'renew' };
 const RENEW_EVERY_MS = 1000;
-/** The lock may have been detached one period before the renewal was sent, the check comes up to one late, and one is to spare. */
+/**
+ * Three renewal periods are subtracted: the lock may have been detached one period before the
+ * renewal was sent, the check may run one period late, and one is a safety margin.
+ */
 const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
-/** A timer that is so late shows that the event loop was blocked, and that responses may be waiting to be read. */
+/**
+ * A timer that fires this late means that the event loop was blocked, so responses may be waiting
+ * to be read.
+ */
 const BLOCKED_MS = 1000;
 
 export interface Fetched {
   readonly deliveries: readonly Delivery[];
-  /** The time for their handlers. */
+  /** The handler timeout for these records. */
   readonly timeoutMs: number;
-  /** What a partition was refused with. */
+  /** The error of a partition that the broker rejected, if any. */
   readonly refusal: BrokerError | undefined;
 }
 
@@ -37,11 +43,14 @@ interface Held {
   readonly partition: SharedPartition;
   readonly offset: number;
   readonly delivery: Delivery;
-  /** The last fetch that brought the record. */
+  /** The last fetch that delivered the record. */
   fetchNumber: number;
-  /** A renewal tells the leader that a suspect has started, so it gets none before. */
+  /**
+   * False for a suspect record until it starts, because a renewal tells the leader that it has
+   * started.
+   */
   isRenewable: boolean;
-  /** Since when a renewal is unconfirmed. */
+  /** When the pending renewal was first sent. */
   renewingSinceMs: number | undefined;
 }
 
@@ -49,16 +58,19 @@ export class AcquiredRecords {
   private readonly context: MemberContext;
   private readonly host: DeliveryHost;
   private readonly acknowledgements: Acknowledgements;
-  /** For unstarted records and renewals, which need no write. Among the others they would wait for a coordinator that is away. */
+  /**
+   * Separate queues for unstarted records and renewals, which need no write. In the main queue they
+   * would be stuck while the coordinator is unavailable.
+   */
   private readonly returns: Acknowledgements;
   private readonly renewals: Acknowledgements;
-  /** Those without a verdict, by partition and offset. */
+  /** The records that are not acknowledged yet, by partition and offset. */
   private readonly held = new Map<string, Held>();
   private readonly changed: () => void;
   private timer: Timer | undefined;
   private isClosed = false;
 
-  /** `changed`: an acknowledgement has its outcome, or a record was lost. */
+  /** `changed` is called when an acknowledgement completes or a record is lost. */
   constructor(context: MemberContext, host: DeliveryHost, changed: () => void) {
     this.context = context;
     this.host = host;
@@ -68,7 +80,7 @@ export class AcquiredRecords {
     this.renewals = new Acknowledgements(context, () => undefined);
   }
 
-  /** The verdicts that further fetches should wait for. */
+  /** The number of pending acknowledgements that should throttle further fetches. */
   get backlog(): number {
     return this.acknowledgements.backlog;
   }
@@ -92,7 +104,7 @@ export class AcquiredRecords {
     };
   }
 
-  /** Call this for a new connection, too: a renewal moves the lock to it. */
+  /** Also call this after reconnecting, because a renewal moves the lock to the new connection. */
   renewAll({ evenIfPending = false } = {}): void {
     for (const held of this.held.values()) {
       const isDue = evenIfPending || held.renewingSinceMs === undefined;
@@ -100,7 +112,7 @@ export class AcquiredRecords {
     }
   }
 
-  /** Nothing more is sent. */
+  /** Aborts all held records. Nothing is sent after this. */
   close(why: Error): void {
     this.isClosed = true;
     this.timer?.cancel();
@@ -129,7 +141,8 @@ export class AcquiredRecords {
         continue;
       }
       const acknowledge = (verdict: Verdict): Promise<boolean> => {
-        // A job that is done is done, whichever attempt the leader counts by now.
+        // Only failures are tied to an attempt. A finished job stays finished, whichever attempt
+        // the leader is counting by now.
         const isFailure = verdict.type === 'release' || verdict.type === 'reject';
         const upToFetch = isFailure ? (this.held.get(key)?.fetchNumber ?? fetchNumber) : undefined;
         this.held.delete(key);
@@ -185,7 +198,7 @@ export class AcquiredRecords {
     held.renewingSinceMs ??= this.context.platform.clock.monotonic();
     const isRenewed = await this.send(this.renewals, { partition, offset, verdict: RENEW });
     held.renewingSinceMs = undefined;
-    // A fetch may have brought the record again, with a new lock.
+    // A fetch may have delivered the record again, with a new lock.
     if (isRenewed || held.fetchNumber !== fetchNumber) return true;
     this.giveUp(held, 'The lock of the record has ended, so another worker may have it.');
     return false;
@@ -216,7 +229,10 @@ export class AcquiredRecords {
     }
   }
 
-  /** The job has not failed, so it goes back without losing an attempt, if the leader still counts it as held. */
+  /**
+   * The job has not failed, so it is released without using up an attempt, if the leader still
+   * considers it held.
+   */
   private giveUp({ delivery }: Held, why: string): void {
     if (delivery.isOver) return;
     const { topic, partition, offset } = delivery.message;

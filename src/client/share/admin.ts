@@ -1,4 +1,7 @@
-/** What an admin asks about share groups. `listGroups` and `deleteGroups` treat them like any other group. */
+/**
+ * Admin operations for share groups. `listGroups` and `deleteGroups` treat them like any other
+ * group.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { PartitionProgress, Problem } from '../../share/requests.ts';
 import { checkName, checkNames } from '../admin/checks.ts';

@@ -1,4 +1,7 @@
-/** Requests about share groups over one connection. The connection itself knows only their bytes, so pages without queues stay small. */
+/**
+ * Sends share group requests over one connection. The connection only handles their bytes, which
+ * keeps bundles without queues small.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import { decodeShareResponse, encodeShareRequest } from '../../share/codec.ts';
 import type {

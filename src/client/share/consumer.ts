@@ -1,4 +1,7 @@
-/** A share consumer as applications get it. It checks its options at once, and loads the rest with its first call. */
+/**
+ * The public share consumer. It validates its options immediately, and loads the implementation on
+ * first use.
+ */
 import { durationMsOf } from '../../model/duration.ts';
 import type { RateLimit } from '../../share/rate-window.ts';
 import { checkName } from '../admin/checks.ts';
@@ -30,7 +33,7 @@ export function createShareConsumer(
   let isPaused = false;
   const context = { ...settings, platform, cluster, logger, emitter, isPaused: () => isPaused };
   let loading: Promise<ShareWorker> | undefined;
-  // All calls wait for the same promise, and so keep their order.
+  // All calls wait for the same promise, which preserves their order.
   const worker = () =>
     (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context)));
   const stop: ShareConsumer['stop'] = async (options) => (await loading)?.stop(options ?? {});

@@ -1,4 +1,4 @@
-/** What the parts of one share consumer have in common. */
+/** The settings and state shared by the components of one share consumer. */
 import type { RateLimit } from '../../share/rate-window.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { EventEmitter } from '../events.ts';
@@ -33,7 +33,10 @@ export interface MemberContext extends ShareContext {
   readonly fromBeginning: boolean;
 }
 
-/** The lock outlasts the handler's time by this, so that the worker can say why the attempt failed. */
+/**
+ * The lock lasts this much longer than the handler timeout, so that the worker can report why the
+ * attempt failed.
+ */
 export const LOCK_MARGIN_MS = 5000;
 const INT32_MAX = 0x7fff_ffff;
 
@@ -41,7 +44,10 @@ export function lockMsOf({ handlerTimeout }: ShareSettings): number {
   return Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX);
 }
 
-/** The pause after so many failed requests in a row. A fail-over takes about a second, and work should go on right after it. */
+/**
+ * The backoff after this many consecutive failed requests. A failover takes about a second, and
+ * work should resume right after it.
+ */
 export function pauseMs(failures: number, isRetriable = true): number {
   return isRetriable ? Math.min(50 * 2 ** (failures - 1), 1000) : 5000;
 }

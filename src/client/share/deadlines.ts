@@ -26,7 +26,7 @@ export class Deadlines {
     this.running.set(delivery, { sinceMs, deadline });
   }
 
-  /** The job has at least this long from now on. */
+  /** Moves the job's deadline to at least `ms` from now. */
   extend(delivery: Delivery, ms: number): void {
     const job = this.running.get(delivery);
     const atMs = this.clock.monotonic() + ms;
@@ -36,7 +36,7 @@ export class Deadlines {
     job.deadline.open.add(delivery);
   }
 
-  /** Returns how long it ran. Infinity if its time was up before. */
+  /** Returns how long the job ran, or Infinity if it had already timed out. */
   end(delivery: Delivery): number {
     const job = this.running.get(delivery);
     if (job === undefined) return Infinity;

@@ -1,4 +1,7 @@
-/** One attempt at one record, from its arrival until the worker has said what became of it, or has lost its lock. */
+/**
+ * One delivery attempt of one record, from its arrival until the worker acknowledges it or loses
+ * its lock.
+ */
 import { REASON_LENGTH_MAX, RETRY_AFTER_MS_MAX } from '../../share/requests.ts';
 import { durationMsOf } from '../../model/duration.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -33,13 +36,16 @@ export interface DeliveryHost {
 
 export class Delivery {
   readonly message: SharedMessage;
-  /** Called when there is a verdict, or the lock is lost. */
+  /** Called when the record is acknowledged or its lock is lost. */
   onOver: (() => void) | undefined;
   private readonly context: ShareContext;
   private readonly host: DeliveryHost;
   private readonly arrival: Arrival;
   private outcome: Promise<boolean> | undefined;
-  /** Few handlers look at their signal, and one costs more than all the rest of a record. */
+  /**
+   * Created lazily: few handlers use their signal, and creating one costs more than all the other
+   * work for a record.
+   */
   private aborter: AbortController | undefined;
 
   constructor(context: ShareContext, host: DeliveryHost, arrival: Arrival) {
@@ -89,7 +95,7 @@ export class Delivery {
     return this.arrival.renew();
   }
 
-  /** Only the first verdict counts. */
+  /** Only the first call has an effect. */
   decide(verdict: Verdict): Promise<boolean> {
     if (this.outcome) return this.outcome;
     this.outcome = this.arrival.acknowledge(verdict);
@@ -97,16 +103,17 @@ export class Delivery {
     return this.outcome;
   }
 
-  /** The handler threw this. */
+  /** Called with the error that the handler threw. */
   fail(thrown: unknown): void {
     const { topic, partition, offset, attempt } = this.message;
-    // A handler that heeds its signal throws what it was told.
+    // A handler that honors its signal just rethrows the abort reason.
     if (this.aborter?.signal.aborted) return;
     const { stack } = thrown instanceof Error ? thrown : {};
     const where = { topic, partition, offset, attempt, stack };
     this.context.logger.error(`The handler failed: ${reasonOf(thrown)}`, where);
     if (this.isOver) return;
-    // During a shutdown, the handler finds the application's producer disconnected. That is not the job's fault.
+    // During shutdown, the handler may find the application's producer disconnected. That does not
+    // count as a failure of the job.
     if (thrown instanceof KafkaJSError && this.host.isStopping()) return this.putBack();
     const reason = textOf(thrown);
     const verdict = isFinal(thrown) ? ({ type: 'reject', reason } as const) : undefined;
@@ -121,7 +128,10 @@ export class Delivery {
     this.report(why, false);
   }
 
-  /** Tells the handler to give up. With a verdict, the brokers hear why; without, they know already. */
+  /**
+   * Aborts the handler's signal. Pass `verdict` to report the outcome to the brokers; omit it if
+   * they already know.
+   */
   abort(why: Error, verdict?: Verdict): void {
     if (this.isOver) return;
     this.outcome = LOST;
@@ -130,7 +140,7 @@ export class Delivery {
     this.onOver?.();
   }
 
-  /** The job has not failed, so this is no attempt. */
+  /** Releases a job that has not failed, without using up an attempt. */
   putBack(): void {
     void this.decide(UNSTARTED);
   }
@@ -173,7 +183,10 @@ function checkedMs(what: string, duration: unknown): number {
   );
 }
 
-/** What follows a failed attempt. A `retryDelay` that fails must not cost the record its retry. */
+/**
+ * The acknowledgement for a failed attempt. If `retryDelay` throws, the record is still retried
+ * with the default delay.
+ */
 export function retryOf(context: ShareContext, attempt: number, thrown: unknown): Verdict {
   const error = thrown instanceof Error ? thrown : new Error(reasonOf(thrown));
   let afterMs = Math.min(FIRST_DELAY_MS * 2 ** (attempt - 1), USUAL_DELAY_MS_MAX);

@@ -6,7 +6,7 @@ import { askShare } from './ask.ts';
 import { lockMsOf, type MemberContext } from './context.ts';
 
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
-/** A broker acquires no more of a partition in any case. */
+/** A broker never acquires more than this per partition. */
 const RECORDS_MAX = 10_000;
 const WAIT_MS_MAX = 5000;
 
@@ -34,7 +34,10 @@ export class Fetcher {
     return !this.isClosed;
   }
 
-  /** Undefined if `release` came first: the broker has then taken the records back. */
+  /**
+   * Returns undefined if `release` was called first, in which case the broker has taken the records
+   * back.
+   */
   async fetch({ recordsMax, aheadMax, fetchNumber }: Wanted): Promise<FetchResponse | undefined> {
     const { cluster, groupId, memberId, topics } = this.context;
     const request = {
@@ -58,7 +61,8 @@ export class Fetcher {
       );
       return this.isAwaiting ? response : undefined;
     } catch (error) {
-      // It may hold records of which it does not know. Only the end of the connection frees them for sure.
+      // The worker may hold records that it never received. Only closing the connection reliably
+      // frees them.
       if (typeOf(error) === 'REQUEST_TIMED_OUT') void this.connection.close();
       throw error;
     } finally {
@@ -66,7 +70,10 @@ export class Fetcher {
     }
   }
 
-  /** Ends a fetch that waits, and detaches the worker's locks from this connection. A broker that stops waits for it. Never rejects. */
+  /**
+   * Ends a waiting fetch and detaches the worker's locks from this connection. A broker that is
+   * shutting down waits for this. Never rejects.
+   */
   async release(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;

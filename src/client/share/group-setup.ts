@@ -1,4 +1,7 @@
-/** What a worker sets up for its group: the number of attempts, and a topic for dead letters, without which the brokers drop jobs. */
+/**
+ * Configures a worker's group: the number of attempts, and a dead-letter topic, without which the
+ * brokers drop failed jobs.
+ */
 import { deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import { largestBatchOf } from '../admin/largest-batch.ts';
@@ -49,7 +52,8 @@ async function setUpDeadLetters(
     'errors.deadletterqueue.copy.record.enable': 'true',
   };
   const change = () => changeGroupConfigs(cluster, groupId, configs);
-  // The configs come first, so that a missing right or a forbidden name leaves no topic behind.
+  // Change the configs first, so that a missing permission or a forbidden name leaves no topic
+  // behind.
   if (await explained(groupId, 'change its configs', lacksTopic(change()))) {
     await explained(groupId, `create the topic ${topic}`, createTopic(context, topic));
     await explained(groupId, 'change its configs', change());
@@ -80,7 +84,9 @@ function usualTopicOf(groupId: string): string {
   return `dlq.${groupId.replace(/[^\w.-]/g, '_')}`.slice(0, TOPIC_NAME_LENGTH_MAX);
 }
 
-/** Kafka has one error code for all faults of a config, so only the text tells this one from the others. */
+/**
+ * Kafka has a single error code for all invalid configs, so only the message identifies this case.
+ */
 async function lacksTopic(change: Promise<void>): Promise<boolean> {
   try {
     await change;

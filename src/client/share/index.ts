@@ -1,4 +1,4 @@
-/** All that queues need. A page loads it only when it uses one. */
+/** Everything that queues need. A browser loads this module only when it uses a queue. */
 export * from './admin.ts';
 export { askShare } from './ask.ts';
 export { ShareWorker } from './worker.ts';

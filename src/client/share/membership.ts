@@ -1,4 +1,7 @@
-/** Keeps a worker in its share group. It fetches from all partitions, so it needs no assignment, and nobody ever waits for it. */
+/**
+ * Keeps a worker in its share group. The worker fetches from all partitions, so it needs no
+ * assignment, and the group never waits for it.
+ */
 import type { Timer } from '../../platform/clock.ts';
 import type { Permits, PermitsWanted } from '../../share/rate-window.ts';
 import type { HeartbeatRequest, HeartbeatResponse } from '../../share/requests.ts';
@@ -22,12 +25,15 @@ export class ShareMembership {
     this.context = context;
   }
 
-  /** Rejects if the group does not take it. From then on it joins again whenever it has to. */
+  /**
+   * Rejects if the group does not accept the worker. After the first join, it rejoins automatically
+   * when necessary.
+   */
   async join(): Promise<void> {
     this.beatAfter((await this.beat({})).heartbeatIntervalMs);
   }
 
-  /** One try. Undefined if the coordinator is too old to grant any. */
+  /** Makes a single attempt. Returns undefined if the coordinator is too old to grant permits. */
   async askPermits(permits: PermitsWanted): Promise<Permits | undefined> {
     try {
       return (await this.beat({ retry: false }, permits)).permits;
@@ -37,7 +43,10 @@ export class ShareMembership {
     }
   }
 
-  /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
+  /**
+   * Makes a single attempt; if it fails, the coordinator removes the member after the session
+   * timeout. Never rejects.
+   */
   async leave(): Promise<void> {
     const { cluster, logger } = this.context;
     this.ended.abort();

@@ -1,11 +1,12 @@
 /**
- * The records that a worker has fetched ahead. Without them, a quick job would cost a fetch and an acknowledgement of its own.
- * Other workers may be idle meanwhile. So the stock is as large as the worker starts in a moment, and what lies longer goes back.
+ * The records that a worker has prefetched. Without prefetching, every quick job would need its own
+ * fetch and acknowledgement. Other workers may be idle in the meantime, so the buffer only holds as
+ * many records as this worker can start shortly, and records that wait too long are released.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Delivery } from './delivery.ts';
 
-/** A job that takes longer gains little. A stock should be used up in this time, too. */
+/** Slower jobs gain little from prefetching. The buffer should also be drained within this time. */
 const QUICK_MS = 25;
 const LIES_MS_MAX = 100;
 
@@ -13,7 +14,7 @@ export class PrefetchBuffer {
   private readonly clock: Clock;
   private readonly sizeMax: number;
   private deliveries: Delivery[] = [];
-  /** How many came, and when the first of them did. */
+  /** How many records were added since the buffer was empty, and when the first one arrived. */
   private filled: { count: number; readonly atMs: number; readonly timer: Timer } | undefined;
   private size = 1;
   private wasQuick = false;
@@ -23,7 +24,7 @@ export class PrefetchBuffer {
     this.sizeMax = sizeMax;
   }
 
-  /** How many records the next fetch should bring ahead. */
+  /** How many records the next fetch should prefetch. */
   get wanted(): number {
     return this.wasQuick ? Math.min(this.size, this.sizeMax) : 0;
   }
@@ -44,12 +45,12 @@ export class PrefetchBuffer {
     this.filled.count += deliveries.length;
   }
 
-  /** Fewer than `count` only if it is empty afterwards. */
+  /** Returns fewer than `count` only if that empties the buffer. */
   take(count: number): Delivery[] {
     const { filled } = this;
     if (filled === undefined) return [];
     const ms = this.clock.monotonic() - filled.atMs;
-    // Handlers that never wait leave the timer no turn.
+    // Check the age here too, because handlers that never yield keep the timer from firing.
     if (ms >= LIES_MS_MAX) this.putBack();
     const taken = this.deliveries.splice(0, count);
     if (taken.length > 0 && this.deliveries.length === 0) {

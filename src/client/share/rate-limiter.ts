@@ -16,7 +16,7 @@ export class RateLimiter {
   private readonly membership: ShareMembership;
   /** Starts the jobs for which `take` now returns true. */
   private readonly proceed: () => void;
-  /** An older coordinator grants no permits. Each worker then keeps to the limit by itself. */
+  /** Older coordinators do not grant permits. Each worker then enforces the limit on its own. */
   private readonly fallback = new RateWindow();
   private permits = 0;
   private failures = 0;
@@ -40,7 +40,7 @@ export class RateLimiter {
     this.proceed = proceed;
   }
 
-  /** Whether one of `wanted` jobs may start now. If not, it asks for them. */
+  /** Returns true if one job may start now. Otherwise, requests permits for `wanted` jobs. */
   take(wanted: number): boolean {
     if (this.permits > 0) {
       this.permits -= 1;
@@ -71,7 +71,8 @@ export class RateLimiter {
     if (this.isStopped) return;
     this.permits = permits.granted;
     this.proceed();
-    // A permit that was saved for later would start its job in another period than the one that counted it.
+    // Discard unused permits. A saved permit would start its job in a later period than the one it
+    // was counted in.
     this.permits = 0;
     this.timer = clock.setTimer(permits.waitMs, () => {
       this.isWaiting = false;

@@ -1,16 +1,16 @@
-/** The two ways in which an application takes records: with a handler, and in a loop. */
+/** The two ways for an application to receive records: with a handler, or in a loop. */
 import { type Deferred, deferred } from '../deferred.ts';
 import type { SharedMessage } from '../types/share.ts';
 import { ACCEPT, type Delivery } from './delivery.ts';
 
 export interface Receiver {
-  /** How many records it would take now. */
+  /** How many records it can accept now. */
   readonly demand: number;
-  /** It takes a record whenever a place is free, so records may be fetched before that. */
+  /** True if it accepts a record whenever a slot is free, so records may be prefetched. */
   readonly isEager: boolean;
-  /** `ended` says that the application is done with the record. */
+  /** The receiver calls `ended` when the application is done with the record. */
   take(delivery: Delivery, ended: () => void): void;
-  /** The worker stops. */
+  /** Called when the worker stops. */
   end(): void;
 }
 
@@ -34,7 +34,7 @@ export function handlerReceiver(handler: (message: SharedMessage) => unknown): R
 type Step = IteratorResult<SharedMessage, undefined>;
 export const DONE: Step = { done: true, value: undefined };
 
-/** Nothing is fetched before the loop asks: nobody knows when it will. */
+/** Fetches nothing until the loop requests a record, because it is unknown when that will be. */
 export class LoopReceiver implements Receiver {
   readonly isEager = false;
   private readonly waiting: Deferred<Step>[] = [];

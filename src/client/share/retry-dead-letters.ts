@@ -1,4 +1,6 @@
-/** `admin.retryDeadLetters`: what `flotilla group dead-letters retry` does, for programs. */
+/**
+ * Implements `admin.retryDeadLetters`, the API equivalent of `flotilla group dead-letters retry`.
+ */
 import { checkName, checkNames } from '../admin/checks.ts';
 import { groupEntries } from '../admin/group-configs.ts';
 import type { Cluster } from '../cluster/cluster.ts';

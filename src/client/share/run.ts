@@ -1,4 +1,7 @@
-/** A worker between its start and its stop: it fetches records when the application has room, and hands them over. */
+/**
+ * One run of a worker, from start to stop. It fetches records when the application has capacity,
+ * and delivers them.
+ */
 import type { Timer } from '../../platform/clock.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSError } from '../errors.ts';
@@ -16,11 +19,20 @@ import { RateLimiter } from './rate-limiter.ts';
 import { PrefetchBuffer } from './prefetch-buffer.ts';
 import type { Receiver } from './receivers.ts';
 
-/** A crash repeats finished records whose acknowledgements are not stored yet. So many, for each place at work, may wait. */
+/**
+ * How many acknowledgements may be pending per concurrency slot. This limits the finished records
+ * that a crash would repeat.
+ */
 const UNCONFIRMED_A_PLACE = 8;
-/** And so many for each record that is fetched ahead: one stock is handled while the one before is stored. */
+/**
+ * The additional allowance per prefetched record: one buffer is handled while the previous one's
+ * acknowledgements are stored.
+ */
 const UNCONFIRMED_AHEAD = 2;
-/** For the last acknowledgements, and again for the farewell. Orchestrators kill after 30 s. */
+/**
+ * The timeout for the final acknowledgements, and again for leaving the group. Orchestrators kill a
+ * process after 30 s.
+ */
 const LAST_WORDS_MS_MAX = 5000;
 /** A handler that blocks the event loop for this long gets one job at a time, so that each is acknowledged before the next. */
 const BLOCKING_MS = 500;
@@ -32,16 +44,21 @@ export class ShareRun {
   private readonly acquiredRecords: AcquiredRecords;
   private readonly deadlines: Deadlines;
   private readonly limiter: RateLimiter | undefined;
-  /** Each takes one of the `concurrency` places, until the application is done with it or its time is up. */
+  /**
+   * The deliveries that occupy one of the `concurrency` slots, until they are finished or time out.
+   */
   private readonly places = new Set<Delivery>();
-  /** Those of them that the application has not seen yet. */
+  /** The deliveries that have a slot but have not been passed to the application yet. */
   private readonly waiting: Delivery[] = [];
-  /** Those that have no place yet. */
+  /** The deliveries that have no slot yet. */
   private readonly prefetched: PrefetchBuffer;
-  /** The last attempt of a job that may have crashed its workers. It runs alone, so that a crash is charged to the right job. */
+  /**
+   * The last attempt of a job that may have crashed its workers. It runs alone, so that a crash is
+   * attributed to the right job.
+   */
   private suspect: { readonly delivery: Delivery; isStarting: boolean } | undefined;
   private wasBlocked = false;
-  /** The time for a handler, as the last fetch said. */
+  /** The handler timeout, according to the last fetch. */
   private timeoutMs = 0;
   private fetcher: Fetcher | undefined;
   private fetches = 0;
@@ -70,7 +87,7 @@ export class ShareRun {
   }
 
   async start(): Promise<void> {
-    // In this order, a mistaken group id leaves no topic behind.
+    // Join first, so that a wrong group id leaves no topic behind.
     await this.membership.join();
     if (!this.isStopping) await setUpGroup(this.context);
     if (this.isStopping) return;
@@ -82,7 +99,10 @@ export class ShareRun {
     if (!this.context.fromBeginning && fetchesNow) await this.untilBegun();
   }
 
-  /** The first fetch fixes where a partition ends. A job that is sent after the start must lie behind that. */
+  /**
+   * Waits until the first fetch has fixed each partition's start offset, so that jobs sent after
+   * the start are not skipped.
+   */
   private async untilBegun(): Promise<void> {
     const { cluster, groupId, topics, platform } = this.context;
     const deadlineMs = platform.clock.monotonic() + cluster.options.requestTimeoutMs;
@@ -96,7 +116,10 @@ export class ShareRun {
     }
   }
 
-  /** There may be room for more records. Handlers that end together share a fetch. */
+  /**
+   * Called when there may be capacity for more records. Handlers that finish together share a
+   * fetch.
+   */
   wake(): void {
     if (this.isDue) return;
     this.isDue = true;
@@ -106,7 +129,10 @@ export class ShareRun {
     });
   }
 
-  /** The first step of a stop: nothing more is fetched. Resolves when no record is at work, or after `graceMs`. */
+  /**
+   * The first step of stopping: nothing more is fetched. Resolves when no job is running, or after
+   * `graceMs`.
+   */
   async drain(graceMs: number | undefined): Promise<void> {
     this.isStopping = true;
     this.backoff?.cancel();
@@ -116,7 +142,10 @@ export class ShareRun {
     await this.until(() => this.places.size === 0, graceMs);
   }
 
-  /** The second step. The jobs that are still running lose an attempt only if `hasFailed`. Never rejects. */
+  /**
+   * The second step of stopping. Jobs that are still running use up an attempt only if `hasFailed`
+   * is set. Never rejects.
+   */
   async finish(hasFailed: boolean): Promise<void> {
     const why = new KafkaJSError('The worker stopped before the record was handled.');
     this.putBackUnstarted();
@@ -144,7 +173,10 @@ export class ShareRun {
     this.wake();
   }
 
-  /** After a refused login the cluster connects again only when somebody asks, which the next heartbeat does. */
+  /**
+   * After a rejected login, the Cluster reconnects only on the next request, which is the next
+   * heartbeat.
+   */
   private refused(error: Error): void {
     this.context.logger.error(`The brokers refuse this worker: ${error.message}`, {});
   }
@@ -195,7 +227,8 @@ export class ShareRun {
     if (delivery.isOver) this.suspect = undefined;
     if (delivery.isOver || suspect.isStarting) return;
     suspect.isStarting = true;
-    // The leader counts the attempt only from this renewal on. So a crash by another job has cost the suspect nothing.
+    // The leader counts the attempt only from this renewal on, so a crash caused by another job
+    // does not count against the suspect.
     void delivery.renew().then(() => {
       this.place([delivery]);
       this.wake();
@@ -265,7 +298,8 @@ export class ShareRun {
 
   private accept({ deliveries, timeoutMs }: Fetched, wanted: number): void {
     this.timeoutMs = timeoutMs;
-    // The response on a connection that has ended meanwhile can arrive beside the one on the next.
+    // A late response from a closed connection can arrive together with one from the new
+    // connection.
     if (this.suspect) return deliveries.forEach((delivery) => delivery.putBack());
     if (deliveries[0]?.isSuspect) {
       this.suspect = { delivery: deliveries[0], isStarting: false };
@@ -283,7 +317,7 @@ export class ShareRun {
     }
   }
 
-  /** The place becomes free, because a handler that never ends must not stop the worker. */
+  /** Frees the slot, because a handler that never ends must not block the worker. */
   private timeOut(delivery: Delivery, afterMs: number): void {
     delivery.timeOut(new KafkaJSError(`The record was not handled within ${afterMs} ms.`));
     this.vacate(delivery);

@@ -1,4 +1,4 @@
-/** The life of a share consumer: it subscribes, runs, stops, and may run again. */
+/** The lifecycle of a share consumer: it subscribes, runs, stops, and may run again. */
 import { uuidToText } from '../../base/uuid.ts';
 import { checkNames } from '../admin/checks.ts';
 import { type Deferred, deferred } from '../deferred.ts';
@@ -12,12 +12,15 @@ import { DONE, handlerReceiver, LoopReceiver, type Receiver } from './receivers.
 
 interface Running {
   readonly run: ShareRun;
-  /** Ends the wait for the signal of its loop. */
+  /** Stops listening to the loop's abort signal. */
   readonly unlisten: () => void;
-  /** Once it is told to stop. Resolves at the end of the shortest grace. */
+  /**
+   * Set once a stop is requested. Resolves when the jobs have drained or the shortest grace period
+   * ends.
+   */
   drained?: Deferred<void>;
   stopped?: Promise<void>;
-  /** The application has left its loop, perhaps by an exception. */
+  /** True if the application has left its loop, possibly through an exception. */
   hasLeftLoop?: boolean;
 }
 
@@ -48,7 +51,7 @@ export class ShareWorker {
       await cluster.connect();
       for (const topic of to.topics) await cluster.topics.partitionsOf(topic, { create });
     } catch (error) {
-      // The application never connected, so it will not think of disconnecting.
+      // The application never called connect, so it would not know that it has to disconnect.
       if (!this.running) await cluster.disconnect();
       throw error;
     }
@@ -75,7 +78,7 @@ export class ShareWorker {
         await running.stopped;
         return step;
       },
-      // A record that the loop has not decided goes back at once: the loop may have thrown.
+      // Release unacknowledged records immediately, because the loop may have thrown.
       return: async () => {
         running.hasLeftLoop = running.stopped === undefined;
         await this.halt(running, 0);
@@ -84,7 +87,7 @@ export class ShareWorker {
     };
   }
 
-  /** The worker was paused or resumed. */
+  /** Called when the worker is paused or resumed. */
   wake(): void {
     this.running?.run.wake();
   }
@@ -99,7 +102,7 @@ export class ShareWorker {
     const { running: before, stops } = this;
     if (before?.stopped) {
       await before.stopped;
-      // A stop that came meanwhile was meant for this run, too.
+      // A stop that was requested in the meantime also applies to this run.
       if (this.stops !== stops) {
         eligibleBroker.end();
         return before;
@@ -126,7 +129,7 @@ export class ShareWorker {
     return running;
   }
 
-  /** A later call with a shorter grace ends the wait sooner. */
+  /** A later call with a shorter grace period ends the wait sooner. */
   private halt(running: Running, graceMs: number | undefined): Promise<void> {
     running.unlisten();
     const drained = (running.drained ??= deferred());

@@ -47,7 +47,7 @@ export interface ITopicConfig {
 
 export interface ITopicPartitionConfig {
   topic: string;
-  /** The new total. */
+  /** The new total number of partitions. */
   count: number;
   assignments?: number[][];
 }
@@ -189,7 +189,7 @@ export interface Admin {
   connect(options?: Abortable): Promise<void>;
   disconnect(): Promise<void>;
   listTopics(): Promise<string[]>;
-  /** False when one of them exists already. */
+  /** Resolves with false if one of the topics already exists. */
   createTopics(options: {
     validateOnly?: boolean;
     /** Default true: resolves when every partition has a leader. */
@@ -210,7 +210,7 @@ export interface Admin {
     resolveOffsets?: boolean;
   }): Promise<{ topic: string; partitions: FetchOffsetsPartition[] }[]>;
   fetchTopicOffsets(topic: string): Promise<(SeekEntry & { high: string; low: string })[]>;
-  /** -1, and no time: the end of each partition. -2: its beginning. */
+  /** A timestamp of -1, or none, returns the end of each partition. -2 returns the beginning. */
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number): Promise<SeekEntry[]>;
   describeCluster(): Promise<{
     brokers: { nodeId: number; host: string; port: number }[];
@@ -249,14 +249,23 @@ export interface Admin {
   ): RemoveInstrumentationEventListener<Type>;
   readonly events: AdminEvents;
 
-  /** Ours, like all that follows. Rejects with GROUP_ID_NOT_FOUND if there is no such share group. */
+  /**
+   * A Flotilla extension, like all methods below. Rejects with GROUP_ID_NOT_FOUND if there is no
+   * such share group.
+   */
   describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
-  /** How far the group is in each partition. `withRecords` also asks the leaders who holds what. */
+  /**
+   * Returns the group's progress in each partition. `withRecords` also asks the leaders which
+   * member holds which records.
+   */
   fetchShareGroupOffsets(options: {
     groupId: string;
     withRecords?: boolean;
   }): Promise<{ topic: string; partitions: SharePartitionOffsets[] }[]>;
-  /** Forgets all attempts in these partitions. Like the next two, only while the group has no members. */
+  /**
+   * Sets the start offsets and clears all attempt counts in these partitions. Like the next two
+   * methods, it requires a group without members.
+   */
   setShareGroupOffsets(options: {
     groupId: string;
     topic: string;
@@ -269,8 +278,9 @@ export interface Admin {
   }): Promise<void>;
   deleteShareGroupOffsets(options: { groupId: string; topics: string[] }): Promise<void>;
   /**
-   * Writes the jobs of the group's dead letters to their topics again, where other groups read them too. `ids` are like
-   * `orders/0/17`; without them, all. With `trustCopies`, also those whose original record is gone.
+   * Writes the jobs of the group's dead letters back to their source topics, where other groups
+   * also read them. `ids` look like `orders/0/17`; without `ids`, all dead letters are retried.
+   * `trustCopies` includes those whose original record is gone.
    */
   retryDeadLetters(options: {
     groupId: string;

@@ -1,4 +1,7 @@
-/** What a Kafka object is made from. Names and defaults are kafkajs's; what is ours says so. */
+/**
+ * The configuration of a Kafka object. Names and defaults are those of kafkajs, except for
+ * Flotilla's extensions.
+ */
 import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import type { logLevel } from '../constants.ts';
@@ -12,22 +15,23 @@ export interface KafkaConfig extends LoginOptions {
   /** `ws://host:port`, `wss://host:port`, `http://host:port` or `host:port`; or a function that returns them. */
   brokers: readonly string[] | BrokersFunction;
   /**
-   * Names the program in logs, metrics and quotas.
+   * Identifies the application in logs, metrics and quotas.
    * @default 'flotilla-client'
    */
   clientId?: string;
   /**
-   * Ms for the first round of connecting to the brokers. Each later round gets twice as long, up to 8 s.
+   * The timeout in ms for the first round of connection attempts. It doubles after each round that
+   * times out, up to 8 s.
    * @default 1000
    */
   connectionTimeout?: number;
   /**
-   * Ms for an answer, beyond the time that the request itself may take.
+   * How many ms to wait for a response, in addition to the time that the request itself may take.
    * @default 30000
    */
   requestTimeout?: number;
   /**
-   * How often to try again, and after which pauses in ms.
+   * The number of retries, and the backoff between them in ms.
    * @default { initialRetryTime: 300, multiplier: 2, factor: 0.2, maxRetryTime: 30000, retries: 5 }
    */
   retry?: RetryOptions;
@@ -43,10 +47,10 @@ export interface KafkaConfig extends LoginOptions {
    * @default false
    */
   ssl?: boolean | TLSOptions;
-  /** No effect: every request has a time-out. */
+  /** No effect: every request has a timeout. */
   enforceRequestTimeout?: boolean;
 
-  /** `(url, signal) => socket` supplies a WebSocket of your own. */
+  /** `(url, signal) => socket` supplies a custom WebSocket. */
   createSocket?: CreateSocket;
   /** The clock, for simulations. */
   clock?: Clock;
@@ -55,22 +59,22 @@ export interface KafkaConfig extends LoginOptions {
 
 export interface RetryOptions {
   /**
-   * The longest pause between two tries, in ms. An idempotent producer pauses for at most 1000.
+   * The maximum backoff between two attempts, in ms. An idempotent producer waits at most 1000.
    * @default 30000
    */
   maxRetryTime?: number;
   /**
-   * The first pause, in ms.
+   * The first backoff, in ms.
    * @default 300
    */
   initialRetryTime?: number;
   /**
-   * Each pause varies at random by this share.
+   * Each backoff varies randomly by this fraction.
    * @default 0.2
    */
   factor?: number;
   /**
-   * Each pause is this many times as long as the one before.
+   * Each backoff is this many times as long as the previous one.
    * @default 2
    */
   multiplier?: number;
@@ -80,7 +84,7 @@ export interface RetryOptions {
    */
   retries?: number;
   /**
-   * Whether a consumer starts again after a retriable error that its retries did not solve.
+   * Decides whether a consumer restarts after it has used up its retries on a retriable error.
    * @default async () => true
    */
   restartOnFailure?: (error: Error) => Promise<boolean>;
@@ -111,7 +115,10 @@ export interface Logger {
   setLogLevel: (level: logLevel) => void;
 }
 
-/** Ours: gives up waiting. What was sent before may still happen. */
+/**
+ * Flotilla extension: the signal cancels the wait. A request that was already sent may still take
+ * effect.
+ */
 export interface Abortable {
   signal?: AbortSignal;
 }

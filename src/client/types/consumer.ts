@@ -15,51 +15,59 @@ export interface ConsumerConfig {
   /** Without it, the consumer reads all partitions, or those of `assign()`, and commits nothing. */
   groupId?: string;
   /**
-   * `'consumer'`: the brokers assign, and a rebalance stops only the partitions that move. With `partitionAssigners`, and where brokers or the group cannot have it, the consumer uses `'classic'`.
+   * With `'consumer'`, the brokers assign partitions, and a rebalance stops only those that move.
+   * The consumer falls back to `'classic'` if `partitionAssigners` is set, or if the brokers or the
+   * group do not support the new protocol.
    * @default 'classic'
    */
   groupProtocol?: 'consumer' | 'classic';
   /**
-   * Makes a static member, which keeps its partitions if it returns within `sessionTimeout`. With the classic protocol, a second member with the same id ends the first one with `FENCED_INSTANCE_ID`.
+   * Makes the consumer a static member, which keeps its partitions if it returns within
+   * `sessionTimeout`. With the classic protocol, a second member with the same id fences the first
+   * one with `FENCED_INSTANCE_ID`.
    */
   groupInstanceId?: string;
   /**
-   * Ms after which the group gives the partitions of a silent member to others.
+   * How many ms a member may be silent before the group reassigns its partitions.
    * @default 30000
    */
   sessionTimeout?: number;
   /**
-   * Ms between heartbeats. They have their own timer, so a long handler does not end the session.
+   * The time between heartbeats, in ms. They have their own timer, so a slow handler does not end
+   * the session.
    * @default 3000
    */
   heartbeatInterval?: number;
   /**
-   * Ms that a rebalance waits for the handlers of a member.
+   * How many ms a rebalance waits for a member's handlers.
    * @default 60000
    */
   rebalanceTimeout?: number;
   /**
-   * How the group shares its partitions, as in kafkajs.
+   * How the group distributes its partitions, as in kafkajs.
    * @default [PartitionAssigners.roundRobin]
    */
   partitionAssigners?: PartitionAssigner[];
   /**
-   * Ms until the consumer looks for new partitions, and for new topics that match a pattern.
+   * How often, in ms, the consumer checks for new partitions and for new topics that match a
+   * pattern.
    * @default 300000
    */
   metadataMaxAge?: number;
   /**
-   * Bytes that the consumer fetches ahead, apart from one batch per partition.
+   * How many bytes the consumer prefetches. Each partition may exceed its share by one batch.
    * @default 10485760
    */
   maxBytes?: number;
   /**
-   * The same for one partition.
+   * How many bytes the consumer prefetches per partition.
    * @default 1048576
    */
   maxBytesPerPartition?: number;
   /**
-   * Where to continue when unread records are gone: `'reset'` as `fromBeginning` says, `'continue'` at the next record that exists, `'fail'` not at all. Each emits `consumer.gap`.
+   * What to do when unread records have been deleted: `'reset'` restarts according to
+   * `fromBeginning`, `'continue'` skips to the next available record, and `'fail'` stops with an
+   * error. All three emit `consumer.gap`.
    * @default 'reset'
    */
   gapPolicy?: GapPolicy;
@@ -87,7 +95,7 @@ export interface ConsumerConfig {
 
 export type GapPolicy = 'reset' | 'continue' | 'fail';
 
-/** What an assigner may ask of the cluster: as much of kafkajs's Cluster as an assignment needs. */
+/** The part of kafkajs's Cluster that an assigner needs. */
 export interface AssignerCluster {
   findTopicPartitionMetadata(topic: string): { partitionId: number; leader: number }[];
 }
@@ -142,7 +150,7 @@ export interface MemberAssignment {
   userData: Bytes;
 }
 
-/** Headers as they are read: bytes, and an array where a key came more than once. */
+/** Headers as they are read. Values are bytes, or an array if the key occurs more than once. */
 export interface MessageHeaders {
   [key: string]: Bytes | Bytes[] | undefined;
 }
@@ -186,19 +194,19 @@ export interface Batch {
   offsetLagLow(): string;
 }
 
-/** Functions, not methods: handlers take them apart. */
+/** The callbacks are plain functions and not methods, so handlers can destructure the payload. */
 export interface EachMessagePayload {
   topic: string;
   partition: number;
   message: KafkaMessage;
   heartbeat: () => Promise<void>;
-  /** Returns what resumes the partition. */
+  /** Pauses the partition, and returns a function that resumes it. */
   pause: () => () => void;
 }
 
-/** Ours. */
+/** Flotilla extension. */
 export interface AttemptPayload extends EachMessagePayload {
-  /** 1, and one more for each time that `retryLater` brings the record again. */
+  /** Starts at 1, and increases each time `retryLater` redelivers the record. */
   attempt: number;
 }
 
@@ -216,16 +224,18 @@ export interface EachBatchPayload {
 export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>;
 export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>;
 
-/** Ours: what happens to a record whose handler fails. */
+/** Flotilla extension: how to retry a record whose handler fails. */
 export interface RetryLater {
   /**
-   * The pause before each further try, in ms or as text: `['1s', '5s', '30s']` are four tries in all. Meanwhile the record
-   * waits in a topic of the group, such as `kitchen.retry.5s`, and later records of its key go on.
+   * The delay before each retry, in ms or as a string: `['1s', '5s', '30s']` means four attempts in
+   * total. In the meantime, the record waits in one of the group's topics, such as
+   * `kitchen.retry.5s`, and later records with the same key are processed.
    */
   delays: Duration[];
   /**
-   * The topic for records that fail once more, or with an error that has `retriable: false`. `flotilla parked` lists them and
-   * puts them back. Default: the group's name and `.parked`.
+   * The topic for records that fail their last attempt, or fail with an error that has `retriable:
+   * false`. `flotilla parked` lists them and puts them back. Default: the group's name and
+   * `.parked`.
    */
   parkIn?: string;
 }
@@ -241,27 +251,29 @@ export interface ConsumerRunConfig {
    */
   eachBatchAutoResolve?: boolean;
   /**
-   * How many records `eachMessage` handles at the same time. Those of one key stay in order.
+   * How many records `eachMessage` handles concurrently. Records with the same key stay in order.
    */
   concurrency?: number;
-  /** Tries failed records again later, then parks them: `{ delays: ['1s', '5s', '30s'] }`. */
+  /** Retries failed records later, then parks them: `{ delays: ['1s', '5s', '30s'] }`. */
   retryLater?: RetryLater;
   /**
-   * Partitions that are handled at the same time.
+   * How many partitions are handled concurrently.
    * @default 1
    */
   partitionsConsumedConcurrently?: number;
   /**
-   * Commit after each batch, and within it as the next two options say.
+   * Commit after each batch, and within a batch according to `autoCommitInterval` and
+   * `autoCommitThreshold`.
    * @default true
    */
   autoCommit?: boolean;
   /**
-   * Ms between commits within a batch. No default with a threshold.
+   * The time between commits within a batch, in ms. There is no default if `autoCommitThreshold` is
+   * set.
    * @default 1000
    */
   autoCommitInterval?: number | null;
-  /** Records between commits within a batch. */
+  /** The number of records between commits within a batch. */
   autoCommitThreshold?: number | null;
 }
 
@@ -287,7 +299,7 @@ export interface ConsumerEvents extends ClientEventsOf<'consumer'> {
   CRASH: 'consumer.crash';
   REBALANCING: 'consumer.rebalancing';
   RECEIVED_UNSUBSCRIBED_TOPICS: 'consumer.received_unsubscribed_topics';
-  /** Ours. */
+  /** Flotilla extension. */
   GAP: 'consumer.gap';
 }
 
@@ -339,8 +351,9 @@ export interface ConsumerPayloads extends ClientPayloadsOf<'consumer'> {
     topic: string;
     partition: number;
     /**
-     * 'gap': retention removed the records of [from, to). 'truncated': what was read from `from` on is not in the log any
-     * more. 'out-of-range': the log ends before `from`. The last two mean that it is another log: the topic was made again.
+     * 'gap': retention removed the records in [from, to). 'truncated': the records that were read
+     * from offset `from` on are no longer in the log. 'out-of-range': the log ends before `from`.
+     * The last two mean that this is a different log, because the topic was re-created.
      */
     kind: 'gap' | 'truncated' | 'out-of-range';
     from: string;
@@ -360,7 +373,7 @@ export interface StreamOptions
       'eachBatch' | 'eachMessage' | 'eachBatchAutoResolve' | 'concurrency' | 'retryLater'
     > {}
 
-/** Ours: a batch of `consumer.stream()`. */
+/** Flotilla extension: a batch from `consumer.stream()`. */
 export interface StreamBatch extends Batch {
   /** Commits up to the end of this batch. Without a group it does nothing. */
   commit(): Promise<void>;
@@ -385,11 +398,15 @@ export interface Consumer {
   logger(): Logger;
   readonly events: ConsumerEvents;
 
-  /** Ours: the partitions to read, without a group. `offset` may be '-1' (latest) or '-2' (earliest). */
+  /**
+   * Flotilla extension: sets the partitions to read, without a group. `offset` may be '-1' (latest)
+   * or '-2' (earliest).
+   */
   assign(partitions: TopicPartitionOffset[]): void;
   /**
-   * Ours: instead of `run`. Batches come as fast as they are taken. To ask for the next one resolves the one before; one
-   * that the loop leaves with `break` or an error is not resolved, unless it was committed.
+   * Flotilla extension: an alternative to `run`. Batches are delivered as fast as the loop takes
+   * them. Requesting the next batch resolves the previous one. If the loop exits with `break` or an
+   * error, its current batch is not resolved unless it was committed.
    */
   stream(options?: StreamOptions): AsyncIterableIterator<StreamBatch>;
   status(): AsyncIterableIterator<ClientStatus>;

@@ -1,4 +1,4 @@
-/** What a listener gets. */
+/** The event that a listener receives. */
 export interface InstrumentationEvent<Payload> {
   id: string;
   type: string;
@@ -12,13 +12,13 @@ export type ConnectEvent = InstrumentationEvent<null>;
 export type DisconnectEvent = InstrumentationEvent<null>;
 
 interface RequestFacts {
-  /** Kafka's key of the API that corresponds; -1 where Kafka has none. */
+  /** The key of the corresponding Kafka API, or -1 if Kafka has none. */
   apiKey: number;
   apiName: string;
   apiVersion: number;
   broker: string;
   clientId: string;
-  /** Counts the requests of this client; not the number on the wire. */
+  /** A counter of this client's requests, not the id used on the wire. */
   correlationId: number;
   createdAt: number;
   pendingDuration: number;
@@ -53,12 +53,12 @@ export type ClientPayloadsOf<Namespace extends string> = {
   [Type in `${Namespace}.network.request_queue_size`]: RequestQueueSizeEvent['payload'];
 };
 
-/** Ours: how it stands between a client and its brokers. */
+/** Flotilla extension: the state of a client's connection to the brokers. */
 export type ClientStatus =
   | { readonly kind: 'connected'; readonly broker: string }
   | { readonly kind: 'disconnected'; readonly reason: string }
   | { readonly kind: 'reconnecting'; readonly attempt: number }
-  /** The broker stops soon; the client moves to another one by itself. */
+  /** The broker is about to stop. The client moves to another one automatically. */
   | { readonly kind: 'draining'; readonly broker: string; readonly withinMs: number }
-  /** The last one. */
+  /** The final status. */
   | { readonly kind: 'closed' };

@@ -1,4 +1,4 @@
-/** How a client shows who it is. */
+/** Client authentication options. */
 
 /** The login options of kafkajs. */
 export type SASLOptions =
@@ -12,10 +12,10 @@ export type SASLOptions =
 export interface LoginOptions {
   /** `{ mechanism, username, password }`, or `{ mechanism: 'oauthbearer', oauthBearerProvider }`. */
   sasl?: SASLOptions | undefined;
-  /** Returns an OAuth bearer token; instead of `sasl`. */
+  /** Returns an OAuth bearer token. An alternative to `sasl`. */
   getToken?: (() => string | Promise<string>) | undefined;
   /**
-   * Ms for `getToken` and `oauthBearerProvider`.
+   * The timeout in ms for `getToken` and `oauthBearerProvider`.
    * @default 10000
    */
   authenticationTimeout?: number | undefined;

@@ -32,7 +32,7 @@ export type Message = MessageOf<BytesLike, GivenNumber | Date>;
 export interface PartitionMetadata {
   partitionErrorCode: number;
   partitionId: number;
-  /** -1: nobody leads at the moment. */
+  /** -1 if the partition currently has no leader. */
   leader: number;
   replicas: number[];
   isr: number[];
@@ -42,7 +42,7 @@ export interface PartitionMetadata {
 export interface PartitionerArgs {
   topic: string;
   partitionMetadata: PartitionMetadata[];
-  /** Bytes are Buffers in Node, whatever the application gave. */
+  /** In Node, bytes are Buffers, regardless of the type that the application passed. */
   message: MessageOf<Bytes | string, string>;
 }
 
@@ -52,7 +52,8 @@ export type LegacyPartitioner = ICustomPartitioner;
 
 export interface ProducerConfig {
   /**
-   * The default places keys as Java's client does. `LegacyPartitioner` suits topics written by kafkajs 1.
+   * The default maps keys to partitions as the Java client does. Use `LegacyPartitioner` for topics
+   * written by kafkajs 1.
    * @default Partitioners.DefaultPartitioner
    */
   createPartitioner?: ICustomPartitioner;
@@ -61,7 +62,7 @@ export interface ProducerConfig {
    */
   retry?: RetryOptions;
   /**
-   * Ms until the producer looks for new partitions.
+   * How often, in ms, the producer checks for new partitions.
    * @default 300000
    */
   metadataMaxAge?: number;
@@ -75,10 +76,13 @@ export interface ProducerConfig {
    * @default true
    */
   idempotent?: boolean;
-  /** Allows `transaction()`. Use the same id after a restart, and another one for each producer that runs beside this one. */
+  /**
+   * Enables `transaction()`. Use the same id after a restart, and a different id for each producer
+   * that runs concurrently.
+   */
   transactionalId?: string;
   /**
-   * Ms from the first write of a transaction until the brokers abort it.
+   * How many ms after its first write the brokers abort an unfinished transaction.
    * @default 60000
    */
   transactionTimeout?: number;
@@ -88,27 +92,28 @@ export interface ProducerConfig {
    */
   maxInFlightRequests?: number | null;
   /**
-   * Ms that a record waits for others. Even with 0, records form a batch while others are in flight.
+   * How many ms a record waits for others to fill its batch. Even with 0, records are batched while
+   * earlier ones are in flight.
    * @default 0
    */
   lingerMs?: number;
   /**
-   * The size at which a batch is closed. A larger record has a batch of its own.
+   * The size at which a batch is closed. A larger record gets its own batch.
    * @default 1048576
    */
   batchBytes?: number;
   /**
-   * Bytes queued and in flight together. Beyond this, `send` waits.
+   * The limit for queued and in-flight bytes combined. Beyond it, `send` waits.
    * @default 33554432
    */
   bufferBytesMax?: number;
   /**
-   * Ms that `send` waits for room in the buffer before it fails with `FlotillaBufferFull`.
+   * How many ms `send` waits for buffer space before it fails with `FlotillaBufferFull`.
    * @default 60000
    */
   bufferWaitMsMax?: number;
   /**
-   * Ms from `send` to the last try.
+   * The time from `send` to the last retry, in ms.
    * @default 120000
    */
   deliveryTimeoutMs?: number;
@@ -123,7 +128,7 @@ export interface ProducerRecord extends Abortable {
    */
   acks?: number;
   /**
-   * Ms that the broker may wait for the replicas.
+   * How many ms the broker may wait for the replicas.
    * @default 30000
    */
   timeout?: number;
@@ -133,7 +138,7 @@ export interface ProducerRecord extends Abortable {
    */
   compression?: CompressionTypes;
   /**
-   * Adds a `trace` to each receipt: where the time went.
+   * Adds a `trace` with a timing breakdown to each receipt.
    * @default false
    */
   trace?: boolean;
@@ -148,12 +153,15 @@ export interface ProducerBatch extends Abortable {
   acks?: number;
   timeout?: number;
   compression?: CompressionTypes;
-  /** Ours, as in `send`. */
+  /** Flotilla extension, as in `send`. */
   trace?: boolean;
   topicMessages?: TopicMessages[];
 }
 
-/** One for each partition that was written to. Without `baseOffset`, the broker knows only that it has the records already. */
+/**
+ * One entry per partition that was written to. `baseOffset` is missing if the broker already had
+ * the records and no longer knows their offset.
+ */
 export interface RecordMetadata {
   topicName: string;
   partition: number;
@@ -163,7 +171,9 @@ export interface RecordMetadata {
   baseOffset?: string;
   logAppendTime?: string;
   logStartOffset?: string;
-  /** Ours, with `trace: true`: of the first batch for this partition. */
+  /**
+   * Flotilla extension, set with `trace: true`: the trace of the first batch for this partition.
+   */
   trace?: ProduceTrace;
 }
 
@@ -196,7 +206,7 @@ export interface ScheduledMessage extends Omit<Message, 'timestamp'> {
 
 export type ScheduleRecord = { topic: string; messages: ScheduledMessage[] } & (
   | { delay: Duration; at?: undefined }
-  /** A date, or milliseconds since 1970. A time in the past is due at once. */
+  /** A date, or milliseconds since 1970. A time in the past is due immediately. */
   | { at: Date | number; delay?: undefined }
 );
 
@@ -212,28 +222,46 @@ export interface Producer extends Sender {
   ): RemoveInstrumentationEventListener<Type>;
   /** Begins a transaction. A producer has one at a time. */
   transaction(): Promise<Transaction>;
-  /** Ours: commits when `work` returns, and aborts when it throws. Waits for earlier calls of this form. */
+  /**
+   * Flotilla extension: commits when `work` returns, and aborts when it throws. Waits for earlier
+   * calls of this form.
+   */
   transaction<Result>(
     work: (transaction: Transaction) => Result | Promise<Result>,
   ): Promise<Result>;
   logger(): Logger;
 
-  /** Ours: the brokers append the messages to the topic when they are due. Resolves with their ids once they are stored. */
+  /**
+   * Flotilla extension: the brokers append the messages to the topic when they are due. Resolves
+   * with their ids once they are stored.
+   */
   schedule(record: ScheduleRecord): Promise<{ ids: string[] }>;
-  /** Ours: resolves with the ids that were still pending. */
+  /**
+   * Flotilla extension: cancels scheduled messages, and resolves with the ids that were still
+   * pending.
+   */
   cancelScheduled(request: { topic: string; ids: string[] }): Promise<{ cancelled: string[] }>;
-  /** Ours: when everything that was sent before has its answer, good or bad. Cuts lingering short. */
+  /**
+   * Flotilla extension: sends lingering records immediately, and resolves when all earlier sends
+   * have succeeded or failed.
+   */
   flush(): Promise<void>;
-  /** Ours: when there is room in the buffer. */
+  /** Flotilla extension: resolves when there is space in the buffer. */
   readonly ready: Promise<void>;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 export interface Transaction extends Sender {
-  /** The group's offsets move when the transaction commits. Each names the next record to read. */
+  /**
+   * The group's offsets are updated when the transaction commits. Each offset is that of the next
+   * record to read.
+   */
   sendOffsets(this: void, offsets: Offsets & { consumerGroupId: string }): Promise<void>;
-  /** Waits for sends under way, and refuses if one failed. Only `FlotillaOutcomeUnknown` leaves the outcome open. */
+  /**
+   * Waits for sends in flight, and rejects if one failed. The outcome is unknown only if it rejects
+   * with `FlotillaOutcomeUnknown`.
+   */
   commit(this: void): Promise<void>;
   /** Resolves only if the transaction has not committed and never will. */
   abort(this: void): Promise<void>;

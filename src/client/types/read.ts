@@ -4,21 +4,25 @@ import type { KafkaMessage } from './consumer.ts';
 
 export interface ReadOptions extends Abortable {
   /**
-   * Where to begin: `'beginning'`, `'now'`, a span such as `'24h'`, a time, or offsets by partition such as `{ 0: '17' }`, and the beginning of the others.
+   * Where to start: `'beginning'`, `'now'`, a duration such as `'24h'`, a time, or offsets by
+   * partition such as `{ 0: '17' }`. Partitions without an offset start at the beginning.
    * @default 'beginning'
    */
   since?: ReadSince;
-  /** `'now'` ends the loop after the records that are there. Without it, the loop waits for more. */
+  /** `'now'` ends the loop after the existing records. Without it, the loop waits for new ones. */
   until?: 'now';
   /** Only records with this key. */
   key?: BytesLike;
-  /** Only records whose key begins so. */
+  /** Only records whose key starts with this prefix. */
   keyPrefix?: BytesLike;
   /** Only this partition. */
   partition?: number;
 }
 
-/** Any text is allowed, since spans come from settings and times from other records; a wrong one is refused. */
+/**
+ * The type allows any string, because durations come from settings and times from other records.
+ * Invalid strings are rejected at runtime.
+ */
 export type ReadSince =
   | 'beginning'
   | 'now'
@@ -27,28 +31,31 @@ export type ReadSince =
   | number
   | Readonly<Record<number, GivenNumber>>;
 
-/** A record that `kafka.read()` gives. */
+/** A record from `kafka.read()`. */
 export interface ReadRecord extends KafkaMessage {
   readonly topic: string;
   readonly partition: number;
 }
 
-/** What `kafka.read()` returns: `break` ends the connection and everything that runs. */
+/** The result of `kafka.read()`. `break` closes the connection and stops all background work. */
 export type RecordLoop = AsyncIterableIterator<ReadRecord> & AsyncDisposable;
 
 export interface TableOptions {
-  /** Only keys that begin so. */
+  /** Only keys that start with this prefix. */
   keyPrefix?: BytesLike;
 }
 
 /**
- * The last value of each key of a topic, as a Map that follows the topic.
- * Memory: a copy of each key and value. Where a key is in several partitions, its newest timestamp counts. Records without a
- * key are left out.
+ * The latest value of each key of a topic, as a Map that stays up to date. It keeps a copy of every
+ * key and value in memory. If a key occurs in several partitions, the newest timestamp wins.
+ * Records without a key are ignored.
  */
 export interface Table extends Iterable<[key: string, value: Bytes]>, AsyncDisposable {
   readonly topic: string;
-  /** Resolves when everything is loaded that was there at the start. Rejects with what ended the table before. */
+  /**
+   * Resolves when all records that existed at the start are loaded. Rejects if the table fails or
+   * is closed before that.
+   */
   readonly ready: Promise<void>;
   readonly size: number;
   get(key: BytesLike): Bytes | undefined;
@@ -57,16 +64,17 @@ export interface Table extends Iterable<[key: string, value: Bytes]>, AsyncDispo
   values(): IterableIterator<Bytes>;
   entries(): IterableIterator<[key: string, value: Bytes]>;
   /**
-   * Each change from now on. A reader that is slow gets the newest value of a key, not all between. The loop ends with the
-   * table, or with the error that ended it.
+   * Yields every change from now on. A slow reader gets only the newest value of a key, not the
+   * intermediate ones. The loop ends when the table is closed, or throws the error that ended the
+   * table.
    */
   changes(): AsyncIterableIterator<TableChange>;
-  /** Ends the connection. What is loaded stays readable. */
+  /** Closes the connection. The loaded data stays readable. */
   close(): Promise<void>;
 }
 
 export interface TableChange {
   readonly key: string;
-  /** Undefined: the key was deleted. */
+  /** Undefined if the key was deleted. */
   readonly value: Bytes | undefined;
 }

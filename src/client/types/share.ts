@@ -4,7 +4,10 @@ import type { KafkaMessage, TopicPartitions } from './consumer.ts';
 import type { ClientStatus, InstrumentationEvent } from './events.ts';
 
 export interface ShareConsumerConfig {
-  /** The name of the queue's workers. It cannot be that of a consumer group. */
+  /**
+   * The id of the share group that the queue's workers join. It must not be the id of a consumer
+   * group.
+   */
   groupId: string;
   /**
    * How many records the worker handles at the same time.
@@ -12,52 +15,78 @@ export interface ShareConsumerConfig {
    */
   concurrency?: number;
   /**
-   * How many more records it may hold while its handler is quick. `0`: it fetches only what it can start at once.
+   * How many more records the worker may prefetch while its handler is fast. With `0`, it fetches
+   * only what it can start immediately.
    * @default 100
    */
   fetchAhead?: number;
   /**
-   * Ms for one attempt. Then the record's `signal` is aborted, and the attempt has failed.
+   * The timeout for one attempt, in ms. When it expires, the record's `signal` is aborted and the
+   * attempt fails.
    * @default 300000
    */
   handlerTimeout?: number;
-  /** How often a record is tried before it becomes a dead letter. The worker sets it for the whole group; without it, the group's setting stays (5 at first). */
+  /**
+   * How many times a record is attempted before it becomes a dead letter. The worker sets this for
+   * the whole group. If omitted, the group keeps its setting (5 at first).
+   */
   attempts?: number;
-  /** `{ max: 14, per: '1s' }`: all workers of the group together start at most so many records in any such period. Give them all the same limit. */
+  /**
+   * `{ max: 14, per: '1s' }`: all workers of the group together start at most `max` records in any
+   * period of length `per`. Give all workers the same limit.
+   */
   rateLimit?: { max: number; per: Duration };
-  /** `(attempt, error) => ms` until a failed record comes again, at most 24 hours. Without it: 1 s, 2 s, 4 s and so on, up to a minute. */
+  /**
+   * `(attempt, error) => ms` returns the delay before a failed record is redelivered, at most 24
+   * hours. Without it: 1 s, 2 s, 4 s and so on, up to a minute.
+   */
   retryDelay?: (attempt: number, error: Error) => number;
-  /** Where records go that are rejected or out of attempts. Without it: the group's topic, or else `dlq.` and the group id. `false` sets nothing up. */
+  /**
+   * The topic for records that are rejected or out of attempts. Without it: the group's topic, or
+   * else `dlq.` and the group id. `false` disables the automatic setup.
+   */
   deadLetterTopic?: string | false;
   /**
    * Create unknown topics, if the broker has `auto.create.topics.enable`.
    * @default true
    */
   allowAutoTopicCreation?: boolean;
-  /** Replaces fields of the connection's `retry`, for the start. Later the worker waits through every outage. */
+  /**
+   * Replaces fields of the connection's `retry` during startup. Once running, the worker waits out
+   * every outage.
+   */
   retry?: RetryOptions;
 }
 
 /**
- * The first of `ack`, `retry`, `postpone`, `reject` and the end of the handler counts. Each resolves with true when the brokers have
- * stored it, and with false if the lock was lost: then the record may come again.
+ * Only the first of `ack`, `retry`, `postpone`, `reject` or the end of the handler takes effect.
+ * Each method resolves with true when the brokers have stored the outcome, or with false if the
+ * lock was lost, in which case the record may be redelivered.
  */
 export interface SharedMessage extends KafkaMessage {
   readonly topic: string;
   readonly partition: number;
-  /** 1 for the first. */
+  /** Starts at 1. */
   readonly attempt: number;
   /** Aborted when the worker knows that it has lost the record: by `handlerTimeout`, by `stop`, or because no broker renews its lock. */
   readonly signal: AbortSignal;
-  /** The record is done. */
+  /** Marks the record as successfully processed. */
   readonly ack: () => Promise<boolean>;
-  /** This attempt has failed. `afterMs` is at most 24 hours; without it, `retryDelay` decides. */
+  /**
+   * Marks this attempt as failed. `afterMs` is at most 24 hours; without it, `retryDelay` decides.
+   */
   readonly retry: (options?: { afterMs?: number; reason?: string }) => Promise<boolean>;
-  /** The record comes again after `delay`, at most 24 hours. This is no failure, so it keeps the attempt. */
+  /**
+   * Redelivers the record after `delay`, at most 24 hours. This is not a failure, so it does not
+   * use up an attempt.
+   */
   readonly postpone: (delay: Duration) => Promise<boolean>;
-  /** Gives the handler at least this long from now on, whatever `handlerTimeout` is. Resolves with false if the lock is lost. */
+  /**
+   * Gives the handler at least this much time from now, regardless of `handlerTimeout`. Resolves
+   * with false if the lock is lost.
+   */
   readonly extend: (time: Duration) => Promise<boolean>;
-  /** No attempt will succeed: the record goes to the dead letters. */
+  /** Marks the record as permanently failed, which makes it a dead letter. */
   readonly reject: (reason?: string) => Promise<boolean>;
 }
 
@@ -69,13 +98,22 @@ export interface ShareConsumer {
    * rejects it if the error has `retriable: false` and is not one of this client's.
    */
   run(handler: (message: SharedMessage) => unknown): Promise<void>;
-  /** Instead of `run`. The loop calls `ack`, `retry` or `reject` for each record. Leaving the loop stops the worker. */
+  /**
+   * An alternative to `run`. The loop must call `ack`, `retry` or `reject` for each record. Leaving
+   * the loop stops the worker.
+   */
   messages(options?: { signal?: AbortSignal }): AsyncIterableIterator<SharedMessage>;
-  /** Fetches nothing more, waits for records at work for at most `graceMs`, gives the rest back, and disconnects. */
+  /**
+   * Stops fetching, waits up to `graceMs` for running handlers, releases the remaining records, and
+   * disconnects.
+   */
   stop(options?: { graceMs?: number }): Promise<void>;
-  /** The same as `stop()`, under the name that consumers have. */
+  /** An alias of `stop()`, for consistency with consumers. */
   disconnect(): Promise<void>;
-  /** Starts no more records until `resume`. Running ones go on, and the others go back to the queue. */
+  /**
+   * Starts no more records until `resume`. Running handlers continue, and the other records go back
+   * to the queue.
+   */
   pause(): void;
   resume(): void;
   /** Returns a function that removes the listener. */
@@ -94,11 +132,12 @@ export interface ShareConsumerPayloads {
 }
 
 export interface RetriedDeadLetters {
-  /** The ids of the letters, such as `orders/0/17`. */
+  /** The ids of the retried dead letters, such as `orders/0/17`. */
   retried: string[];
   /**
-   * They stay in the list. `foreign`: the group does not read that topic. `mismatched`: the letter differs from its original.
-   * `unverified`: the original is gone; see `trustCopies`. `lacking`: it is gone, and the letter has no copy.
+   * The dead letters that stay in the list. `foreign`: the group does not read that topic.
+   * `mismatched`: the dead letter differs from its original. `unverified`: the original is gone;
+   * see `trustCopies`. `lacking`: the original is gone, and the dead letter has no copy.
    */
   skipped: { id: string; reason: 'foreign' | 'mismatched' | 'unverified' | 'lacking' }[];
 }
@@ -119,17 +158,17 @@ export interface ShareGroupDescription {
 
 export interface SharePartitionOffsets {
   partition: number;
-  /** The first record that is not finished. Null: nobody has fetched from the partition yet. */
+  /** The first unfinished record. Null if no member has fetched from the partition yet. */
   startOffset: string | null;
-  /** No record from here on was delivered. */
+  /** No record at or after this offset has been delivered. */
   nextOffset: string | null;
   /** How many delivered records are not finished. */
   unfinished: number;
-  /** Those, and the offsets from `nextOffset` on. Null if the leader did not answer. */
+  /** `unfinished` plus the offsets from `nextOffset` on. Null if the leader did not respond. */
   lag: number | null;
-  /** Only `withRecords`: the first hundred ranges of unfinished records. */
+  /** Only with `withRecords`: the first hundred ranges of unfinished records. */
   records: UnfinishedShareRecords[];
-  /** Only `withRecords`: what holds the partition up, as a sentence. */
+  /** Only with `withRecords`: a message that explains why the partition is blocked. */
   obstacle: string | null;
 }
 
@@ -137,13 +176,16 @@ export interface UnfinishedShareRecords {
   firstOffset: string;
   /** Inclusive. */
   lastOffset: string;
-  /** `delayed` waits for its next attempt, and `archiving` for its dead letter. */
+  /**
+   * A `delayed` record is waiting for its next attempt, and an `archiving` record for its dead
+   * letter to be written.
+   */
   state: 'available' | 'acquired' | 'delayed' | 'archiving';
-  /** Includes the one under way. */
+  /** Includes the attempt in progress. */
   attempts: number;
-  /** Who has acquired them. */
+  /** The member that has acquired the records. */
   memberId: string | null;
-  /** Until the lock or the delay ends. */
+  /** The time until the lock or the delay ends. */
   leftMs: number | null;
   /** Why the last attempt failed. */
   reason: string | null;

@@ -1,4 +1,7 @@
-/** For connections over TLS in Node, as in kafkajs. Browsers know whom they trust, and ask the user for certificates. */
+/**
+ * TLS options for Node, as in kafkajs. Browsers use their own trust store, and ask the user for
+ * client certificates.
+ */
 export interface TLSOptions {
   /** The authorities (CAs) to trust, as PEM, instead of those that Node trusts. */
   ca?: PEM | readonly PEM[] | undefined;
@@ -6,7 +9,7 @@ export interface TLSOptions {
   cert?: PEM | undefined;
   key?: PEM | undefined;
   passphrase?: string | undefined;
-  /** If false, the client accepts every certificate: for trying only. */
+  /** If false, the client accepts any certificate. Use this only for testing. */
   rejectUnauthorized?: boolean | undefined;
   /** The name that the certificate must have, if it is not the host of the URL. */
   servername?: string | undefined;

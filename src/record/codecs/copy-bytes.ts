@@ -1,10 +1,12 @@
-/** The two steps of which LZ4 and snappy consist, each checked against both ends. */
+/**
+ * The two copy operations of LZ4 and snappy decompression, with bounds checks on source and target.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 
 /** Below this a loop is faster than a call. */
 const LONG_BYTES = 24;
 
-/** Copies `source` from `from` to before `to`. Returns the end in `target`. */
+/** Copies `source[from, to)`. Returns the end offset in `target`. */
 export function copyLiterals(
   source: Uint8Array,
   from: number,
@@ -21,7 +23,10 @@ export function copyLiterals(
   return end;
 }
 
-/** Repeats what lies `distance` bytes before `at`; both may overlap. Returns the end. */
+/**
+ * Copies `length` bytes from `distance` bytes before `at`. The ranges may overlap. Returns the end
+ * offset.
+ */
 export function copyMatch(
   target: Uint8Array,
   at: number,

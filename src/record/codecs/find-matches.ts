@@ -1,23 +1,32 @@
-/** What LZ4 and snappy write: plain bytes, and references to the same bytes at most 64 KiB before. Quick rather than thorough. */
+/**
+ * The match finder for LZ4 and snappy, which encode literals and references up to 64 KiB back. It
+ * favors speed over compression ratio.
+ */
 
 const HASH_BITS = 14;
 const MATCH_BYTES_MIN = 4;
 const DISTANCE_MAX = 0xffff;
-/** LZ4 wants plain bytes at the end: the last match begins 12 bytes before it or earlier, and leaves 5. */
+/**
+ * LZ4 requires literals at the end: the last match must start at least 12 bytes before the end, and
+ * leave 5 bytes.
+ */
 const LAST_MATCH_BYTES = 12;
 const LAST_PLAIN_BYTES = 5;
-/** After so many places without a match, the steps become longer. */
+/** The step size grows by one after every 2^PATIENCE_BITS positions without a match. */
 const PATIENCE_BITS = 6;
 
 export interface Match {
-  /** The plain bytes before the match begin there. */
+  /** The start of the literals before the match. */
   readonly plainStart: number;
   readonly start: number;
   readonly distance: number;
   readonly length: number;
 }
 
-/** Calls `found` for each match between `from` and `to`. Returns where the plain bytes behind the last one begin. */
+/**
+ * Calls `found` for each match between `from` and `to`. Returns the start of the literals after the
+ * last match.
+ */
 export function findMatches(
   bytes: Uint8Array,
   from: number,

@@ -1,6 +1,6 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 
-/** Walks over the headers of compressed frames; every step is checked against the end. */
+/** Walks over the headers of compressed frames, with a bounds check on every step. */
 export class FrameWalk {
   at = 0;
   private readonly bytes: Uint8Array;
@@ -13,7 +13,7 @@ export class FrameWalk {
     return this.at >= this.bytes.length;
   }
 
-  /** Little-endian, of up to 8 bytes. */
+  /** Reads a little-endian integer of up to 8 bytes. */
   uint(width: number): number {
     let value = 0;
     for (let i = width - 1; i >= 0; i -= 1) value = value * 256 + (this.bytes[this.at + i] ?? 0);

@@ -1,6 +1,6 @@
 /**
- * LZ4 frames, as every Kafka client writes them: with and without the size of the content, checksums, and blocks that
- * refer to earlier ones. The checksums are not compared: the CRC of the batch covers the same bytes.
+ * LZ4 frames as Kafka clients write them: with or without content size, checksums and linked
+ * blocks. The checksums are not verified, because the batch's CRC covers the same bytes.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
@@ -18,7 +18,7 @@ interface Block {
   readonly plainBytesMax: number;
 }
 
-/** Never more than `bytesMax` bytes, nor much more memory than the result takes. */
+/** Returns at most `bytesMax` bytes, and allocates little more than the result. */
 export function decompressLz4(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const blocks = [...blocksOf(bytes)];
   let total = 0;
@@ -35,7 +35,10 @@ export function decompressLz4(bytes: Uint8Array, bytesMax: number): Uint8Array {
   return plain;
 }
 
-/** Read off the headers of the blocks, for libraries that take no bound themselves. Overrates a frame by one block at most. */
+/**
+ * An upper bound from the block headers, for libraries without an output limit. It overestimates a
+ * frame by at most one block.
+ */
 export function lz4BytesMax(bytes: Uint8Array): number {
   let total = 0;
   for (const { plainBytesMax } of blocksOf(bytes)) total += plainBytesMax;
@@ -64,7 +67,10 @@ function* blocksOf(bytes: Uint8Array): Generator<Block, void, undefined> {
   }
 }
 
-/** Where a sequence lies: literals, then a match of an earlier place. The last sequence of a block has no match. */
+/**
+ * Iterates over a block's sequences: literals followed by a match. The last sequence of a block has
+ * no match.
+ */
 class Sequences {
   literalsStart = 0;
   literalsEnd = 0;
@@ -96,7 +102,7 @@ class Sequences {
     return true;
   }
 
-  /** 15 goes on in the bytes that follow, as long as they are 255. */
+  /** A length of 15 continues in the following bytes for as long as they are 255. */
   private length(start: number): number {
     if (start < 15) return start;
     let length = start;
@@ -130,13 +136,16 @@ function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): numbe
   return at;
 }
 
-/** Version 1, independent blocks of up to 4 MiB, no checksums but that of these two bytes. */
+/**
+ * Version 1, independent blocks of up to 4 MiB, and no checksums except the one over the two
+ * descriptor bytes.
+ */
 const FRAME_HEADER = [0x04, 0x22, 0x4d, 0x18, 0x60, 0x70, 0x73];
 const BLOCK_BYTES_MAX = 4 * 1024 * 1024;
 
 export function compressLz4(plain: Uint8Array): Uint8Array {
   const blocks = Math.ceil(plain.length / BLOCK_BYTES_MAX);
-  // A block that does not shrink lies there as it is.
+  // A block that does not shrink is stored uncompressed.
   const frame = new Uint8Array(
     FRAME_HEADER.length + 4 + blocks * 4 + plain.length + Math.ceil(plain.length / 255) + 16,
   );
@@ -157,7 +166,7 @@ export function compressLz4(plain: Uint8Array): Uint8Array {
   return frame.slice(0, at + 4);
 }
 
-/** Returns the end. */
+/** Returns the end offset in `target`. */
 function encodeBlock(block: Uint8Array, target: Uint8Array, start: number): number {
   let at = start;
   const writeLength = (length: number): void => {

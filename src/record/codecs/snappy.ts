@@ -1,6 +1,7 @@
 /**
- * How snappy lies in a Kafka batch. Java, sarama and kafka-python write the stream of snappy-java: a header, then blocks with
- * their lengths; librdkafka, kafkajs-snappy and @platformatic/kafka write one bare block.
+ * Snappy in Kafka batches. Java, sarama and kafka-python write the snappy-java stream format: a
+ * header, then length-prefixed blocks. librdkafka, kafkajs-snappy and @platformatic/kafka write a
+ * single unframed block.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
@@ -19,7 +20,7 @@ export function decompressSnappy(bytes: Uint8Array, bytesMax: number): Uint8Arra
   return plain;
 }
 
-/** Refuses what says that it decompresses to more than `bytesMax` bytes. */
+/** Throws if the blocks declare more than `bytesMax` uncompressed bytes. */
 export function snappyBlocks(bytes: Uint8Array, bytesMax: number): Uint8Array[] {
   const blocks = MAGIC.every((byte, i) => bytes[i] === byte) ? framedBlocks(bytes) : [bytes];
   const total = blocks.reduce((sum, block) => sum + plainLengthOf(block).value, 0);
@@ -40,7 +41,7 @@ function framedBlocks(bytes: Uint8Array): Uint8Array[] {
   return blocks;
 }
 
-/** A block begins with its plain length as a varint. */
+/** A block begins with its uncompressed length as a varint. */
 function plainLengthOf(block: Uint8Array): { readonly value: number; readonly bytes: number } {
   let value = 0;
   for (let i = 0; i < 5; i += 1) {
@@ -60,7 +61,7 @@ function plainLengthOf(block: Uint8Array): { readonly value: number; readonly by
 function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): number {
   const { value: plainBytes, bytes: lengthBytes } = plainLengthOf(block);
   const end = start + plainBytes;
-  // A match of this block reaches into no other.
+  // A match cannot refer to another block.
   const target = plain.subarray(start, end);
   let from = lengthBytes;
   let to = 0;
@@ -101,7 +102,7 @@ function littleEndian(bytes: Uint8Array, at: number, width: number): number {
 
 const MATCH_BYTES_MAX = 64;
 
-/** One bare block, which every client reads. */
+/** Writes a single unframed block, which every client can read. */
 export function compressSnappy(plain: Uint8Array): Uint8Array {
   const block = new Uint8Array(32 + plain.length + Math.ceil(plain.length / 6));
   let at = 0;

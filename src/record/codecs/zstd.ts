@@ -1,6 +1,7 @@
 /**
- * Zstandard frames. The content is that of all frames, one after the other; skippable ones have none (RFC 8878, 3). fzstd
- * decodes a frame; it takes no bound, so the content is either named by the frame or counted block by block.
+ * Zstandard frames. The content is the concatenation of all frames; skippable frames have none (RFC
+ * 8878, section 3). fzstd decodes each frame. It has no output limit, so the size is either checked
+ * against the frame's declared size or counted block by block.
  */
 import { Decompress as FrameReader, decompress } from 'fzstd';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -10,17 +11,22 @@ import { FrameWalk } from './frame-walk.ts';
 const ZSTD_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const BLOCK_BYTES_MAX = 128 * 1024;
-/** A window descriptor is an exponent, from here on, and three bits of mantissa. */
+/** A window descriptor has an exponent, offset by this value, and a three-bit mantissa. */
 const WINDOW_EXPONENT_MIN = 10;
 
 interface Frame {
-  /** From its magic to its end. */
+  /** The whole frame, including its magic number. */
   readonly bytes: Uint8Array;
-  /** The place of its window descriptor in `bytes`. Undefined if the whole content is the window. */
+  /**
+   * The index of the window descriptor in `bytes`. Undefined if the whole content is the window.
+   */
   readonly windowAt: number | undefined;
-  /** Undefined if the frame does not name it. */
+  /** Undefined if the frame does not declare its size. */
   readonly contentBytes: number | undefined;
-  /** The largest size to which its blocks can decompress. Often twice what they do: encoders split blocks. */
+  /**
+   * An upper bound on the decompressed size. It is often twice the real size, because encoders
+   * split blocks.
+   */
   readonly plainBytesMax: number;
 }
 
@@ -35,12 +41,14 @@ export function decompressZstd(bytes: Uint8Array, bytesMax: number): Uint8Array 
   return joined(contents, total);
 }
 
-/** For decoders that read only the first frame, and take one that is cut off for a whole one. */
+/**
+ * Splits the input for decoders that read only the first frame, and do not detect a truncated one.
+ */
 export function zstdFrames(bytes: Uint8Array): Uint8Array[] {
   return Array.from(framesOf(bytes), (frame) => frame.bytes);
 }
 
-/** For libraries that take no bound themselves: never too small, and often twice the true size. */
+/** An upper bound for libraries without an output limit. It is often twice the real size. */
 export function zstdBytesMax(bytes: Uint8Array): number {
   let total = 0;
   for (const { plainBytesMax } of framesOf(bytes)) total += plainBytesMax;
@@ -59,8 +67,9 @@ export function joined(parts: readonly Uint8Array[], total: number): Uint8Array 
 }
 
 /**
- * A frame may ask for a window of gigabytes, and fzstd would allocate it and move it with every block. No match reaches
- * back further than the content begins, so a window as large as the content does the same.
+ * A frame may request a window of gigabytes, which fzstd would allocate and shift for every block.
+ * No match can refer to bytes before the start of the content, so the window is reduced to the
+ * content size.
  */
 function contentOf(frame: Frame, bytesMax: number): Uint8Array {
   const { windowAt, contentBytes, plainBytesMax } = frame;

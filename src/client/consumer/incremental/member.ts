@@ -1,4 +1,7 @@
-/** Carries out what membership.ts decides: its heartbeats and its timer. The effects on partitions go to the owner. */
+/**
+ * Executes the heartbeats and the timer of the state machine in membership.ts. Effects on
+ * partitions are passed to ownership.ts.
+ */
 import type { ConsumerHeartbeatRequest, MemberIdentity } from '../../../group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Timer } from '../../../platform/clock.ts';
@@ -38,7 +41,8 @@ export class IncrementalMember {
   }
 
   start(): void {
-    // A heartbeat that waits at the old broker would keep that one from stopping, or never be answered.
+    // A heartbeat parked at the old broker would delay that broker's shutdown, or never get a
+    // response.
     this.unlisten = this.context.cluster.onConnection({
       connected: () => this.step({ kind: 'doubt' }),
       refused: () => undefined,
@@ -46,7 +50,10 @@ export class IncrementalMember {
     this.step({ kind: 'start' });
   }
 
-  /** Sends a full heartbeat at once, unless one was asked for already. Resolves when it has ended, in whatever way. */
+  /**
+   * Sends a full heartbeat immediately, unless one is already pending. Resolves when it succeeds or
+   * fails.
+   */
   compare(): Promise<void> {
     if (this.identity === undefined) return Promise.resolve();
     if (this.nextAnswer) return this.nextAnswer.promise;
@@ -68,7 +75,10 @@ export class IncrementalMember {
     this.timer = clock.setTimer(delayMs, () => this.step({ kind: 'tick' }));
   }
 
-  /** One try: a member that cannot say so is missed when its session times out. Never rejects. */
+  /**
+   * Makes a single attempt; if it fails, the coordinator removes the member after the session
+   * timeout. Never rejects.
+   */
   async leave(): Promise<void> {
     const { cluster, logger, platform } = this.context;
     const [farewell] = this.membership.step({ kind: 'leave' }, platform.clock.monotonic());
@@ -87,7 +97,7 @@ export class IncrementalMember {
     let input: MemberInput;
     try {
       const connection = await cluster.connection();
-      // A join that follows the farewell would leave a member behind.
+      // A join sent after the leave request would leave a stale member in the group.
       if (!this.membership.isAwaited(request)) throw new KafkaJSError('It is outdated.');
       const response = await this.send(connection, body);
       const { memberId, memberEpoch: groupGenerationId } = response;

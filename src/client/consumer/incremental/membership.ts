@@ -1,12 +1,14 @@
 /**
- * One member of a group with the new consumer protocol (KIP-848), as a state machine: what happened goes in, what to do
- * comes out. It sends nothing and knows no clock; member.ts carries its effects out.
+ * The state machine of a group member with the new consumer protocol (KIP-848). It takes events and
+ * returns effects. It does no I/O and has no clock; member.ts executes the effects.
  *
- *   outside -> joining -> member -> dropping (fenced: all partitions go) -> joining ...
- *   and from everywhere: ended (it left, failed, or has to use the classic protocol).
+ *   outside -> joining -> member -> dropping (fenced: all partitions are lost) -> joining ...
  *
- * Each answer names all that the member may read. The member gives back what is not named, says so in its next heartbeat, and
- * starts on what is new. One heartbeat always waits at the coordinator, so that a change arrives at once.
+ * Any state can go to `ended` (the member left, failed, or must use the classic protocol).
+ *
+ * Each assignment lists all partitions that the member may read. The member releases the others,
+ * reports that in its next heartbeat, and starts on the new ones. One heartbeat is always parked at
+ * the coordinator, so that changes arrive immediately.
  */
 import type {
   AssignedTopic,
@@ -30,7 +32,10 @@ export interface Grant extends TopicPartition {
   readonly topicId: Uuid;
 }
 
-/** `request` is the number that the effect had: only the answer to the latest heartbeat counts. */
+/**
+ * `request` is the number from the heartbeat effect. Only the response to the latest heartbeat is
+ * used.
+ */
 export type MemberInput =
   | { readonly kind: 'start' | 'tick' | 'leave' }
   | {
@@ -39,9 +44,12 @@ export type MemberInput =
       readonly response: ConsumerHeartbeatResponse;
     }
   | { readonly kind: 'refused'; readonly request: number; readonly error: KafkaJSError }
-  /** Other topics, another connection, or a refused commit: member and coordinator have to compare what they know. */
+  /**
+   * The topics or the connection changed, or a commit was rejected, so member and coordinator must
+   * compare their state.
+   */
   | { readonly kind: 'doubt' }
-  /** The partitions of the last `release` or `drop` are given back. */
+  /** The partitions of the last `release` or `drop` have been released. */
   | { readonly kind: 'released' | 'dropped' };
 
 export type MemberEffect =
@@ -52,14 +60,20 @@ export type MemberEffect =
     }
   | { readonly kind: 'leave'; readonly body: ConsumerHeartbeatRequest }
   | { readonly kind: 'adopt' | 'release'; readonly partitions: readonly Grant[] }
-  /** `settled`: it has all that the group means it to have. `drop`: others may have its partitions already. */
+  /**
+   * `settled`: the member has its whole target assignment. `drop`: other members may already own
+   * its partitions.
+   */
   | { readonly kind: 'joined' | 'settled' | 'drop' }
   | { readonly kind: 'use-classic' | 'fail'; readonly error: Error };
 
 const JOIN = 0;
 const LEAVE = -1;
 const LEAVE_FOR_A_WHILE = -2;
-/** After a refusal, unless the interval is shorter: the session runs on while a coordinator is looked for. */
+/**
+ * The maximum delay after a failed heartbeat, unless the interval is shorter. The session keeps
+ * running while there is no coordinator.
+ */
 const RETRY_MS = 1000;
 
 const FENCED: ReadonlySet<string> = new Set([
@@ -73,7 +87,7 @@ export class IncrementalMembership {
   private readonly options: IncrementalOptions;
   private state: 'outside' | 'joining' | 'member' | 'dropping' | 'failed' | 'ended' = 'outside';
   private epoch = JOIN;
-  /** What it reads, starts on or gives back. */
+  /** The partitions that the member is reading, starting or releasing. */
   private readonly owned = new Map<string, Grant>();
   private assigned = new Map<string, Grant>();
   private releasing: readonly Grant[] = [];
@@ -92,7 +106,7 @@ export class IncrementalMembership {
     this.intervalMs = options.heartbeatIntervalMs;
   }
 
-  /** In whose name a commit may be sent. */
+  /** The identity with which commits may be sent. */
   get identity(): MemberIdentity | undefined {
     if (this.state !== 'member') return undefined;
     const { groupId, memberId, groupInstanceId } = this.options;
@@ -102,13 +116,13 @@ export class IncrementalMembership {
 
   step(input: MemberInput, nowMs: number): readonly MemberEffect[] {
     this.effects = [];
-    // A member that failed may still be in the group, and can do nothing any more but leave it.
+    // A failed member may still be in the group. The only thing it can do is leave.
     if (input.kind === 'leave') this.leave();
     else if (this.state !== 'failed' && this.state !== 'ended') this.take(input, nowMs);
     return this.effects;
   }
 
-  /** When to say 'tick'. */
+  /** When the next 'tick' input is due. */
   nextTickMs(): number | undefined {
     return this.isBeating && !this.isAsking ? this.dueMs : undefined;
   }
@@ -142,7 +156,7 @@ export class IncrementalMembership {
     }
   }
 
-  /** False for a heartbeat that another one has replaced, and after the end. */
+  /** False for a heartbeat that was superseded, and after the membership has ended. */
   isAwaited(request: number): boolean {
     return this.isBeating && this.isAsking && request === this.lastRequest;
   }
@@ -155,7 +169,8 @@ export class IncrementalMembership {
 
   private beat(nowMs: number): void {
     const { rebalanceTimeoutMs, sessionTimeoutMs, topics } = this.options;
-    // The answer to a heartbeat that this one replaces is ignored, so it must bring everything.
+    // The response to a superseded heartbeat is ignored, so its replacement must be a full
+    // heartbeat.
     const isFull = this.needsFull || this.isAsking || this.state === 'joining';
     const all = () => ({ rebalanceTimeoutMs, topics: topics(), owned: byTopicId(this.owned) });
     const body = {
@@ -166,7 +181,7 @@ export class IncrementalMembership {
     this.needsFull = false;
     this.isAsking = true;
     this.lastRequest += 1;
-    // If the coordinator does not wait, the member does.
+    // If the coordinator responds without waiting, the member waits for the rest of the interval.
     this.dueMs = isFull ? nowMs : nowMs + this.intervalMs;
     this.effects.push({ kind: 'heartbeat', request: this.lastRequest, body });
   }
@@ -185,7 +200,10 @@ export class IncrementalMembership {
     this.reconcile();
   }
 
-  /** Gives back before it takes: a topic that was deleted and made again has the same partitions under another id. */
+  /**
+   * Releases partitions before adopting new ones, because a re-created topic has the same
+   * partitions under another id.
+   */
   private reconcile(): void {
     if (this.releasing.length > 0) return;
     this.releasing = without(this.owned, this.assigned);
@@ -218,7 +236,8 @@ export class IncrementalMembership {
     if (this.state === 'joining') return this.joinRefused(error, nowMs);
     if (FENCED.has(name)) return this.drop();
     if (!error.retriable) return this.fail(error);
-    // The coordinator is away or out of reach. The member reads on, because a commit in vain does no harm.
+    // The coordinator is down or unreachable. The member keeps reading, because a rejected commit
+    // does no harm.
     this.retries += 1;
     const pauseMs = Math.min(this.options.backOffMs(Math.min(this.retries, 10)), RETRY_MS);
     this.dueMs = nowMs + Math.min(pauseMs, this.intervalMs);
@@ -232,7 +251,8 @@ export class IncrementalMembership {
       this.effects.push({ kind: 'use-classic', error });
       return;
     }
-    // A static member that was killed keeps its place until its session ends, and a new coordinator starts that afresh.
+    // A killed static member holds its instance id until its session expires, and a new coordinator
+    // restarts that session.
     if (name === 'UNRELEASED_INSTANCE_ID' && nowMs - this.joiningSinceMs < 2 * sessionTimeoutMs) {
       this.dueMs = nowMs + RETRY_MS;
       return;

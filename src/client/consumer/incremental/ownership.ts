@@ -1,7 +1,8 @@
 /**
- * Gets partitions from a group with the new consumer protocol. They come and go one by one, and all others go on meanwhile.
- * For a partition that must go, it starts no new batch, lets running handlers finish as long as the group waits, commits what
- * they resolved, and only then tells the group.
+ * Obtains partitions through the new consumer protocol. Partitions are assigned and revoked
+ * individually while the others keep running. For a revoked partition, it starts no new batch, lets
+ * running handlers finish within the rebalance timeout, commits what they resolved, and only then
+ * notifies the coordinator.
  */
 import { uuidToText } from '../../../base/uuid.ts';
 import type { MemberIdentity, OffsetToCommit } from '../../../group/requests.ts';
@@ -22,19 +23,25 @@ import type { TopicsChange } from '../subscribed-topics.ts';
 import { IncrementalMember, type OwnerEffect } from './member.ts';
 import type { Grant } from './membership.ts';
 
-/** From a join until the member leaves or is fenced. */
+/** The state from a join until the member leaves or is fenced. */
 interface Turn extends MemberTurn {
   readonly consumption: Consumption;
   readonly committer: Committer;
-  /** What it reads, or fetches the offsets of. A partition that goes and comes back has another grant. */
+  /**
+   * The partitions being read, or whose offsets are being fetched. A partition that is revoked and
+   * reassigned gets a new grant.
+   */
   readonly grants: PartitionMap<Grant>;
-  /** The group has given it all that it meant to, once. */
+  /** True once the member has received its whole target assignment. */
   hasSettled: boolean;
-  /** The application has heard of an assignment. */
+  /** True once an assignment has been reported to the application. */
   isReported: boolean;
 }
 
-/** The coordinator knows the member otherwise than a commit said. A heartbeat finds out how. */
+/**
+ * The commit does not match the coordinator's view of the member. A heartbeat finds out the current
+ * state.
+ */
 const MEMBER_ERRORS = new Set([
   'STALE_MEMBER_EPOCH',
   'FENCED_MEMBER_EPOCH',
@@ -59,7 +66,10 @@ export class IncrementalOwnership implements Ownership, LocalMember {
   private readonly firstAssignment = deferred<void>();
   private changingSinceMs = 0;
   private stopping: Promise<void> | undefined;
-  /** What was still at work when it stopped. Later handlers belong to the next run. */
+  /**
+   * The handlers that were still running when this member stopped. Later handlers belong to the
+   * next run.
+   */
   private leftOver: Promise<void>[] | undefined;
 
   constructor(options: OwnershipOptions, useClassic: (reason: string) => void) {
@@ -123,7 +133,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     return this.stopping;
   }
 
-  /** The coordinator finds new partitions by itself. */
+  /** The coordinator discovers new partitions itself. */
   topicsChanged(change: TopicsChange): void {
     if (change === 'topics') this.member.step({ kind: 'doubt' });
   }
@@ -172,7 +182,10 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     }
   }
 
-  /** A pattern may match more than when the application subscribed. If this fails, the next regular look finds that. */
+  /**
+   * A pattern may match more topics than when the application subscribed. If this fails, the next
+   * periodic refresh finds them.
+   */
   private async lookAtTopics(): Promise<void> {
     this.topicsChanged(await this.host.topics.refresh().catch(() => 'none' as const));
   }
@@ -211,7 +224,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
   private async adopt(turn: Turn, grants: readonly Grant[]): Promise<void> {
     if (turn.hasSettled && turn.isReported) this.changingSinceMs = this.nowMs();
     for (const grant of grants) turn.grants.set(grant, grant);
-    // The group may take a partition back, or the consumer stop, before the offsets are here.
+    // A partition may be revoked, or the consumer may stop, before the offsets arrive.
     const wanted = (): Grant[] =>
       this.stopping ? [] : grants.filter((grant) => turn.grants.get(grant) === grant);
     try {
@@ -243,7 +256,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     const { consumption, committer } = turn;
     const read = grants.filter((tp) => turn.owns(tp));
     for (const grant of grants) if (!turn.owns(grant)) turn.grants.delete(grant);
-    // The application may stop the consumer when it hears this.
+    // Start the release before emitting the event, because a listener may stop the consumer.
     const released = consumption.release(read, patienceMs(this.context.settings));
     this.announce('rebalance');
     const isIdle = await released;
@@ -257,8 +270,9 @@ export class IncrementalOwnership implements Ownership, LocalMember {
   }
 
   /**
-   * Open transactions can send no more offsets for these partitions. If work on them is not committed, it may lie in any of
-   * those transactions, and the new owner repeats it. Then they can send none at all.
+   * Prevents open transactions from sending offsets for these partitions. If the partitions have
+   * uncommitted work, it may be part of any open transaction and the new owner will repeat it, so
+   * those transactions may send no offsets at all.
    */
   private tellTransactions(turn: Turn, gone: readonly Grant[], isIdle: boolean): void {
     const isPart = isIdle && !gone.some((tp) => turn.consumption.positions.isUncommitted(tp));
@@ -268,7 +282,7 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     for (const history of this.context.client.members.histories) history.set(past, this);
   }
 
-  /** Others read the partitions already, so the best it can do is to rejoin soon. */
+  /** Other members already read the partitions, so rejoin as soon as possible. */
   private async drop(): Promise<void> {
     this.turn?.committer.close();
     this.turn?.grants.clear();
@@ -281,7 +295,8 @@ export class IncrementalOwnership implements Ownership, LocalMember {
 
   private async finish(): Promise<void> {
     await this.endTurn();
-    // Without this member, the group would take the offsets of that work unchecked, though others read the same records.
+    // Stay registered until these handlers end. Otherwise their offsets would be committed without
+    // a membership check, while other members read the same records.
     this.leftOver = this.host.atWork();
     void Promise.all(this.leftOver).then(() => this.context.client.members.running.delete(this));
     await this.member.leave();
@@ -298,7 +313,10 @@ export class IncrementalOwnership implements Ownership, LocalMember {
     if (this.turn === turn) this.turn = undefined;
   }
 
-  /** The epoch may have risen at the coordinator, with the answer still on its way. */
+  /**
+   * Retries on a stale epoch: the coordinator may have bumped it in a heartbeat response that is
+   * still in flight.
+   */
   private async send(turn: Turn, offsets: readonly OffsetToCommit[]): Promise<void> {
     const grants = offsets.map((tp) => turn.grants.get(tp));
     const isSame = (): boolean =>

@@ -1,10 +1,10 @@
 /**
- * Records whose handler failed, on their way through the topics of a group:
+ * Moves records whose handler failed through the group's retry topics:
  *
  *   orders -- fails --> kitchen.retry.1s -- fails --> kitchen.retry.5s -- fails --> kitchen.parked
  *
- * A record is finished in one topic only when the next one has it on a majority of disks. So a crash between the two may
- * repeat it, and nothing loses it.
+ * A record is finished in one topic only after a majority has synced it in the next one. A crash
+ * between the two steps may duplicate the record, but cannot lose it.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { CompressionCodecs } from '../../codecs/compression-codecs.ts';
@@ -30,14 +30,17 @@ import { openRetryTopics, retryTopicOf, type WantedTopics } from './retry-topics
 /** A record as the application's handler sees it: as it was in its first topic. */
 export interface AttemptedRecord extends TopicPartition {
   readonly message: KafkaMessage;
-  /** 1 for the first. */
+  /** Starts at 1. */
   readonly attempt: number;
 }
 
-/** A consumer that stops waits for it. Orchestrators kill after 30 s. */
+/** A stopping consumer waits for this write, and orchestrators kill a process after 30 s. */
 const WRITE_MS_MAX = 10_000;
 const CLOSE_MS_MAX = 1000;
-/** A record that came compressed may be longer than what a topic takes. */
+/**
+ * Larger values are compressed, because a record that arrived compressed may exceed the topic's
+ * size limit otherwise.
+ */
 const PLAIN_BYTES_MAX = 64 * 1024;
 const { GZIP } = CompressionTypes;
 
@@ -46,7 +49,7 @@ export class Retries {
   private readonly options: WantedTopics;
   private readonly producer: Producer;
   private readonly topics = new Map<string, number>();
-  /** By the monotonic clock, which nobody sets. */
+  /** Uses the monotonic clock, which cannot be adjusted. */
   private readonly dueMs = new WeakMap<KafkaMessage, number>();
   private connecting: Promise<void> | undefined;
 
@@ -56,7 +59,7 @@ export class Retries {
     this.producer = createProducer(context.client, { allowAutoTopicCreation: false });
   }
 
-  /** Resolves with the topics that the consumer has to read, too. */
+  /** Resolves with the additional topics that the consumer must read. */
   async open(sources: readonly string[]): Promise<readonly string[]> {
     const { groupId, delaysMs } = this.options;
     const names = await openRetryTopics(this.context.cluster, this.options, sources);
@@ -65,7 +68,10 @@ export class Retries {
     return names;
   }
 
-  /** No handler is at work any more. What is still on its way was given up, and comes again. */
+  /**
+   * Called when no handler is running. Writes still in flight were abandoned, and their records
+   * will be delivered again.
+   */
   async close(): Promise<void> {
     const { clock } = this.context.platform;
     const late = new KafkaJSError('The producer disconnects in the background.');
@@ -90,7 +96,7 @@ export class Retries {
     };
   }
 
-  /** Infinity while the partition is paused from which the record came. */
+  /** Returns Infinity while the record's original partition is paused. */
   delayMs(
     { topic }: TopicPartition,
     message: KafkaMessage,
@@ -103,7 +109,7 @@ export class Retries {
     const { clock } = this.context.platform;
     let dueMs = this.dueMs.get(message);
     if (dueMs === undefined) {
-      // The clock of whoever wrote it may be ahead of ours.
+      // The writer's clock may be ahead of this one.
       const leftMs = Math.min((facts.dueMs ?? 0) - clock.now(), delayMs);
       dueMs = clock.monotonic() + leftMs;
       this.dueMs.set(message, dueMs);
@@ -111,7 +117,7 @@ export class Retries {
     return dueMs - clock.monotonic();
   }
 
-  /** Rejects, always with a retriable error, if the next topic does not take the record. */
+  /** Writes the record to the next topic. If that fails, always rejects with a retriable error. */
   async handOver(record: AttemptedRecord, failure: unknown): Promise<void> {
     const { groupId, delaysMs, parkIn } = this.options;
     const reason = reasonOf(failure);
@@ -140,7 +146,7 @@ export class Retries {
   }
 
   private async write(topic: string, message: Message): Promise<void> {
-    // Most consumers never need it.
+    // Connect lazily, because most consumers never need the producer.
     this.connecting ??= this.producer.connect().catch((error: unknown) => {
       this.connecting = undefined;
       throw error;

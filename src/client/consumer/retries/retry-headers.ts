@@ -1,20 +1,22 @@
-/** What the headers of a record say that waits for its next try, or is parked because none is left. */
+/**
+ * The headers of a record that is waiting for a retry, or is parked because it has no retries left.
+ */
 import { topicNameFault } from '../../../model/topic-partition.ts';
 import type { BytesLike } from '../../types/bytes.ts';
 
 export interface RetryFacts {
-  /** Where the record was first, and its own timestamp. */
+  /** The record's original location and timestamp. */
   readonly topic: string;
   readonly partition: number;
   readonly offset: string;
   readonly timestamp: string;
   /** How often its handler has failed. */
   readonly failures: number;
-  /** What it failed with last. */
+  /** The last failure's message. */
   readonly reason: string;
-  /** Ms since 1970: not before. */
+  /** The earliest time of the retry, in ms since the Unix epoch. */
   readonly dueMs?: number;
-  /** Of a parked record: the topic in which it waits when it is put back. */
+  /** For a parked record: the retry topic to which it is written when it is put back. */
   readonly retryIn?: string;
 }
 
@@ -29,13 +31,16 @@ const NAMES: { readonly [field in keyof Required<RetryFacts>]: string } = {
   dueMs: `${PREFIX}due`,
   retryIn: `${PREFIX}retry-in`,
 };
-/** The key of a parked record is the place where the record was first. */
+/** Holds the original key, because a parked record is keyed by its original location. */
 export const KEY_HEADER = `${PREFIX}key`;
-/** A parked record always has a value: without one, it would mean that the record is not parked any more. */
+/**
+ * Marks a null value. A parked record always has a value, because a tombstone means that it is no
+ * longer parked.
+ */
 export const NO_VALUE_HEADER = `${PREFIX}no-value`;
-/** Stack traces and whole answers of servers make no better list. */
+/** Stack traces and whole server responses would only clutter the list of parked records. */
 const REASON_LENGTH_MAX = 500;
-/** As `retryTopicOf` names them. */
+/** Matches the names that `retryTopicOf` generates. */
 const RETRY_TOPIC = /\.retry\.\d+(?:ms|s|m|h|d)$/;
 
 export function isRetryHeader(name: string): boolean {
@@ -46,7 +51,10 @@ export function groupOfRetryTopic(topic: string): string {
   return topic.replace(RETRY_TOPIC, '');
 }
 
-/** Undefined if the topic does not have the default name, which is the only one that tells the group. */
+/**
+ * Returns undefined unless the topic has the default name, which is the only one that identifies
+ * the group.
+ */
 export function groupOfParkedTopic(topic: string): string | undefined {
   return /^(.+)\.parked$/.exec(topic)?.[1];
 }
@@ -59,7 +67,9 @@ export function toHeaders(facts: RetryFacts): Record<string, string> {
   return { ...headers, [NAMES.reason]: facts.reason.slice(0, REASON_LENGTH_MAX) };
 }
 
-/** Undefined for a record that somebody else has written there. */
+/**
+ * Returns undefined for a record without valid retry headers, such as one from another producer.
+ */
 export function factsIn(
   header: (name: string) => BytesLike | null | undefined,
 ): RetryFacts | undefined {
@@ -81,7 +91,7 @@ export function factsIn(
   };
 }
 
-/** Names a parked record: the same one, however often it is parked. */
+/** Identifies a parked record. The id stays the same if the record is parked again. */
 export function parkedId({ topic, partition, offset }: RetryFacts): string {
   return `${topic}/${partition}/${offset}`;
 }

@@ -1,4 +1,7 @@
-/** The topics in which the records of a group wait: one for each delay, so that none waits behind a longer one. */
+/**
+ * A group's retry topics. There is one per delay, so that no record waits behind one with a longer
+ * delay.
+ */
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
 import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
@@ -11,10 +14,10 @@ const UNITS = [
   ['m', 60_000],
   ['s', 1000],
 ] as const;
-/** A record waits for its delay, and then for the group, which may be away. */
+/** Retention beyond the delay itself, because the group may be offline for a while. */
 const AWAY_MS_MAX = 30 * 86_400_000;
 
-/** `kitchen.retry.5s`, however the delay was written. */
+/** For example `kitchen.retry.5s`, regardless of how the delay was written. */
 export function retryTopicOf(groupId: string, delayMs: number): string {
   const [unit, unitMs] = UNITS.find(([, ms]) => delayMs > 0 && delayMs % ms === 0) ?? ['ms', 1];
   return `${groupId}.retry.${delayMs / unitMs}${unit}`;
@@ -26,7 +29,10 @@ export interface WantedTopics {
   readonly parkIn: string;
 }
 
-/** Creates what is missing. Returns all retry topics of the group, also those of delays that it had before. */
+/**
+ * Creates missing topics. Returns all retry topics of the group, including those of delays that it
+ * used earlier.
+ */
 export async function openRetryTopics(
   cluster: Cluster,
   wanted: WantedTopics,
@@ -43,9 +49,10 @@ export async function openRetryTopics(
     if (!existing.has(name)) await create(name, { 'retention.ms': ms + AWAY_MS_MAX });
   }
   if (!existing.has(parkIn)) {
-    // The key is the place of the record, so that a record without a value takes it out.
+    // Parked records are keyed by their original location, so a tombstone removes them.
     await create(parkIn, { 'cleanup.policy': 'compact' }).catch(() =>
-      // A cluster whose upgrade is not finalized takes no such topic. Then all records stay.
+      // A cluster whose upgrade is not finalized rejects compacted topics. In that case, keep all
+      // records.
       create(parkIn, { 'retention.ms': -1 }),
     );
   }

@@ -1,6 +1,7 @@
 /**
- * A producer's side of its transactional id: the identity that the coordinator gave it, and the requests that change it.
- * Each transaction has its own epoch (KIP-890), so a request may be repeated, and nothing late reaches the next transaction.
+ * The producer's side of a transactional id: the identity assigned by the coordinator, and the
+ * requests that change it. Each transaction has its own epoch (KIP-890), so requests can be
+ * retried, and late ones cannot affect the next transaction.
  */
 import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../../model/transactions.ts';
@@ -22,9 +23,11 @@ export class CoordinatorLink {
   private readonly settings: ProducerSettings;
   /** Undefined before the first transaction. */
   private identity: ProducerIdentity | undefined;
-  /** The identity has written nothing, and the coordinator has nothing open for it. */
+  /** True if this identity has written nothing and has no open transaction at the coordinator. */
   private isFresh = false;
-  /** Another producer has the id. To ask for it again would fence that one. */
+  /**
+   * Set once another producer has taken over the id. Initializing again would fence that producer.
+   */
   private fenced: Error | undefined;
   private life = new AbortController();
 
@@ -43,7 +46,10 @@ export class CoordinatorLink {
     this.life.abort(error);
   }
 
-  /** The identity for the next transaction. The coordinator first ends whatever is still open under the id. */
+  /**
+   * Returns the identity for the next transaction. The coordinator first ends any transaction that
+   * is still open under the id.
+   */
   async next(): Promise<ProducerIdentity> {
     if (this.fenced) throw this.fenced;
     if (!this.isFresh) await this.init().catch((error: Error) => this.refused(error));
@@ -55,7 +61,10 @@ export class CoordinatorLink {
     this.isFresh = false;
   }
 
-  /** Rejects with FlotillaOutcomeUnknown, or the transaction has not committed. `wasTried`: a call before did that. */
+  /**
+   * If this rejects with anything but FlotillaOutcomeUnknown, the transaction has not committed.
+   * `wasTried` is true if an earlier call ended with an unknown outcome.
+   */
   async commit(wasTried: boolean): Promise<void> {
     if (this.isFresh) return;
     let tries = wasTried ? 1 : 0;
@@ -64,7 +73,8 @@ export class CoordinatorLink {
     } catch (cause) {
       const error = cause as Error;
       if (tries === 0 || (tries === 1 && !wasTried && isRefusal(error))) throw error;
-      // An earlier try may have committed. Then this abort fails; after a time-out it succeeds.
+      // An earlier attempt may have committed, in which case this abort fails. If the transaction
+      // timed out, the abort succeeds.
       if (isRefusal(error) && (await this.abortsNow())) throw error;
       throw new FlotillaOutcomeUnknown(
         `The transaction may or may not have committed; call commit() again to find out, or go on from the committed offsets. ${error.message}`,
@@ -79,12 +89,13 @@ export class CoordinatorLink {
       this.adopt(await this.end('abort'));
     } catch (error) {
       if (typeOf(error as Error) !== 'INVALID_PRODUCER_ID_MAPPING') this.refused(error as Error);
-      // The id has expired while the producer was idle, unless the coordinator now says that another one has it.
+      // The id expired while the producer was idle. Initialize it again, which fails if another
+      // producer has taken it over.
       await this.next();
     }
   }
 
-  /** Tries again as a send does: through fail-overs, until `deliveryTimeoutMs` has passed. */
+  /** Retries like a send: through failovers, until `deliveryTimeoutMs` has passed. */
   request<T>(api: ApiName, call: (broker: FlotillaConnection) => Promise<T>): Promise<T> {
     const { cluster, settings } = this;
     const { platform } = cluster.options;
@@ -124,7 +135,7 @@ export class CoordinatorLink {
     });
   }
 
-  /** Keeps the identity, so that the application's abort is a repetition of this one. */
+  /** Keeps the current identity, so that the application's own abort is a retry of this one. */
   private abortsNow(): Promise<boolean> {
     return this.end('abort').then(
       () => true,
@@ -137,14 +148,14 @@ export class CoordinatorLink {
     this.isFresh = true;
   }
 
-  /** Not for a commit: that also gets PRODUCER_FENCED after a time-out. */
+  /** Do not use this for commits, which also get PRODUCER_FENCED after a transaction timeout. */
   private refused(error: Error): never {
     if (typeOf(error) === 'PRODUCER_FENCED') this.fenced = error;
     throw error;
   }
 }
 
-/** The coordinator has answered, and this try has changed nothing. */
+/** True if the coordinator responded and this attempt changed nothing. */
 function isRefusal(error: Error): boolean {
   return error instanceof KafkaJSProtocolError && ERRORS[errorNameOf(error.code)].written === 'no';
 }

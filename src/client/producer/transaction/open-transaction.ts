@@ -19,18 +19,18 @@ export interface TransactionOptions extends CheckedSenderOptions {
 }
 
 export class OpenTransaction {
-  /** Functions without `this`, as kafkajs's are. */
+  /** As in kafkajs, these functions do not use `this`. */
   readonly methods: Transaction;
   readonly sender: RecordSender;
   state: 'open' | 'committing' | 'in-doubt' | 'ended' = 'open';
-  /** Resolves when every `commit` and `abort` so far has its answer, good or bad. */
+  /** Resolves when all `commit` and `abort` calls so far have succeeded or failed. */
   settled: Promise<unknown> = Promise.resolve();
   private readonly link: CoordinatorLink;
   private readonly offsets: SentOffsets;
   private readonly underWay = new Set<Promise<void>>();
-  /** Why it cannot commit. */
+  /** The error that prevents a commit. */
   private failure: Error | undefined;
-  /** Why nobody knows whether it has committed. */
+  /** The error that left the commit's outcome unknown. */
   private doubt: Error | undefined;
 
   constructor(link: CoordinatorLink, identity: ProducerIdentity, options: TransactionOptions) {
@@ -49,7 +49,7 @@ export class OpenTransaction {
     };
   }
 
-  /** Nobody has to await a send: `commit` reports its failure. */
+  /** The application need not await a send, because `commit` reports its failure. */
   private track<T>(start: () => Promise<T>): Promise<T> {
     if (this.state !== 'open') return Promise.reject(this.notOpen());
     const work = this.failure ? Promise.reject(onlyAbort(this.failure)) : start();
@@ -86,7 +86,7 @@ export class OpenTransaction {
     this.offsets.ended(true);
   }
 
-  /** Does not wait for sends: the new epoch shuts them out. */
+  /** Does not wait for sends, because the new epoch fences them. */
   private async abort(): Promise<void> {
     if (this.state !== 'open') throw this.notOpen();
     this.state = 'ended';

@@ -1,7 +1,8 @@
 /**
- * The offsets of one transaction. If a consumer of the same Kafka object reads the topic in that group, they go in its name:
- * the group then refuses them once the partition belongs to another member (KIP-447). That consumer commits nothing for
- * these partitions until the transaction ends, because a plain commit would replace the transaction's offset.
+ * The offsets of one transaction. If a consumer of the same Kafka object reads the topic in that
+ * group, they are sent with its member identity, so the group rejects them once the partition
+ * belongs to another member (KIP-447). That consumer commits nothing for these partitions until the
+ * transaction ends, because a plain commit would replace the transaction's offset.
  */
 import type { MemberIdentity, OffsetToCommit } from '../../../group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -64,7 +65,7 @@ export class SentOffsets {
     this.members.histories.delete(this.history);
   }
 
-  /** The outcome is known, so the consumers commit by themselves again. */
+  /** The outcome is known, so the consumers resume their own commits. */
   ended(hasCommitted: boolean): void {
     this.hasEnded = true;
     for (const [{ positions, committer }, offsets] of this.lent) {
@@ -76,7 +77,7 @@ export class SentOffsets {
     this.lent.clear();
   }
 
-  /** Undefined if no consumer here reads the topic in this group. */
+  /** Returns undefined if no local consumer reads the topic in this group. */
   private ownerOf(groupId: string, tp: TopicPartition): MemberTurn | undefined {
     const readers = [...this.history.values(), ...this.members.running].filter(
       (member) => member.groupId === groupId && member.reads(tp.topic),
@@ -128,7 +129,7 @@ export class SentOffsets {
         const refused = partitions.find(({ error }) => error !== undefined);
         if (refused === undefined) return;
         const reason = `The group refused the offset of ${showTopicPartition(refused)}: ${refused.error}.`;
-        // No retry brings a topic back.
+        // A retry cannot bring back a deleted topic.
         throw Object.assign(protocolError(refused.error!, reason), { retriable: false });
       });
     } catch (error) {

@@ -1,4 +1,4 @@
-/** The transactions of one producer, one after the other. */
+/** Runs the transactions of one producer, one at a time. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { deferred } from '../../deferred.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
@@ -35,7 +35,8 @@ export class Transactions {
         'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
       );
     }
-    // With the next epoch, the coordinator no longer tells what became of a commit in doubt.
+    // Once the epoch is bumped, the coordinator can no longer report the outcome of an in-doubt
+    // commit.
     if (last) last.state = 'ended';
     this.isBeginning = true;
     try {
@@ -49,7 +50,10 @@ export class Transactions {
     }
   }
 
-  /** Calls take turns: the handlers of two partitions may share a producer. A call inside another one waits in vain. */
+  /**
+   * Calls are serialized, so the handlers of two partitions can share a producer. A nested call
+   * waits until it times out.
+   */
   async run<Result>(work: (transaction: Transaction) => Result | Promise<Result>): Promise<Result> {
     const { runs: before, options } = this;
     const own = deferred<void>();
@@ -81,7 +85,8 @@ export class Transactions {
       if (transaction.isActive() || transaction === this.interrupted) await transaction.commit();
       return result;
     } catch (error) {
-      // The first error says more. The next transaction repeats what the abort could not do, or reports the fence.
+      // Report the original error. If the abort fails, the next transaction completes it or reports
+      // that the producer is fenced.
       if (transaction.isActive()) await transaction.abort().catch(() => undefined);
       throw error;
     }
@@ -95,7 +100,10 @@ export class Transactions {
     this.link.open();
   }
 
-  /** Lets a commit end. Aborts what stays open, because readers would wait for its time-out. Never rejects. */
+  /**
+   * Waits for a commit in progress. Aborts an open transaction, because readers would otherwise
+   * wait for its timeout. Never rejects.
+   */
   async finish(): Promise<void> {
     const { last } = this;
     await last?.settled;
