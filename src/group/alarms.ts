@@ -1,4 +1,7 @@
-/** Which group has something due next. A coordinator may have thousands, and some deadline passes every few milliseconds. */
+/**
+ * Tracks which group has the next deadline. A coordinator may have thousands of groups, with a
+ * deadline every few milliseconds.
+ */
 import { TimeQueue } from '../base/time-queue.ts';
 
 /** Outdated entries stay in the queue until there are this many. */
@@ -6,7 +9,7 @@ const STALE_MIN = 1000;
 
 export class Alarms {
   private queue = new TimeQueue<string>();
-  /** The queue entry that counts for each group id. */
+  /** The time of each group's current queue entry, by group id. Its other entries are stale. */
   private readonly alarms = new Map<string, number>();
 
   /** Call this whenever the group may have an earlier deadline. */
@@ -26,7 +29,7 @@ export class Alarms {
     return this.first()?.at ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The id of a group of which something may be due, once. */
+  /** Removes one expired alarm and returns the id of its group, which may have work due. */
   take(nowMs: number): string | undefined {
     const first = this.first();
     if (first === undefined || first.at > nowMs) return undefined;

@@ -1,4 +1,7 @@
-/** The pieces of which request-codec.ts and response-codec.ts are made. What is out of bounds is MalformedBytes. */
+/**
+ * Field helpers for request-codec.ts and response-codec.ts. They throw MalformedBytes for values
+ * that are out of bounds.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/plain-bytes.ts';
 import { ERRORS, type ErrorName } from '../model/errors.ts';
@@ -44,7 +47,10 @@ export function text(value: Maybe<string>): string {
   return wellFormed(value);
 }
 
-/** Accepts any length that fits a frame. The coordinator refuses a long id with an error of its own. */
+/**
+ * Accepts any length that fits in a frame. The coordinator rejects a long id with a more specific
+ * error.
+ */
 export function groupIdText(value: Maybe<string>): string {
   return value ? wellFormed(value) : '';
 }
@@ -107,7 +113,7 @@ export function epochOf(wire: { leaderEpoch?: Maybe<number> }): { leaderEpoch?: 
   return typeof wire.leaderEpoch === 'number' ? { leaderEpoch: wire.leaderEpoch } : {};
 }
 
-/** Nothing if it is not there. */
+/** Returns an empty object if the field is absent. */
 export function numberIn<Name extends string>(
   wire: { readonly [Key in Name]?: number | null },
   name: Name,
@@ -116,7 +122,7 @@ export function numberIn<Name extends string>(
   return typeof value === 'number' ? ({ [name]: value } as { [Key in Name]?: number }) : {};
 }
 
-/** Nothing if it is not there. */
+/** Returns an empty object if the field is absent. */
 export function textIn<Name extends string>(
   wire: { readonly [Key in Name]?: string | null },
   name: Name,
@@ -130,7 +136,7 @@ interface WirePartition {
   partition?: Maybe<number>;
 }
 
-/** Copies topic and partition, and leaves out what else the object has. */
+/** Copies only the topic and partition, and drops any other properties. */
 export function partitionToWire({ topic, partition }: TopicPartition): {
   topic: string;
   partition: number;

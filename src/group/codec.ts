@@ -1,6 +1,6 @@
 /**
- * Group requests and responses as bytes: on the WebSocket, and between a broker that was asked and the coordinator. Byte
- * fields of what is decoded are views of `bytes`.
+ * Encodes and decodes group requests and responses, both for the WebSocket and for forwarding to
+ * the coordinator. Decoded byte fields are views of `bytes`.
  */
 import { plainBytes } from '../base/plain-bytes.ts';
 import { guarded } from '../protocol/client-frame.ts';

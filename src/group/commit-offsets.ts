@@ -1,4 +1,7 @@
-/** OffsetCommit: by a member of the current generation, or by anybody while the group has no members. */
+/**
+ * Handles OffsetCommit. Members of the current generation may commit, and so may any client while
+ * the group has no members.
+ */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { showTopicPartition, topicNameFault } from '../model/topic-partition.ts';
@@ -16,16 +19,23 @@ import type { CommitOffsetsRequest, OffsetToCommit } from './requests.ts';
 import { recordBytes, type Turn } from './turn.ts';
 
 const INT32_MAX = 0x7fff_ffff;
-/** A coordinator that is full takes no more partitions, but longer metadata for those that it has, up to so many times its limit. */
+/**
+ * A full coordinator rejects offsets for new partitions. It still accepts longer metadata for
+ * existing ones, up to this multiple of its size limit.
+ */
 const GROWTH_MAX = 2;
 /**
- * Java's consumers commit all their partitions every few seconds, also those where nothing came. An offset that is the same as
- * before is written again only after this time, or a hundredth of the retention time if that is shorter: what is in use must
- * not expire, and a client that only commits must still show as a reader.
+ * Java consumers commit all their partitions every few seconds, including idle ones. An unchanged
+ * offset is rewritten only after this time, or after a hundredth of the retention time if that is
+ * shorter. It must be rewritten eventually so that an offset in use does not expire, and so that a
+ * client that only commits still shows up as a reader.
  */
 const SAME_FOR_MS = 30_000;
 
-/** The coordinator of the transaction has this partition of __consumer_offsets in it. */
+/**
+ * A commit whose transaction already includes this partition of __consumer_offsets, according to
+ * the transaction coordinator.
+ */
 export interface AdmittedCommit extends Omit<CommitOffsetsRequest, 'kind' | 'transaction'> {
   readonly kind: 'commit-in-transaction';
   readonly producer: ProducerIdentity;
@@ -38,7 +48,8 @@ type Commit = Omit<CommitOffsetsRequest, 'kind'>;
 export function commitInTransaction(turn: Turn, request: AdmittedCommit, token: number): void {
   const { producer, transactionNumber, generationId, memberId, groupInstanceId } = request;
   if (turn.state.ahead.pending.hasEnded(producer.producerId, transactionNumber)) {
-    // The marker overtook the coordinator's answer, so nothing would ever end these offsets.
+    // The marker overtook the transaction coordinator's response, so these offsets would stay
+    // pending forever.
     throw new BrokerError('COORDINATOR_NOT_AVAILABLE', 'The transaction has changed; try again.');
   }
   const group = groupOf(turn, request);
@@ -75,7 +86,7 @@ export function commitOffsets(turn: Turn, request: CommitOffsetsRequest, token: 
     const record = recordOf(turn, group, committed);
     all.push(record);
     const before = turn.state.ahead.offset(group.id, topic, partition);
-    // Only a record wins over the offset of an open transaction.
+    // Only a new record supersedes the pending offset of an open transaction.
     const isStable =
       turn.state.ahead.pending.at({ groupId: group.id, topic, partition }).length === 0;
     if (before !== undefined && isStable && isSame(turn, before, committed)) unchanged.push(before);
@@ -113,10 +124,11 @@ interface Committed {
 }
 
 function recordsToWrite({ all, changed, offsets }: Committed): readonly GroupRecord[] {
-  // One record has to be committed: else a coordinator that was replaced unawares would confirm what its successor has changed.
+  // Always write at least one record. Otherwise a coordinator that has been replaced without
+  // noticing would acknowledge offsets that its successor has since changed.
   if (changed.length === 0) return all.slice(0, 1);
   if (changed.length === all.length) return all;
-  // Of a partition that is named twice the last offset counts, also if it is the one from before.
+  // If a partition is listed twice, its last offset wins, even if that one is unchanged.
   const names = new Set(offsets.map(showTopicPartition));
   return names.size === offsets.length ? changed : all;
 }
@@ -130,8 +142,8 @@ function groupOf(turn: Turn, { groupId, generationId }: Commit): Group {
 
 function checkMayCommit(turn: Turn, group: Group, request: CommitOffsetsRequest): void {
   const { generationId, memberId, groupInstanceId } = request;
-  // The phase counts, and not the number of members: while the group waits for a new member, it still records the last
-  // ones.
+  // Check the phase rather than the member count: while the group waits for a new member, its
+  // record still lists the previous members.
   if (generationId < 0 && group.isEmpty) return;
   if (generationId < 0 && memberId === '' && groupInstanceId === undefined) {
     throw new BrokerError(
@@ -141,12 +153,13 @@ function checkMayCommit(turn: Turn, group: Group, request: CommitOffsetsRequest)
   }
   if (group.consumers) {
     const consumer = checkConsumerCommit(group.consumers, request, false);
-    // As in a classic group: kafkajs sends no heartbeats while its handler works.
+    // As in a classic group, a commit counts as a heartbeat, because kafkajs sends no heartbeats
+    // while its handler runs.
     if (consumer.isClassic) group.consumers.hear(consumer, turn.nowMs);
     return;
   }
   const member = group.memberOfGeneration(request);
-  // The member knows the generation, but not what it reads in it.
+  // The member knows the new generation, but not yet its assignment.
   if (group.phase.kind === 'CompletingRebalance') throw new BrokerError('REBALANCE_IN_PROGRESS');
   group.hear(member, turn.nowMs);
 }
@@ -165,7 +178,7 @@ function faultOf(turn: Turn, group: Group, committed: OffsetToCommit): ErrorName
   return isMore && state.ahead.sizeBytes >= bytesMax ? 'POLICY_VIOLATION' : undefined;
 }
 
-/** Whether the same was written a short while ago. */
+/** True if the same offset was written recently. */
 function isSame(turn: Turn, before: RecordedOffset, committed: OffsetToCommit): boolean {
   const { offset, leaderEpoch, metadata } = committed;
   if (before.offset !== offset || before.leaderEpoch !== leaderEpoch) return false;
@@ -174,7 +187,10 @@ function isSame(turn: Turn, before: RecordedOffset, committed: OffsetToCommit): 
   return before.metadata === metadata && ageMs >= 0 && ageMs < sameForMs;
 }
 
-/** A negative offset says that nothing is committed: kafkajs commits its words for "earliest" and "latest". */
+/**
+ * A negative offset means that nothing is committed: kafkajs commits its sentinel values for
+ * "earliest" and "latest".
+ */
 function recordOf(turn: Turn, group: Group, committed: OffsetToCommit): GroupRecord {
   const { topic, partition, offset, leaderEpoch, metadata } = committed;
   const key = encodeOffsetKey({ groupId: group.id, topic, partition });

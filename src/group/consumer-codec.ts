@@ -1,4 +1,7 @@
-/** What the new consumer protocol adds to requests.ts, as messages of group.proto, and back. */
+/**
+ * Converts the types that the new consumer protocol adds to requests.ts to and from the messages of
+ * group.proto.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { Uuid } from '../model/ids.ts';
 import type { flotilla } from '../protocol/generated/group.js';

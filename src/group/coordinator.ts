@@ -1,12 +1,15 @@
 /**
- * Coordinates the groups whose records are in one partition of __consumer_offsets, on the leader of that partition.
+ * Coordinates the groups whose records are in one partition of __consumer_offsets. It runs on the
+ * leader of that partition.
  *
- * What was acknowledged rests on committed records, and a coordinator that lost its office forgets everything it
- * decided. So it is made from the image when it takes office, runs ahead of the log, and is thrown away when an append
- * fails or leadership is lost; the host then answers the waiting tokens NOT_COORDINATOR.
+ * Everything acknowledged is backed by committed records, and a coordinator that loses leadership
+ * forgets all its decisions. So it is built from the image when it becomes active, runs ahead of
+ * the log, and is discarded when an append fails or leadership is lost. The host then responds to
+ * the waiting tokens with NOT_COORDINATOR.
  *
- * Times: `nowMs` never goes back and never jumps: the wall clock when the coordinator took office, plus the monotonic time
- * since. Records bear `dateMs` of turn.ts, which is the date of the wall clock if that is ahead.
+ * `nowMs` never goes backward and never jumps: it is the wall-clock time at which the coordinator
+ * became active, plus the monotonic time since then. Records carry `dateMs` from turn.ts, which is
+ * the wall-clock time if that is ahead.
  */
 import { invariant, unreachable } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -49,12 +52,12 @@ import { timeOut } from './time-outs.ts';
 import { type CoordinatorState, type PartitionAge, Turn } from './turn.ts';
 import { checkGroupId, checkJoin } from './validate.ts';
 
-/** Offsets are read from the image: fetch-offsets.ts. Who inspects a group calls `signsOf`. */
+/** Offset fetches are served from the image (fetch-offsets.ts), and inspection uses `signsOf`. */
 export type CoordinatorRequest =
   | Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' | 'consumer-heartbeat' }>
   | GuardedHeartbeat
   | AdmittedCommit
-  /** Answered as a commit without partitions. */
+  /** The response is that of a commit with no partitions. */
   | { readonly kind: 'end-transaction'; readonly marker: TransactionMarker };
 
 export interface AssignedPartition extends TopicPartition {
@@ -62,36 +65,44 @@ export interface AssignedPartition extends TopicPartition {
 }
 
 export interface CoordinatorOptions {
-  /** Everything that is committed before the term of this leader; it is copied. */
+  /** The state committed before this leader's term. The coordinator copies it. */
   readonly image: GroupImage;
   readonly settings: GroupSettings;
-  /** The end of a member id: no two are ever the same. */
+  /** Generates the unique suffix of a member id. */
   readonly randomId: () => string;
   readonly addedAtMs: PartitionAge;
   /** How far the wall clock is ahead of `nowMs` by now; negative if it is behind. */
   readonly clockAheadMs?: () => number;
-  /** How much of the time since a date does not count for the age of an offset. */
+  /** How much of the time since the given date does not count toward the age of an offset. */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
   readonly nowMs: number;
-  /** Without it the new consumer protocol is refused. */
+  /** If unset, the new consumer protocol is rejected. */
   readonly consumers?: ConsumerGroupContext | undefined;
-  /** True: topics that the metadata lacks may exist all the same, until `metadataCaughtUp` is called. */
+  /**
+   * If true, a topic that is missing from the metadata may still exist, until `metadataCaughtUp` is
+   * called.
+   */
   readonly mayLagBehind?: boolean;
   readonly shares?: ShareGroupContext | undefined;
 }
 
-/** Work on one group that no request asked for. It is done in short turns, because thousands of groups may be due. */
+/**
+ * Background work on one group. It is done in short steps, because thousands of groups may be due
+ * at once.
+ */
 type Chore =
   | { readonly kind: 'expire-offsets'; readonly groupId: string }
   | { readonly kind: 'drop-topic'; readonly groupId: string; readonly topic: string };
 
 const KAFKA_METADATA_BYTES_MAX = 32_767;
-/** Many of them only look at the offsets of their group, and write nothing. */
+/** Many chores only scan their group's offsets and write nothing. */
 const CHORES_AT_ONCE = 200;
-/** Topics often come many at a time, and each group then looks at all its own. */
+/**
+ * Topics are often created in bursts, and after each change every group rechecks all its topics.
+ */
 const TOPICS_SETTLE_MS = 50;
 
-/** All but a commit of nobody. */
+/** Every request needs a group id, except a commit without a member id. */
 function needsGroupId(request: CoordinatorRequest): boolean {
   return request.kind !== 'commit-offsets' || request.memberId !== '';
 }
@@ -133,7 +144,10 @@ export class GroupCoordinator {
     for (const group of groups.values()) this.alarms.set(group);
   }
 
-  /** `token` names the request in replies, now or later; no other request that waits has it. */
+  /**
+   * `token` identifies the request in replies, now or later. It must be unique among waiting
+   * requests.
+   */
   handle(request: CoordinatorRequest, token: number, nowMs: number): Outcome {
     invariant(!this.state.waiting.has(token), 'a token names one request');
     const turn = new Turn(this.state, nowMs);
@@ -152,7 +166,10 @@ export class GroupCoordinator {
     return this.finish(turn);
   }
 
-  /** Session, rebalance and other time-outs, and expiry of offsets. Harmless when nothing is due. */
+  /**
+   * Handles session, rebalance and other timeouts, and offset expiry. Safe to call when nothing is
+   * due.
+   */
   tick(nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
     if (nowMs >= this.topicsCheckAtMs) {
@@ -162,13 +179,14 @@ export class GroupCoordinator {
         this.alarms.set(group);
       }
     }
-    // What is left is still due. The host calls again at once.
+    // Groups that this loop does not reach are still due, so the host calls again immediately.
     for (let woken = 0; woken < CHORES_AT_ONCE && !turn.isLong && turn.hasRoomForGeneration;) {
       const groupId = this.alarms.take(nowMs);
       if (groupId === undefined) break;
       const group = turn.group(groupId);
       if (group?.consumers) {
-        // It may go through all its partitions and write nothing.
+        // Count this wake-up, because it may scan all the group's partitions without writing
+        // anything.
         woken += 1;
         wakeConsumers(turn, group.consumers);
       }
@@ -185,7 +203,7 @@ export class GroupCoordinator {
     return this.finish(turn);
   }
 
-  /** When `tick` is due next, perhaps long ago; it may change with every call. */
+  /** When `tick` is next due, possibly in the past. Any call to the coordinator may change it. */
   nextDeadlineMs(): number {
     if (this.chores.length > 0) return 0;
     return Math.min(
@@ -196,7 +214,7 @@ export class GroupCoordinator {
     );
   }
 
-  /** The client of this token went away: there will be no reply for it. */
+  /** The client behind this token has disconnected, so the token will get no reply. */
   forget(token: number, nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
     forgetHeld(turn, token);
@@ -209,19 +227,27 @@ export class GroupCoordinator {
     return this.finish(turn);
   }
 
-  /** Topics have come, gone or grown. The next ticks do what follows from it. */
+  /**
+   * Call this when topics were created, deleted or given more partitions. The next ticks handle the
+   * change.
+   */
   topicsChanged(nowMs: number): void {
     this.topicsCheckAtMs = Math.min(this.topicsCheckAtMs, nowMs + TOPICS_SETTLE_MS);
   }
 
-  /** This broker has all metadata that was committed before the coordinator took office. */
+  /**
+   * Call this once the broker has all the metadata that was committed before the coordinator became
+   * active.
+   */
   metadataCaughtUp(nowMs: number): void {
     this.state.isMetadataCurrent = true;
     for (const group of this.state.groups.values()) recallTargets(group);
     if (this.state.ahead.consumers.sizeBytes > 0) this.topicsChanged(nowMs);
   }
 
-  /** Its committed offsets go. What would take too long at once goes with the next ticks. */
+  /**
+   * Deletes the topic's committed offsets. Work that would take too long is left to the next ticks.
+   */
   topicDeleted(topic: string, nowMs: number): Outcome {
     const turn = new Turn(this.state, nowMs);
     this.state.shares.topicDeleted(topic);
@@ -240,8 +266,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * The partitions that the members of each group read, or the last members did. Includes decisions that are not
-   * committed yet.
+   * The partitions assigned to each group's current members, or to its last members if it is empty.
+   * Includes decisions that are not committed yet.
    */
   *assigned(): Generator<AssignedPartition, void, undefined> {
     for (const groupId of this.state.groups.keys()) yield* this.assignedTo(groupId);
@@ -253,20 +279,20 @@ export class GroupCoordinator {
     }
   }
 
-  /** Changes nothing. */
+  /** Has no side effects. */
   signsOf(groupId: string): readonly MemberSigns[] {
     const group = this.state.groups.get(groupId);
     return group === undefined ? this.state.shares.signsOf(groupId) : signsOf(group);
   }
 
-  /** When this offset was last committed again without a new record. Changes nothing. */
+  /** When this offset was last recommitted without writing a new record. Has no side effects. */
   repeatedAtMs(groupId: string, { topic, partition }: TopicPartition): number | undefined {
     const { ahead, repeatedAtMs } = this.state;
     const recorded = ahead.offset(groupId, topic, partition);
     return recorded && repeatedAtMs.get(recorded);
   }
 
-  /** How many members each group has that has any. */
+  /** The member count of each non-empty group. */
   memberCounts(): ReadonlyMap<string, number> {
     const counts = new Map(this.state.shares.memberCounts());
     for (const { id, size, consumers } of this.state.groups.values())
@@ -274,7 +300,10 @@ export class GroupCoordinator {
     return counts;
   }
 
-  /** There may be a new topic of the same name by now, and what is committed for it must not go with the old one. */
+  /**
+   * Finishes the group's pending topic deletions first. A topic may have been recreated under the
+   * same name, and its new offsets must not be deleted with the old ones.
+   */
   private dropFirst(turn: Turn, groupId: string): void {
     this.chores = this.chores.filter((chore) => {
       const isMeant = chore.kind === 'drop-topic' && chore.groupId === groupId;
@@ -340,7 +369,10 @@ function dispatchClassic(turn: Turn, request: ClassicRequest, token: number): vo
   }
 }
 
-/** Undefined: the group is classic, or has just become so for its first member. */
+/**
+ * Returns undefined if the group is classic, or was empty and has just been downgraded for this
+ * joining member.
+ */
 function consumersFor(turn: Turn, request: ClassicRequest): ConsumerGroup | undefined {
   const group = turn.group(request.groupId);
   if (group?.consumers === undefined || !group.isEmpty || request.kind !== 'join')

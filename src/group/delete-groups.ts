@@ -4,7 +4,9 @@ import { encodeGenerationKey, encodeOffsetKey, type GroupRecord } from './record
 import type { DeleteGroupsRequest } from './requests.ts';
 import { recordBytes, type Turn } from './turn.ts';
 
-/** DeleteGroups: groups without members, with all that they committed. */
+/**
+ * Handles DeleteGroups: deletes groups that have no members, along with their committed offsets.
+ */
 export function deleteGroups(turn: Turn, request: DeleteGroupsRequest, token: number): void {
   const groups = request.groupIds.map((groupId) => {
     const error = deleteGroup(turn, groupId);
@@ -19,7 +21,7 @@ function deleteGroup(turn: Turn, groupId: string): ErrorName | undefined {
   if (group === undefined) return 'GROUP_ID_NOT_FOUND';
   if (!group.isEmpty) return 'NON_EMPTY_GROUP';
   const tombstones = tombstonesOf(turn, group);
-  // It happens whole or not at all. What is larger goes by DeleteOffsets first.
+  // Deletion is atomic. A group that is too large for that must first be shrunk with DeleteOffsets.
   const bytes = tombstones.reduce((sum, record) => sum + recordBytes(record), 0);
   if (bytes > turn.bytesLeft) return 'POLICY_VIOLATION';
   removeGroup(turn, group);
@@ -37,7 +39,10 @@ function tombstonesOf(turn: Turn, group: Group): readonly GroupRecord[] {
   return [...tombstones, ...ahead.consumers.tombstonesOf(group.id)];
 }
 
-/** The caller has seen that it has no members, and room for its tombstones. */
+/**
+ * The caller must have checked that the group has no members and that its tombstones fit in the
+ * batch.
+ */
 export function removeGroup(turn: Turn, group: Group): void {
   for (const tombstone of tombstonesOf(turn, group)) turn.write(tombstone);
   turn.state.groups.delete(group.id);

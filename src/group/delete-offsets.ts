@@ -5,7 +5,10 @@ import type { DeleteOffsetsRequest } from './requests.ts';
 import { topicsOf } from './subscription.ts';
 import type { Turn } from './turn.ts';
 
-/** OffsetDelete (KIP-496): committed offsets of topics that no member reads. */
+/**
+ * Handles OffsetDelete (KIP-496): deletes the committed offsets of topics that no member subscribes
+ * to.
+ */
 export function deleteOffsets(turn: Turn, request: DeleteOffsetsRequest, token: number): void {
   const { groupId } = request;
   const group = turn.group(groupId);
@@ -33,7 +36,10 @@ function deleteOffset(
   return undefined;
 }
 
-/** The topics that any protocol of any member names: an offset that may be in use stays. */
+/**
+ * Collects the topics from every protocol of every member, so that no offset that may be in use is
+ * deleted.
+ */
 function subscribedTopics(group: Group): ReadonlySet<string> | 'unknown' {
   const all = new Set<string>();
   const { consumers } = group;

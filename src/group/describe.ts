@@ -1,4 +1,7 @@
-/** DescribeGroups and ListGroups, as the coordinator sees its groups, decided and not yet committed included. */
+/**
+ * Handles DescribeGroups and ListGroups from the coordinator's state, which includes decisions that
+ * are not committed yet.
+ */
 import type { Group } from './group.ts';
 import { describeConsumers } from './modern/describe.ts';
 import type {

@@ -1,6 +1,7 @@
 /**
- * Deletes the offsets of groups that nobody uses, after a warning. An offset expires offsets.retention.minutes after
- * its commit, but not before its group has been without members for that long.
+ * Deletes the offsets of unused groups, after a warning. An offset expires
+ * offsets.retention.minutes after its commit, but not before its group has been empty for that
+ * long.
  */
 import { removeGroup } from './delete-groups.ts';
 import type { Group } from './group.ts';
@@ -9,14 +10,15 @@ import type { Turn } from './turn.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-/** False: there is more to do for this group, in the next turn. */
+/** Returns false if the group has more work left for the next turn. */
 export function expireOffsets(turn: Turn, group: Group): boolean {
   if (!group.isEmpty || group.pendingCount > 0) return true;
-  // A transaction is using it.
+  // An open transaction has pending offsets for this group.
   if (turn.state.ahead.pending.hasGroup(group.id)) return true;
   const offsets = [...turn.state.ahead.offsetsOf(group.id)];
   if (offsets.length === 0) {
-    // Only the generation is left, which nobody needs. Keep it for a while, in case a consumer is just restarting.
+    // Only the generation is left, and it is no longer needed. Keep it for a while in case a
+    // consumer is just restarting.
     const unusedMs = turn.dateMs - group.stateSinceMs;
     if (unusedMs >= turn.settings.offsetsRetentionCheckMs) removeGroup(turn, group);
     return true;
@@ -31,7 +33,10 @@ export function expireOffsets(turn: Turn, group: Group): boolean {
   return removed === due.length;
 }
 
-/** Some checks before the first goes, or, if the time has passed unnoticed, one check before. */
+/**
+ * Warns several checks before the first offset expires, or one check before if the retention time
+ * has already passed.
+ */
 function announce(turn: Turn, group: Group, offsets: readonly CommittedPosition[]): void {
   const warningMs = Math.min(DAY_MS, turn.settings.offsetsRetentionMs / 2);
   const atMs = offsets.reduce(
@@ -49,7 +54,7 @@ function expiryOf(turn: Turn, group: Group, { committedAtMs }: CommittedPosition
   return unusedSinceMs + skippedMs + turn.settings.offsetsRetentionMs;
 }
 
-/** False: the batch is full, and there is more to do for this group. */
+/** Returns false if the batch is full and the group has more offsets to delete. */
 export function dropTopic(turn: Turn, group: Group, topic: string): boolean {
   for (const offset of turn.state.ahead.keysOf(group.id, topic)) {
     if (turn.isHalfFull) return false;

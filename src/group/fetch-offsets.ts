@@ -5,8 +5,9 @@ import type { CommittedOffset, GroupRequestOf, GroupResponseOf } from './request
 import { checkGroupId } from './validate.ts';
 
 /**
- * From what is committed, on the leader, once it has confirmed that it still leads and has replayed everything before its
- * term: a commit that is decided but not committed does not show.
+ * Reads offsets from the committed image, so a commit that is still replicating is not visible.
+ * Runs on the leader, after it has confirmed its leadership and replayed everything before its
+ * term.
  */
 export function fetchOffsets(
   image: GroupImage,
@@ -31,7 +32,10 @@ function shown(committed: CommittedOffset): CommittedOffset {
   return leaderEpoch === undefined ? position : { ...position, leaderEpoch };
 }
 
-/** A generation is in the image before any member hears of it, so the image is enough to know a stale member. */
+/**
+ * A generation reaches the image before any member learns of it, so the image is enough to detect a
+ * stale member.
+ */
 function checkMember(image: GroupImage, request: GroupRequestOf<'fetch-offsets'>): void {
   const { groupId, memberId, generationId } = request;
   if (!memberId) return;

@@ -1,14 +1,15 @@
 /**
- * One group as its coordinator knows it while it is in office: members, their time-outs, and where the group is in
+ * The active coordinator's view of one group: its members, their timeouts, and its phase.
  *
  *   Empty -> PreparingRebalance -> CompletingRebalance -> Stable
  *     ^              | ^ ^                  |               |
  *     +--------------+ | +------------------+---------------+
- *      nobody joined   |   somebody comes, goes or changes
+ *      nobody joined   |   a member joins, leaves or changes
  *                      +-- from Empty it waits for more members (group.initial.rebalance.delay.ms)
  *
- * PreparingRebalance waits for every member to join, CompletingRebalance for the leader's assignment. It decides
- * nothing and writes nothing; rebalance.ts and the requests do.
+ * PreparingRebalance waits for every member to join, and CompletingRebalance waits for the leader's
+ * assignment. This class only holds state: rebalance.ts and the request handlers make the decisions
+ * and write the records.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -24,31 +25,37 @@ export type Phase =
   | {
       readonly kind: 'PreparingRebalance';
       readonly deadlineMs: number;
-      /** From Empty: it waits in steps, as long as members come, at most for `remainingMs` more. */
+      /**
+       * Set for a rebalance that started from Empty. The wait is extended in steps while new
+       * members keep joining, by at most `remainingMs`.
+       */
       readonly initial?: { readonly remainingMs: number; readonly hasNewMember: boolean };
     }
   | { readonly kind: 'CompletingRebalance'; readonly syncDeadlineMs: number }
-  /** Some members may not have fetched their assignment yet; after `syncDeadlineMs` these are dropped. */
+  /** Members that have not fetched their assignment by `syncDeadlineMs` are removed. */
   | { readonly kind: 'Stable'; readonly syncDeadlineMs: number };
 
-/** The bytes of all members of a coordinator. */
+/** The total size of the members of all groups on a coordinator. */
 export interface MemberTally {
   bytes: number;
 }
 
-/** The last assignment that its members took over. */
+/** The most recent assignment that the group's members received. */
 export interface PastAssignment {
-  /** The leader's bytes for each member. Undefined: unknown. */
+  /** The assignment bytes that the leader sent for each member, or undefined if unknown. */
   readonly assignments?: readonly Uint8Array[];
-  /** When its topics were made. Another time is another topic of the same name. Undefined: unknown. */
+  /**
+   * The creation time of each assigned topic, or undefined if unknown. A different time means that
+   * the topic was recreated under the same name.
+   */
   readonly madeAtMs?: ReadonlyMap<string, number>;
-  /** When it was made; if it is over, when the last member went. */
+  /** When the assignment was made or, if `isOver`, when the last member left. */
   readonly atMs: number;
   readonly isOver: boolean;
 }
 
 const INT32_MAX = 0x7fff_ffff;
-/** A client that lives connects and joins again at once. */
+/** Can be short, because a live client reconnects and rejoins immediately. */
 export const RETURN_MS_MAX = 10_000;
 
 export class Group {
@@ -57,7 +64,7 @@ export class Group {
   private generation = 0;
   private readonly membersById = new Map<string, Member>();
   private readonly memberIdsByInstance = new Map<string, string>();
-  /** Ids that were handed out (KIP-394) and not joined with yet, and until when they are good. */
+  /** Member ids that were issued (KIP-394) but not yet used to join, with their expiry times. */
   private readonly pending = new Map<string, number>();
   private readonly tally: MemberTally;
   private wakeAt = Number.POSITIVE_INFINITY;
@@ -69,15 +76,18 @@ export class Group {
   protocolName: string | undefined;
   leader: string | undefined;
   stateSinceMs = 0;
-  /** The last members that were let go without having left, and when each was heard last. */
+  /** Members that were recently removed without leaving, and when each was last seen. */
   readonly missed = new MissedMembers();
   /** Whether the log already says that the group's offsets expire soon. */
   isExpiryAnnounced = false;
   /** The last assignment, for new-partitions.ts. Undefined: the group had none yet. */
   past: PastAssignment | undefined;
-  /** Set while it uses the new consumer protocol. All its members are in there, and the phase here is Empty. */
+  /**
+   * Set while the group uses the new consumer protocol. It then holds all members, and this group's
+   * phase is Empty.
+   */
   consumers: ConsumerGroup | undefined;
-  /** 0: before this coordinator. */
+  /** 0 if the group was created before this coordinator became active. */
   readonly bornAtMs: number;
 
   constructor(id: string, tally: MemberTally, bornAtMs: number) {
@@ -102,7 +112,7 @@ export class Group {
     return this.membersById.size;
   }
 
-  /** False while it has members of either protocol, or waits for one. */
+  /** False while the group has members of either protocol, or is waiting for one. */
   get isEmpty(): boolean {
     return this.phase.kind === 'Empty' && (this.consumers?.members.size ?? 0) === 0;
   }
@@ -111,17 +121,17 @@ export class Group {
     return this.pending.size;
   }
 
-  /** The size of what its members say about themselves. */
+  /** The total size of the members' metadata. */
   get bytes(): number {
     return this.memberBytes;
   }
 
-  /** The bytes of the group's record that cannot be left out, without the assignments. */
+  /** The size of the mandatory parts of the group's record, excluding the assignments. */
   get neededBytes(): number {
     return this.neededMemberBytes;
   }
 
-  /** Never later than the first of its deadlines, but perhaps before it. */
+  /** Never later than the group's first deadline, but may be earlier. */
   get wakeAtMs(): number {
     return Math.min(this.wakeAt, this.consumers?.wakeAtMs ?? this.wakeAt);
   }
@@ -133,7 +143,7 @@ export class Group {
     this.wakeBy(deadlineOf(phase));
   }
 
-  /** The initial rebalance waits for more members; whatever else of the phase stays as it is. */
+  /** Makes the initial rebalance wait for more members. The rest of the phase is unchanged. */
   noteNewMember(): void {
     const phase = this.currentPhase;
     if (phase.kind !== 'PreparingRebalance' || phase.initial === undefined) return;
@@ -146,12 +156,12 @@ export class Group {
     this.protocolName = this.chosenProtocol;
   }
 
-  /** The one that its members would choose now. */
+  /** The protocol that the current members would choose. */
   get chosenProtocol(): string | undefined {
     return selectProtocol(this.members, this.supporters);
   }
 
-  /** Whether all members support one of them, if there are members. */
+  /** True if all current members support at least one of these protocols. */
   supportsAny(protocols: readonly GroupProtocol[]): boolean {
     if (this.size === 0) return protocols.length > 0;
     return protocols.some(({ name }) => this.supporters.haveInCommon(name));
@@ -173,7 +183,10 @@ export class Group {
     return this.membersById.get(this.memberIdsByInstance.get(instanceId) ?? '');
   }
 
-  /** Kafka's order of the checks: a member that was replaced under its instance id learns just that. */
+  /**
+   * Checks in the same order as Kafka, so that a static member that was replaced gets
+   * FENCED_INSTANCE_ID.
+   */
   existingMember({
     memberId,
     groupInstanceId,
@@ -222,20 +235,23 @@ export class Group {
     if (wasLeader) this.leader = member.memberId;
   }
 
-  /** `change` may change what the member says of itself. */
+  /** Runs `change`, which may modify the member's metadata, and keeps the totals up to date. */
   update(member: Member, change: () => void): void {
     this.count(member, -1);
     change();
     this.count(member, 1);
   }
 
-  /** The member gave a sign of life. */
+  /** Records that the member is alive and renews its session. */
   hear(member: Member, nowMs: number): void {
     member.hear(nowMs);
     this.renew(member, nowMs);
   }
 
-  /** Its session begins anew, also when the coordinator itself has kept it waiting. */
+  /**
+   * Restarts the member's session timer. Also used after the coordinator itself has kept the member
+   * waiting.
+   */
   renew(member: Member, nowMs: number): void {
     const { sessionTimeoutMs, hasLostJoin } = member;
     const timeoutMs = hasLostJoin ? Math.min(sessionTimeoutMs, RETURN_MS_MAX) : sessionTimeoutMs;
@@ -244,8 +260,9 @@ export class Group {
   }
 
   /**
-   * Its client would send a heartbeat by then. It does not send one because it has connected again, so one that sends them
-   * seldom gets more time. A static member may take its whole session for a restart.
+   * Shortens the session of a member whose connection closed, to the time by which a live client
+   * would send a heartbeat. Reconnecting does not trigger a heartbeat, so a client with a long
+   * heartbeat interval gets more time. A static member keeps its whole session for a restart.
    */
   expectReturn(member: Member, nowMs: number): void {
     const { groupInstanceId, heartbeatMs, sessionTimeoutMs } = member;
@@ -276,7 +293,7 @@ export class Group {
     return this.pending.has(memberId);
   }
 
-  /** Members whose join waits for the others. */
+  /** The number of members whose JoinGroup is waiting for the others. */
   get joiningCount(): number {
     return this.members.filter((member) => member.isJoining).length;
   }
@@ -285,17 +302,23 @@ export class Group {
     return this.pending.size === 0 && this.joiningCount === this.size;
   }
 
-  /** False: the member leads and needs the subscriptions of all, and some have to join again to bring theirs. */
+  /**
+   * False if the member is the leader, which needs all subscriptions, and some members must rejoin
+   * to supply theirs.
+   */
   canAnswerAtOnce(member: Member): boolean {
     return this.leader !== member.memberId || !this.members.some((one) => one.lacksSubscription);
   }
 
-  /** The longest that any member wants to be given. */
+  /** The longest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     return this.members.reduce((most, member) => Math.max(most, member.rebalanceTimeoutMs), 0);
   }
 
-  /** The generation as its record has it. If the record exceeds `bytesMax`, subscriptions that nobody needs are left out. */
+  /**
+   * The generation as stored in its record. If the record would exceed `bytesMax`, subscriptions
+   * that are not needed are omitted.
+   */
   recorded(bytesMax = Number.POSITIVE_INFINITY): RecordedGeneration {
     const { protocolName } = this;
     const members = this.members.map((member) => member.recorded(protocolName ?? ''));
@@ -316,7 +339,7 @@ export class Group {
     return phase.kind === 'Stable' && members.every(({ assignment }) => assignment.length === 0);
   }
 
-  /** Call this when nothing is due any more. */
+  /** Recomputes the wake-up time. Call this after handling everything that was due. */
   settleWake(): void {
     this.wakeAt = deadlineOf(this.currentPhase);
     for (const atMs of this.pending.values()) this.wakeBy(atMs);

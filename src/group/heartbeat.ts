@@ -2,7 +2,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { HeartbeatRequest } from './requests.ts';
 import type { Turn } from './turn.ts';
 
-/** Heartbeat: the member lives, and learns whether it has to join again. */
+/** Handles Heartbeat: renews the member's session and tells it whether it must rejoin. */
 export function heartbeat(turn: Turn, request: HeartbeatRequest, token: number): void {
   const group = turn.groupOfMember(request.groupId);
   const member = group.memberOfGeneration(request);

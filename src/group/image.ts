@@ -1,7 +1,7 @@
 /**
- * What the committed log of __consumer_offsets says: the generations of groups and their committed offsets. Every
- * replica of the log has the same image at the same place, since it changes only by records, one at a time and in order.
- * Who heartbeats and who waits is not in here: see coordinator.ts.
+ * The committed state of __consumer_offsets: group generations and committed offsets. It changes
+ * only by applying records one at a time and in order, so all replicas have the same image at the
+ * same log position. Heartbeats and waiting requests are not part of it: see coordinator.ts.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { TransactionMarker } from '../model/transactions.ts';
@@ -39,7 +39,7 @@ export interface CommittedPosition extends RecordedOffset {
   readonly partition: number;
 }
 
-/** A thing and the bytes of its record, key included. */
+/** A value and the size of its record, including the key. */
 interface Sized<T> {
   readonly value: T;
   readonly size: number;
@@ -53,7 +53,7 @@ const NO_BYTES = new Uint8Array();
 export class GroupImage {
   pending = new PendingOffsets();
   consumers = new ConsumerImage();
-  /** Apart from all else here: `has` and `groupIds` do not know share groups. */
+  /** Kept separately: `has` and `groupIds` do not include share groups. */
   shares = new ShareImage();
   private readonly generations = new Map<string, Sized<RecordedGeneration>>();
   private readonly offsets = new Map<string, OffsetsOfGroup>();
@@ -85,7 +85,7 @@ export class GroupImage {
     return image;
   }
 
-  /** Every broker gets the same bytes at the same place of the log. */
+  /** Every broker produces the same bytes at the same log position. */
   snapshot(): Uint8Array {
     return encodeSnapshot({
       consumers: [...this.consumers.records()],
@@ -113,7 +113,7 @@ export class GroupImage {
     });
   }
 
-  /** One batch of the log, in order. Throws GroupLogTooNew or MalformedBytes. */
+  /** Applies the next batch of the log. Throws GroupLogTooNew or MalformedBytes. */
   apply(batch: Uint8Array): void {
     if (isTransactionMarker(batch)) return this.replayMarker(decodeTransactionMarker(batch));
     const producerId = isInTransaction(batch) ? producerIdAt(batch) : undefined;
@@ -123,7 +123,7 @@ export class GroupImage {
     }
   }
 
-  /** As `replay`, for a record within a transaction. */
+  /** Like `replay`, but for a record within a transaction. */
   replayPending(producerId: number, keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
     const key = decodeKey(keyBytes);
     if (key.kind !== 'offset') throw new MalformedBytes('a transaction has more than offsets');
@@ -135,7 +135,8 @@ export class GroupImage {
 
   replayMarker({ producerId, outcome, transactionNumber }: TransactionMarker): void {
     if (transactionNumber !== undefined) {
-      // A coordinator has repeated it. What is pending now belongs to a later transaction.
+      // Ignore a marker that a coordinator has resent. Any pending offsets belong to a later
+      // transaction.
       if (this.pending.hasEnded(producerId, transactionNumber)) return;
       this.pending.noteEnded(producerId, transactionNumber);
     }
@@ -144,7 +145,10 @@ export class GroupImage {
     }
   }
 
-  /** One record of the log, in order. Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
+  /**
+   * Applies the next record of the log. If it throws GroupLogTooNew or MalformedBytes, the image is
+   * unchanged.
+   */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
     if (isConsumerKey(keyBytes)) return this.consumers.replay(keyBytes, valueBytes);
     if (isShareKey(keyBytes)) return this.shares.replay(keyBytes, valueBytes);
@@ -155,12 +159,12 @@ export class GroupImage {
       this.pending.supersede(key);
       return;
     }
-    // A copy: it may be a view of a large batch.
+    // Copy the value, because it may be a view of a large batch.
     const value = valueBytes && decodeGenerationValue(new Uint8Array(valueBytes));
     this.size += put(this.generations, key.groupId, value && { value, size });
   }
 
-  /** Changes of the copy do not show here, nor the other way round. */
+  /** Returns an independent copy. */
   copy(): GroupImage {
     const copy = new GroupImage();
     for (const [groupId, generation] of this.generations) copy.generations.set(groupId, generation);
@@ -227,7 +231,7 @@ export class GroupImage {
     return this.pending.keysOf(groupId).some((key) => key.topic === topic);
   }
 
-  /** The partitions for which a group has an offset, committed or pending, each once. */
+  /** The distinct partitions for which a group has a committed or pending offset. */
   keysOf(groupId: string, topic?: string): Omit<OffsetKey, 'kind'>[] {
     const committed =
       topic === undefined ? this.offsetsOf(groupId) : this.offsetsOfTopic(groupId, topic);
@@ -255,7 +259,7 @@ export class GroupImage {
   }
 }
 
-/** The bytes by which the image grew. */
+/** Returns the number of bytes by which the image grew. */
 function put<K, T>(things: Map<K, Sized<T>>, key: K, thing: Sized<T> | null): number {
   const before = things.get(key)?.size ?? 0;
   if (thing === null) things.delete(key);

@@ -1,4 +1,7 @@
-/** What the coordinator tells about a silent consumer, as a message of group.proto, and back. */
+/**
+ * Converts the coordinator's diagnostics for a stalled consumer to and from the messages of
+ * group.proto.
+ */
 import type { flotilla } from '../protocol/generated/group.js';
 import { connectionEnd, list, partitionFromWire, text } from './codec-fields.ts';
 import type { GroupResponseOf, MemberSigns, OffsetTrail } from './requests.ts';

@@ -1,4 +1,7 @@
-/** What a coordinator knows of its members beside what it tells Kafka's clients, and what it learns of their connections. */
+/**
+ * Diagnostic details about members that Kafka's protocol does not expose, including the state of
+ * their connections.
+ */
 import type { Group } from './group.ts';
 import type { Member } from './member.ts';
 import { connectionEnded, signsOfConsumers } from './modern/describe.ts';
@@ -26,8 +29,8 @@ export function signsOf(group: Group): MemberSigns[] {
 }
 
 /**
- * The session of the member runs on, because its client may come back over another connection. One that would be back at once
- * gets a shorter time: otherwise the partitions of a killed process stand still.
+ * The member's session continues, because its client may reconnect. The session is shortened for a
+ * client that would reconnect immediately, so that the partitions of a killed process do not stall.
  */
 export function clientOfMemberGone(turn: Turn, request: ClientGoneRequest, token: number): void {
   const { groupId, memberId, how, returnsSoon = false } = request;
@@ -47,7 +50,9 @@ export function clientOfMemberGone(turn: Turn, request: ClientGoneRequest, token
   turn.answer(token, { kind: 'client-gone' });
 }
 
-/** The request came from somebody who is no member. */
+/**
+ * Called for a request from an unknown member. Emits an event if that member was recently removed.
+ */
 export function noteReturn(turn: Turn, { groupId, memberId }: ReturningClient): void {
   const missed = turn.group(groupId)?.missed.take(memberId);
   if (missed !== undefined) turn.note({ kind: 'member-returned', groupId, ...missed });

@@ -1,4 +1,7 @@
-/** JoinGroup: a new member, one that comes back, or one that changed. The answer may wait for the others. */
+/**
+ * Handles JoinGroup from new, returning and changed members. The response may have to wait for the
+ * other members.
+ */
 import { BrokerError } from '../model/errors.ts';
 import type { Group } from './group.ts';
 import { bytesOf, Member } from './member.ts';
@@ -9,11 +12,14 @@ import { replaceStaticMember } from './static-member.ts';
 import type { Turn } from './turn.ts';
 import { checkJoin } from './validate.ts';
 
-/** Kafka's; a new member whose first join waits longer has most likely lost its connection. */
+/**
+ * The same value as in Kafka. A new member whose first join waits longer than this has most likely
+ * lost its connection.
+ */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 /**
- * Members that are in may have more, as parts of what new ones may have. Their subscriptions grow when they own partitions, and a
- * refusal would end them for good.
+ * The size limits for existing members, as a multiple of those for new members. Subscriptions grow
+ * once a member owns partitions, and a rejection would be fatal to the client.
  */
 const GROWTH = 3 / 2;
 
@@ -37,7 +43,7 @@ export function joinGroup(turn: Turn, request: JoinGroupRequest, token: number):
   else joinAsNew(turn, group, request, token);
 }
 
-/** A static member that was started again has no id, but the place that it had. */
+/** A restarted static member has no member id, so it is looked up by its instance id. */
 function memberBefore(
   group: Group,
   { memberId, groupInstanceId }: JoinGroupRequest,
@@ -61,7 +67,7 @@ function joinAsNew(turn: Turn, group: Group, request: JoinGroupRequest, token: n
   handOutId(turn, group, { request, memberId, token });
 }
 
-/** KIP-394: only who comes back with its id can hold up a rebalance. */
+/** KIP-394: a client can hold up a rebalance only after it has rejoined with the issued id. */
 export function handOutId(turn: Turn, group: Group, { request, memberId, token }: NewMember): void {
   const oldest = group.oldestPending();
   if (group.pendingCount >= turn.settings.groupSizeMax && oldest !== undefined) {
@@ -109,8 +115,8 @@ function rejoin(turn: Turn, group: Group, request: JoinGroupRequest, token: numb
   const member = group.existingMember(request);
   const { kind } = group.phase;
   const isUnchanged = areSameProtocols(member.protocols, request.protocols);
-  // A follower did not get the answer. The leader of a stable group asks again because something that it watches has
-  // changed.
+  // A follower that rejoins has missed the response. The leader of a stable group rejoins because
+  // something that it watches has changed.
   const mayLead = group.leader === undefined || group.leader === member.memberId;
   const asksAgain = kind === 'CompletingRebalance' || (kind === 'Stable' && !mayLead);
   if (asksAgain && isUnchanged && group.canAnswerAtOnce(member)) {
@@ -130,7 +136,10 @@ export function because({ reason }: { readonly reason?: string }): string {
   return reason === undefined || reason === '' ? '' : `: ${reason.slice(0, 255)}`;
 }
 
-/** During a rebalance those count that have joined again: who comes first stays. */
+/**
+ * During a rebalance, only members that have rejoined count toward the limit: first come, first
+ * served.
+ */
 function requirePlace(turn: Turn, group: Group, member: Member | undefined): void {
   const { groupSizeMax } = turn.settings;
   const { kind } = group.phase;
@@ -155,11 +164,12 @@ function requireSharedProtocol(turn: Turn, group: Group, request: JoinGroupReque
 }
 
 /**
- * A new coordinator knows only the protocol that the members have chosen. Whoever joins with another one that they support as well
- * would be refused, and that ends it. So the members first say again what they support.
+ * A new coordinator knows only the protocol that the members chose. A client that joins with a
+ * different protocol would get a fatal rejection, even if the members support that one too. So the
+ * members are first made to rejoin and list their protocols.
  */
 function askForProtocols(turn: Turn, group: Group): void {
-  // A static member may be away.
+  // A static member may be offline, so do not wait for it.
   const isAnswering = (one: Member) => one.hasUnknownProtocols && one.groupInstanceId === undefined;
   if (!group.members.some(isAnswering)) return;
   if (group.phase.kind !== 'PreparingRebalance') {
@@ -173,7 +183,7 @@ function askForProtocols(turn: Turn, group: Group): void {
 
 interface Joining {
   readonly request: JoinGroupRequest;
-  /** Undefined: it is new. */
+  /** Undefined for a new member. */
   readonly before: Member | undefined;
 }
 

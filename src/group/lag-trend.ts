@@ -1,4 +1,4 @@
-/** Whether a group comes closer to the end of a log, from some measurements of its lag. */
+/** Decides from lag samples whether a group is catching up with the end of a log. */
 
 export interface LagSample {
   readonly atMs: number;
@@ -6,17 +6,17 @@ export interface LagSample {
 }
 
 /**
- * 'keeping-up': it grows with what is written, and falls back with each commit. 'steady': it stays, and nobody comes closer.
- * 'unread': nobody reads the partition.
+ * 'keeping-up': the lag grows as records are produced and drops with each commit. 'steady': the lag
+ * is constant and the group is not catching up. 'unread': no member reads the partition.
  */
 export type LagTrend = 'growing' | 'draining' | 'keeping-up' | 'steady' | 'unread';
 
 const TRENDS: ReadonlySet<unknown> = new Set<LagTrend>([
   ...(['growing', 'draining', 'keeping-up', 'steady', 'unread'] as const),
 ]);
-/** Earlier measurements say nothing about what happens now. */
+/** Older samples say nothing about the current trend. */
 const WINDOW_MS = 120_000;
-/** A change by less than this part is none. */
+/** Changes smaller than this fraction are ignored. */
 const NOTICEABLE_PART = 0.02;
 
 export function isLagTrend(value: unknown): value is LagTrend {
@@ -24,9 +24,10 @@ export function isLagTrend(value: unknown): value is LagTrend {
 }
 
 /**
- * Compares the smallest lags of both halves of the last minutes. The smallest, because the lag of a group that keeps up
- * jumps with every batch that is produced, and falls back. It moves only if that is more than one such jump against it.
- * Undefined if there is nothing to compare.
+ * Compares the minimum lag in the two halves of the recent window. It uses the minimum because the
+ * lag of a group that keeps up spikes with every produced batch and then drops again. A change
+ * counts only if it exceeds the largest single step in the opposite direction. Returns undefined if
+ * there are too few samples.
  */
 export function trendOf(samples: readonly LagSample[]): Exclude<LagTrend, 'unread'> | undefined {
   const last = samples.at(-1);
@@ -43,12 +44,12 @@ export function trendOf(samples: readonly LagSample[]): Exclude<LagTrend, 'unrea
   if (Math.abs(moved) > Math.max(against, before * NOTICEABLE_PART)) {
     return moved > 0 ? 'growing' : 'draining';
   }
-  // One that is far behind jumps by as much as others, but never comes near the end.
+  // A group that is far behind fluctuates as much as any other, but never gets close to the end.
   const largest = shown.reduce((most, { lag }) => Math.max(most, lag), 0);
   return Math.min(before, now) < largest / 2 ? 'keeping-up' : 'steady';
 }
 
-/** Up or down, from one measurement to the next. */
+/** The largest change between consecutive samples in the given direction. */
 function largestStep(samples: readonly LagSample[], direction: 1 | -1): number {
   const steps = samples.slice(1).map(({ lag }, at) => (lag - samples[at]!.lag) * direction);
   return Math.max(0, ...steps);

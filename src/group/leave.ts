@@ -8,7 +8,10 @@ import type { Turn } from './turn.ts';
 
 type Leaving = LeaveGroupRequest['members'][number];
 
-/** LeaveGroup: members that stop, or that an administrator removes; each with its own answer. */
+/**
+ * Handles LeaveGroup for members that shut down or that an administrator removes. Each member gets
+ * its own result.
+ */
 export function leaveGroup(turn: Turn, request: LeaveGroupRequest, token: number): void {
   const group = turn.groupOfMember(request.groupId);
   const sizeBefore = group.size;
@@ -33,9 +36,10 @@ function isRebalancing({ phase }: Group): boolean {
 }
 
 /**
- * The next generation is written only when the others have rejoined. A coordinator that takes over before would wait a whole session
- * for the members that left, so their recorded sessions end at once. Later departures in the same rebalance are not recorded: each
- * would rewrite all members.
+ * The next generation is written only after the other members have rejoined. A coordinator that
+ * takes over before then would wait a whole session for the members that left, so their recorded
+ * sessions are made to expire immediately. Later departures in the same rebalance are not recorded,
+ * because each one would rewrite all members.
  */
 function recordDeparture(turn: Turn, group: Group): void {
   const recorded = turn.state.ahead.generation(group.id);

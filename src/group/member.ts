@@ -1,7 +1,7 @@
 import { memberRecordBytes, type RecordedMember } from './records.ts';
 import type { GroupProtocol, JoinGroupRequest, MemberSigns } from './requests.ts';
 
-/** A request of the member that waits for others. */
+/** A member's request that is waiting for the other members. */
 export interface WaitingRequest {
   readonly kind: 'join' | 'sync';
   readonly token: number;
@@ -13,11 +13,13 @@ interface MemberOptions {
   readonly sessionDeadlineMs: number;
 }
 
-/** What a member needs in memory besides its protocols. */
+/** The memory that a member uses in addition to its protocols. */
 const OVERHEAD_BYTES = 64;
 const NO_BYTES = new Uint8Array();
 
-/** One member of a group: what it said of itself, what it was assigned, and what is awaited of it. */
+/**
+ * One member of a group: its metadata, its assignment, and what the group is waiting for it to do.
+ */
 export class Member {
   readonly memberId: string;
   readonly groupInstanceId: string | undefined;
@@ -26,27 +28,36 @@ export class Member {
   sessionTimeoutMs = 0;
   rebalanceTimeoutMs = 0;
   protocols: readonly GroupProtocol[] = [];
-  /** Only the chosen one of its protocols is on record: it has not joined since another coordinator wrote that. */
+  /**
+   * True until a member that was restored from the log rejoins. The record has only the protocol
+   * that the group chose.
+   */
   hasUnknownProtocols = false;
   assignment: Uint8Array = NO_BYTES;
   /** The bytes that this member takes in a generation's record, without its assignment. */
   neededBytes = 0;
   waiting: WaitingRequest | undefined;
-  /** Its client does not know its id yet, so it can neither heartbeat nor come back. */
+  /** True while the client does not know its member id, so it can neither heartbeat nor rejoin. */
   isNew = false;
-  /** Its connection broke while its join waited, and all others may be waiting for it now. */
+  /**
+   * True if the connection broke while the member's join was waiting. All other members may now be
+   * waiting for it.
+   */
   hasLostJoin = false;
-  /** It joined the current generation and has not fetched its assignment. */
+  /** True if the member joined the current generation but has not fetched its assignment. */
   awaitsSync = false;
-  /** Counts only while none of its requests wait: see `deadlineMs`. */
+  /** Applies only while the member has no waiting request: see `deadlineMs`. */
   sessionDeadlineMs: number;
-  /** Undefined: before this coordinator. */
+  /** Undefined if the member joined before this coordinator became active. */
   joinedAtMs: number | undefined;
   heardAtMs = 0;
   private beatAtMs: number | undefined;
-  /** The longest time between two heartbeats in a row, except around a join. Undefined: too few have come. */
+  /**
+   * The longest interval between consecutive heartbeats, ignoring intervals that span a join.
+   * Undefined until there have been enough heartbeats.
+   */
   heartbeatMs: number | undefined;
-  /** Set from the end of its connection until something comes from it again. */
+  /** Set from when the member's connection ends until its next request. */
   connection: MemberSigns['connection'];
 
   constructor({ memberId, groupInstanceId, sessionDeadlineMs }: MemberOptions) {
@@ -74,12 +85,15 @@ export class Member {
     return member;
   }
 
-  /** Stores what a join says. The bytes are copied, because they may be views of a large frame. */
+  /**
+   * Stores the contents of a join request. The bytes are copied, because they may be views of a
+   * large frame.
+   */
   describeAs(request: JoinGroupRequest): void {
     this.clientId = request.clientId;
     this.clientHost = request.clientHost;
     this.sessionTimeoutMs = request.sessionTimeoutMs;
-    // Clients of the first version of the protocol have no rebalance time-out.
+    // Clients that use the first version of the protocol have no rebalance timeout.
     this.rebalanceTimeoutMs =
       request.rebalanceTimeoutMs > 0 ? request.rebalanceTimeoutMs : request.sessionTimeoutMs;
     this.protocols = request.protocols.map(({ name, metadata }) => ({
@@ -98,7 +112,7 @@ export class Member {
     this.beatAtMs = nowMs;
   }
 
-  /** A request came from it. */
+  /** Records that a request from this member has arrived. */
   hear(nowMs: number): void {
     this.heardAtMs = nowMs;
     this.connection = undefined;
@@ -109,21 +123,24 @@ export class Member {
     return this.waiting?.kind === 'join';
   }
 
-  /** It was too large for the record from which this coordinator knows the member. */
+  /** True if the member was restored from a record that omitted its subscription to save space. */
   get lacksSubscription(): boolean {
     return (
       this.hasUnknownProtocols && this.protocols.every(({ metadata }) => metadata.length === 0)
     );
   }
 
-  /** A request that waits keeps its member alive, except the first: nobody could come back for a new member. */
+  /**
+   * A waiting request keeps its member alive, unless it is the first join: a client that does not
+   * know its id could never come back.
+   */
   get deadlineMs(): number {
     return this.waiting !== undefined && !this.isNew
       ? Number.POSITIVE_INFINITY
       : this.sessionDeadlineMs;
   }
 
-  /** The size of what the member says about itself. */
+  /** The size of the member's metadata. */
   get bytes(): number {
     return bytesOf(this.protocols) + OVERHEAD_BYTES;
   }
@@ -148,8 +165,9 @@ export class Member {
 }
 
 /**
- * The next generation may have a static member although it did not join, also under the next coordinator. Then the leader needs the
- * subscription that is on record. All others join again and bring theirs.
+ * Static members keep their subscription. They can be in the next generation without rejoining,
+ * even under a new coordinator, and the leader then needs the recorded subscription. All other
+ * members rejoin and send theirs.
  */
 export function withoutSubscription(recorded: RecordedMember): RecordedMember {
   return recorded.groupInstanceId === undefined

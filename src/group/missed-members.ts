@@ -1,6 +1,6 @@
 /**
- * Members that a group let go because they were silent. If one of them comes back, its process and its network were there
- * all the time: that is how people learn that a handler was too slow.
+ * Members that a group removed because they timed out. If one of them comes back, its process and
+ * network were fine all along, which tells the user that a handler was too slow.
  */
 import type { Member } from './member.ts';
 
@@ -16,7 +16,7 @@ export class MissedMembers {
     if (this.byId.size > MISSED_MAX) this.byId.delete(this.byId.keys().next().value!);
   }
 
-  /** Each is found once. */
+  /** Removes the member from the list and returns it. */
   take(memberId: string): MissedMember | undefined {
     const missed = this.byId.get(memberId);
     this.byId.delete(memberId);

@@ -1,18 +1,25 @@
 /**
- * Partitions that were added after a group began are read from their beginning, whatever its clients do without a
- * committed offset. "From the end" is meant for what was there when the group began; of a partition that came later, it
- * would skip the records that were written before a consumer looked for new partitions. So the coordinator commits the
- * beginning for them together with the assignment that first has them, and clients find it like any offset.
+ * Makes a group read newly added partitions from the beginning, regardless of its clients' offset
+ * reset policy. Starting from the end is meant for partitions that existed when the group began.
+ * For a partition added later, it would skip the records written before a consumer discovered the
+ * partition. So the coordinator commits the start offset together with the first assignment that
+ * includes the partition, and clients fetch it like any other offset.
  */
 import type { Group, PastAssignment } from './group.ts';
 import { encodeOffsetKey, encodeOffsetValue } from './records.ts';
 import { assignedPartitions } from './subscription.ts';
 import { recordBytes, type Turn } from './turn.ts';
 
-/** Clients look for new partitions and topics every 5 minutes as a rule; other rebalances may come first. */
+/**
+ * Clients typically check for new partitions and topics every 5 minutes, and other rebalances may
+ * happen first.
+ */
 const NOTICE_MS_MAX = 600_000;
 
-/** To be called before the group takes the assignment over. What does not fit into the batch is left to the clients. */
+/**
+ * Call this before the group adopts the assignment. Partitions that do not fit in the batch are
+ * left to the clients' reset policy.
+ */
 export function beginNewPartitions(
   turn: Turn,
   group: Group,
@@ -53,22 +60,24 @@ export function datesOfTopics(
   return new Map(Array.from(topics, (topic) => [topic, turn.state.addedAtMs(topic, 0)]));
 }
 
-/** Partitions that were added since then are new to the group. */
+/** The time after which an added partition counts as new to the group. */
 function beganMs({ assignments, atMs, isOver }: PastAssignment, isRead: boolean, dateMs: number) {
-  // An earlier coordinator may have let go of the members: what they read is unknown, and not new.
+  // An earlier coordinator may have removed the members. What they read is unknown, so it must not
+  // count as new.
   if (assignments === undefined) return atMs;
-  // A topic that has been there for longer was chosen as it is by a consumer that is new.
+  // A topic that is older than this was already there when a new consumer subscribed to it, so it
+  // does not count as new.
   return (isOver || isRead ? atMs : dateMs) - NOTICE_MS_MAX;
 }
 
-/** Somebody set offsets for a group that never had members. */
+/** For a group that never had members, but whose offsets were set manually. */
 function pastOfOffsets(turn: Turn, group: Group): PastAssignment | undefined {
   const times = Array.from(turn.state.ahead.offsetsOf(group.id), (one) => one.committedAtMs);
   if (times.length === 0) return undefined;
   return { atMs: times.reduce((last, one) => Math.max(last, one)), isOver: true };
 }
 
-/** Whether a partition was assigned, or any of the topic. */
+/** Returns a function that tests whether a partition, or any partition of a topic, was assigned. */
 function finder(assignments: readonly Uint8Array[] = []) {
   const topics = new Map<string, Set<number>>();
   for (const { topic, partition } of assignments.flatMap(assignedPartitions)) {

@@ -1,4 +1,4 @@
-/** The decisions of a coordinator, and how one call collects them. */
+/** The result of one call to the coordinator: replies, records and events. */
 import type { BrokerError } from '../model/errors.ts';
 import type { ProducerIdentity, TransactionMarker } from '../model/transactions.ts';
 import type { GroupRecord } from './records.ts';
@@ -16,8 +16,8 @@ interface MemberEvent {
 }
 
 /**
- * Why a member is no longer in its group: it left, its session timed out, it did not rejoin, it did not fetch its
- * assignment, or its client went away before it knew its id.
+ * Why a member is no longer in its group: it left, its session timed out, it did not rejoin, it did
+ * not fetch its assignment, or its client disconnected before receiving its member id.
  */
 export type Loss = 'left' | 'session' | 'rejoin' | 'sync' | 'disconnected';
 
@@ -36,22 +36,25 @@ export type GroupEvent =
       readonly kind: 'member-removed';
       readonly why: string;
       readonly loss: Loss;
-      /** When its last sign of life came. */
+      /** When the member was last seen. */
       readonly heardAtMs: number;
       /** How its connection ended, if it had ended. */
       readonly connection?: ConnectionEnd;
       readonly connectionEndedAtMs?: number;
     })
-  /** It was let go because it was silent, and now it sends again, or its connection ends. */
+  /**
+   * A member that was removed after a timeout has sent a request again, or its connection has
+   * ended.
+   */
   | (MemberEvent & { readonly kind: 'member-returned'; readonly heardAtMs: number })
   | (MemberEvent & {
       readonly kind: 'connection-ended';
       readonly heardAtMs: number;
       readonly connection: ConnectionEnd;
     })
-  /** Its members begin to read partitions that are younger than the group, from their beginning. */
+  /** The group starts reading partitions that were added after it began, from their beginning. */
   | { readonly kind: 'new-partitions'; readonly groupId: string; readonly partitions: number }
-  /** Nobody reads with this group any more: at `atMs` or later its offsets go. */
+  /** The group is no longer in use, and its offsets will be deleted at `atMs` or later. */
   | {
       readonly kind: 'offsets-expire-soon';
       readonly groupId: string;
@@ -72,7 +75,7 @@ export type TransactionalBatch =
 export interface Outcome {
   readonly replies: readonly Reply[];
   readonly records: readonly GroupRecord[];
-  /** A batch of its own, behind the records. */
+  /** Appended as a separate batch, after `records`. */
   readonly transactional?: TransactionalBatch | undefined;
   readonly events: readonly GroupEvent[];
 }

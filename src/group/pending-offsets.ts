@@ -1,28 +1,35 @@
 /**
- * Offsets that transactions have sent, and that count only when their commit marker follows. Of several offsets for one
- * partition, the one that lies last in the log wins, whichever marker comes first.
+ * Offsets sent by open transactions, which take effect only when the commit marker follows. If a
+ * partition has several offsets, the last one in the log wins, regardless of the order of the
+ * markers.
  */
 import { showTopicPartition } from '../model/topic-partition.ts';
 import type { OffsetKey, RecordedOffset } from './records.ts';
 
 export interface PendingOffset extends Omit<OffsetKey, 'kind'> {
   readonly producerId: number;
-  /** Null: nothing is committed any more. */
+  /** Null deletes the committed offset. */
   readonly recorded: RecordedOffset | null;
-  /** Of its record. */
+  /** The size of the offset's record. */
   readonly size: number;
 }
 
 type Key = Omit<OffsetKey, 'kind'>;
 
-/** Only a request that is still under way needs the number of an ended transaction, so the oldest can go. */
+/**
+ * The number of an ended transaction matters only to requests that are still in flight, so the
+ * oldest entries can be evicted.
+ */
 const ENDED_MAX = 20_000;
 
 export class PendingOffsets {
-  /** The number of the last transaction that each producer has ended here, the oldest first. */
+  /**
+   * The number of the last transaction that each producer has ended in this partition, oldest
+   * first.
+   */
   readonly ended = new Map<number, number>();
   sizeBytes = 0;
-  /** By group and partition, in log order. At most one of each producer. */
+  /** By group and partition, in log order. At most one per producer. */
   private readonly groups = new Map<string, Map<string, readonly PendingOffset[]>>();
   private readonly producers = new Map<number, Set<PendingOffset>>();
 
@@ -51,7 +58,7 @@ export class PendingOffsets {
     return Array.from(this.groups.get(groupId)?.values() ?? [], ([first]) => first!);
   }
 
-  /** Adding them in this order gives the same state. */
+  /** Adding the offsets in this order reproduces the same state. */
   *all(): Generator<PendingOffset, void, undefined> {
     for (const ofGroup of this.groups.values()) for (const some of ofGroup.values()) yield* some;
   }
@@ -61,7 +68,10 @@ export class PendingOffsets {
     this.replace(offset, [...others, offset]);
   }
 
-  /** A plain commit or a deletion lies behind them in the log. */
+  /**
+   * Drops the pending offsets of a partition because a plain commit or a deletion follows them in
+   * the log.
+   */
   supersede(key: Key): void {
     if (this.groups.has(key.groupId)) this.replace(key, []);
   }
@@ -71,7 +81,7 @@ export class PendingOffsets {
     return transactionNumber <= (this.ended.get(producerId) ?? 0);
   }
 
-  /** Takes the offsets of a transaction out. Returns those that count from now on. */
+  /** Removes the offsets of a transaction, and returns those that now take effect. */
   end(producerId: number, isCommit: boolean): readonly PendingOffset[] {
     const own = [...(this.producers.get(producerId) ?? [])];
     for (const offset of own) {

@@ -1,9 +1,12 @@
-/** Which protocol, that is which assignor, the members of a group have in common. */
+/** Finds the protocol (that is, the assignor) that the members of a group have in common. */
 import { areSameBytes } from '../base/same-bytes.ts';
 import type { Member } from './member.ts';
 import type { GroupProtocol } from './requests.ts';
 
-/** How many members support each protocol, counted as they come and go: each join asks, and there may be a thousand. */
+/**
+ * Counts how many members support each protocol. The counts are kept incrementally, because every
+ * join needs them and a group may have a thousand members.
+ */
 export class Supporters {
   private readonly counts = new Map<string, number>();
   private members = 0;
@@ -18,7 +21,7 @@ export class Supporters {
     }
   }
 
-  /** True if every member supports the protocol. Of no members, none. */
+  /** True if every member supports the protocol. False if there are no members. */
   haveInCommon(name: string): boolean {
     return this.counts.get(name) === this.members;
   }

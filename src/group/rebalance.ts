@@ -1,4 +1,4 @@
-/** How a group comes from one generation to the next. The states are in group.ts. */
+/** Moves a group from one generation to the next. The states are described in group.ts. */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Group } from './group.ts';
@@ -8,13 +8,16 @@ import type { GroupResponseOf, JoinedMember } from './requests.ts';
 import type { Turn } from './turn.ts';
 
 const NO_BYTES = new Uint8Array();
-/** Why a member is let go whose connection broke while its join waited. */
+/** The reason for removing a member whose connection broke while its join was waiting. */
 export const LOST_IN_JOIN = {
   loss: 'session',
   why: 'its connection broke while it waited for the other members to join, and it did not come back',
 } as const;
 
-/** Somebody came, went or changed: everybody has to join again. During a rebalance it may be the end of it. */
+/**
+ * Called when a member has joined, left or changed. Starts a rebalance, or completes the join phase
+ * of the current one if all members have now joined.
+ */
 export function rebalance(turn: Turn, group: Group, reason: string): void {
   if (group.phase.kind === 'PreparingRebalance') completeJoinOnceAllJoined(turn, group);
   else beginRebalance(turn, group, reason);
@@ -51,14 +54,16 @@ function prepare(turn: Turn, group: Group): void {
   group.enter({ kind: 'PreparingRebalance', deadlineMs }, turn.dateMs);
 }
 
-/** The initial rebalance does not end so: it waits for members that it does not know of. */
+/**
+ * Does not apply to the initial rebalance, which waits for members that it does not know about yet.
+ */
 function completeJoinOnceAllJoined(turn: Turn, group: Group): void {
   const { phase } = group;
   if (phase.kind !== 'PreparingRebalance' || phase.initial !== undefined) return;
   if (group.hasAllJoined) completeJoin(turn, group);
 }
 
-/** The time for joining is over. */
+/** Called when the deadline of the join phase has passed. */
 export function joinTimedOut(turn: Turn, group: Group): void {
   const { phase } = group;
   invariant(phase.kind === 'PreparingRebalance', 'only joining times out');
@@ -79,9 +84,10 @@ export function joinTimedOut(turn: Turn, group: Group): void {
 }
 
 /**
- * Starts the next generation with the members that joined, and with static members, which may be restarting. It is
- * written before any member hears of it, while Kafka writes only the assignment. So no generation is used twice, and a
- * new coordinator knows the members of a rebalance that the old one began.
+ * Starts the next generation with the members that joined, plus static members, which may be
+ * restarting. The generation is written before any member learns of it, whereas Kafka writes only
+ * the assignment. So no generation is used twice, and a new coordinator knows the members of a
+ * rebalance that the old one began.
  */
 function completeJoin(turn: Turn, group: Group): void {
   const { rebalanceTimeoutMs } = group;
@@ -91,7 +97,8 @@ function completeJoin(turn: Turn, group: Group): void {
     removeMember(turn, group, member, member.hasLostJoin ? LOST_IN_JOIN : { loss: 'rejoin', why });
   }
   if (!electLeader(group)) {
-    // Static members alone, and none has joined: their session time-outs decide.
+    // Only static members are left and none has joined, so wait until they join or their sessions
+    // expire.
     prepare(turn, group);
     return;
   }
@@ -111,7 +118,7 @@ function completeJoin(turn: Turn, group: Group): void {
   for (const member of members) if (member.isJoining) answerJoin(turn, group, member);
 }
 
-/** False: there are members, but none that could lead. */
+/** Returns false if the group has members, but none that can be the leader. */
 function electLeader(group: Group): boolean {
   const { members } = group;
   if (members.length === 0) {
@@ -131,7 +138,7 @@ function answerJoin(turn: Turn, group: Group, member: Member): void {
   group.renew(member, turn.nowMs);
 }
 
-/** Returns the answer that tells a member about the current generation. */
+/** Builds the JoinGroup response for the current generation. */
 export function joinResponse(group: Group, member: Member): GroupResponseOf<'join'> {
   const { memberId } = member;
   return {
@@ -160,7 +167,7 @@ export function noteJoined(turn: Turn, group: Group, member: Member): void {
   turn.note({ kind: 'member-joined', groupId: group.id, memberId, clientId, clientHost });
 }
 
-/** The caller goes on with `rebalance`, once for all that it removes. */
+/** The caller must then call `rebalance`, once for all the members that it removes. */
 export function removeMember(
   turn: Turn,
   group: Group,
@@ -183,9 +190,12 @@ export function removeMember(
   });
 }
 
-/** Nobody would take the answer to the request of the member that waits. Its session runs on, if it can come back. */
+/**
+ * Called when a client disconnects while its request is waiting. The member's session continues if
+ * the client is able to come back.
+ */
 export function clientGone(turn: Turn, group: Group, member: Member): void {
-  // A static member may be restarting, and keeps its place until its session ends.
+  // A static member may be restarting, and stays in the group until its session expires.
   member.hasLostJoin = member.isJoining && member.groupInstanceId === undefined;
   member.waiting = undefined;
   if (!member.isNew || member.groupInstanceId !== undefined) {

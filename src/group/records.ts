@@ -1,13 +1,15 @@
 /**
- * The records of __consumer_offsets in Kafka's own formats, so that its tools read them: committed offsets and the
- * generations of groups. docs/formats/consumer-offsets.md has the byte tables. A null value takes the thing away.
+ * The records of __consumer_offsets: committed offsets and group generations. They use Kafka's
+ * formats, so that Kafka's tools can read them; docs/formats/consumer-offsets.md has the byte
+ * layouts. A null value is a tombstone.
  *
- * A broker that meets a record that it does not know must halt: its image would silently differ from the others'.
+ * A broker that encounters an unknown record must halt, or its image would silently diverge from
+ * those of the other brokers.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
 
-/** One record as the log has it. */
+/** One record as stored in the log. */
 export interface GroupRecord {
   readonly key: Uint8Array;
   /** Null: a tombstone. */
@@ -42,23 +44,32 @@ export interface RecordedMember {
   readonly sessionTimeoutMs: number;
   /** The member's metadata for the chosen protocol. */
   readonly subscription: Uint8Array;
-  /** Without bytes for every member: the leader has not assigned yet, or there is no leader on record. */
+  /**
+   * If this is empty for every member, the leader has not assigned yet, unless the record names no
+   * leader.
+   */
   readonly assignment: Uint8Array;
 }
 
 export interface RecordedGeneration {
-  /** Kafka's word for what the group is for: 'consumer'. */
+  /** Kafka's protocol type, such as 'consumer'. */
   readonly protocolType: string;
   readonly generationId: number;
   readonly protocolName?: string;
-  /** The member id of the member that assigns. None beside members: it has assigned nothing to anybody. */
+  /**
+   * The member id of the group leader. If it is absent although there are members, the leader has
+   * made an empty assignment for all of them.
+   */
   readonly leader?: string;
-  /** When the group came into this state: for one without members, when it lost the last. */
+  /** When the group entered this state. For an empty group, when its last member left. */
   readonly stateSinceMs: number;
   readonly members: readonly RecordedMember[];
 }
 
-/** The log was written by a newer Flotilla than this one, or by Kafka. The broker cannot go on with it. */
+/**
+ * The log was written by a newer version of Flotilla, or by Kafka. The broker cannot continue with
+ * it.
+ */
 export class GroupLogTooNew extends Error {
   override readonly name = 'GroupLogTooNew';
 }
@@ -68,7 +79,10 @@ const OFFSET_VALUE_VERSION = 3;
 const GENERATION_KEY_VERSION = 2;
 const GENERATION_VALUE_VERSION = 3;
 
-/** The lengths of its four names, two times, and the lengths of its two byte fields. */
+/**
+ * The fixed size of a member: four string lengths, two timeouts, and the lengths of two byte
+ * fields.
+ */
 const MEMBER_FIELDS_BYTES = 24;
 
 /** The size of an offset's record with its key, but without group id, topic and metadata. */
@@ -124,7 +138,7 @@ export function memberRecordBytes(member: RecordedMember): number {
   return names + MEMBER_FIELDS_BYTES + member.subscription.length + member.assignment.length;
 }
 
-/** Throws GroupLogTooNew, or MalformedBytes; likewise the next two. */
+/** Throws GroupLogTooNew or MalformedBytes, as do the next two functions. */
 export function decodeKey(bytes: Uint8Array): OffsetKey | GenerationKey {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
@@ -163,7 +177,7 @@ export function decodeGenerationValue(bytes: Uint8Array): RecordedGeneration {
   const leader = readOptionalString(reader);
   const stateSinceMs = reader.int64();
   const members: RecordedMember[] = [];
-  // Not allocated ahead: the count is only what the bytes claim.
+  // The array is not preallocated, because the count in the bytes cannot be trusted.
   for (let count = reader.int32(); count > 0; count -= 1) members.push(readMember(reader));
   return atEnd(reader, {
     protocolType,

@@ -1,4 +1,4 @@
-/** The requests of requests.ts as messages of group.proto, and back. */
+/** Converts the requests of requests.ts to and from the messages of group.proto. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { flotilla } from '../protocol/generated/group.js';

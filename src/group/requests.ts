@@ -1,9 +1,10 @@
 /**
- * What the members of a consumer group and its administrators ask of the group's coordinator, and its answers: Kafka's
- * classic group protocol (KIP-62, 345, 394, 447, 559, 800) and its new consumer protocol (KIP-848, 1251), in no door's
- * words. codec.ts has them as bytes.
+ * The requests that group members and administrators send to a group coordinator, and its
+ * responses. They cover Kafka's classic group protocol (KIP-62, 345, 394, 447, 559, 800) and the
+ * new consumer protocol (KIP-848, 1251), independently of any wire format. codec.ts encodes them.
  *
- * A refusal is a BrokerError; where Kafka answers per partition, per member or per group, the answer holds the name.
+ * A rejected request throws a BrokerError. Where Kafka reports errors per partition, member or
+ * group, the response holds the error name.
  */
 import type { ErrorName } from '../model/errors.ts';
 import type { Uuid } from '../model/ids.ts';
@@ -15,8 +16,8 @@ import type { LagSample, LagTrend } from './lag-trend.ts';
 export interface MemberIdentity {
   readonly groupId: string;
   /**
-   * With the new consumer protocol, the member's epoch. -1 with an empty `memberId`: not as a member; such a commit is
-   * allowed while the group is empty.
+   * With the new consumer protocol, this is the member epoch. -1 with an empty `memberId` means
+   * that the client is not a member, in which case it may commit only while the group is empty.
    */
   readonly generationId: number;
   readonly memberId: string;
@@ -34,7 +35,7 @@ export interface GroupProtocol {
 export interface JoinGroupRequest {
   readonly kind: 'join';
   readonly groupId: string;
-  /** Empty: a new member. */
+  /** Empty for a new member. */
   readonly memberId: string;
   readonly groupInstanceId?: string;
   readonly clientId: string;
@@ -58,24 +59,27 @@ export interface JoinedMember {
 
 export interface JoinGroupResponse {
   readonly kind: 'join';
-  /** Not joined yet: join again with this `memberId` (Kafka's MEMBER_ID_REQUIRED); the rest says nothing. */
+  /**
+   * If true, the client has not joined yet and must retry with this `memberId` (Kafka's
+   * MEMBER_ID_REQUIRED). The other fields are meaningless.
+   */
   readonly isMemberIdRequired: boolean;
   readonly memberId: string;
   readonly generationId: number;
   readonly protocolType: string;
-  /** The chosen one. */
+  /** The protocol that the group chose. */
   readonly protocolName: string;
-  /** The member id of the member that assigns. */
+  /** The member id of the group leader, which computes the assignment. */
   readonly leader: string;
   /** KIP-814: the leader came back as a static member and must not assign again. */
   readonly skipAssignment: boolean;
-  /** All members, only for the leader. */
+  /** Lists all members, but only in the response to the leader. */
   readonly members: readonly JoinedMember[];
 }
 
 export interface SyncGroupRequest extends MemberIdentity {
   readonly kind: 'sync';
-  /** Checked when they are there (KIP-559). */
+  /** Validated if present (KIP-559). */
   readonly protocolType?: string;
   readonly protocolName?: string;
   /** The assignments that the leader made; empty from other members. */
@@ -127,37 +131,55 @@ export interface AssignedTopic extends PartitionsOfTopic {
 }
 
 /**
- * The only request of a member with the new consumer protocol. An absent field is unchanged. A request is full if it has
- * `rebalanceTimeoutMs`, `owned`, and `topics` or `regex`. A join is full and owns nothing.
+ * The only request of a member that uses the new consumer protocol. An absent field is unchanged. A
+ * request is "full" if it has `rebalanceTimeoutMs`, `owned`, and `topics` or `regex`. A join must
+ * be full and own no partitions.
  *
- * UNSUPPORTED_VERSION: the cluster is not finalised for this protocol. GROUP_ID_NOT_FOUND at a join: the group is of another
- * type and cannot be converted. FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID: drop all partitions, and join again.
+ * UNSUPPORTED_VERSION means that the cluster is not finalized for this protocol. GROUP_ID_NOT_FOUND
+ * on a join means that the group is of another type and cannot be converted. After
+ * FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID, the client must drop all partitions and rejoin.
  */
 export interface ConsumerHeartbeatRequest {
   readonly kind: 'consumer-heartbeat';
   readonly groupId: string;
-  /** The client draws it and keeps it. If it is empty at a join, the coordinator draws one. */
+  /**
+   * The client generates the id and keeps it. If it is empty on a join, the coordinator generates
+   * one.
+   */
   readonly memberId: string;
-  /** 0 joins, -1 leaves, -2 says that a static member will return. Otherwise the epoch of the last answer. */
+  /**
+   * 0 to join, -1 to leave, -2 for a static member that will return. Otherwise the epoch from the
+   * last response.
+   */
   readonly memberEpoch: number;
   readonly groupInstanceId?: string;
   readonly clientId: string;
   readonly clientHost: string;
   readonly rackId?: string;
-  /** How long the member may take to give partitions back. */
+  /** How long the member may take to revoke partitions. */
   readonly rebalanceTimeoutMs?: number;
   readonly topics?: readonly string[];
-  /** In RE2's syntax, for whole names. Empty: no regex any more. Only through Kafka's door. */
+  /**
+   * In RE2 syntax, matched against whole topic names. An empty string removes the regex. Supported
+   * only on the Kafka listener.
+   */
   readonly regex?: string;
   /** 'uniform' or 'range'. */
   readonly assignor?: string;
-  /** What the member still reads or commits for. Only with it is the epoch before the last accepted, after a lost answer. */
+  /**
+   * The partitions that the member still reads or commits offsets for. After a lost response, the
+   * previous epoch is accepted only if this field is present.
+   */
   readonly owned?: readonly PartitionsOfTopic[];
-  /** Own client only: instead of the group's, within group.min.session.timeout.ms and group.max.session.timeout.ms. */
+  /**
+   * Flotilla's client only: overrides the group's session timeout, within
+   * group.min.session.timeout.ms and group.max.session.timeout.ms.
+   */
   readonly sessionTimeoutMs?: number;
   /**
-   * Own client only: an answer that changes neither epoch nor assignment may wait for a change this long, and at most for
-   * the heartbeat interval. The member's next heartbeat ends the wait.
+   * Flotilla's client only: if neither the epoch nor the assignment has changed, the coordinator
+   * may hold the response this long, up to the heartbeat interval. The member's next heartbeat ends
+   * the wait.
    */
   readonly waitMs?: number;
 }
@@ -168,11 +190,14 @@ export interface ConsumerHeartbeatResponse {
   readonly memberEpoch: number;
   /** When the next heartbeat is due. Without `waitMs` it is shorter while the member waits for partitions. */
   readonly heartbeatIntervalMs: number;
-  /** All that the member may read. Present after a full request, and when it has changed. */
+  /**
+   * All partitions that the member may read. Present after a full request, and whenever it has
+   * changed.
+   */
   readonly assignment?: readonly AssignedTopic[];
   /**
-   * For our own client, whose `run` waits for this to end: the group's target is older than the group epoch, or the member
-   * has not reached it.
+   * Set while the group's target is older than the group epoch, or the member has not reached it.
+   * In Flotilla's client, `run` waits for this to clear.
    */
   readonly isPending?: true;
 }
@@ -180,9 +205,15 @@ export interface ConsumerHeartbeatResponse {
 export interface CommitOffsetsRequest extends MemberIdentity {
   readonly kind: 'commit-offsets';
   readonly offsets: readonly OffsetToCommit[];
-  /** The offsets count only when this transaction commits. Then a client that names no member may always send them. */
+  /**
+   * If set, the offsets take effect only when this transaction commits, and a client may send them
+   * at any time without naming a member.
+   */
   readonly transaction?: TransactionClaim & ProducerIdentity;
-  /** Kafka's OffsetCommit before version 9. A member with the new consumer protocol gets UNSUPPORTED_VERSION for it. */
+  /**
+   * Set for Kafka's OffsetCommit before version 9, for which a member that uses the new consumer
+   * protocol gets UNSUPPORTED_VERSION.
+   */
   readonly predatesEpochs?: true;
 }
 
@@ -191,7 +222,7 @@ export interface OffsetToCommit extends TopicPartition {
   readonly offset: number;
   /** The leader epoch of the last record that was read. */
   readonly leaderEpoch?: number;
-  /** Whatever the application wants to keep with it; at most offset.metadata.max.bytes. */
+  /** Arbitrary application data, up to offset.metadata.max.bytes. */
   readonly metadata: string;
   /** Ignore it if a higher offset is committed or pending, so that a delayed copy of the request cannot move the group back. */
   readonly onlyForward?: true;
@@ -209,7 +240,7 @@ export interface PartitionOutcome extends TopicPartition {
 export interface FetchOffsetsRequest {
   readonly kind: 'fetch-offsets';
   readonly groupId: string;
-  /** Checked when they are there (KIP-848 clients send them). */
+  /** Validated if present (KIP-848 clients send them). */
   readonly memberId?: string;
   readonly generationId?: number;
   /** Default: all partitions for which the group has offsets. */
@@ -230,7 +261,7 @@ export interface FetchOffsetsResponse {
   readonly offsets: readonly CommittedOffset[];
 }
 
-/** Kafka's names of them. */
+/** The state names are Kafka's. */
 export type ClassicGroupState =
   'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 export type GroupState = ClassicGroupState | 'Assigning' | 'Reconciling';
@@ -251,27 +282,33 @@ export interface GroupMemberDescription {
   /** The member's metadata for the chosen protocol. Empty during a rebalance. */
   readonly metadata: Uint8Array;
   readonly assignment: Uint8Array;
-  /** In groups that are not classic. There `metadata` and `assignment` say the same in classic bytes, in every state. */
+  /**
+   * Set for groups that are not classic. In those, `metadata` and `assignment` carry the same
+   * information in the classic encoding, in every state.
+   */
   readonly details?: ConsumerDetails;
 }
 
 export interface ConsumerDetails {
   readonly memberEpoch: number;
-  /** It speaks the classic protocol in a group of the new one. */
+  /** True if the member uses the classic protocol in a group that uses the new one. */
   readonly isClassic: boolean;
   readonly rackId?: string;
   readonly topics: readonly string[];
   readonly regex?: string;
   readonly assigned: readonly AssignedTopic[];
-  /** What it will have when the group is stable. */
+  /** The partitions that the member will have once the group is stable. */
   readonly target: readonly AssignedTopic[];
 }
 
 export interface GroupDescription {
   readonly groupId: string;
-  /** Absent: classic. */
+  /** Absent for a classic group. */
   readonly type?: GroupType;
-  /** When it could not be described: the rest says nothing. A group that does not exist is 'Dead' without an error. */
+  /**
+   * Set if the group could not be described, in which case the other fields are meaningless. A
+   * group that does not exist is 'Dead', with no error.
+   */
   readonly error?: ErrorName;
   readonly state: GroupState;
   /** In groups that are not classic, the group epoch. */
@@ -282,7 +319,10 @@ export interface GroupDescription {
   /** In groups that are not classic, the assignor. */
   readonly protocolName: string;
   readonly members: readonly GroupMemberDescription[];
-  /** Set by the guard of this broker if it removed topics that the client may not describe. It is not sent. */
+  /**
+   * Set by this broker's guard if it removed topics that the client may not describe. Not sent over
+   * the wire.
+   */
   readonly hasHiddenTopics?: true;
 }
 
@@ -299,21 +339,24 @@ export interface ListGroupsRequest {
   readonly types?: readonly string[];
   /** Asks for members, lag and trend as well. */
   readonly withLag?: boolean;
-  /** Only groups that read this topic, with `withLag` for their lag there. */
+  /** Lists only groups that read this topic. With `withLag`, their lag is for this topic. */
   readonly topic?: string;
 }
 
 export interface GroupListing {
   readonly groupId: string;
-  /** Absent: classic. */
+  /** Absent for a classic group. */
   readonly type?: GroupType;
   readonly protocolType: string;
   readonly state: GroupState;
   readonly members?: number;
-  /** The lag of all partitions together, some seconds ago. Absent: not known, or not yet. */
+  /**
+   * The total lag of all partitions, as of a few seconds ago. Absent if unknown or not measured
+   * yet.
+   */
   readonly lag?: number;
   readonly trend?: LagTrend;
-  /** How many partitions of the topic it reads, if it was asked for one. */
+  /** How many partitions of the topic the group reads, if the request named a topic. */
   readonly partitions?: number;
 }
 
@@ -341,59 +384,64 @@ export interface DeleteOffsetsRequest {
 
 export interface DeleteOffsetsResponse {
   readonly kind: 'delete-offsets';
-  /** GROUP_SUBSCRIBED_TO_TOPIC while a member reads it. */
+  /** GROUP_SUBSCRIBED_TO_TOPIC if a member subscribes to the topic. */
   readonly partitions: readonly PartitionOutcome[];
 }
 
-/** What the coordinator knows beside what is committed. Who looks for a silent consumer needs it. */
+/**
+ * Asks for the coordinator's in-memory view of a group, which is needed to diagnose a stalled
+ * consumer.
+ */
 export interface InspectGroupRequest {
   readonly kind: 'inspect';
   readonly groupId: string;
 }
 
-/** How a connection to a client ended: its side closed it, or nothing answered any more. */
+/** How a client connection ended: the client closed it, or stopped responding. */
 export type ConnectionEnd = 'closed' | 'silent';
 
 export interface MemberSigns {
   readonly memberId: string;
-  /** When the member joined. Absent: before the coordinator took over. */
+  /** When the member joined. Absent if that was before this coordinator took over. */
   readonly joinedAtMs?: number;
   /** When its last heartbeat, commit, join or sync came. */
   readonly heardAtMs: number;
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
-  /** The group rebalances, and waits for it. */
+  /** True if a rebalance is waiting for this member. */
   readonly isAwaited: boolean;
-  /** Since when, in a group with the new consumer protocol. */
+  /** Since when the group has been waiting. Only for groups that use the new consumer protocol. */
   readonly awaitedSinceMs?: number;
   /** How and when the member's connection ended, if nothing has come from it since. */
   readonly connection?: { readonly how: ConnectionEnd; readonly atMs: number };
-  /** What it subscribes to, if it is a consumer. */
+  /** The member's subscribed topics, if it is a consumer. */
   readonly topics: readonly string[];
 }
 
 export interface OffsetTrail extends TopicPartition {
-  /** Not there: nothing is committed, and a member reads it all the same. */
+  /** Absent if a member reads the partition but nothing is committed. */
   readonly committedAtMs?: number;
-  /** The oldest first. */
+  /** Oldest first. */
   readonly samples: readonly LagSample[];
 }
 
 export interface InspectGroupResponse {
   readonly kind: 'inspect';
-  /** The time of the coordinator, for comparing with the others. */
+  /** The coordinator's current time, against which to compare the other timestamps. */
   readonly atMs: number;
   readonly members: readonly MemberSigns[];
   readonly partitions: readonly OffsetTrail[];
 }
 
-/** The connection of a member has ended. Brokers say so among each other; clients may not. */
+/** Reports that a member's connection has ended. Only brokers may send this request. */
 export interface ClientGoneRequest {
   readonly kind: 'client-gone';
   readonly groupId: string;
   readonly memberId: string;
   readonly how: ConnectionEnd;
-  /** Its heartbeats do not wait for its handlers, and it connects again at once. */
+  /**
+   * True if the client sends heartbeats independently of its handlers and reconnects immediately.
+   */
   readonly returnsSoon?: boolean;
 }
 
@@ -401,11 +449,11 @@ export interface ClientGoneResponse {
   readonly kind: 'client-gone';
 }
 
-/** For a share group. Brokers send it to each other; clients may not. */
+/** A call to the coordinator of a share group. Only brokers may send this request. */
 export interface ShareCallRequest {
   readonly kind: 'share';
   readonly groupId: string;
-  /** As share/coordinator-calls.ts encodes it; the answer likewise. */
+  /** Encoded by share/coordinator-calls.ts, as is the response. */
   readonly call: Uint8Array;
 }
 

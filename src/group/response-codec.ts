@@ -1,4 +1,4 @@
-/** The responses of requests.ts as messages of group.proto, and back. */
+/** Converts the responses of requests.ts to and from the messages of group.proto. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { unreachable } from '../base/invariant.ts';
 import type { flotilla } from '../protocol/generated/group.js';
@@ -240,7 +240,10 @@ function listFromWire(wire: NonNullable<Wire['list']>): GroupResponseOf<'list'> 
   };
 }
 
-/** Older clients refuse a state that they do not know, so the new ones travel in a field of their own. */
+/**
+ * Older clients reject a state that they do not know, so the new states are sent in a separate
+ * field.
+ */
 function stateToWire({ state }: { readonly state: GroupState }): {
   state: string;
   exactState: string | null;

@@ -36,7 +36,8 @@ function restoreGeneration(group: Group, recorded: RecordedGeneration, nowMs: nu
     group.add(member);
   }
   if (hasAssignments && recorded.leader === undefined) {
-    // It has just left the new consumer protocol, and none of its members watches the topics yet.
+    // The group was just downgraded from the new consumer protocol, and no member watches the
+    // topics yet.
     group.enter(
       { kind: 'PreparingRebalance', deadlineMs: nowMs + group.rebalanceTimeoutMs },
       nowMs,
@@ -44,7 +45,7 @@ function restoreGeneration(group: Group, recorded: RecordedGeneration, nowMs: nu
   } else if (isAssigned) {
     group.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, nowMs);
   } else if (members.length > 0) {
-    // The members have joined. The leader sends its assignment to this coordinator now.
+    // The members have joined, and the leader will now send its assignment to this coordinator.
     const syncDeadlineMs = nowMs + group.rebalanceTimeoutMs;
     group.enter({ kind: 'CompletingRebalance', syncDeadlineMs }, nowMs);
   }
@@ -58,6 +59,7 @@ function pastOf(recorded: RecordedGeneration, isAssigned: boolean): PastAssignme
     return { assignments: members.map(({ assignment }) => assignment), atMs, isOver: false };
   }
   if (members.length === 0) return { atMs, isOver: true };
-  // Between join and sync. What was assigned before is not on record, but new partitions may be why they join.
+  // The group is between join and sync. The previous assignment is not recorded, but new partitions
+  // may be the reason for the rebalance.
   return generationId === 1 ? undefined : { assignments: [], atMs, isOver: true };
 }

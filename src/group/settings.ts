@@ -4,9 +4,12 @@ export interface GroupSettings {
   readonly sessionTimeoutMinMs: number;
   /** group.max.session.timeout.ms, Kafka: 1,800,000. */
   readonly sessionTimeoutMaxMs: number;
-  /** group.initial.rebalance.delay.ms, Kafka: 3,000: how long an empty group waits for more members than the first. */
+  /**
+   * group.initial.rebalance.delay.ms, Kafka: 3,000. How long an empty group waits for more members
+   * after the first one joins.
+   */
   readonly initialRebalanceDelayMs: number;
-  /** group.max.size: members of one group. */
+  /** group.max.size: the maximum number of members per group. */
   readonly groupSizeMax: number;
   /** offset.metadata.max.bytes, Kafka: 4,096. At most 32,767. */
   readonly offsetMetadataBytesMax: number;
@@ -14,14 +17,20 @@ export interface GroupSettings {
   readonly offsetsRetentionMs: number;
   /** offsets.retention.check.interval.ms, Kafka: 600,000. */
   readonly offsetsRetentionCheckMs: number;
-  /** Groups of one coordinator, whatever their state. */
+  /** The maximum number of groups per coordinator, in any state. */
   readonly groupsMax: number;
-  /** The limit for what one member says about itself: its protocols with their subscriptions. */
+  /** The maximum size of one member's protocols, including their subscriptions. */
   readonly memberBytesMax: number;
-  /** Joins and syncs of one coordinator that wait for other members. */
+  /** The maximum number of joins and syncs per coordinator that may wait for other members. */
   readonly waitingMax: number;
-  /** The records of one outcome: what fits into one batch of __consumer_offsets. */
+  /**
+   * The maximum size of the records of one outcome, which must fit in one batch of
+   * __consumer_offsets.
+   */
   readonly batchBytesMax: number;
-  /** All groups and offsets of one coordinator, as bytes of records: what fits into a snapshot. */
+  /**
+   * The maximum size of all group and offset records of one coordinator, which must fit in a
+   * snapshot.
+   */
   readonly stateBytesMax: number;
 }

@@ -1,6 +1,7 @@
 /**
- * The image in one piece. Group ids and topics stand once, not in every record: a hundred thousand offsets are written
- * in a turn of the event loop, during which this broker answers nobody.
+ * Encodes the whole image as a snapshot. Group ids and topics appear once rather than in every
+ * record, because a hundred thousand offsets may be written in one turn of the event loop, during
+ * which the broker serves no requests.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/plain-bytes.ts';
@@ -11,7 +12,7 @@ import { GroupLogTooNew, type GroupRecord, type RecordedOffset } from './records
 
 const { GroupSnapshot } = flotilla.group.v1;
 
-/** Older brokers read only the first. A cluster that has one of them has no transactions. */
+/** Older brokers read only version 1. A cluster that contains such a broker has no transactions. */
 const PLAIN_VERSION = 1;
 const TRANSACTIONS_VERSION = 2;
 const SNAPSHOT_VERSION = 3;
@@ -61,7 +62,7 @@ export function encodeSnapshot(content: SnapshotContent): Uint8Array {
   return plainBytes(snapshot.finish());
 }
 
-/** The lowest that has all of it. */
+/** The lowest version that can represent the content. */
 function versionOf({ pending, ended, consumers, shares }: SnapshotContent): number {
   if (consumers.length + shares.length > 0) return SNAPSHOT_VERSION;
   return pending.length + ended.length === 0 ? PLAIN_VERSION : TRANSACTIONS_VERSION;

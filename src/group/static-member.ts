@@ -1,4 +1,7 @@
-/** Static membership (KIP-345): a member that comes back under its instance id takes the place that it had. */
+/**
+ * Static membership (KIP-345): a member that returns with the same instance id takes over from its
+ * previous self.
+ */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Group } from './group.ts';
@@ -11,7 +14,7 @@ import type { Turn } from './turn.ts';
 
 interface Replacement {
   readonly before: Member;
-  /** The new one. */
+  /** The new member id. */
   readonly memberId: string;
   readonly request: JoinGroupRequest;
   readonly token: number;
@@ -43,8 +46,9 @@ export function replaceStaticMember(turn: Turn, group: Group, replacement: Repla
 }
 
 /**
- * Kafka only asks whether the same protocol would be chosen, and so misses a changed subscription. We compare the
- * topics where we can read them: the rest, what a consumer owned, differs after every restart.
+ * Kafka checks only whether the same protocol would be chosen, and so misses a changed
+ * subscription. We also compare the topics, if we can decode them. The rest of the metadata, such
+ * as the owned partitions, differs after every restart.
  */
 function isAsBefore(group: Group, before: Member, member: Member): boolean {
   if (group.chosenProtocol !== group.protocolName || !group.canAnswerAtOnce(member)) return false;
@@ -57,7 +61,10 @@ function isAsBefore(group: Group, before: Member, member: Member): boolean {
   return topics.size === topicsBefore.size && [...topics].every((topic) => topicsBefore.has(topic));
 }
 
-/** KIP-814: it may lead, but there is nothing to assign; it gets the members to watch their topics. */
+/**
+ * KIP-814: if the member is the leader, it skips the assignment, but still gets the member list so
+ * that it can watch their topics.
+ */
 function welcomeBack(group: Group, member: Member): ReturnType<typeof joinResponse> {
   return { ...joinResponse(group, member), skipAssignment: group.leader === member.memberId };
 }

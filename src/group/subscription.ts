@@ -1,17 +1,20 @@
 /**
- * The only things that the coordinator reads of what members and leaders say: the topics of a consumer, and the partitions
- * that it was assigned. Both stand first in Kafka's messages, in whatever version.
+ * Decodes the only parts of the opaque member data that the coordinator needs: a consumer's topics
+ * and its assigned partitions. Both come first in Kafka's messages, in every version.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
-/** Reads Kafka's ConsumerProtocolSubscription. Undefined if the bytes are not one. */
+/** Reads Kafka's ConsumerProtocolSubscription. Returns undefined if the bytes are invalid. */
 export function topicsOf(metadata: Uint8Array): ReadonlySet<string> | undefined {
   const topics = read(metadata, (reader) => reader.string());
   return topics && new Set(topics);
 }
 
-/** Reads Kafka's ConsumerProtocolAssignment. Empty if the bytes are not one or nothing is assigned. */
+/**
+ * Reads Kafka's ConsumerProtocolAssignment. Returns an empty list if the bytes are invalid or
+ * nothing is assigned.
+ */
 export function assignedPartitions(assignment: Uint8Array): readonly TopicPartition[] {
   const topics = read(assignment, (reader) => {
     const topic = reader.string();
@@ -31,7 +34,7 @@ function read<T>(bytes: Uint8Array, item: (reader: ByteReader) => T): readonly T
   }
 }
 
-/** Grows with what is there, whatever the count claims. */
+/** Does not preallocate the list, because the count in the bytes cannot be trusted. */
 export function listOf<T>(reader: ByteReader, item: () => T): T[] {
   const items: T[] = [];
   for (let count = reader.int32(); count > 0; count -= 1) items.push(item());

@@ -1,4 +1,4 @@
-/** SyncGroup: the leader brings the assignment, the others wait for theirs. */
+/** Handles SyncGroup: the leader sends the assignment, and the other members wait for theirs. */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Group } from './group.ts';
@@ -32,7 +32,7 @@ export function syncGroup(turn: Turn, request: SyncGroupRequest, token: number):
   if (group.phase.kind === 'Stable') answerAll(turn, group);
 }
 
-/** Written before anybody hears of it. */
+/** The assignment is written to the log before any member receives it. */
 function assign(turn: Turn, group: Group, { assignments }: SyncGroupRequest): void {
   const { members, phase } = group;
   invariant(phase.kind === 'CompletingRebalance', 'only a generation that waits is assigned');
@@ -45,7 +45,7 @@ function assign(turn: Turn, group: Group, { assignments }: SyncGroupRequest): vo
   }
   const byMember = new Map(assignments.map((one) => [one.memberId, one.assignment]));
   for (const member of members) {
-    // A copy: it may be a view of a large frame.
+    // Copy the assignment, because it may be a view of a large frame.
     const assignment = byMember.get(member.memberId);
     member.assignment = assignment ? new Uint8Array(assignment) : NO_BYTES;
   }

@@ -1,4 +1,6 @@
-/** The consequences for a group when members are silent for too long. */
+/**
+ * Handles the expired deadlines of a classic group: pending member ids, sessions, joins and syncs.
+ */
 import type { Group } from './group.ts';
 import type { Member } from './member.ts';
 import { joinTimedOut, LOST_IN_JOIN, rebalance, removeMember } from './rebalance.ts';
@@ -27,7 +29,7 @@ function expirePending(turn: Turn, group: Group): void {
 function expireSessions(turn: Turn, group: Group): void {
   const expired = group.members.filter((member) => member.deadlineMs <= turn.nowMs);
   for (const member of expired) {
-    // Less than the session if its client should have been back sooner.
+    // This is less than the session timeout if the client was expected to reconnect sooner.
     const silentMs = Math.min(turn.nowMs - member.heardAtMs, member.sessionTimeoutMs);
     const why = `its session timed out: no heartbeat came for ${silentMs} ms${afterEnd(member)}`;
     removeMember(turn, group, member, member.hasLostJoin ? LOST_IN_JOIN : { loss: 'session', why });

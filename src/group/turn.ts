@@ -1,4 +1,7 @@
-/** One call of the coordinator: the time, the state, and what was decided in it so far. */
+/**
+ * A `Turn` is one call to the coordinator. It holds the time, the state, and the decisions made so
+ * far in that call.
+ */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import type { ProducerIdentity, TransactionMarker } from '../model/transactions.ts';
@@ -19,7 +22,10 @@ import {
 import type { GroupDescription, GroupListing, MemberSigns, GroupResponse } from './requests.ts';
 import type { GroupSettings } from './settings.ts';
 
-/** When the partition was added to its topic, on a wall clock. 0: long ago, or there is no such partition. */
+/**
+ * The wall-clock time at which the partition was added to its topic. 0 if that was long ago, or if
+ * the partition does not exist.
+ */
 export type PartitionAge = (topic: string, partition: number) => number;
 
 export interface CoordinatorState {
@@ -30,14 +36,14 @@ export interface CoordinatorState {
   readonly skippedSince: (dateMs: number) => number;
   /** The image as it will be when all decisions are committed. */
   readonly ahead: GroupImage;
-  /** When an offset of `ahead` was last committed again without a new record. */
+  /** When an offset in `ahead` was last recommitted without writing a new record. */
   readonly repeatedAtMs: WeakMap<RecordedOffset, number>;
   readonly groups: Map<string, Group>;
-  /** The members whose requests wait, by token. */
+  /** The members with waiting requests, by token. */
   readonly waiting: Map<number, { readonly group: Group; readonly member: Member }>;
-  /** The members of consumer groups whose heartbeats wait for news, by token. */
+  /** The members of consumer groups whose heartbeats are being held, by token. */
   readonly held: Map<number, ConsumerMember>;
-  /** Undefined: the coordinator has only classic groups. */
+  /** Undefined if the coordinator has only classic groups. */
   readonly cluster: ConsumerGroupContext | undefined;
   /** Whether this broker knows every topic that an earlier coordinator knew, or knows that it is deleted. */
   isMetadataCurrent: boolean;
@@ -59,12 +65,18 @@ export interface OtherGroups {
   delete(turn: Turn, groupId: string): ErrorName | undefined;
 }
 
-/** The most that a record needs in its batch besides key and value. */
+/** The maximum overhead of a record in its batch, in addition to key and value. */
 const RECORD_OVERHEAD_BYTES = 40;
-/** The members of a generation may take such a part of a batch. The rest is for smaller records beside it. */
+/**
+ * The fraction of a batch that the members of a generation may use. The rest is for smaller records
+ * in the same batch.
+ */
 const GENERATION_SHARE = 7 / 8;
 const MEMBERS_SHARE = 1 / 2;
-/** This many take some 10 ms, during which the broker answers nobody and sends no heartbeats for the partitions that it leads. */
+/**
+ * Writing this many records takes about 10 ms, during which the broker serves no requests and sends
+ * no heartbeats for the partitions that it leads.
+ */
 const OWN_RECORDS_MAX = 1000;
 
 export class Turn implements Outcome {
@@ -75,7 +87,7 @@ export class Turn implements Outcome {
   readonly state: CoordinatorState;
   readonly nowMs: number;
   readonly touched = new Set<Group>();
-  /** A regex has had its slice of this turn. */
+  /** True once a slice of a regex search has run in this turn. */
   hasSearched = false;
   private bytes = 0;
 
@@ -85,16 +97,17 @@ export class Turn implements Outcome {
   }
 
   /**
-   * For records, and to compare with other dates. The monotonic clock stands still while a machine sleeps, so `nowMs` may be
-   * days behind. Offsets with such a date would expire under the next coordinator although they were just committed.
+   * The timestamp for records and for comparisons with other dates. The monotonic clock stops while
+   * a machine sleeps, so `nowMs` may be days behind. Offsets with such a timestamp would expire
+   * under the next coordinator although they were just committed.
    */
   get dateMs(): number {
     return this.nowMs + Math.max(0, this.state.clockAheadMs());
   }
 
   /**
-   * For what is deleted by its age. The wall clock may have been ahead by weeks when the coordinator took office, and `nowMs`
-   * stays there after somebody has set the clock right.
+   * The time used for age-based deletion. The wall clock may have been weeks ahead when the
+   * coordinator became active, and `nowMs` stays ahead after the clock is corrected.
    */
   get provenDateMs(): number {
     return this.nowMs + Math.min(0, this.state.clockAheadMs());
@@ -115,14 +128,17 @@ export class Turn implements Outcome {
     return this.state.groups.get(id)!;
   }
 
-  /** Returns the group for a client that says it is a member. */
+  /** Returns the group of a client that claims to be a member. */
   groupOfMember(groupId: string): Group {
     const group = this.group(groupId);
     if (group === undefined) throw new BrokerError('UNKNOWN_MEMBER_ID');
     return group;
   }
 
-  /** Made if it is not there; if nothing comes of it, it goes with the end of the turn. */
+  /**
+   * Creates the group if it does not exist. A group that remains unused is dropped at the end of
+   * the turn.
+   */
   groupOrNew(groupId: string): Group {
     const known = this.group(groupId);
     if (known !== undefined) return known;
@@ -134,7 +150,7 @@ export class Turn implements Outcome {
     return group;
   }
 
-  /** `groupCount` counts the groups of the new one's kind. */
+  /** `groupCount` is the number of existing groups of the same kind as the new one. */
   requireRoomForGroup(groupCount: number): void {
     if (groupCount >= this.settings.groupsMax) {
       throw new BrokerError(
@@ -157,7 +173,7 @@ export class Turn implements Outcome {
     );
   }
 
-  /** What the members of one group may take together, so that they leave room for other groups. */
+  /** The limit on the total size of one group's members, which leaves space for other groups. */
   get membersBytesMax(): number {
     return this.settings.stateBytesMax * MEMBERS_SHARE;
   }
@@ -174,14 +190,14 @@ export class Turn implements Outcome {
     this.events.push(event);
   }
 
-  /** The coordinator goes on as if the record were committed. */
+  /** The coordinator continues as if the record were already committed. */
   write(record: GroupRecord): void {
     this.records.push(record);
     this.bytes += recordBytes(record);
     this.state.ahead.replay(record.key, record.value);
   }
 
-  /** The last write of a turn. */
+  /** Must be the last write of a turn. */
   writePending(producer: ProducerIdentity, records: readonly GroupRecord[]): void {
     if (records.length === 0) return;
     this.transactional = { producer, records };
@@ -189,7 +205,7 @@ export class Turn implements Outcome {
       this.state.ahead.replayPending(producer.producerId, key, value);
   }
 
-  /** The last write of a turn. */
+  /** Must be the last write of a turn. */
   writeMarker(marker: TransactionMarker): void {
     for (const groupId of this.state.ahead.pending.groupIdsOf(marker.producerId))
       this.group(groupId);
@@ -215,7 +231,7 @@ export class Turn implements Outcome {
     return this.settings.batchBytesMax - this.bytes;
   }
 
-  /** Whether the next generation fits into the batch, however large it is. */
+  /** True if even the largest possible generation record still fits in the batch. */
   get hasRoomForGeneration(): boolean {
     return this.records.length === 0 || this.bytesLeft >= this.generationBytesMax;
   }
@@ -224,12 +240,12 @@ export class Turn implements Outcome {
     return this.bytes * 2 >= this.settings.batchBytesMax;
   }
 
-  /** Whether work that no request waits for should go on in the next turn. */
+  /** True if background work should stop and continue in the next turn. */
   get isLong(): boolean {
     return this.isHalfFull || this.records.length >= OWN_RECORDS_MAX;
   }
 
-  /** To be asked before anything is changed for a request that may have to wait. */
+  /** Call this before changing anything for a request that may have to wait. */
   requireRoomToWait(): void {
     if (this.state.waiting.size < this.settings.waitingMax) return;
     throw new BrokerError(
@@ -241,14 +257,14 @@ export class Turn implements Outcome {
   wait(group: Group, member: Member, request: WaitingRequest): void {
     const { waiting } = this.state;
     invariant(!waiting.has(request.token), 'a token names one request');
-    // The client asked again, most likely over a new connection.
+    // If a request is already waiting, the client has retried, most likely over a new connection.
     this.settle(member, new BrokerError('REBALANCE_IN_PROGRESS'));
     member.waiting = request;
     member.hear(this.nowMs);
     waiting.set(request.token, { group, member });
   }
 
-  /** Answers the request of the member that waits, if there is one. */
+  /** Responds to the member's waiting request, if there is one. */
   settle(member: Member, answer: GroupResponse | BrokerError): void {
     if (member.waiting === undefined) return;
     const { token } = member.waiting;

@@ -1,19 +1,22 @@
-/** Checks requests that are wrong in any state of their group. */
+/** Rejects requests that are invalid regardless of the group's state. */
 import { BrokerError } from '../model/errors.ts';
 import { bytesOf } from './member.ts';
 import type { JoinGroupRequest } from './requests.ts';
 import type { GroupSettings } from './settings.ts';
 
-/** Kafka has no bound; but every record of a group bears its id. */
+/** Kafka has no limit, but every record of a group contains its id. */
 const GROUP_ID_LENGTH_MAX = 249;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
-/** Two texts that differ are then never the same bytes. */
+/** Two different well-formed strings never encode to the same bytes. */
 export function isWellFormed(text: string): boolean {
   return !LONE_SURROGATE.test(text);
 }
 
-/** Old consumers without a group id commit and read offsets, as Kafka allows. Nothing else is possible without one. */
+/**
+ * As in Kafka, old consumers may commit and fetch offsets without a group id. Every other request
+ * needs one.
+ */
 export function checkGroupId(groupId: string, isNeeded = false): void {
   if (groupId === '' && isNeeded) {
     throw new BrokerError('INVALID_GROUP_ID', 'The group id is empty.');

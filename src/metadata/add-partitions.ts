@@ -9,7 +9,10 @@ import { candidatesFor } from './placement-candidates.ts';
 import { placeReplicas } from './placement.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
 
-/** The new ones have as many replicas as the first partition has. Records with keys may go elsewhere from then on. */
+/**
+ * New partitions get as many replicas as the first partition. From then on, keyed records may map
+ * to different partitions.
+ */
 export function addPartitions(
   image: MetadataImage,
   { name, partitionCount, placed, validateOnly }: MetadataRequestOf<'add-partitions'>,

@@ -3,10 +3,16 @@ import type { MetadataDecision } from './decision.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRequestOf } from './requests.ts';
 
-/** KIP-730's number. A broker that stops wastes what is left of its block; 2^53 ids last. */
+/**
+ * The block size from KIP-730. A broker that stops wastes the rest of its block, but 2^53 ids are
+ * plenty.
+ */
 const BLOCK_SIZE = 1000;
 
-/** Producer ids for a broker to give out by itself, so that a new producer seldom costs a record. */
+/**
+ * Allocates a block of producer ids that a broker hands out by itself, so that a new producer
+ * rarely needs a metadata record.
+ */
 export function allocateProducerIds(
   image: MetadataImage,
   { brokerId }: MetadataRequestOf<'allocate-producer-ids'>,

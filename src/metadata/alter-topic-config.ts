@@ -5,7 +5,7 @@ import type { MetadataImage } from './image.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './requests.ts';
 import { checkTopicConfigs } from './topic-configs.ts';
 
-/** All changes or, when one of them is refused, none. Those that change nothing are left out. */
+/** Applies all changes, or none if any is rejected. Changes that have no effect are omitted. */
 export function alterTopicConfig(
   image: MetadataImage,
   request: MetadataRequestOf<'alter-topic-config'>,

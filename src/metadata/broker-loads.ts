@@ -8,7 +8,7 @@ export interface Place extends TopicPartition {
   readonly replicas: readonly NodeId[];
 }
 
-/** The brokers that take new replicas, and the racks of all brokers. */
+/** The brokers that accept new replicas, and the racks of all brokers. */
 export interface EligibleBrokers {
   readonly ids: readonly NodeId[];
   readonly rackOf: (broker: NodeId) => Rack;
@@ -42,8 +42,8 @@ export class BrokerLoads {
   }
 
   /**
-   * Of the takers that are not among `replicas`, the one that shares its rack with the fewest of them, and then the one with
-   * the fewest replicas.
+   * Picks an eligible broker that is not in `replicas`. It prefers the one that shares a rack with
+   * the fewest of them, and then the one with the fewest replicas.
    */
   nextFor(replicas: readonly NodeId[], except: readonly NodeId[] = []): NodeId | undefined {
     const { ids, rackOf } = this.eligibleBrokers;

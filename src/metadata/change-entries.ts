@@ -1,4 +1,7 @@
-/** Whoever asks has checked what the entries say. Here only their number and size are limited. */
+/**
+ * Handles changes to metadata entries. The caller has validated their content, so only their number
+ * and size are checked here.
+ */
 import { BrokerError } from '../model/errors.ts';
 import type { MetadataDecision } from './decision.ts';
 import { isAsBefore } from './entries.ts';
@@ -6,7 +9,10 @@ import type { MetadataImage } from './image.ts';
 import { requireLevel } from './level.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './requests.ts';
 
-/** For each kind, so that the group configs of applications cannot use up the room for an operator's ACLs. */
+/**
+ * The limit applies per kind, so that the group configs of applications cannot crowd out an
+ * operator's ACLs.
+ */
 const ENTRIES_MAX = 100_000;
 export const KEY_LENGTH_MAX = 2048;
 const VALUE_BYTES_MAX = 64 * 1024;

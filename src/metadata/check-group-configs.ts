@@ -1,4 +1,4 @@
-/** Which configs a group may have, and how they are shown. */
+/** Validates and describes group configs. */
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
 import { nearestName } from '../config/nearest-name.ts';
 import { readSetting, showValue } from '../config/setting.ts';
@@ -13,7 +13,7 @@ import { topicConfigOf } from './topic-configs.ts';
 const NAMES = Object.keys(GROUP_SETTINGS);
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name';
 const TOPIC_NAME = /^(?!__)[\w.-]+$/;
-/** Spaces around a value are allowed, so its type alone does not bound it. */
+/** Whitespace around a value is allowed, so its type alone does not limit its length. */
 const VALUE_LENGTH_MAX = 1000;
 
 interface ClusterContext {
@@ -22,8 +22,9 @@ interface ClusterContext {
 }
 
 /**
- * Returns what the group sets after the changes, or throws INVALID_CONFIG. Null: back to the default. Only what changes is
- * checked: a bound that has moved, or a deleted topic, must not stop another change.
+ * Returns the group's own configs after the changes, or throws INVALID_CONFIG. A null value
+ * restores the default. Only changed configs are validated, so that a changed bound or a deleted
+ * topic does not block an unrelated change.
  */
 export function checkedGroupConfigs(
   before: ReadonlyMap<string, string>,
@@ -70,7 +71,7 @@ function checkValue(name: string, text: string | null, broker: BrokerConfig): vo
   );
 }
 
-/** The broker writes dead letters with its own rights, so the topic has to agree. */
+/** The broker writes dead letters with its own permissions, so the topic must opt in. */
 function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): void {
   if (!TOPIC_NAME.test(name)) {
     throw invalid(
@@ -96,7 +97,7 @@ function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): 
   );
 }
 
-/** All configs of a group whose own ones are `own`. */
+/** Describes all configs of a group, given those that it sets itself in `own`. */
 export function describeGroupConfigs(
   own: ReadonlyMap<string, string>,
   broker: BrokerConfig,

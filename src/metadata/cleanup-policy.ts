@@ -1,4 +1,7 @@
-/** What becomes of the old records of a topic: Kafka's cleanup.policy, and its rules for the settings beside it. */
+/**
+ * Kafka's cleanup.policy, which decides what happens to a topic's old records, and the rules for
+ * the related settings.
+ */
 import type { BrokerConfig } from '../config/values.ts';
 import { showValue } from '../config/setting.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -8,17 +11,20 @@ import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 type Cleanup = Pick<TopicConfig, 'cleanupPolicy'>;
 
-/** Each record needs a key. */
+/** In a compacted topic, every record needs a key. */
 export function isCompacted({ cleanupPolicy }: Cleanup): boolean {
   return cleanupPolicy.includes('compact');
 }
 
-/** Records go by age and size. */
+/** True if records are deleted by age and size. */
 export function isDeletedByRetention({ cleanupPolicy }: Cleanup): boolean {
   return cleanupPolicy.includes('delete');
 }
 
-/** Call this when `changes` are possible each by itself. Null: back to the default. */
+/**
+ * Validates the combination of settings. Call this after validating each change on its own. A null
+ * value restores the default.
+ */
 export function checkCleanup(
   {
     image,
@@ -34,15 +40,17 @@ export function checkCleanup(
   }
   const config = topicConfigOf(after, brokerConfig);
   const isSet = typeof changes.get('cleanup.policy') === 'string';
-  // An older broker takes any other policy for its default, and deletes by age.
+  // An older broker treats any other policy as its default, and deletes by age.
   if (isSet && (isCompacted(config) || !isDeletedByRetention(config))) {
-    // Told that a version is not supported, Kafka Connect has its topics created without a policy.
+    // Use INVALID_CONFIG, because after UNSUPPORTED_VERSION Kafka Connect lets its topics be
+    // created without a policy.
     const what = 'A topic can have another cleanup.policy than delete';
     requireLevel(image, COMPACTION_LEVEL, what, 'INVALID_CONFIG');
   }
   const { minCompactionLagMs: least, maxCompactionLagMs: most } = config;
   const isAboutLags = changes.has('min.compaction.lag.ms') || changes.has('max.compaction.lag.ms');
-  // Earlier versions stored any two lags, which must not stop another change.
+  // Earlier versions stored any pair of lags, and an invalid pair must not block an unrelated
+  // change.
   if (!isAboutLags || most >= least) return;
   throw new BrokerError(
     'INVALID_CONFIG',

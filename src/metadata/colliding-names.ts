@@ -1,9 +1,13 @@
 /**
- * Names of topics that differ only in dots and underscores, such as `a.b` and `a_b`. The metrics of Kafka and of many tools
- * have an underscore for both, so Kafka refuses the second of such a pair.
+ * Tracks topic names that differ only in dots and underscores, such as `a.b` and `a_b`. The metrics
+ * of Kafka and of many tools use an underscore for both, so Kafka rejects the second topic of such
+ * a pair.
  */
 export class CollidingNames {
-  /** Topics by their names with underscores for dots. A name without either sign has no namesakes and is left out. */
+  /**
+   * Topic names, keyed by the name with dots replaced by underscores. Names that contain neither
+   * character cannot collide and are omitted.
+   */
   private readonly names = new Map<string, Set<string>>();
 
   add(name: string): void {
@@ -21,7 +25,7 @@ export class CollidingNames {
     if (same?.size === 0) this.names.delete(common!);
   }
 
-  /** One of them, if there is any beside the name itself. */
+  /** Returns another name that collides with this one, if there is any. */
   of(name: string): string | undefined {
     const common = commonName(name);
     const same = common === undefined ? undefined : this.names.get(common);

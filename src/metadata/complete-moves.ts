@@ -4,7 +4,10 @@ import type { MetadataImage } from './image.ts';
 import type { ReachedTarget } from './membership-requests.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
 
-/** What is no longer, or not yet, the target of a move is left out: the leader looks again, and knows better then. */
+/**
+ * Ignores reports that do not match the current target of a move. The partition leader will check
+ * again with newer metadata.
+ */
 export function completeMoves(
   image: MetadataImage,
   { reached }: MetadataRequestOf<'complete-moves'>,

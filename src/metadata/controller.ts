@@ -1,10 +1,11 @@
 /**
- * Decides requests on the cluster metadata, on the leader of the metadata partition. It changes nothing: a decision is
- * a response and the records that make it true.
+ * Handles cluster metadata requests on the leader of the metadata partition. It has no side
+ * effects: a decision is a response plus the records that implement it.
  *
- * The caller proposes the records, replays them once they are committed, and only then sends the response. It hands
- * in the next request only after that, and the first one of a term only after everything before its term-start is
- * replayed: each decision rests on all earlier ones. A refusal is a BrokerError and leaves nothing to propose.
+ * The caller proposes the records, replays them once they are committed, and only then sends the
+ * response. Each decision depends on all earlier ones, so the caller submits the next request only
+ * after that, and the first request of a term only after replaying everything before the term
+ * start. A rejection throws a BrokerError and leaves nothing to propose.
  */
 import { unreachable } from '../base/invariant.ts';
 import { addPartitions } from './add-partitions.ts';
@@ -25,7 +26,7 @@ import { setBrokerState } from './set-broker-state.ts';
 
 export interface MetadataResult {
   readonly response: MetadataResponse;
-  /** At most one, so that a request happens whole or not at all. None: it changes nothing. */
+  /** At most one record, so that a request is atomic. Empty if the request changes nothing. */
   readonly records: readonly Uint8Array[];
 }
 

@@ -95,7 +95,7 @@ function checkName(name: string, isInternal: boolean): void {
   }
 }
 
-/** Kafka refuses such a pair of names too. Pairs that earlier versions created stay. */
+/** Kafka also rejects colliding names. Pairs that earlier versions created are left alone. */
 function checkNamesakes(name: string, image: MetadataImage): void {
   const namesake = image.namesakeOf(name);
   if (namesake === undefined) return;
@@ -105,7 +105,10 @@ function checkNamesakes(name: string, image: MetadataImage): void {
   );
 }
 
-/** The id tells the same request, come again after a lost answer, from a second one with the same name. */
+/**
+ * The topic id distinguishes a retry after a lost response from a different request for the same
+ * name.
+ */
 function answerExisting(
   existing: Topic,
   request: MetadataRequestOf<'create-topic'>,
@@ -123,7 +126,9 @@ function answerExisting(
   return { response: { kind: 'topic-created', topic }, records: [] };
 }
 
-/** In the first moments of a cluster, brokers vote that have not registered yet. Clients try again. */
+/**
+ * Just after a cluster starts, some voters have not registered yet. Clients retry on this error.
+ */
 function checkRegistered(
   replicationFactor: number,
   image: MetadataImage,
@@ -154,7 +159,10 @@ function checkReplicationFactor(replicationFactor: number, brokerCount: number):
   }
 }
 
-/** Nobody asked for this number, so somebody should hear of it. */
+/**
+ * Warns if the topic gets fewer replicas than the default although the request did not ask for
+ * that.
+ */
 function shortageWarnings(
   { placed, replicationFactor }: MetadataRequestOf<'create-topic'>,
   { config }: MetadataContext,

@@ -1,4 +1,4 @@
-/** What the metadata log speaks of. */
+/** The entities that the metadata log describes. */
 import type { BrokerAddresses } from '../model/listeners.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
@@ -7,16 +7,19 @@ import type { PartitionReplicas } from './placement.ts';
 export interface BrokerRegistration extends ReplicaId, BrokerAddresses {
   /** The port at `host` for the other brokers. */
   readonly peerPort: number;
-  /** The highest level of the metadata that it understands (level.ts). Not there: 0. */
+  /** The highest metadata level that the broker understands (level.ts). Absent means 0. */
   readonly level?: number;
-  /** What fails together: a rack, a room or an availability zone. Undefined: it is not known. */
+  /** The broker's failure domain: a rack, a room or an availability zone. Undefined if unknown. */
   readonly rack?: string;
 }
 
-/** Draining: it gets no new replicas. Removed: it has none, takes no part, and its id is never given again. */
+/**
+ * A draining broker gets no new replicas. A removed broker has none and takes no part in the
+ * cluster, and its id is never reused.
+ */
 export type BrokerState = 'active' | 'draining' | 'removed';
 
-/** The broker may give each of `[first, first + count)` to one producer. */
+/** The broker may give each id in `[first, first + count)` to one producer. */
 export interface ProducerIdBlock {
   readonly brokerId: NodeId;
   readonly first: number;
@@ -24,46 +27,62 @@ export interface ProducerIdBlock {
 }
 
 /**
- * Bytes a second that each leading broker copies for moves (broker/moves/copy-pace.ts). 0: no limit. Undefined, where it is
- * optional: as the setting of that broker says.
+ * How many bytes per second each leading broker copies for moves (broker/moves/copy-pace.ts). 0
+ * means unlimited. Where the rate is optional, undefined means that the broker's own setting
+ * applies.
  */
 export type CopyRate = number;
 
-/** The replicas of a partition on their way to other brokers. */
+/** A reassignment in progress of a partition's replicas to other brokers. */
 export interface PartitionMove {
   /** The replicas in order; the first is the preferred leader. */
   readonly target: PartitionReplicas;
-  /** Where they were when it began, whatever targets it has had since. */
+  /** The replicas when the move began, even if its target has changed since. */
   readonly before: PartitionReplicas;
-  /** Counts the targets that the partition has had: who reached an earlier one has not ended this move. */
+  /**
+   * Counts the targets that the partition has had, so that reaching an earlier target does not
+   * complete this move.
+   */
   readonly round: number;
   readonly reason: string;
-  /** When it got this target. */
+  /** When the current target was set. */
   readonly startedAtMs: number;
   readonly rate?: CopyRate;
 }
 
-/** Stays for good: a log that is created later must not take the replicas of today for those of the beginning. */
+/**
+ * Kept forever, so that a log that is created later does not mistake the current replicas for the
+ * initial ones.
+ */
 export interface MovedPartition {
   readonly rounds: number;
   /** The replicas that the partition began with. */
   readonly first: PartitionReplicas;
-  /** Undefined: it has arrived. */
+  /** Undefined once the move has completed. */
   readonly move?: PartitionMove;
 }
 
-/** Never changed in place: a change makes a new one. */
+/** Immutable: every change creates a new object. */
 export interface Topic {
   readonly topicId: Uuid;
   readonly name: string;
-  /** The brokers with a copy of each partition, by its number. While a partition moves, its target comes first, then the brokers that leave. */
+  /**
+   * The brokers with a replica of each partition, by partition number. During a move, the target
+   * comes first, followed by the brokers that are leaving.
+   */
   readonly partitions: readonly PartitionReplicas[];
-  /** The partitions that ever moved, by their numbers. */
+  /** The partitions that have ever moved, by partition number. */
   readonly moved?: ReadonlyMap<number, MovedPartition>;
   /** Only what was set for this topic; topic-configs.ts knows the defaults. */
   readonly configs: ReadonlyMap<string, string>;
-  /** When each partition was added, by its number. Absent or 0: before brokers recorded it. */
+  /**
+   * When each partition was added, by partition number. Absent or 0 if it was added before brokers
+   * recorded this.
+   */
   readonly addedAtMs?: readonly number[];
-  /** Undefined: the name was new. Else producers with lower ids may have written to an earlier topic of this name. */
+  /**
+   * Set if the name was used before: producers with lower ids may have written to an earlier topic
+   * of this name.
+   */
   readonly producersBefore?: number;
 }

@@ -1,6 +1,6 @@
 /**
- * Small things that the metadata keeps for others without looking into them: permissions, users, quotas and the configs
- * of groups. Whoever writes one checks it before.
+ * Entries are small opaque values that the metadata stores for other components: permissions,
+ * users, quotas and group configs. The writer is responsible for validating them.
  */
 import { areSameBytes } from '../base/same-bytes.ts';
 import type { Properties } from './wire.ts';
@@ -18,11 +18,11 @@ export interface Entry extends EntryId {
 
 export interface EntriesChange {
   readonly set: readonly Entry[];
-  /** What is not there can be removed as well. */
+  /** Removing an entry that does not exist is allowed. */
   readonly removed: readonly EntryId[];
 }
 
-/** An entry as somebody has seen it. Without a value, it was not there. */
+/** An entry as a caller last saw it. The value is undefined if the entry did not exist. */
 export interface EntryBefore extends EntryId {
   readonly value: Uint8Array | undefined;
 }
@@ -46,7 +46,7 @@ export function isAsBefore(entries: Entries, { kind, key, value }: EntryBefore):
 
 const NOTHING = new Uint8Array(0);
 
-/** Changes it in place. */
+/** Modifies `entries` in place. */
 export function applyEntries(
   entries: Map<string, Map<string, Uint8Array>>,
   { set, removed }: EntriesChange,
@@ -57,7 +57,8 @@ export function applyEntries(
   }
   for (const { kind, key } of removed) {
     entries.get(kind)?.delete(key);
-    // Or the order of the kinds, and so a snapshot, would depend on when a broker started.
+    // Otherwise the order of the kinds, and therefore the snapshot, would depend on when a broker
+    // started.
     if (entries.get(kind)?.size === 0) entries.delete(kind);
   }
 }
@@ -69,7 +70,7 @@ export function entryToWire({ kind, key, value }: Entry): WireEntry {
 }
 
 export function entryFromWire({ kind, key, value }: WireEntry): Entry {
-  // A copy: the value stays for long, and would keep the whole record in memory.
+  // Copy the value, because it is long-lived and a view would keep the whole record in memory.
   return { kind: kind ?? '', key: key ?? '', value: new Uint8Array(value ?? NOTHING) };
 }
 

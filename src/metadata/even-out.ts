@@ -1,6 +1,7 @@
 /**
- * Makes the loads of brokers even by replacing one replica after the other. Where racks forbid the direct way from the busiest
- * broker to an idle one, others in between take one and give one.
+ * Balances the load of brokers by moving one replica at a time. If rack constraints forbid a direct
+ * move from the busiest broker to an idle one, intermediate brokers each take one replica and pass
+ * another on.
  */
 export interface EvenOutOptions<Broker> {
   /** The brokers that may give and take replicas. */
@@ -8,7 +9,7 @@ export interface EvenOutOptions<Broker> {
   readonly loadOf: (broker: Broker) => number;
   /** Whether `to` may take the place of `from` in `partition`. */
   readonly mayReplace: (partition: readonly Broker[], from: Broker, to: Broker) => boolean;
-  /** Keeps count of the loads. `to` is where `from` was. */
+  /** Called after each step, so that the caller can update the loads. `to` has replaced `from`. */
   readonly replaced: (step: Step<Broker>) => void;
 }
 
@@ -18,7 +19,10 @@ interface Step<Broker> {
   readonly to: Broker;
 }
 
-/** Changes `partitions`, until no two brokers differ by more than one replica, or no replica may move any more. */
+/**
+ * Modifies `partitions` until no two brokers differ by more than one replica, or no further move is
+ * allowed.
+ */
 export function evenOut<Broker>(partitions: Broker[][], options: EvenOutOptions<Broker>): void {
   const search = new Search(partitions, options);
   for (;;) {
@@ -32,8 +36,9 @@ class Search<Broker> {
   private readonly options: EvenOutOptions<Broker>;
   private readonly held = new Map<Broker, Set<Broker[]>>();
   /**
-   * Those that could give nothing when it was last tried, and to whom the others could not. It may have changed since, but to
-   * try it for each step takes too long.
+   * `stuck` has the brokers that could not give up any replica on the last attempt, and `barred`
+   * the receivers that each broker could not give to. Both may be outdated, but rechecking at every
+   * step would be too slow.
    */
   private readonly stuck = new Set<Broker>();
   private readonly barred = new Map<Broker, Set<Broker>>();
@@ -46,7 +51,10 @@ class Search<Broker> {
     }
   }
 
-  /** From the busiest broker that can give something to the idlest that may take it. */
+  /**
+   * Finds a path from the busiest broker that can give up a replica to the least loaded one that
+   * may take it.
+   */
   next(): readonly Step<Broker>[] | undefined {
     const hasSkipped = this.barred.size > 0;
     const path = this.search();
@@ -88,7 +96,7 @@ class Search<Broker> {
           passed.push(partition);
           continue;
         }
-        // Those at the front would be in the way of each further step.
+        // Move the skipped partitions to the back, or every later step would scan them again.
         for (const one of passed) held.delete(one);
         for (const one of passed) held.add(one);
         return [{ partition, from, to }];
@@ -98,13 +106,16 @@ class Search<Broker> {
     return undefined;
   }
 
-  /** Breadth-first over "may hand a replica to". Whoever is reached in vain needs no search of its own. */
+  /**
+   * A breadth-first search over the relation "may hand a replica to". If it fails, the brokers that
+   * it reached need no search of their own.
+   */
   private detour(giver: Broker, byLoad: readonly Broker[]): readonly Step<Broker>[] | undefined {
     const reached = new Map<Broker, readonly Step<Broker>[]>([[giver, []]]);
     for (const [from, before] of reached) {
       for (const partition of this.held.get(from)!) {
         if (reached.size === byLoad.length) break;
-        // A second change of one partition could undo what allowed the first.
+        // A second change to the same partition could invalidate the first.
         if (before.some((step) => step.partition === partition)) continue;
         for (const to of byLoad) {
           if (reached.has(to) || !this.isAllowed(partition, from, to)) continue;

@@ -6,7 +6,7 @@ import { SCHEDULING_LEVEL } from './level.ts';
 
 const SHOWN_CHARACTERS_MAX = 60;
 
-/** The topic that a client wants to change: none of the broker's own. */
+/** Returns the topic that a client wants to change. Internal topics are rejected. */
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;

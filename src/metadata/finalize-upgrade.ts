@@ -8,8 +8,9 @@ import { METADATA_LEVEL } from './level.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
 
 /**
- * There is no way back: a broker of an older version cannot take part any more. So an upgraded cluster waits for its
- * operator. Only a new one, which has nothing to go back to, does it by itself.
+ * Finalizing is irreversible: brokers of an older version can no longer take part. So an upgraded
+ * cluster waits for its operator. Only a new cluster, which has nothing to roll back to, finalizes
+ * automatically.
  */
 export function finalizeUpgrade(
   image: MetadataImage,
@@ -38,7 +39,10 @@ export function finalizeUpgrade(
 
 const NOTHING: MetadataDecision = { response: DONE, records: [] };
 
-/** A cluster that has a level was made before. A broker that joins it knows more, but the others may still go back. */
+/**
+ * A cluster that already has a level is not new. A broker that joins it may support a higher level,
+ * but the other brokers must still be able to downgrade.
+ */
 function levelOfNewCluster(
   image: MetadataImage,
   { expectedBrokers = 0, level = 0 }: MetadataRequestOf<'finalize-upgrade'>,
@@ -54,7 +58,10 @@ function raisedTo(level: number): MetadataDecision {
   return { response: DONE, records: [{ kind: 'level-raised', level }] };
 }
 
-/** Counts a broker that has the metadata but never registered: it would halt at the new records. */
+/**
+ * Includes brokers that hold the metadata partition but never registered, because they would halt
+ * on the new records.
+ */
 function brokersBehind(
   image: MetadataImage,
   { metadataMembers }: MetadataContext,

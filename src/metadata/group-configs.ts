@@ -1,7 +1,8 @@
 /**
- * The configs of a group, with Kafka's names. They are entries of the metadata (entries.ts), one for each group, so every
- * broker has them. They do not depend on the group: they can be set before its first member joins, and stay when it is
- * deleted. What a group does not set comes from the broker's setting of the same meaning.
+ * Group configs, with Kafka's names. They are stored as one metadata entry per group (entries.ts),
+ * so every broker has them. They are independent of the group's lifetime: they can be set before
+ * its first member joins, and remain after it is deleted. A config that a group does not set falls
+ * back to the equivalent broker setting.
  */
 import { z } from 'zod';
 import { readSetting, type Setting } from '../config/setting.ts';
@@ -15,13 +16,13 @@ const KIND = 'group-config';
 type Entries = Pick<MetadataImage, 'entries'>;
 
 export interface GroupSetting extends Setting {
-  /** The setting of the broker that counts for groups without a value of their own. */
+  /** The broker setting that applies to groups without a value of their own. */
   readonly fallback?: SettingName;
-  /** The settings of the broker with the lowest and the highest value that a group may set. */
+  /** The broker settings that hold the lowest and the highest value that a group may set. */
   readonly bounds?: readonly [SettingName, SettingName];
   /** False for a config that is accepted only because Kafka has it. */
   readonly hasEffect?: boolean;
-  /** Described only where it is set. */
+  /** If true, the config is described only for groups that set it. */
   readonly isUnlisted?: boolean;
 }
 
@@ -43,7 +44,7 @@ const int32From = (least: number) => z.int().min(least).max(0x7fff_ffff);
 const OFFLOAD = 'The coordinator always computes assignments itself.';
 const STREAMS = 'For the streams group protocol, which is not supported.';
 
-/** ISO 8601, as far as Java's Duration reads it. */
+/** The subset of ISO 8601 that Java's Duration parses. */
 const BY_DURATION =
   /^by_duration:P(?=.)(?:(\d{1,6})D)?(?:T(?=.)(?:(\d{1,7})H)?(?:(\d{1,9})M)?(?:(\d{1,10}(?:\.\d{1,9})?)S)?)?$/i;
 
@@ -138,7 +139,7 @@ export type OffsetReset =
   | { readonly kind: 'earliest' }
   | { readonly kind: 'by-duration'; readonly durationMs: number };
 
-/** What counts for one group, from its own configs and the broker's. */
+/** The effective config of one group, combining its own configs with the broker's. */
 export interface GroupConfig {
   readonly consumer: {
     readonly sessionTimeoutMs: number;
@@ -151,17 +152,25 @@ export interface GroupConfig {
     readonly recordLockDurationMs: number;
     readonly deliveryCountLimit: number;
     readonly recordLocksMax: number;
-    /** Undefined: the group sets none. That means `latest`, unless its first member wishes otherwise. */
+    /**
+     * Undefined if the group does not set it. That means `latest`, unless its first member asks
+     * otherwise.
+     */
     readonly offsetReset: OffsetReset | undefined;
-    /** Undefined: the group sets no isolation level. That means false, unless a member prefers otherwise. */
+    /**
+     * Undefined if the group sets no isolation level. That means false, unless a member asks
+     * otherwise.
+     */
     readonly readCommitted: boolean | undefined;
-    /** Undefined: the group has none. */
+    /** Undefined if the group has no dead letter topic. */
     readonly deadLetters: { readonly topic: string; readonly copiesRecord: boolean } | undefined;
   };
 }
 
 const NONE = new Uint8Array(0);
-/** By the settings of the broker, and then by the bytes of the entry, which a change replaces. */
+/**
+ * A cache keyed by the broker config and then by the entry's bytes, which every change replaces.
+ */
 const known = new WeakMap<BrokerConfig, WeakMap<Uint8Array, GroupConfig>>();
 
 /** Cheap enough for every request. The result is the same object until the configs of the group change. */
@@ -200,7 +209,10 @@ export function workOut(own: ReadonlyMap<string, string>, broker: BrokerConfig):
   };
 }
 
-/** It was checked when it was set. A stricter version may not know it any more, and then the default counts. */
+/**
+ * The value was validated when it was set. If a stricter version no longer accepts it, the default
+ * applies.
+ */
 function ownValue(name: string, own: ReadonlyMap<string, string>): unknown {
   const text = own.get(name);
   if (text === undefined) return undefined;
@@ -229,7 +241,7 @@ export function groupsWithConfigs(image: Entries): string[] {
   return [...image.entries(KIND).keys()];
 }
 
-/** Makes `own` all that the group sets. */
+/** Returns the change that replaces all of the group's own configs with `own`. */
 export function changeOfGroupConfigs(
   groupId: string,
   own: ReadonlyMap<string, string>,

@@ -1,7 +1,8 @@
 /**
- * The cluster metadata as of a place in the metadata log: brokers, topics, partitions with their replicas, topic
- * configs. It changes only by committed records, one at a time and in order, so every broker has the same image
- * at the same place. Leaders are not in here: a change of leader writes no metadata.
+ * The cluster metadata as of a position in the metadata log: brokers, topics, partitions with their
+ * replicas, and topic configs. It changes only by applying committed records one at a time and in
+ * order, so every broker has the same image at the same position. Leaders are not part of it: a
+ * leader change writes no metadata.
  */
 import { invariant } from '../base/invariant.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
@@ -22,14 +23,17 @@ import { decodeRecord, type MetadataRecord } from './records.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot.ts';
 
 const NO_ENTRIES: ReadonlyMap<string, Uint8Array> = new Map();
-/** A name that was deleted longer ago counts as new. */
+/**
+ * How many deleted topic names are remembered. A name that was deleted earlier than these counts as
+ * new.
+ */
 const FORMER_TOPICS_MAX = 1000;
 
-/** What a replayed record did, for those who open, close and configure partitions. */
+/** The effect of a replayed record, for the code that opens, closes and configures partitions. */
 export type MetadataChange =
   | { readonly kind: 'broker-registered'; readonly broker: BrokerRegistration }
   | { readonly kind: 'topic-created'; readonly topic: Topic }
-  /** `firstAdded` and the partitions behind it are new. */
+  /** `firstAdded` and all later partitions are new. */
   | { readonly kind: 'partitions-added'; readonly topic: Topic; readonly firstAdded: number }
   /** `topic` is the topic before its deletion. */
   | { readonly kind: 'topic-deleted'; readonly topic: Topic }
@@ -61,11 +65,11 @@ export class MetadataImage {
   private partitions = 0;
   private producerIds = 0;
   private raisedTo = 0;
-  /** The generation of the latest replica that a partition got after its beginning. */
+  /** The generation of the most recent replica that was added to an existing partition. */
   private generation = 0;
   /** The states of the brokers that are not active. */
   private readonly brokerStates = new Map<NodeId, BrokerState>();
-  /** Names, the latest last. None of them is in use. */
+  /** The names of deleted topics, oldest first. None of them is in use. */
   private readonly formerTopics = new Set<string>();
   /** Entries by kind and key. */
   private readonly entriesByKind = new Map<string, Map<string, Uint8Array>>();
@@ -87,7 +91,7 @@ export class MetadataImage {
     return image;
   }
 
-  /** Every broker gets the same bytes at the same place of the log. */
+  /** Every broker produces the same bytes at the same log position. */
   snapshot(): Uint8Array {
     const { topics, nextProducerId, level, generation } = this;
     return encodeSnapshot({
@@ -103,8 +107,8 @@ export class MetadataImage {
   }
 
   /**
-   * One record of the metadata log, in order, and when it was written. Throws MetadataTooNew or MalformedBytes: then
-   * nothing has changed.
+   * Applies the next record of the metadata log, which was written at `atMs`. If it throws
+   * MetadataTooNew or MalformedBytes, the image is unchanged.
    */
   replay(recordBytes: Uint8Array, atMs = 0): MetadataChange {
     const record = decodeRecord(recordBytes);
@@ -123,7 +127,7 @@ export class MetadataImage {
     return [...this.brokersById.values()].filter(({ nodeId }) => this.isRemoved(nodeId));
   }
 
-  /** What all brokers understand, and what may be written therefore (level.ts). */
+  /** The level that all brokers understand, which determines what may be written (level.ts). */
   get level(): number {
     return this.raisedTo;
   }
@@ -133,12 +137,14 @@ export class MetadataImage {
     return [...this.topicsByName.values()];
   }
 
-  /** The first that was given to no broker; ids below it are never given again. */
+  /**
+   * The first id that has not been allocated to any broker. Lower ids are never allocated again.
+   */
   get nextProducerId(): number {
     return this.producerIds;
   }
 
-  /** Over all topics. */
+  /** The total across all topics. */
   get partitionCount(): number {
     return this.partitions;
   }
@@ -174,7 +180,7 @@ export class MetadataImage {
     return this.topic(tp.topic)?.partitions[tp.partition];
   }
 
-  /** Undefined: the partition is where it should be. */
+  /** Returns undefined if the partition is not moving. */
   move(topicId: Uuid, partition: number): PartitionMove | undefined {
     return this.topicsById.get(topicId)?.moved?.get(partition)?.move;
   }
@@ -186,7 +192,7 @@ export class MetadataImage {
     return version;
   }
 
-  /** See entries.ts. By key. */
+  /** The entries of one kind, by key. See entries.ts. */
   entries(kind: string): ReadonlyMap<string, Uint8Array> {
     return this.entriesByKind.get(kind) ?? NO_ENTRIES;
   }
@@ -304,7 +310,10 @@ export class MetadataImage {
     });
   }
 
-  /** Never under the id of one that the broker may have had before (model/replica-generation.ts). */
+  /**
+   * A new replica never reuses the id of one that the broker may have had before
+   * (model/replica-generation.ts).
+   */
   private newReplica(nodeId: NodeId): PartitionReplicas[number] {
     invariant(this.brokersById.has(nodeId), 'a replica goes to a broker that is registered');
     this.generation += 1;

@@ -1,21 +1,29 @@
 /**
- * What every broker of the cluster understands. It rises only when all of them do, since a broker halts at a record
- * that it does not know. Level 1: records of levels, of brokers' states and of moves. Level 2: brokers keep acknowledged
- * records in a journal, which older ones would not read. Level 3: data directories say that older versions must not open
- * them. Level 4: a topic can keep its records for compaction. Older brokers would delete them by age. Level 5: transactions.
- * Older brokers would halt at their markers. Level 6: the new consumer protocol, share groups and the configs of groups. Older
- * brokers would halt at their records. Level 7: scheduled records. Older brokers would not deliver them, and would let clients
- * read and write their internal topic.
+ * The metadata level says which features every broker of the cluster understands. It rises only
+ * when all of them do, because a broker halts on a record that it does not know.
+ *
+ * Level 1: records for levels, broker states and moves.
+ * Level 2: brokers keep acknowledged records in a journal, which older brokers would not read.
+ * Level 3: data directories are marked so that older versions do not open them.
+ * Level 4: compacted topics, whose records older brokers would delete by age.
+ * Level 5: transactions, on whose markers older brokers would halt.
+ * Level 6: the new consumer protocol, share groups and group configs, on whose records older
+ * brokers would halt.
+ * Level 7: scheduled records. Older brokers would not deliver them, and would let clients read and
+ * write their internal topic.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
-/** The level that this version writes at most. */
+/** The highest level that this version writes. */
 export const METADATA_LEVEL = 7;
 
-/** From this level on, no broker goes back to a version that does not read the journal. */
+/** From this level on, no broker can be downgraded to a version that does not read the journal. */
 export const JOURNAL_LEVEL = 2;
 
-/** From this level on, no broker goes back to a version that knows only format 1 of a data directory. */
+/**
+ * From this level on, no broker can be downgraded to a version that knows only format 1 of a data
+ * directory.
+ */
 const FORMAT_2_LEVEL = 3;
 
 /** From this level on, topics can have any cleanup.policy. */
@@ -30,7 +38,10 @@ export const GROUPS_LEVEL = 6;
 /** From this level on, producers can schedule records. */
 export const SCHEDULING_LEVEL = 7;
 
-/** The format that data directories have at a level: no broker goes back to a version that does not read it. */
+/**
+ * The format of data directories at a given level. No broker can be downgraded to a version that
+ * does not read it.
+ */
 export function formatOfLevel(level: number): number {
   if (level >= GROUPS_LEVEL) return 5;
   if (level >= TRANSACTIONS_LEVEL) return 4;
@@ -38,7 +49,10 @@ export function formatOfLevel(level: number): number {
   return level >= FORMAT_2_LEVEL ? 2 : 1;
 }
 
-/** `what` begins the sentence: it needs records that older brokers do not know. */
+/**
+ * Throws if the cluster is below the `needed` level. `what` is the start of the error message, and
+ * names the feature.
+ */
 export function requireLevel(
   image: { readonly level: number },
   needed: number,

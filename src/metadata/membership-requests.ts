@@ -1,4 +1,7 @@
-/** Requests about brokers and about which of them have a partition, in model terms and as bytes; requests.ts has the rest. */
+/**
+ * Types and codecs for the requests about brokers and replica placement. requests.ts has the other
+ * metadata requests.
+ */
 import type { NodeId } from '../model/ids.ts';
 import type { PartitionId, TopicPartition } from '../model/topic-partition.ts';
 import type { PlacedByHand } from '../model/topics.ts';
@@ -18,32 +21,35 @@ import {
 export type MembershipRequest =
   | {
       readonly kind: 'finalize-upgrade';
-      /** Asked by the brokers of a new cluster: where it is not allowed, nothing happens. */
+      /**
+       * True if sent by the brokers of a new cluster. Such a request is ignored if finalizing is
+       * not allowed.
+       */
       readonly isAutomatic: boolean;
       /** How many brokers must have registered before the cluster finalizes by itself. */
       readonly expectedBrokers?: number;
-      /** The metadata level that all brokers of the new cluster understood when it was made. */
+      /** The metadata level that all brokers of the new cluster understood when it was created. */
       readonly level?: number;
     }
   | (BrokerStateChange & { readonly kind: 'set-broker-state' })
   | {
       readonly kind: 'move-partitions';
       readonly moves: readonly WantedMove[];
-      /** Why the replicas move, for people: "reassigned by hand". */
+      /** A human-readable reason for the move, such as "reassigned by hand". */
       readonly reason: string;
-      /** Undefined: running moves keep theirs. */
+      /** If undefined, moves in progress keep their rate. */
       readonly rate?: CopyRate;
       readonly validateOnly?: boolean;
     }
-  /** From the leaders of the partitions, and again when an answer was lost. */
+  /** Sent by the partition leaders, and resent if the response was lost. */
   | { readonly kind: 'complete-moves'; readonly reached: readonly ReachedTarget[] };
 
 export type WantedMove = TopicPartition &
   (
     | { readonly replicas: PlacedByHand }
-    /** Back to where it came from. */
+    /** Moves the partition back to its original replicas. */
     | { readonly cancel: true }
-    /** The replica of this broker lost its log, and begins anew. */
+    /** This broker's replica has lost its log and starts again from scratch. */
     | { readonly renew: NodeId }
   );
 
@@ -74,7 +80,7 @@ export function membershipToWire(request: MembershipRequest): WireRequest {
   }
 }
 
-/** Undefined: another request. Throws MalformedBytes. */
+/** Returns undefined if this is not a membership request. Throws MalformedBytes. */
 export function membershipFromWire(wire: WireRequest): MembershipRequest | undefined {
   if (wire.finalizeUpgrade != null) {
     const { isAutomatic, expectedBrokers, level } = wire.finalizeUpgrade;

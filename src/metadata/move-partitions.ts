@@ -13,11 +13,11 @@ import type { PartitionReplicas } from './placement.ts';
 import { faultOfPlace } from './placement-by-hand.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
 
-/** Their record has at most about 1 MB then. */
+/** Keeps the record of one request below about 1 MB. */
 export const MOVES_MAX = 20_000;
 export const REASON_LENGTH_MAX = 200;
 
-/** All of them or, when one is refused, none. Those that change nothing are left out. */
+/** Starts all moves, or none if any is rejected. Moves that change nothing are omitted. */
 export function movePartitions(
   image: MetadataImage,
   { moves, reason, rate, validateOnly }: MetadataRequestOf<'move-partitions'>,
@@ -124,7 +124,7 @@ function wantedTarget(
   }
   const present = topic.partitions[wanted.partition]!;
   return replicas.map((id) => {
-    // It may stay where it is, also on a broker that gets nothing new.
+    // An existing replica may stay where it is, even on a broker that accepts no new replicas.
     const replica = present.find(({ nodeId }) => nodeId === id);
     if (replica !== undefined) return replica;
     const fault = faultOfPlace(image, id);

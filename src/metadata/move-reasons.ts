@@ -1,6 +1,7 @@
 /**
- * Why partitions move, in words for people. They also tell who chose the brokers: if a plan did, it may choose another one when
- * a target dies. Targets that a person or a tool named stay, since whoever named them may count on them.
+ * Human-readable reasons for partition moves. A reason also shows who chose the target brokers. If
+ * a plan chose them, it may choose another broker when a target dies. Targets that a person or a
+ * tool named are kept, because the caller may rely on them.
  */
 import type { NodeId } from '../model/ids.ts';
 

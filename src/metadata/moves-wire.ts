@@ -1,4 +1,4 @@
-/** Moves in records and snapshots, in model terms and back. */
+/** Converts moves to and from their wire form in records and snapshots. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type { MovedPartition, PartitionMove } from './entities.ts';
@@ -89,7 +89,7 @@ function moveToWire({
   };
 }
 
-/** `partitions` are those of the topic. */
+/** `partitions` holds the replicas of each partition of the topic. */
 export function movedFromWire(
   wire: readonly WireMoved[] | null | undefined,
   partitions: readonly PartitionReplicas[],

@@ -1,4 +1,4 @@
-/** How the replicas of a topic's partitions go to other brokers, as the records of the metadata log say. */
+/** Applies the move records of the metadata log to a topic's partitions. */
 import { invariant } from '../base/invariant.ts';
 import type { CopyRate, MovedPartition, PartitionMove, Topic } from './entities.ts';
 import type { PartitionReplicas } from './placement.ts';
@@ -19,9 +19,10 @@ export function targetsOf(topic: Topic): readonly PartitionReplicas[] {
 }
 
 /**
- * Every broker that has a copy keeps it until the end: the partition may have reached an earlier target already, and the
- * replicas that it has there must not be deleted. The same brokers in another order are no move. A running move keeps its
- * rate unless it gets another.
+ * Sets new targets. Every broker that has a replica keeps it until the move completes, because the
+ * partition may already have reached an earlier target, whose replicas must not be deleted.
+ * Reordering the same brokers is not a move. A move in progress keeps its rate unless a new one is
+ * given.
  */
 export function withTargets(
   topic: Topic,

@@ -22,7 +22,7 @@ export function checkTopicPartitions(partitionCount: number, context: MetadataCo
   }
 }
 
-/** After `added` is placed: no broker may hold more than broker.partitions.max. */
+/** Checks that no broker would hold more than broker.partitions.max after `added` is placed. */
 export function checkRoom(
   image: MetadataImage,
   added: readonly PartitionReplicas[],

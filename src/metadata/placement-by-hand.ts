@@ -5,8 +5,9 @@ import type { MetadataImage } from './image.ts';
 import type { PartitionReplicas } from './placement.ts';
 
 /**
- * The replicas that somebody placed, or INVALID_REPLICA_ASSIGNMENT: each partition needs brokers that are registered (they may be
- * down), each of them once, and as many as the others have. `replicationFactor`: that of the partitions that are there.
+ * Validates a manual replica assignment, or throws INVALID_REPLICA_ASSIGNMENT. Each partition needs
+ * distinct, registered brokers (which may be down), and all partitions need the same number of
+ * them. `replicationFactor` is that of the topic's existing partitions.
  */
 export function placeByHand(
   image: MetadataImage,
@@ -32,7 +33,10 @@ export function placeByHand(
   });
 }
 
-/** Why the broker can get no new replica. `id` is what somebody wrote. */
+/**
+ * Returns the reason why the broker cannot take a new replica, if there is one. `id` is unvalidated
+ * user input.
+ */
 export function faultOfPlace(image: MetadataImage, id: number): string | undefined {
   if (image.broker(id as NodeId) === undefined) return `there is no broker ${id}`;
   const state = image.brokerState(id as NodeId);

@@ -1,4 +1,7 @@
-/** Which brokers get new replicas: removed ones never, draining ones only where the others do not suffice. */
+/**
+ * Selects the brokers that may get new replicas. Removed brokers never do, and draining brokers
+ * only if there are too few others.
+ */
 import type { BrokerConfig } from '../config/values.ts';
 import type { MetadataContext } from './decision.ts';
 import type { MetadataImage } from './image.ts';
@@ -21,7 +24,10 @@ export function candidatesFor(
   };
 }
 
-/** Nobody waits for a broker that was removed: where only it is missing, a new topic does with fewer replicas. */
+/**
+ * A removed broker will never return. So if only removed brokers are missing, a new topic gets
+ * fewer replicas instead of waiting.
+ */
 export function defaultReplicationFactor(image: MetadataImage, config: BrokerConfig): number {
   const wanted = config.defaultReplicationFactor;
   const { brokers, removedBrokers } = image;

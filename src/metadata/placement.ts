@@ -1,9 +1,11 @@
 /**
- * Which brokers hold which replicas. Deterministic, and even in two ways at once: over brokers (disk, network) and
- * over first replicas, which are the preferred leaders (CPU). Evenness within the topic comes first, so that a
- * broker that joined empty does not get every partition of the next topic; the whole cluster breaks ties.
+ * Decides which brokers hold which replicas. The result is deterministic and balances two things at
+ * once: replicas per broker (disk, network), and first replicas, which are the preferred leaders
+ * (CPU). Balance within the topic comes first, so that a new, empty broker does not get every
+ * partition of the next topic. Cluster-wide load breaks ties.
  *
- * The replicas of a partition go to different racks, even where the brokers get uneven loads by that (racks.ts).
+ * The replicas of a partition go to different racks, even if that makes broker loads uneven
+ * (racks.ts).
  */
 import { invariant } from '../base/invariant.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -16,12 +18,15 @@ export type PartitionReplicas = readonly ReplicaId[];
 
 export interface PlacementOptions {
   readonly brokers: readonly ReplicaId[];
-  /** Brokers that do not respond now. They get a replica only if the others do not suffice, or for the sake of their rack. */
+  /**
+   * Brokers that are currently unreachable. They get a replica only if there are too few others, or
+   * to cover their rack.
+   */
   readonly unreachable: ReadonlySet<NodeId>;
   readonly rackOf: RackOf;
-  /** The partitions that the topic has already, when some are added. */
+  /** The topic's existing partitions, when partitions are being added. */
   readonly topic: readonly PartitionReplicas[];
-  /** All partitions of the cluster, those of the topic included. */
+  /** All partitions of the cluster, including those of this topic. */
   readonly cluster: Iterable<PartitionReplicas>;
   readonly partitionCount: number;
   readonly replicationFactor: number;
@@ -31,9 +36,9 @@ interface Load {
   readonly replica: ReplicaId;
   readonly isUnreachable: boolean;
   readonly rack: Rack;
-  /** How many brokers its rack has. */
+  /** The number of brokers in this broker's rack. */
   readonly neighbours: number;
-  /** The broker's place in the order of node ids. */
+  /** The broker's index when sorted by node id. */
   readonly order: number;
   topicReplicas: number;
   topicLeaders: number;
@@ -122,8 +127,9 @@ function measureLoads(options: PlacementOptions): Load[] {
 }
 
 /**
- * The brokers with the fewest replicas, and of these the one with the fewest leaders first. Ties go round, and once
- * round begin one further, so that it is not always the same brokers that share partitions.
+ * Picks the brokers with the fewest replicas, and puts the one with the fewest leaders first. Ties
+ * are broken round-robin, shifting by one after each full round, so that the same brokers do not
+ * always share partitions.
  */
 function chooseReplicas(loads: readonly Load[], count: number, turn: number): Load[] {
   const brokers = loads.length;
@@ -134,7 +140,8 @@ function chooseReplicas(loads: readonly Load[], count: number, turn: number): Lo
       Number(a.isUnreachable) - Number(b.isUnreachable) ||
       a.topicReplicas - b.topicReplicas ||
       a.replicas - b.replicas ||
-      // The small racks have to take one of each partition soon enough.
+      // Prefer large racks, because the small racks will soon have to take a replica of every
+      // partition anyway.
       b.neighbours - a.neighbours ||
       a.leaders - b.leaders ||
       rotated(a) - rotated(b),
@@ -173,12 +180,13 @@ function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
 }
 
 /**
- * Choosing one partition at a time leaves some brokers with more leaders than they need have. While one of them
- * can hand a lead, perhaps through others, to a broker with fewer, it does. Replicas stay where they are.
+ * Choosing one partition at a time leaves some brokers with more leaders than necessary. This moves
+ * leadership from them to brokers with fewer, through intermediate brokers if needed, until no such
+ * move is left. Replicas stay where they are.
  */
 function evenOutLeaders(loads: readonly Load[], placed: readonly Load[][]): void {
-  // It ends, because the squares of the topic's leaders per broker sum to less each time, or else those of the
-  // cluster's do.
+  // The loop terminates because each step reduces the sum of squares of the leaders per broker,
+  // either within the topic or else across the cluster.
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const giver of loads) {
@@ -205,7 +213,10 @@ function handOver({ partition, to }: HandOver): void {
   to.leaders += 1;
 }
 
-/** Breadth-first over "leads a partition of which that one is a replica". Empty when there is no such path. */
+/**
+ * A breadth-first search over the relation "leads a partition that has a replica on". Returns an
+ * empty path if there is none.
+ */
 function pathToFewerLeaders(giver: Load, placed: readonly Load[][]): readonly HandOver[] {
   const led = new Map<Load, Load[][]>();
   for (const partition of placed) {

@@ -1,4 +1,7 @@
-/** Moves that the cluster orders by itself, decided from the latest image. Undefined: there is nothing to move. */
+/**
+ * Plans the moves that the cluster starts automatically, based on the latest image. The planners
+ * return undefined if there is nothing to move.
+ */
 import type { NodeId } from '../model/ids.ts';
 import { BrokerLoads, type Place, type EligibleBrokers } from './broker-loads.ts';
 import type { Topic } from './entities.ts';
@@ -25,7 +28,9 @@ export function planForNewBrokers(
   return { kind: 'move-partitions', moves: wantedOf(moves).slice(0, MOVES_MAX), reason };
 }
 
-/** Other targets for the copies that `lost` should get, as far as other brokers can take them. */
+/**
+ * Redirects the new replicas that `lost` was meant to get, as far as other brokers can take them.
+ */
 export function planWithout(
   image: MetadataImage,
   lost: NodeId,
@@ -53,7 +58,10 @@ export function planWithout(
   return { kind: 'move-partitions', moves, reason: lostReason(lost) };
 }
 
-/** Moves by which a plan sends a new replica there. One that the broker had before is not lost with the move. */
+/**
+ * The planned moves that add a new replica on broker `to`. Moves that only keep an existing replica
+ * there are not affected.
+ */
 function* movesTo({ moved }: Topic, to: NodeId) {
   for (const [partition, { move }] of moved ?? []) {
     if (move === undefined || !isPlanned(move.reason)) continue;

@@ -1,4 +1,7 @@
-/** Which replicas should move so that racks and brokers are used evenly. Pure: people see the plan before it is carried out. */
+/**
+ * Plans which replicas should move so that racks and brokers are used evenly. It has no side
+ * effects, so operators can review a plan before it is executed.
+ */
 import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import { BrokerLoads, type Place, type EligibleBrokers } from './broker-loads.ts';
@@ -12,8 +15,9 @@ export interface PlannedMove extends TopicPartition {
 }
 
 /**
- * As few copies as possible until no two replicas of a partition share a rack without need, no two brokers differ by more
- * than one replica as far as racks allow that, and then by one preferred leader.
+ * Copies as few replicas as possible to reach three goals, in order: no two replicas of a partition
+ * share a rack unnecessarily; no two brokers differ by more than one replica, as far as racks
+ * allow; and no two brokers differ by more than one preferred leader.
  */
 export function planBalance(
   places: readonly Place[],
@@ -45,13 +49,16 @@ export function planBalance(
   });
 }
 
-/** The partitions whose replicas share a rack or broker without need. */
+/** The partitions whose replicas share a rack or broker unnecessarily. */
 export function crowdedPlaces(places: readonly Place[], eligibleBrokers: EligibleBrokers): Place[] {
   const loads = new BrokerLoads(places, eligibleBrokers);
   return places.filter(({ replicas }) => stepApart(replicas, loads, eligibleBrokers) !== undefined);
 }
 
-/** Puts another broker in the place of one that has more neighbours than that one would have. */
+/**
+ * Finds a replica that can move to a broker where it shares a rack with fewer of the other
+ * replicas.
+ */
 function stepApart(
   replicas: readonly NodeId[],
   loads: BrokerLoads,
@@ -87,7 +94,10 @@ function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers)
   }
 }
 
-/** To the broker that leads the fewest; `fewest` is what no broker is below. */
+/**
+ * Finds the leadership transfer to the broker that leads the fewest partitions. `fewest` is the
+ * minimum over all brokers.
+ */
 function leaderSwap(
   led: Iterable<NodeId[]>,
   leads: (id: NodeId) => number,

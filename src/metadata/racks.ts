@@ -1,23 +1,24 @@
 /**
- * Which brokers fail together. The replicas of a partition should be in as many racks as possible, and no rack should have
- * many more of them than another.
+ * Racks say which brokers fail together. The replicas of a partition should be spread over as many
+ * racks as possible, and no rack should have many more of them than another.
  *
- * A broker without `broker.rack` counts as a rack of its own: topics can be created while the brokers get the setting one
- * after the other, and one that was forgotten does not make the racks of the others void.
+ * A broker without `broker.rack` counts as a rack of its own. So topics can be created while the
+ * setting is being rolled out, and one forgotten broker does not disable rack awareness for the
+ * others.
  */
 import type { NodeId } from '../model/ids.ts';
 
-/** Undefined: the broker has none. */
+/** Returns undefined if the broker has no rack. */
 export type RackOf = (broker: NodeId) => string | undefined;
 
-/** A name, or the id of a broker that has none. */
+/** A rack name, or the id of a broker that has no rack. */
 export type Rack = string | NodeId;
 
 export function racksBy(rackOf: RackOf): (broker: NodeId) => Rack {
   return (broker) => rackOf(broker) ?? broker;
 }
 
-/** How many of `others` are in its rack. */
+/** How many of `others` are in the same rack as `broker`. */
 export function neighboursOf(
   broker: NodeId,
   others: readonly NodeId[],

@@ -1,6 +1,7 @@
 /**
- * The records of the metadata log: what happened, decided and committed. Each type has a version; a broker that
- * meets a type or version that it does not know must halt, since its image would silently differ from the others'.
+ * The records of the metadata log, each of which is a committed decision. Every type has a version.
+ * A broker that encounters an unknown type or version must halt, or its image would silently
+ * diverge from those of the other brokers.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { Uuid } from '../model/ids.ts';
@@ -50,13 +51,13 @@ export type MetadataRecord =
   | {
       readonly kind: 'topic-config-changed';
       readonly topicId: Uuid;
-      /** Null: back to the default. */
+      /** A null value restores the default. */
       readonly changes: ReadonlyMap<string, string | null>;
     }
   | { readonly kind: 'producer-ids-allocated'; readonly ids: ProducerIdBlock }
   | { readonly kind: 'level-raised'; readonly level: number }
   | (BrokerStateChange & { readonly kind: 'broker-state-changed' })
-  /** Starts moves, gives them other targets, or turns them back. */
+  /** Starts moves, changes their targets, or reverts them. */
   | {
       readonly kind: 'moves-changed';
       readonly reason: string;
@@ -66,14 +67,14 @@ export type MetadataRecord =
   | { readonly kind: 'moves-completed'; readonly topics: readonly TopicPartitions[] }
   | (EntriesChange & { readonly kind: 'entries-changed' });
 
-/** The metadata was written by a newer Flotilla than this one. The broker cannot go on with it. */
+/** The metadata was written by a newer version of Flotilla. The broker cannot continue with it. */
 export class MetadataTooNew extends Error {
   override readonly name = 'MetadataTooNew';
 }
 
 interface RecordType<Record> {
   readonly type: number;
-  /** What this broker writes, and the newest that it reads. */
+  /** The version that this broker writes, which is also the newest that it reads. */
   readonly version: number;
   encode(record: Record): Uint8Array;
   decode(body: Uint8Array): Record;

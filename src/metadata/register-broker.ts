@@ -6,10 +6,13 @@ import type { BrokerRegistration } from './entities.ts';
 import { DONE, type MetadataRequestOf } from './requests.ts';
 
 const RACK_LENGTH_MAX = 255;
-/** The listeners of both doors together. */
+/** The limit on HTTP and Kafka listeners combined. */
 const LISTENERS_MAX = 64;
 
-/** A broker says at each start where it is reached. The same once more changes nothing. */
+/**
+ * A broker registers its addresses every time it starts. Repeating an identical registration
+ * changes nothing.
+ */
 export function registerBroker(
   image: MetadataImage,
   { broker }: MetadataRequestOf<'register-broker'>,

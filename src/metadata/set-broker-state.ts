@@ -28,7 +28,10 @@ export function setBrokerState(
   return { response: DONE, records: [{ kind: 'broker-state-changed', nodeId, state }] };
 }
 
-/** Its replica of the metadata is no obstacle: the metadata partition gives it up by itself, once this is committed. */
+/**
+ * A replica of the metadata partition does not block removal: that partition drops it automatically
+ * once the removal is committed.
+ */
 function requireEmpty(image: MetadataImage, id: NodeId): void {
   const held: string[] = [];
   for (const { name, partitions } of image.topics) {

@@ -1,4 +1,4 @@
-/** The image in one piece; whoever stores or sends it adds a checksum. */
+/** Encodes the whole image as a snapshot. The code that stores or sends it adds a checksum. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
 import type { BrokerRegistration, Topic } from './entities.ts';
@@ -16,8 +16,9 @@ import {
 const { MetadataSnapshot } = flotilla.metadata.v1;
 
 /**
- * 2: producer ids, which a broker that does not know them would give out again. 3: levels, brokers' states and moves; a
- * cluster that has never raised its level has none, and writes what its older brokers read.
+ * Version 2 added producer ids, which an older broker would hand out again. Version 3 added levels,
+ * broker states and moves. A cluster that has never raised its level has none of those, and writes
+ * version 2 so that its older brokers can read it.
  */
 const SNAPSHOT_VERSION = 3;
 const VERSION_OF_LEVEL_0 = 2;

@@ -12,7 +12,7 @@ const INT32_MAX = 2n ** 31n - 1n;
 const PLAIN_INTEGER = /^[+-]?\d{1,19}$/;
 const PLAIN_DECIMAL = /^[+-]?\d+(\.\d+)?$/;
 
-/** What Kafka 3 or 4 accepts, where that is more than Flotilla's own range. */
+/** The ranges that Kafka 3 or 4 accepts, where they are wider than Flotilla's own. */
 const KAFKA_RANGES: ReadonlyMap<string, readonly [min: bigint, max: bigint]> = new Map([
   ['max.message.bytes', [0n, INT32_MAX]],
   ['min.insync.replicas', [1n, INT32_MAX]],

@@ -1,6 +1,7 @@
 /**
- * The configuration of a topic: Kafka's names. What a topic does not set comes from the broker's setting of the
- * same meaning. What Kafka has and we do not need is accepted, since tools copy whole configurations, and says so.
+ * Topic configs, with Kafka's names. A config that a topic does not set falls back to the
+ * equivalent broker setting. Kafka configs that Flotilla does not need are still accepted, because
+ * tools copy whole configurations, and are described as having no effect.
  */
 import { z } from 'zod';
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
@@ -15,10 +16,13 @@ import type { Topic } from './entities.ts';
 import { storedText } from './stored-config-text.ts';
 
 export interface TopicSetting extends Setting {
-  /** The setting of the broker that counts for topics without a value of their own. */
+  /** The broker setting that applies to topics without a value of their own. */
   readonly fallback?: SettingName;
   readonly hasEffect: boolean;
-  /** Described only where it is set, as Kafka 4 does not list it. Tools copy all that is described to other clusters. */
+  /**
+   * If true, the config is described only for topics that set it, because Kafka 4 does not list it
+   * and tools copy every described config to other clusters.
+   */
   readonly isUnlisted?: boolean;
 }
 
@@ -52,7 +56,8 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
     'log.cleanup.policy',
     'What happens to old records. delete: they go by `retention.ms` and `retention.bytes`. compact: each has a key, and goes some time after a newer one with that key has come. compact,delete: each has a key, and goes by retention. An empty list: all stay.',
   ),
-  // Connect and Debezium create topics with a codec. Their records are as readable in the codec of the producer.
+  // Connect and Debezium create topics with a codec. Their records are just as readable in the
+  // producer's codec.
   'compression.type': {
     ...effective(
       'compression.type',
@@ -176,7 +181,7 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
 
 export const TOPIC_SETTING_NAMES: readonly string[] = Object.keys(TOPIC_SETTINGS);
 
-/** What counts for one topic, from its own configs and the broker's. */
+/** The effective config of one topic, combining its own configs with the broker's. */
 export interface TopicConfig {
   readonly cleanupPolicy: readonly ('delete' | 'compact')[];
   readonly maxMessageBytes: number;
@@ -188,16 +193,16 @@ export interface TopicConfig {
   readonly maxCompactionLagMs: number;
   readonly minCleanableDirtyRatio: number;
   readonly deleteRetentionMs: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionBytes: number;
-  /** -1: without limit. */
+  /** -1 means unlimited. */
   readonly retentionMs: number;
   readonly segmentBytes: number;
   readonly segmentMs: number;
   readonly takesDeadLetters: boolean;
 }
 
-/** Reads text and tables: keep the result until the config of the topic changes. */
+/** This parses the config values, so cache the result until the topic's config changes. */
 export function effectiveTopicConfig(
   image: MetadataImage,
   topicName: string,
@@ -238,7 +243,7 @@ export function describeTopicConfig(
   return describeStored(topicOf(image, topicName).configs, brokerConfig);
 }
 
-/** All configs of a topic that is created with `requested`, as it will describe them. */
+/** Describes all configs that a topic would have if it were created with `requested`. */
 export function describeConfigs(
   requested: ReadonlyMap<string, string>,
   brokerConfig: BrokerConfig,
@@ -262,7 +267,10 @@ function describeStored(
 
 const entriesOfBrokers = new WeakMap<BrokerConfig, readonly ConfigEntry[]>();
 
-/** Most topics set nothing or little, and a list of topics describes thousands of them. */
+/**
+ * Cached, because most topics set few configs or none, and a topic listing describes thousands of
+ * them.
+ */
 function withoutOwnValues(brokerConfig: BrokerConfig): readonly ConfigEntry[] {
   let entries = entriesOfBrokers.get(brokerConfig);
   if (entries === undefined) {
@@ -285,7 +293,9 @@ function describeEntry(
   return { ...own, documentation: doc, hasEffect, synonyms };
 }
 
-/** The topic's own value if it has one, then the setting of the broker that counts without it. */
+/**
+ * The topic's own value if it has one, followed by the broker setting that would otherwise apply.
+ */
 function synonymsOf(own: ConfigSynonym, brokerConfig: BrokerConfig): ConfigSynonym[] {
   const { fallback } = TOPIC_SETTINGS[own.name]!;
   const ofTopic = own.source === 'topic' || fallback === undefined ? [own] : [];
@@ -330,7 +340,8 @@ function valueOf(
   const own = configs.get(name);
   if (own !== undefined) {
     const read = readSetting(setting.schema, own);
-    // It was checked when it was set; a stricter version may not know it any more, and then the default counts.
+    // The value was validated when it was set. If a stricter version no longer accepts it, the
+    // default applies.
     if (read.kind === 'value') return { value: read.value, source: 'topic' };
   }
   const { fallback } = setting;

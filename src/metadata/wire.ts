@@ -1,4 +1,4 @@
-/** What the protobuf messages of metadata.proto have in common, in model terms and back. */
+/** Conversions for the fields that the messages of metadata.proto have in common. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { uuidToBytes, uuidToText } from '../base/uuid.ts';
 import { NODE_ID_MAX, nodeId, type NodeId, uuid, type Uuid } from '../model/ids.ts';
@@ -21,7 +21,7 @@ type WireProducerIds = Properties<'ProducerIdsAllocated'>;
 type WirePartition = Properties<'PartitionReplicas'>;
 type WireConfig = Properties<'ConfigValue'>;
 
-/** `decode` of generated code, whose errors say little about where they come from. */
+/** Wraps a generated `decode` function, whose errors do not say what was being decoded. */
 export function decodeAs<T>(what: string, decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T {
   try {
     return decode(bytes);

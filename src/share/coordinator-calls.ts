@@ -1,6 +1,7 @@
 /**
- * What brokers ask the coordinator of a share group. The leader of a partition opens the group's state there, and gets a token.
- * Only the latest token may write, and a reset takes it away. So an old leader undoes nothing, whenever its write arrives.
+ * The calls that brokers make to the coordinator of a share group. A partition leader opens the
+ * group's state on the coordinator and receives a fencing token. Only the latest token may write,
+ * and an offset reset revokes it. So a late write from an old leader can never undo anything.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/plain-bytes.ts';
@@ -21,26 +22,35 @@ const { CoordinatorCall: WireCall, CoordinatorAnswer: WireAnswer } = flotilla.de
 
 export interface StateWrite extends PartitionId {
   readonly token: string;
-  /** Rises under one token. The coordinator ignores a write that was repeated or overtaken. */
+  /**
+   * Increases with each write under the same token. The coordinator ignores duplicate and
+   * out-of-order writes.
+   */
   readonly version: number;
-  /** The whole state, as stored-delivery.ts encodes it. Undefined: only asks whether the token still counts. */
+  /**
+   * The whole state, as encoded by stored-delivery.ts. If undefined, the call only checks that the
+   * token is still valid.
+   */
   readonly state: Uint8Array | undefined;
 }
 
 export interface Opened {
   readonly kind: 'open';
   readonly token: string;
-  /** Undefined: the group has not begun the partition. */
+  /** Undefined if the group has not started reading the partition. */
   readonly state: Uint8Array | undefined;
-  /** `start`: the partition is younger than the group's subscription. `wished-start`: unless the group's config says otherwise. */
+  /**
+   * `start`: read from the beginning, because the partition was added after the group subscribed.
+   * `wished-start`: read from the beginning unless the group's config says otherwise.
+   */
   readonly begins: 'start' | 'wished-start' | undefined;
 }
 
 export interface Written {
   readonly kind: 'write';
-  /** In the order of the writes. False: the token does not count. */
+  /** In the order of the writes. False means that the token is no longer valid. */
   readonly isTaken: readonly boolean[];
-  /** The coordinator has little room left. */
+  /** True if the coordinator is running out of space. */
   readonly isFull: boolean;
 }
 
@@ -74,7 +84,10 @@ export function decodeCall(bytes: Uint8Array): CoordinatorCall {
   return { kind: 'write', writes };
 }
 
-/** It writes no record, so a deposed coordinator would not notice that its answer is outdated. */
+/**
+ * True if the call writes no record, in which case a deposed coordinator would not notice that its
+ * response is stale.
+ */
 export function onlyReads(call: CoordinatorCall): boolean {
   if (call.kind === 'write') return call.writes.every(({ state }) => state === undefined);
   return call.kind === 'describe' || call.kind === 'offsets';

@@ -1,18 +1,20 @@
 /**
- * The delivery of one partition to one share group, in the memory of the partition's leader. It does no I/O.
+ * Tracks the delivery of one partition to one share group, in the memory of the partition's leader.
+ * It does no I/O.
  *
  *   available --> acquired --> finished
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
- * It holds only the unfinished records, and bounds their number. Kafka bounds the distance from the first of them instead, so
- * that one slow record stops the partition 2,000 records later.
+ * It holds only the unfinished records, and limits their number. Kafka instead limits the distance
+ * from the first unfinished record, so one slow record stalls the partition 2,000 records later.
  *
- * An attempt counts when it has ended, and the record comes again only when that is stored. So an acquisition needs no write,
- * and no later leader gives the record a lower number.
+ * An attempt counts once it has ended, and the record is redelivered only after that is stored. So
+ * acquiring a record needs no write, and no later leader gives the record a lower attempt number.
  *
- * Delays are stored, and so are the locks of members that keep them (`keepsLocks` in requests.ts). Such a lock is detached from
- * its connection when that ends or the leader changes, and then waits a short while for its member to renew it.
+ * Delays are stored, and so are the locks of members that keep them (`keepsLocks` in requests.ts).
+ * Such a lock is detached when its connection ends or the leader changes, and then waits a short
+ * while for its member to renew it.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -28,29 +30,40 @@ import type { Attempts, StoredDelivery, StoredRange } from './stored-delivery.ts
 
 /** What the records of one fetch have in common. */
 export interface Lease {
-  /** One object for a member on a connection. */
+  /** There is one holder object per member and connection. */
   readonly holder: { readonly memberId: string };
   /** Counts the holder's fetches. */
   readonly serial: number;
-  /** As the member counts them, if it does. */
+  /** The member's own number for the fetch, if it sent one. */
   readonly fetchNumber?: number | undefined;
   readonly lockMs: number;
-  /** The member keeps its locks. */
+  /** True if the member keeps its locks (`keepsLocks` in requests.ts). */
   readonly isKept?: boolean | undefined;
-  /** The attempt counts only from the first renewal on: the member waits for its other jobs to end before it starts this one. */
+  /**
+   * If true, the attempt counts only after the first renewal, because the member waits for its
+   * other jobs to finish before it starts this one.
+   */
   readonly isProvisional?: boolean | undefined;
-  /** Why it waits for a renewal: its connection has ended, or it was taken over from the previous leader. */
+  /**
+   * Why the lock is waiting for a renewal: its connection has ended, or it was inherited from the
+   * previous leader.
+   */
   readonly detachedBy?: 'connection' | 'failover' | undefined;
 }
 
-/** Where the renewals of a member that keeps its locks come from, and how long they last. */
+/**
+ * For a member that keeps its locks: the connection that renews them, and how long a renewal lasts.
+ */
 export type Renewer = Pick<Lease, 'holder' | 'lockMs'>;
 
 export interface DeliveryModules {
   readonly clock: Pick<Clock, 'now' | 'monotonic'>;
   readonly rules: () => DeliveryRules;
   readonly ended: (ending: Ending) => void;
-  /** The group gave records up without dead letters (`dropped`), or they left the log unfinished (`removed`). */
+  /**
+   * Called when the group gives up on records without writing dead letters (`dropped`), or when
+   * unfinished records are deleted from the log (`removed`).
+   */
   readonly lost: (how: Loss, firstOffset: number, count: number) => void;
 }
 
@@ -59,7 +72,7 @@ export type Loss = 'dropped' | 'removed';
 export interface DeliveryRules {
   readonly attemptsMax: number;
   readonly unfinishedMax: number;
-  /** So many delayed records do not count against `unfinishedMax`. */
+  /** Up to this many delayed records do not count against `unfinishedMax`. */
   readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
 }
@@ -69,7 +82,7 @@ export type Ending = 'accepted' | 'released' | 'rejected' | 'exhausted' | 'aband
 
 export interface Unfinished extends Attempts {
   readonly state: RecordState;
-  /** While it is acquired. */
+  /** Set while the record is acquired. */
   readonly lease: Lease | undefined;
   /** When the lock or the delay ends. */
   readonly untilMs: number;
@@ -78,23 +91,29 @@ export interface Unfinished extends Attempts {
 }
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
-  /** The version in which its last attempt ended. */
+  /** The `version` in which the record's last attempt ended. */
   changedIn: number;
 };
 
-/** The serial of a lock that its member is known to have heard of, so that no fetch takes it back. */
+/**
+ * The serial of a lock that its member is known to have received, so that `takeBack` never matches
+ * it.
+ */
 const NO_FETCH = -1;
 
 export class Delivery {
-  /** No record from here on was delivered. */
+  /** No record at or after this offset has been delivered. */
   nextOffset: number;
-  /** Rises with each change that has to be stored. */
+  /** Increases with each change that has to be stored. */
   version = 0;
-  /** The coordinator has this version. */
+  /** The latest version that the coordinator has stored. */
   storedVersion = 0;
-  /** No lock or delay ends before it. */
+  /** No lock or delay ends before this time. */
   deadlineMs = Number.POSITIVE_INFINITY;
-  /** In the order of their offsets: a record enters once, with the highest offset. */
+  /**
+   * In offset order, because each record is added only once and always has the highest offset so
+   * far.
+   */
   private readonly entries = new Map<number, Entry>();
   private readonly available = new Map<number, Entry>();
   private readonly archiving = new Map<number, Entry>();
@@ -108,7 +127,8 @@ export class Delivery {
     this.removed = stored.removed;
     this.modules = modules;
     const nowMs = modules.clock.monotonic();
-    // If the clock of the previous leader was ahead, a delay starts again from what was left of it.
+    // If the previous leader's clock was ahead, a delay restarts with the time that was left when
+    // it was stored.
     const elapsedMs = Math.max(0, modules.clock.now() - (stored.writtenAtMs ?? 0));
     for (const range of stored.unfinished) {
       const { attempts, silence, reason, isArchiving, memberId, dueInMs = 0 } = range;
@@ -139,17 +159,20 @@ export class Delivery {
     return this.archiving.size > 0;
   }
 
-  /** The records that may be acquired again, in no order. */
+  /** The records that may be acquired again, in no particular order. */
   *retries(): Generator<readonly [number, Unfinished], void, undefined> {
     for (const pair of this.available) if (pair[1].changedIn <= this.storedVersion) yield pair;
   }
 
-  /** The records whose dead letters may be written, those that have waited longest first. */
+  /** The records whose dead letters may be written, longest-waiting first. */
   *letters(): Generator<readonly [number, Unfinished], void, undefined> {
     for (const pair of this.archiving) if (pair[1].changedIn <= this.storedVersion) yield pair;
   }
 
-  /** Returns the number of the attempt. There are no records between `nextOffset` and a later `offset`. */
+  /**
+   * Returns the attempt number. If `offset` is beyond `nextOffset`, there must be no records in
+   * between.
+   */
   acquire(offset: number, lease: Lease, nowMs: number): number {
     const entry = offset >= this.nextOffset ? this.add(offset) : this.available.get(offset);
     invariant(entry !== undefined, 'only an available record is acquired');
@@ -163,20 +186,22 @@ export class Delivery {
     return entry.attempts;
   }
 
-  /** The group gets no records from `nextOffset` up to here: they are markers, aborted, or compacted away. */
+  /**
+   * Skips the offsets from `nextOffset` to `offset`, which are markers, aborted, or compacted away.
+   */
   skipTo(offset: number): void {
     if (offset <= this.nextOffset) return;
     this.nextOffset = offset;
     this.version += 1;
   }
 
-  /** Compaction has removed the record. */
+  /** Called when compaction has removed the record. */
   remove(offset: number): void {
     this.finish(offset);
     this.noteRemoved(offset, 1);
   }
 
-  /** The record is done, or its dead letter is written. */
+  /** Called when the record is done, or its dead letter has been written. */
   finish(offset: number): void {
     if (this.entries.get(offset)?.state === 'delayed') this.delayedCount -= 1;
     if (!this.entries.delete(offset)) return;
@@ -185,19 +210,25 @@ export class Delivery {
     this.version += 1;
   }
 
-  /** The group has given the record up, and has no topic for dead letters. */
+  /** Called when the group gives up on the record and has no dead letter topic. */
   drop(offset: number): void {
     this.finish(offset);
     this.modules.lost('dropped', offset, 1);
   }
 
-  /** Its letter failed, and must not hold up the others. */
+  /**
+   * Moves a record whose dead letter failed to the back of the queue, so that it does not hold up
+   * the others.
+   */
   postponeLetter(offset: number): void {
     const entry = this.archiving.get(offset);
     if (entry !== undefined) this.move(offset, entry, 'archiving');
   }
 
-  /** Retention or an operator has deleted the records before it. Dead letters are written all the same. */
+  /**
+   * Called when retention or an operator has deleted the records before `logStart`. Pending dead
+   * letters are still written.
+   */
   beginAt(logStart: number): void {
     if (logStart <= this.logStart) return;
     this.logStart = logStart;
@@ -213,7 +244,7 @@ export class Delivery {
     if (count > 0) this.noteRemoved(first, count);
   }
 
-  /** For a position beyond the end of the log, which would skip the records to come. */
+  /** Clamps a position beyond the end of the log, which would otherwise skip future records. */
   endAt(logEnd: number): void {
     if (logEnd >= this.nextOffset) return;
     for (const offset of this.entries.keys()) if (offset >= logEnd) this.finish(offset);
@@ -221,7 +252,10 @@ export class Delivery {
     this.version += 1;
   }
 
-  /** All of them or none. They are in rising order. Throws INVALID_RECORD_STATE. */
+  /**
+   * Applies all acknowledgements or none. They must be in ascending order. Throws
+   * INVALID_RECORD_STATE.
+   */
   acknowledge(
     memberId: string,
     acknowledgements: readonly Acknowledgement[],
@@ -259,7 +293,7 @@ export class Delivery {
     }
   }
 
-  /** The connection of the holder has ended. */
+  /** Called when the holder's connection has ended. */
   release(holder: Lease['holder']): void {
     const graceEndMs = this.modules.clock.monotonic() + LOCK_GRACE_MS;
     for (const [offset, entry] of this.entries) {
@@ -274,7 +308,10 @@ export class Delivery {
     }
   }
 
-  /** The member never heard of the records of this fetch, so that was no attempt. */
+  /**
+   * Takes back the records of a fetch that the member never received. This does not count as an
+   * attempt.
+   */
   takeBack(holder: Lease['holder'], serial: number): void {
     for (const [offset, entry] of this.entries) {
       if (entry.lease?.holder === holder && entry.lease.serial === serial)
@@ -293,7 +330,10 @@ export class Delivery {
     }
   }
 
-  /** The next leader delivers a record at once if its member does not keep its locks. */
+  /**
+   * The state to store. The next leader redelivers an acquired record immediately, unless its
+   * member keeps its locks.
+   */
   toStored(): StoredDelivery {
     const unfinished: { -readonly [Field in keyof StoredRange]: StoredRange[Field] }[] = [];
     const { clock } = this.modules;
@@ -333,7 +373,10 @@ export class Delivery {
     return { nextOffset: this.nextOffset, unfinished, writtenAtMs, removed: this.removed };
   }
 
-  /** Leaves out deleted records: their holder could not know. A gap may be of any length. */
+  /**
+   * Skips deleted records, because their holder cannot know that they are gone. A gap may be of any
+   * length.
+   */
   private *offsetsIn(one: Acknowledgement): Generator<number, void, undefined> {
     const first = Math.max(one.firstOffset, this.logStart);
     const isLongGap = one.types.length === 1 && one.types[0] === 'gap';
@@ -368,7 +411,7 @@ export class Delivery {
     entry.changedIn = this.version += 1;
   }
 
-  /** The lock has ended without an acknowledgement. */
+  /** Called when a lock has ended without an acknowledgement. */
   private abandon(offset: number, entry: Entry): void {
     const { detachedBy, isProvisional } = entry.lease!;
     if (detachedBy === 'failover' || isProvisional) {

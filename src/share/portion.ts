@@ -1,27 +1,31 @@
 /**
- * How many records one fetch may acquire, over all its partitions. A record that kills its consumer uses up the attempts of all
- * that came with it. So records that have failed often come in smaller portions, and at their last attempt alone.
+ * Limits how many records one fetch may acquire across all its partitions. A record that crashes
+ * its consumer also uses up an attempt of every record that was fetched with it. So records that
+ * have failed repeatedly are delivered in smaller portions, and alone on their last attempt.
  */
 import type { Attempts } from './stored-delivery.ts';
 
 export interface PortionLimits {
   readonly recordsMax: number;
-  /** So many more, while all are at their first attempt. */
+  /** How many extra records may be acquired, as long as all are on their first attempt. */
   readonly aheadMax?: number | undefined;
   readonly takesWholeBatches: boolean;
   readonly bytesMax: number;
   readonly attemptsMax: number;
-  /** False: the member holds a record that may kill it, so it gets no other such record. */
+  /**
+   * False if the member already holds a record that may crash it, so it must not get another such
+   * record.
+   */
   readonly takesLast: boolean;
 }
 
-/** Whether the next attempt is the last, of a record that may have killed its consumers. */
+/** True if the record may have crashed its consumers and its next attempt is the last. */
 export function isLastOfSuspect({ attempts, silence }: Attempts, attemptsMax: number): boolean {
   return silence !== undefined && attempts + 1 >= attemptsMax;
 }
 
 export class Portion {
-  /** It consists of the last attempt of a record that may have killed its consumers. */
+  /** True if the portion is the last attempt of a record that may have crashed its consumers. */
   isLast = false;
   private readonly limits: PortionLimits;
   private recordsMax: number;
@@ -37,19 +41,19 @@ export class Portion {
     return this.records >= this.recordsMax;
   }
 
-  /** Whether a batch that has given a record may give all its others. */
+  /** True if, once one record of a batch is taken, the rest of that batch may be taken too. */
   get finishesBatch(): boolean {
     return this.limits.takesWholeBatches && this.recordsMax === this.sizeFor(0);
   }
 
-  /** For a record that was delivered before. */
+  /** True if this previously delivered record may be added to the portion. */
   admits(record: Attempts): boolean {
     const { takesLast, attemptsMax } = this.limits;
     if (!takesLast && isLastOfSuspect(record, attemptsMax)) return false;
     return this.records < Math.min(this.recordsMax, this.sizeFor(record.attempts));
   }
 
-  /** Bytes count by batches: 0 for a further record of the same one. */
+  /** Bytes are counted per batch, so `bytes` is 0 for another record of the same batch. */
   fits(bytes: number): boolean {
     return this.records === 0 || bytes === 0 || this.bytes + bytes <= this.limits.bytesMax;
   }
@@ -65,7 +69,8 @@ export class Portion {
 
   private sizeFor(attempts: number): number {
     const { recordsMax, aheadMax = 0, attemptsMax } = this.limits;
-    // A record that is fetched ahead must be able to spare an attempt.
+    // A prefetched record may lose an attempt without being processed, so it must have one to
+    // spare.
     if (attempts === 0) return attemptsMax > 1 ? recordsMax + aheadMax : recordsMax;
     if (attempts + 1 >= attemptsMax) return 1;
     const halvings = attempts - Math.max(2, Math.ceil(attemptsMax / 2)) + 1;

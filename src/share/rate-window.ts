@@ -9,9 +9,9 @@ export interface PermitsWanted extends RateLimit {
 }
 
 export interface Permits {
-  /** So many jobs may start now. */
+  /** How many jobs may start now. */
   readonly granted: number;
-  /** If that is fewer than wanted: when to ask again. */
+  /** How long to wait before asking again, if fewer permits were granted than requested. */
   readonly waitMs: number;
 }
 
@@ -20,7 +20,7 @@ export const RATE_MAX = 100_000;
 export const RATE_PERIOD_MS_MAX = 86_400_000;
 
 export class RateWindow {
-  /** The oldest first, from `first` on. */
+  /** Oldest first. The entries before `first` have expired. */
   private grants: { readonly atMs: number; readonly count: number }[] = [];
   private first = 0;
   private used = 0;

@@ -1,25 +1,32 @@
 /**
- * What is asked about share groups (KIP-932), through every door. A share group is a queue on topics: each record goes to
- * one member at a time, under a lock, until a member acknowledges it or its attempts are used up.
+ * The requests and responses for share groups (KIP-932), independent of any wire format. A share
+ * group is a queue over topics: each record is locked to one member at a time, until a member
+ * acknowledges it or its attempts are used up.
  *
- * The coordinator of the group knows its members and stores how far delivery has come. The leader of a partition hands out
- * the records. An error of the whole request is a BrokerError; a partition's error stands beside the partition.
+ * The group coordinator tracks the members and stores the delivery progress. The partition leader
+ * hands out the records. An error for the whole request is thrown as a BrokerError, and an error
+ * for one partition is returned with that partition.
  */
 import type { ErrorName } from '../model/errors.ts';
 import type { Uuid } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Permits, PermitsWanted } from './rate-window.ts';
 
-/** The longest delay of a retry. The record must outlast it in its topic, where the default retention is a week. */
+/**
+ * The maximum retry delay. The record must stay in its topic for that long, and the default
+ * retention is a week.
+ */
 export const RETRY_AFTER_MS_MAX = 86_400_000;
 /** How long the lock of a member that keeps its locks waits for a renewal, after its connection has ended or its leader has changed. */
 export const LOCK_GRACE_MS = 8000;
-/** The broker cuts a longer reason. */
+/** The broker truncates longer reasons. */
 export const REASON_LENGTH_MAX = 500;
-/** For each partition, to operators. */
+/** How many ranges of unfinished records are shown to operators for each partition. */
 export const RECORD_RANGES_SHOWN_MAX = 100;
 
-/** What a dead letter says of its record, with Kafka's names. The values are text. */
+/**
+ * The headers in which a dead letter describes its record, with Kafka's names. The values are text.
+ */
 export const DEAD_LETTER_HEADERS = {
   topic: '__dlq.errors.topic',
   partition: '__dlq.errors.partition',
@@ -31,11 +38,11 @@ export const DEAD_LETTER_HEADERS = {
 
 export interface ShareMember {
   readonly groupId: string;
-  /** The client draws it, and keeps it while it runs. */
+  /** The client generates the id and keeps it for as long as it runs. */
   readonly memberId: string;
 }
 
-/** No two members have the same, whatever characters their ids have. */
+/** A key that is unique to the member, whatever characters the ids contain. */
 export function memberKey({ groupId, memberId }: ShareMember): string {
   return `${groupId.length} ${groupId}${memberId}`;
 }
@@ -49,7 +56,7 @@ export interface PartitionOutcome extends TopicPartition {
   readonly error?: Problem | undefined;
 }
 
-/** With a `topicId`, a topic that was created again under the name is not meant. */
+/** If `topicId` is set, a topic that was recreated under the same name does not match. */
 export interface SharedPartition extends TopicPartition {
   readonly topicId?: Uuid | undefined;
 }
@@ -60,19 +67,25 @@ export interface TopicShare {
   readonly partitions: readonly number[];
 }
 
-// To the coordinator.
+// Requests to the coordinator.
 
-/** Fails with UNKNOWN_MEMBER_ID or FENCED_MEMBER_EPOCH: join again. GROUP_ID_NOT_FOUND: the id is that of a consumer group. */
+/**
+ * After UNKNOWN_MEMBER_ID or FENCED_MEMBER_EPOCH, the client must rejoin. GROUP_ID_NOT_FOUND means
+ * that the id belongs to a consumer group.
+ */
 export interface HeartbeatRequest extends ShareMember {
   readonly kind: 'heartbeat';
-  /** 0 joins, -1 leaves. Leaving releases no records. */
+  /** 0 to join, -1 to leave. Leaving does not release any records. */
   readonly memberEpoch: number;
-  /** Undefined: unchanged. A join needs them. They may not exist yet. */
+  /** Undefined if unchanged, but required for a join. The topics need not exist yet. */
   readonly topics?: readonly string[] | undefined;
   readonly rackId?: string | undefined;
   readonly clientId: string;
   readonly clientHost: string;
-  /** The group begins topics that are new to it at their start, unless it has its own share.auto.offset.reset. */
+  /**
+   * If true, the group reads topics that are new to it from the beginning, unless it sets
+   * share.auto.offset.reset.
+   */
   readonly fromBeginning?: boolean | undefined;
   /** The member fetches by topic, so it is assigned all partitions. */
   readonly takesAll?: boolean | undefined;
@@ -84,9 +97,9 @@ export interface HeartbeatResponse {
   readonly kind: 'heartbeat';
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** Undefined: unchanged. */
+  /** Undefined if unchanged. */
   readonly assignment?: readonly TopicShare[] | undefined;
-  /** Older brokers leave it out. */
+  /** Older brokers omit this field. */
   readonly permits?: Permits | undefined;
 }
 
@@ -102,7 +115,10 @@ export interface DescribeResponse {
   /** Also the epoch of the assignment. */
   readonly groupEpoch: number;
   readonly members: readonly MemberDescription[];
-  /** Set by the guard of this broker if it removed topics that the client may not describe. It is not sent. */
+  /**
+   * Set by this broker's guard if it removed topics that the client may not describe. Not sent over
+   * the wire.
+   */
   readonly hasHiddenTopics?: true;
 }
 
@@ -120,7 +136,7 @@ export interface MemberDescription {
 export interface OffsetsRequest {
   readonly kind: 'offsets';
   readonly groupId: string;
-  /** Also asks the leaders who holds what. */
+  /** If true, also asks the partition leaders which members hold which records. */
   readonly withRecords?: boolean | undefined;
 }
 
@@ -131,17 +147,20 @@ export interface OffsetsResponse {
 
 export interface PartitionProgress extends TopicPartition {
   readonly topicId: Uuid;
-  /** The first record that is not finished. Undefined: nobody has fetched from the partition yet. */
+  /** The first unfinished record. Undefined if no member has fetched from the partition yet. */
   readonly startOffset?: number | undefined;
-  /** No record from here on was delivered. */
+  /** No record at or after this offset has been delivered. */
   readonly nextOffset?: number | undefined;
   /** How many records before `nextOffset` are not finished. */
   readonly unfinished: number;
-  /** The unfinished records and the offsets from `nextOffset` to the end. Undefined if the leader did not answer. */
+  /**
+   * The number of unfinished records plus the offsets from `nextOffset` to the end of the log.
+   * Undefined if the leader did not respond.
+   */
   readonly lag?: number | undefined;
-  /** Only `withRecords`: the first ranges of unfinished records. */
+  /** Only with `withRecords`: the first ranges of unfinished records. */
   readonly records?: readonly UnfinishedRecords[] | undefined;
-  /** Only `withRecords`: what holds the partition up, as a sentence. */
+  /** Only with `withRecords`: a sentence that explains why the partition is blocked. */
   readonly obstacle?: string | undefined;
   readonly removed?: Removed | undefined;
   /** The topic is compacted, so a record disappears when a later one has its key. */
@@ -152,7 +171,7 @@ export interface PartitionProgress extends TopicPartition {
 export interface Removed {
   /** Since the group's offset was last set. Counts offsets, so it can include transaction markers. */
   readonly count: number;
-  /** When the leader last noticed one. */
+  /** When the leader last noticed such a removal. */
   readonly atMs: number;
 }
 
@@ -162,23 +181,26 @@ export type RecordState = (typeof RECORD_STATES)[number];
 
 export interface UnfinishedRecords extends OffsetRange {
   readonly state: RecordState;
-  /** Includes the one under way. */
+  /** Includes the attempt in progress. */
   readonly attempts: number;
-  /** Who has acquired them. */
+  /** The member that has acquired the records. */
   readonly memberId?: string | undefined;
-  /** Until the lock or the delay ends. */
+  /** The time left until the lock or the delay ends. */
   readonly leftMs?: number | undefined;
-  /** How long the member has had the first of them. */
+  /** How long the member has held the first of these records. */
   readonly heldMs?: number | undefined;
   /** Why the last attempt failed. */
   readonly reason?: string | undefined;
 }
 
-/** Forgets all attempts in these partitions. Creates the group if need be. Fails with NON_EMPTY_GROUP. */
+/**
+ * Resets all attempt counts in these partitions. Creates the group if necessary. Fails with
+ * NON_EMPTY_GROUP.
+ */
 export interface SetOffsetsRequest {
   readonly kind: 'set-offsets';
   readonly groupId: string;
-  /** An offset outside the log means its start or its end at the next fetch. */
+  /** An offset outside the log is clamped to its start or end at the next fetch. */
   readonly partitions: readonly (TopicPartition & { readonly offset: number })[];
 }
 
@@ -199,25 +221,33 @@ export interface DeleteOffsetsResponse {
   readonly topics: readonly { readonly topic: string; readonly error?: Problem | undefined }[];
 }
 
-// To the leaders.
+// Requests to the partition leaders.
 
 /**
- * Acquires records, and waits for some if there are none. One at a time for each member and connection. A client that gives
- * up on the answer must release or disconnect: it may hold records of which it does not know.
+ * Acquires records, and waits if none are available. Each member may have one fetch in flight per
+ * connection. A client that abandons a fetch must release or disconnect, because it may hold
+ * records that it does not know about.
  */
 export interface FetchRequest extends ShareMember {
   readonly kind: 'fetch';
-  /** All partitions of these topics, wherever they are led. Unknown topics and partitions without a leader are waited for. */
+  /**
+   * Fetches from all partitions of these topics, whichever brokers lead them. The fetch waits for
+   * unknown topics and leaderless partitions.
+   */
   readonly topics?: readonly string[] | undefined;
-  /** Instead, at the door for clients that find the leaders themselves. An error in one of them ends the wait. */
+  /**
+   * An alternative to `topics`, for clients that find the leaders themselves. An error in any
+   * partition ends the wait.
+   */
   readonly partitions?: readonly SharedPartition[] | undefined;
   readonly recordsMax: number;
   /**
-   * So many more, which the member will not start at once. If it dies, they lose an attempt in vain. So an answer has more than
-   * `recordsMax` only if all are at their first attempt. Older brokers give none.
+   * How many extra records to prefetch, which the member will not start immediately. If the member
+   * dies, they lose an attempt without having run. So a response exceeds `recordsMax` only if all
+   * its records are on their first attempt. Older brokers do not prefetch.
    */
   readonly aheadMax?: number | undefined;
-  /** Counts the member's fetches over all its connections, from 1. */
+  /** Numbers the member's fetches across all its connections, starting at 1. */
   readonly fetchNumber?: number | undefined;
   /** Skip open and aborted transactions, unless the group sets share.isolation.level. Older brokers ignore it. */
   readonly prefersCommitted?: boolean | undefined;
@@ -231,7 +261,7 @@ export interface FetchRequest extends ShareMember {
   /** The first batch is returned whatever its size. */
   readonly bytesMax: number;
   readonly waitMsMax: number;
-  /** Undefined: the group's share.record.lock.duration.ms. */
+  /** Defaults to the group's share.record.lock.duration.ms. */
   readonly lockMs?: number | undefined;
 }
 
@@ -245,7 +275,10 @@ export interface FetchResponse {
 
 export interface FetchedPartition extends PartitionOutcome {
   readonly topicId?: Uuid | undefined;
-  /** In order. They may have more records than were acquired: skip those. */
+  /**
+   * In offset order. The batches may contain records that were not acquired, which the client must
+   * skip.
+   */
   readonly batches: readonly Uint8Array[];
   readonly acquired: readonly AcquiredRecords[];
 }
@@ -257,28 +290,39 @@ export interface OffsetRange {
 }
 
 export interface AcquiredRecords extends OffsetRange {
-  /** From 1 on: Kafka's delivery count. */
+  /** Kafka's delivery count, starting at 1. */
   readonly attempt: number;
   /** The last attempt of a record that may have crashed its earlier workers. A member that keeps its locks runs it alone, and renews the lock right before: only then does the attempt count. */
   readonly isSuspect?: boolean | undefined;
 }
 
-/** In the order of Kafka's numbers. `gap`: there was no record at this offset. `renew` starts the lock again. */
+/**
+ * Indexed by Kafka's numeric codes. `gap` means that there was no record at this offset, and
+ * `renew` restarts the lock.
+ */
 export const ACKNOWLEDGE_TYPES = ['gap', 'accept', 'release', 'reject', 'renew'] as const;
 export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number];
 
 export interface Acknowledgement extends OffsetRange {
-  /** One for all offsets, or one for each. */
+  /** Either one type for all offsets, or one per offset. */
   readonly types: readonly AcknowledgeType[];
-  /** With `release`: nobody gets the records before this time has passed. */
+  /** With `release`: the records are not redelivered until this time has passed. */
   readonly afterMs?: number | undefined;
-  /** With `release`: no handler has seen the records, so that was no attempt. Older brokers count it. */
+  /**
+   * With `release`: no handler has seen the records, so the delivery does not count as an attempt.
+   * Older brokers do count it.
+   */
   readonly isUnstarted?: boolean | undefined;
-  /** With `release`: the records wait for `afterMs`, but that was no attempt. Older brokers count it. */
+  /**
+   * With `release`: the records wait for `afterMs`, and the delivery does not count as an attempt.
+   * Older brokers do count it.
+   */
   readonly isPostponed?: boolean | undefined;
   /**
-   * Records from a later fetch stay with the member: a request may be late or repeated, and they may be at work by then. With
-   * `isUnstarted` they are left out, and otherwise the request is refused. Older brokers heed it only with `isUnstarted`.
+   * Limits the acknowledgement to records acquired by this fetch or an earlier one. A request may
+   * be delayed or repeated, and the member may be processing the same records from a later fetch by
+   * then. With `isUnstarted` such records are skipped; otherwise the request is rejected. Older
+   * brokers honor this only with `isUnstarted`.
    */
   readonly upToFetch?: number | undefined;
   /** With `release` or `reject`: for operators, and for the dead letter. */
@@ -286,15 +330,16 @@ export interface Acknowledgement extends OffsetRange {
 }
 
 /**
- * Answered when it is stored. All of a partition's count, or none. INVALID_RECORD_STATE: the member does not hold one of the
- * records (any more). After another error they may or may not come again.
+ * The response is sent once the acknowledgements are stored. They are applied atomically per
+ * partition. INVALID_RECORD_STATE means that the member does not hold one of the records, or no
+ * longer does. After any other error, the records may or may not be redelivered.
  */
 export interface AcknowledgeRequest extends ShareMember {
   readonly kind: 'acknowledge';
   /** Set by a member that keeps its locks. A lock that it renews lasts this long, and belongs to this connection from now on. */
   readonly lockMs?: number | undefined;
   readonly partitions: readonly (SharedPartition & {
-    /** In rising order, without overlap. */
+    /** In ascending order, without overlap. */
     readonly acknowledgements: readonly Acknowledgement[];
   })[];
 }
@@ -307,10 +352,16 @@ export interface AcknowledgeResponse {
   readonly partitions: readonly PartitionOutcome[];
 }
 
-/** Ends the member's fetch, and gives back all that it has acquired over this connection. The end of the connection does so too. */
+/**
+ * Ends the member's fetch and releases all records that it acquired over this connection. Closing
+ * the connection has the same effect.
+ */
 export interface ReleaseRequest extends ShareMember {
   readonly kind: 'release';
-  /** The member has not used the answer to its last fetch, and never will. So those records lose no attempt. */
+  /**
+   * True if the member has not used the response to its last fetch and never will, so those records
+   * do not lose an attempt.
+   */
   readonly ignoresLastFetch?: boolean | undefined;
 }
 

@@ -1,6 +1,7 @@
 /**
- * How far delivery has come in one partition for one group, as its coordinator stores it. It names only the records that are
- * not finished, so its size does not depend on how far the group is ahead of its slowest record.
+ * The delivery progress of one group in one partition, as stored by the coordinator. It lists only
+ * the unfinished records, so its size does not depend on how far the group is ahead of its slowest
+ * record.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/plain-bytes.ts';
@@ -10,45 +11,48 @@ import type { OffsetRange, Removed } from './requests.ts';
 
 const { DeliveryState } = flotilla.delivery.v1;
 
-/** How an attempt ended without a word of its member. */
+/** How an attempt ended without an acknowledgement: the lock expired, or the connection ended. */
 export type Silence = 'lock' | 'connection';
 const SILENCES = [undefined, 'lock', 'connection'] as const;
 
 export interface Attempts {
   readonly attempts: number;
-  /** Of the last attempt. */
+  /** Set if the last attempt ended without an acknowledgement. */
   readonly silence: Silence | undefined;
-  /** The last one that a member gave. */
+  /** The most recent failure reason that a member reported. */
   readonly reason: string | undefined;
 }
 
-/** Its `attempts` are those that have ended. */
+/** `attempts` counts only the attempts that have ended. */
 export interface StoredRange extends OffsetRange, Attempts {
   readonly isArchiving: boolean;
   /** The member that holds the records, if it keeps its locks. */
   readonly memberId?: string | undefined;
-  /** The rest of their delay, counted from `writtenAtMs`. */
+  /** The remaining delay, counted from `writtenAtMs`. */
   readonly dueInMs?: number | undefined;
 }
 
 export interface StoredDelivery {
-  /** Every offset before it is finished, except for `unfinished`. */
+  /** Every record before this offset is finished, except those in `unfinished`. */
   readonly nextOffset: number;
-  /** In rising order. */
+  /** In ascending order. */
   readonly unfinished: readonly StoredRange[];
-  /** By the wall clock of the leader. */
+  /** According to the leader's wall clock. */
   readonly writtenAtMs?: number | undefined;
   readonly removed?: Removed | undefined;
 }
 
-/** Each write repeats the reasons. Beyond this, records lose theirs when the leader changes; dead letters do so last. */
+/**
+ * Every write repeats the reasons, so their total length is limited. Reasons beyond the limit are
+ * lost when the leader changes. Those of pending dead letters take priority.
+ */
 const REASONS_LENGTH_MAX = 16_000;
 /** Enough for a thousand members with the usual ids. The locks of further members are not stored. */
 const MEMBERS_LENGTH_MAX = 24_000;
 /** Far above any share.partition.max.record.locks. */
 const UNFINISHED_MAX = 1_000_000;
 
-/** Without reasons, the state takes far less of a coordinator that is full. */
+/** Omitting the reasons makes the state much smaller, which helps when the coordinator is full. */
 export function encodeDelivery(stored: StoredDelivery, { withReasons = true } = {}): Uint8Array {
   const { nextOffset, unfinished, removed } = stored;
   const reasons = numbered(withReasons ? reasonsIn(unfinished) : [], REASONS_LENGTH_MAX);
@@ -119,7 +123,7 @@ export function countOf(ranges: readonly OffsetRange[]): number {
   return ranges.reduce((sum, range) => sum + range.lastOffset - range.firstOffset + 1, 0);
 }
 
-/** For people, and for the dead letter. */
+/** A human-readable failure reason, which also goes into the dead letter. */
 export function reasonFor({ silence, reason }: Omit<Attempts, 'attempts'>): string | undefined {
   if (silence === undefined) return reason;
   const what =
@@ -129,14 +133,14 @@ export function reasonFor({ silence, reason }: Omit<Attempts, 'attempts'>): stri
   return reason === undefined ? what : `${what} An earlier attempt failed with: ${reason}`;
 }
 
-/** Those of dead letters come first. */
+/** The reasons of pending dead letters come first. */
 function reasonsIn(unfinished: readonly StoredRange[]): (string | undefined)[] {
   return [true, false].flatMap((isWanted) =>
     unfinished.filter(({ isArchiving }) => isArchiving === isWanted).map(({ reason }) => reason),
   );
 }
 
-/** Numbers the distinct texts from 1 on, as far as they fit. */
+/** Numbers the distinct strings starting at 1, until `lengthMax` is used up. */
 function numbered(
   texts: readonly (string | undefined)[],
   lengthMax: number,

@@ -1,4 +1,4 @@
-/** Checks requests that are wrong in any state of their group. */
+/** Rejects requests that are invalid regardless of the group's state. */
 import { BrokerError } from '../model/errors.ts';
 import { topicNameFault } from '../model/topic-partition.ts';
 import { RATE_MAX, RATE_PERIOD_MS_MAX } from './rate-window.ts';
@@ -44,7 +44,10 @@ export function checkFetch(request: FetchRequest): void {
   if (!(lockMs >= 1)) throw invalid('A lock lasts for at least 1 ms.');
 }
 
-/** Returns them with reasons that can be stored. */
+/**
+ * Validates the acknowledgements, and returns them with their reasons truncated and cleaned for
+ * storage.
+ */
 export function checkedAcknowledgements(
   acknowledgements: readonly Acknowledgement[],
 ): readonly Acknowledgement[] {

@@ -1,7 +1,7 @@
 /**
- * Whole brokers, the code that ships, in a simulated world. Their disks are formatted on the first start; a broker that
- * was killed starts again on what its disk kept. Clients call `broker(id)`, or come
- * through its doors if it has any.
+ * Runs complete brokers, with the production code, in a simulated world. Disks are formatted on the
+ * first start, and a killed broker restarts from what its disk kept. Clients either call
+ * `broker(id)` directly or connect through the broker's gateways, if it has any.
  */
 import { invariant } from '../base/invariant.ts';
 import { uuidToText } from '../base/uuid.ts';
@@ -34,45 +34,51 @@ export interface SimClusterOptions {
   readonly brokers: number;
   /** Settings by dotted name, the same for all brokers. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** Further settings of one broker. */
+  /** Additional settings for one broker. */
   readonly settingsOf?: (id: number) => Readonly<Record<string, unknown>>;
   readonly limits?: BrokerNodeLimits;
   /** Called with every line that a broker logs; they are in the trace as well. */
   readonly onLogLine?: (line: string) => void;
-  /** Returns the meter for each life of a broker. Default: a meter that drops everything. */
+  /** Returns the meter for each incarnation of a broker. Default: a meter that drops everything. */
   readonly meterOf?: (id: number) => Meter;
   /** Gives a broker a watcher that sees what its replicas do. */
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
   /** Replaces a broker's disk after it is formatted, for example with one that has other latencies. */
   readonly diskOf?: (id: number) => Disk;
-  /** For clients that come over the network (gateways.ts); the others call `broker(id)`. */
+  /**
+   * Opens gateways for clients that connect over the network (gateways.ts). Other clients call
+   * `broker(id)`.
+   */
   readonly hasGateways?: boolean;
-  /** The level of a cluster that an older version made, and whose upgrade is not finalized. */
+  /**
+   * Simulates a cluster that an older version created at this level, and whose upgrade is not
+   * finalized.
+   */
   readonly metadataLevel?: number;
 }
 
 /** The data directory of every broker, on its own disk. */
 export const DATA_DIRECTORY = '/data';
 const PEER_PORT = 9090;
-/** Far from those of the doors. */
+/** Well away from the ports of the gateways. */
 const FIRST_NEW_PORT = 20_000;
-/** Simulated disks are in memory. */
+/** Small, because simulated disks are in memory. */
 const RESERVE_BYTES = 256 * 1024;
 
 export class SimCluster {
-  /** All brokers, those that joined later included. */
+  /** All brokers, including those that joined later. */
   readonly ids: number[];
   private readonly simulation: Simulation;
   private readonly options: SimClusterOptions;
   private readonly running = new Map<number, BrokerNode>();
   private readonly gateways = new Map<number, Gateways>();
-  /** The ports for other brokers that are not the usual one. */
+  /** The peer ports of the brokers that do not use the default. */
   private readonly ports = new Map<number, number>();
-  /** They are told of the new addresses before their next start. */
+  /** Brokers that must be given the new addresses before their next start. */
   private readonly untold = new Set<number>();
   private readonly clusterId: Uuid;
   private readonly founders: MetaProperties['voters'];
-  /** Where all brokers are that ever belonged to the cluster. */
+  /** The addresses of all brokers that have ever belonged to the cluster. */
   private readonly contacts: MetaProperties['voters'][number][];
 
   constructor(simulation: Simulation, options: SimClusterOptions) {
@@ -123,7 +129,7 @@ export class SimCluster {
     this.gateways.set(id, await openGateways(name, { ...modules, broker: node.broker }));
   }
 
-  /** Nothing of it runs any more; its disk keeps what such a crash leaves. */
+  /** Kills a broker. Its disk keeps whatever this kind of crash would leave. */
   kill(id: number, kind: 'process' | 'power' = 'process', cut: PowerCut = {}): void {
     this.running.delete(id);
     this.gateways.delete(id);
@@ -161,18 +167,18 @@ export class SimCluster {
     return this.node(id).broker;
   }
 
-  /** The nodes that run. */
+  /** The running nodes. */
   get nodes(): readonly BrokerNode[] {
     return [...this.running.values()];
   }
 
-  /** A new broker joins the running cluster, as `flotilla broker join` does it. */
+  /** Adds a new broker to the running cluster, as `flotilla broker join` does. */
   async join(id: number): Promise<void> {
     await this.admit(id, this.nodes[0]!.broker);
     await this.startBroker(id);
   }
 
-  /** Formats the disk of a new broker and registers it. Whoever gets no answer can do it again. */
+  /** Formats the disk of a new broker and registers it. Safe to retry if there is no response. */
   async admit(id: number, contact: LocalBroker): Promise<void> {
     const { nodeId, directoryId } = await this.formatted(id);
     const { advertisedHost: host = hostOf(id), peerPort, advertisedPeerPort } = this.configOf(id);
@@ -195,7 +201,10 @@ export class SimCluster {
     this.contacts.push(contactOf(id, directoryId));
   }
 
-  /** Gives brokers new addresses, which they have from their next start on. If all of them move, somebody has to tell them. */
+  /**
+   * Gives brokers new addresses, effective from their next start. If all brokers move, each must be
+   * told the others' addresses.
+   */
   move(ids: readonly number[]): void {
     for (const id of ids) this.ports.set(id, (this.ports.get(id) ?? FIRST_NEW_PORT) + 1);
     if (ids.length === this.ids.length) for (const id of ids) this.untold.add(id);
@@ -239,7 +248,7 @@ export class SimCluster {
     return readMetaProperties(disk, DATA_DIRECTORY);
   }
 
-  /** A broker that joins learns of all brokers that are there at that moment. */
+  /** A joining broker learns about all brokers that are in the cluster at that moment. */
   private metaOf(id: number): MetaProperties {
     const founder = this.founders.find((candidate) => candidate.nodeId === id);
     return {
@@ -265,7 +274,7 @@ function contactOf(id: number, directoryId: Uuid): MetaProperties['voters'][numb
   return { nodeId: nodeId(id), host: hostOf(id), port: PEER_PORT, directoryId };
 }
 
-/** The name of its disk, its network node and its clock. */
+/** The name of a broker's disk, network node and clock. */
 export function hostOf(id: number): string {
   return `broker-${id}`;
 }

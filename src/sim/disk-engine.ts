@@ -1,4 +1,7 @@
-/** Runs the operations of a simulated disk: their latencies, the faults ordered for them, and what a crash leaves of them. */
+/**
+ * Runs the operations of a simulated disk. It applies their latencies and injected faults, and
+ * decides what a crash leaves of them.
+ */
 import { invariant } from '../base/invariant.ts';
 import { DiskFault } from '../platform/disk.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
@@ -6,7 +9,7 @@ import { Lifetime, never } from './lifetime.ts';
 import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Microseconds, from and to. */
+/** Minimum and maximum latencies in microseconds. */
 export interface DiskLatency {
   readonly read: readonly [number, number];
   readonly write: readonly [number, number];
@@ -14,7 +17,7 @@ export interface DiskLatency {
   readonly other: readonly [number, number];
 }
 
-/** One sync in a hundred takes 20 times longer than drawn: real disks have such a tail. */
+/** One sync in a hundred takes 20 times longer, to mimic the tail latency of real disks. */
 const SYNC_TAIL = { chance: 0.01, factor: 20 };
 const BYTES_PER_US = 200;
 
@@ -29,11 +32,11 @@ export interface Work<T> {
   readonly operation: DiskOperation;
   readonly path: string;
   readonly bytes?: number;
-  /** True when it changes the disk: those are what `onOperation` reports. */
+  /** True if the operation changes the disk. Only those are reported by `onOperation`. */
   readonly isChange: boolean;
-  /** Happens at once when the operation completes; may end in a DiskFault. */
+  /** Applied atomically when the operation completes. May throw a DiskFault. */
   readonly effect: () => T;
-  /** The effect if the operation fails as ordered. Default: none. */
+  /** The effect if an injected fault fails the operation. Default: none. */
   readonly whenFailed?: () => void;
   /**
    * A possible effect if the process is killed in the middle. No effect is always possible too. Default: the whole
@@ -51,7 +54,7 @@ export interface OperationRecord {
 
 export interface EngineOptions {
   readonly random: SimRandom;
-  /** Without one, every operation takes effect at once, in the call. */
+  /** Without a timeline, every operation takes effect synchronously. */
   readonly timeline?: Timeline | undefined;
   readonly latency: DiskLatency;
   readonly report: (record: OperationRecord) => void;
@@ -59,11 +62,11 @@ export interface EngineOptions {
 
 export class DiskEngine {
   readonly faults = new DiskFaults();
-  /** Open files belong to a life: from one crash to the next. */
+  /** Open files belong to one lifetime, which lasts from one crash to the next. */
   life = new Lifetime();
-  /** Added to what is drawn for a sync. */
+  /** Added to the random latency of each sync. */
   syncDelayUs = 0;
-  /** Added to what is drawn for any operation: a slow disk. */
+  /** The range of extra latency for every operation, to simulate a slow disk. */
   slowUs: readonly [number, number] | undefined;
   private stalledUntilUs = 0;
   private readonly inFlight = new Set<Work<unknown>>();
@@ -100,7 +103,9 @@ export class DiskEngine {
     });
   }
 
-  /** Ends the life of all open files. What was under way has happened, or not, or in part. */
+  /**
+   * Invalidates all open files. Each operation in flight takes effect fully, partly, or not at all.
+   */
   kill(): void {
     this.life.end();
     this.life = new Lifetime();

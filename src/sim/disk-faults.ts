@@ -20,12 +20,12 @@ interface PlannedFault {
   readonly operation: DiskOperation;
   readonly pathPart: string;
   readonly kind: DiskFaultKind;
-  /** How many matching operations still go well before it. */
+  /** How many matching operations succeed before the fault strikes. */
   passes: number;
   readonly isLasting: boolean;
 }
 
-/** The faults that a test has ordered, as data. */
+/** The disk faults that a test has injected. */
 export class DiskFaults {
   private planned: PlannedFault[] = [];
 
@@ -37,7 +37,7 @@ export class DiskFaults {
     this.planned = [];
   }
 
-  /** The fault that this operation has to end in, if any. */
+  /** Returns the fault with which this operation must fail, if any. */
   take(operation: DiskOperation, path: string): DiskFault | undefined {
     for (const fault of this.planned) {
       if (fault.operation !== operation || !path.includes(fault.pathPart)) continue;

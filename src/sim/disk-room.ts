@@ -1,12 +1,15 @@
-/** The free room of a simulated disk, in bytes. What is removed or cut gives room back, as on a real one. */
+/**
+ * The free space of a simulated disk, in bytes. As on a real disk, removing or truncating a file
+ * frees space.
+ */
 
-/** A new name takes that much: its inode, and its share of the directory. */
+/** The space that a new name takes: its inode and its share of the directory. */
 const NAME_BYTES = 256;
 
 export class DiskRoom {
   free = Number.POSITIVE_INFINITY;
 
-  /** Returns how many of them there is room for, and takes these. */
+  /** Allocates as many of these bytes as fit, and returns that number. */
   takeUpTo(bytes: number): number {
     const taken = Math.min(bytes, this.free);
     this.free -= taken;

@@ -1,10 +1,13 @@
 /**
- * What a disk holds, twice: as programs see it, and as a power cut would leave it. The difference is kept as the
- * changes that are not synced yet, so that a power cut can keep some of them and lose others:
- * - of a file's unsynced writes any sectors may be there, in any mix, or only the length (as zeros); a cut of the
- *   length is journaled metadata, so what was written after it is there only if the cut is;
- * - a directory's unsynced entries may be there independently of each other, but the changes of one and the same
- *   file are in order: it is never under two names.
+ * The contents of a disk in two views: as programs see them, and as a power cut would leave them.
+ * The difference is stored as a list of unsynced changes, so that a power cut can keep some and
+ * lose others.
+ *
+ * Of a file's unsynced writes, any mix of sectors may survive, or only the new length (filled with
+ * zeros). A truncation is journaled metadata, so later writes survive only if the truncation does.
+ *
+ * A directory's unsynced entries survive independently of each other, but the changes to any one
+ * file are ordered, so a file never ends up with two names.
  */
 import { GrowableBytes } from './growable-bytes.ts';
 import type { SimRandom } from './sim-random.ts';
@@ -12,9 +15,15 @@ import type { SimRandom } from './sim-random.ts';
 export const SECTOR_BYTES = 512;
 
 export interface PowerCut {
-  /** Unsynced bytes: all lost, all there, or torn at sectors as drawn. Default torn. */
+  /**
+   * What happens to unsynced bytes: all are lost, all survive, or they are torn at random sectors.
+   * Default: torn.
+   */
   readonly data?: 'synced' | 'written' | 'torn';
-  /** Unsynced directory entries: all lost, all there, or each as drawn. Default mixed. */
+  /**
+   * What happens to unsynced directory entries: all are lost, all survive, or each survives at
+   * random. Default: mixed.
+   */
   readonly entries?: 'synced' | 'made' | 'mixed';
   /** Writes are torn at multiples of this. Default 512, a sector. File systems also write whole pages of 4096. */
   readonly sectorBytes?: 512 | 4096;
@@ -36,7 +45,9 @@ export class FileNode {
   private durable = new GrowableBytes();
   private unsynced: FileChange[] = [];
   private lastChangeId = 0;
-  /** What happened to the durable image besides growing at its end: from where on, each time. */
+  /**
+   * For each change to the durable image other than an append, the position at which it started.
+   */
   private readonly durableRewrites: number[] = [];
   /** The content of each sector before the last sync that wrote it, for a disk that may lose such a write. */
   private readonly stale: Map<number, Uint8Array> | undefined;
@@ -61,7 +72,10 @@ export class FileNode {
     return { size: this.durable.length, rewrites: this.durableRewrites.length };
   }
 
-  /** The lowest byte of the durable image that may have changed since it had so many `rewrites`. */
+  /**
+   * The lowest position in the durable image that may have changed since its `rewrites` count had
+   * this value.
+   */
   changedSince(rewrites: number): number {
     return Math.min(Number.POSITIVE_INFINITY, ...this.durableRewrites.slice(rewrites));
   }
@@ -70,7 +84,7 @@ export class FileNode {
     return this.durable.read(position, length);
   }
 
-  /** Takes over `bytes`. */
+  /** Takes ownership of `bytes`. */
   write(at: number, bytes: Uint8Array): void {
     this.content.write(at, bytes);
     this.lastChangeId += 1;
@@ -83,7 +97,7 @@ export class FileNode {
     this.unsynced.push({ kind: 'resize', id: this.lastChangeId, size });
   }
 
-  /** A sync covers what was done before it began, not before it ended. */
+  /** A sync covers only the changes made before it began, not those made before it ended. */
   syncMark(): number {
     return this.lastChangeId;
   }
@@ -99,7 +113,10 @@ export class FileNode {
     this.unsynced = this.unsynced.filter((change) => change.id > mark);
   }
 
-  /** ext4 marks the pages clean: the bytes can be read until the power goes, and no later sync writes them. */
+  /**
+   * After a failed sync, ext4 marks the pages clean: the bytes stay readable until power is lost,
+   * and no later sync writes them.
+   */
   failSync(mark: number): void {
     this.unsynced = this.unsynced.filter((change) => change.id > mark || change.kind === 'resize');
   }
@@ -121,7 +138,10 @@ export class FileNode {
     this.durable.flipBits(position, mask);
   }
 
-  /** The medium gives these bytes back from now on, within the length that is durable. What is not synced still lies above. */
+  /**
+   * Overwrites the bytes on the medium, within the durable length. Unsynced changes still take
+   * precedence for readers.
+   */
   damage(at: number, bytes: Uint8Array): void {
     const within = bytes.subarray(0, Math.max(0, this.durable.length - at));
     this.durable.write(at, within);
@@ -165,7 +185,10 @@ function applyChange(image: GrowableBytes, change: FileChange): void {
   else image.resize(change.size);
 }
 
-/** Drawn by shape first: sector by sector alone would hardly ever give a whole write, or a clean prefix. */
+/**
+ * Picks the shape of the tear first, because deciding sector by sector would hardly ever produce a
+ * whole write or a clean prefix.
+ */
 function tearWrite(
   image: GrowableBytes,
   write: FileChange & { kind: 'write' },
@@ -190,7 +213,7 @@ function tearWrite(
 
 export type TreeNode = FileNode | DirectoryNode;
 
-/** `name` now stands for `node`; `was` is the name that a rename took away in the same step. */
+/** `name` now refers to `node`. `was` is the name that a rename removed in the same step. */
 interface EntryChange {
   readonly node: TreeNode;
   readonly name: string | undefined;
@@ -202,7 +225,7 @@ export class DirectoryNode {
   private entries = new Map<string, TreeNode>();
   private durable = new Map<string, TreeNode>();
   private unsynced: EntryChange[] = [];
-  /** The files of `durable`, which is a new map after each change. */
+  /** Caches the files in `durable`, which is replaced by a new map after each change. */
   private files:
     { readonly of: unknown; readonly byName: ReadonlyMap<string, FileNode> } | undefined;
 
@@ -214,7 +237,7 @@ export class DirectoryNode {
     return this.entries.get(name);
   }
 
-  /** The entries that a power cut at this moment would leave, in no order. */
+  /** The entries that a power cut at this moment would leave, in no particular order. */
   get durableEntries(): ReadonlyMap<string, TreeNode> {
     return this.durable;
   }
@@ -270,7 +293,7 @@ export class DirectoryNode {
     }
   }
 
-  /** `copies` keeps a file that both images name one file. */
+  /** `copies` ensures that a node that appears in both views is copied only once. */
   clone(copies = new Map<TreeNode, TreeNode>()): DirectoryNode {
     const copyOf = (node: TreeNode): TreeNode => {
       const copy = copies.get(node) ?? node.clone(copies);

@@ -21,18 +21,19 @@ export interface SimDiskOptions {
   /** The seed for latencies and for what a crash leaves. */
   readonly seed?: number;
   readonly name?: string;
-  /** `none` (the default without a timeline): every operation takes effect in the call. */
+  /** With `none` (the default without a timeline), every operation takes effect synchronously. */
   readonly latency?: DiskLatency | 'none';
   readonly timeline?: Timeline;
 }
 
 /**
- * A disk in memory that forgets what real disks forget: see disk-tree.ts. Stands alone, or under a Simulation
- * that gives it latencies. After a crash the files that were open are dead: their operations never settle. Crash
- * it only when its users are at rest (between two events of a Simulation), or take a `clone` and let them run on.
+ * An in-memory disk that loses what real disks lose: see disk-tree.ts. It works on its own, or in a
+ * Simulation that gives it latencies. After a crash, operations on files that were open never
+ * settle. Crash it only while its users are idle (between two events of a Simulation), or take a
+ * `clone` and let them continue.
  */
 export class SimDisk implements Disk {
-  /** Files that are made from now on can lose a synced write (FileNode.staleSector). */
+  /** If true, files created from now on can lose a synced write (FileNode.staleSector). */
   keepsStaleSectors = false;
   /** Windows cannot rename a file over one that is open. */
   rejectsRenameOverOpenFile = false;
@@ -43,7 +44,7 @@ export class SimDisk implements Disk {
   private readonly openFiles = new Map<SimFile, TreeNode>();
   private readonly listeners = new Set<(record: OperationRecord) => void>();
   private readonly random: SimRandom;
-  /** A stream of its own, so that looking at crash images does not change the run. */
+  /** A separate random stream, so that inspecting crash images does not change the run. */
   private readonly cloneSeeds: SimRandom;
   private readonly engine: DiskEngine;
   private readonly room = new DiskRoom();
@@ -64,8 +65,9 @@ export class SimDisk implements Disk {
   }
 
   /**
-   * True while there is no free room: whatever needs some ends in `no-space`. Once it is set, others can use only what is
-   * removed or cut, until it is set to false.
+   * True while there is no free space, so that any operation that needs space fails with
+   * `no-space`. After this is set to true, only space freed by removing or truncating files is
+   * available, until it is set to false.
    */
   get isFull(): boolean {
     return this.room.free === 0;
@@ -75,7 +77,7 @@ export class SimDisk implements Disk {
     this.room.free = isFull ? 0 : Number.POSITIVE_INFINITY;
   }
 
-  /** From now on, only so many more bytes fit on the disk. */
+  /** From now on, only this many more bytes fit on the disk. */
   limitFreeBytes(bytes: number): void {
     this.room.free = bytes;
   }
@@ -191,7 +193,10 @@ export class SimDisk implements Disk {
     return this.engine.run({ operation: 'lock', path, isChange: false, effect });
   }
 
-  /** Called after each operation that changes the disk, failed ones included, before its caller hears of it. */
+  /**
+   * The listener is called after each operation that changes the disk, including failed ones,
+   * before the caller is notified.
+   */
   onOperation(listener: (record: OperationRecord) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -211,7 +216,10 @@ export class SimDisk implements Disk {
     }
   }
 
-  /** A disk of its own that holds what a crash at this moment would leave here. Another seed, another tear. */
+  /**
+   * Returns an independent disk that holds what a crash at this moment would leave. Different seeds
+   * tear writes differently.
+   */
   clone(kind: 'process' | 'power', options: PowerCut & { readonly seed?: number } = {}): SimDisk {
     const { seed = this.cloneSeeds.uint32(), ...cut } = options;
     const copy = new SimDisk({ seed, name: 'clone' });
@@ -220,7 +228,7 @@ export class SimDisk implements Disk {
     return copy;
   }
 
-  /** The next such operation, or the `nth` from now on, on a path that holds `pathPart` fails. */
+  /** Fails the next such operation, or the `nth` from now, on a path that contains `pathPart`. */
   failNext(operation: DiskOperation, pathPart: string, kind: DiskFaultKind, nth = 1): void {
     invariant(nth >= 1, 'the next one is number 1');
     this.engine.faults.add({ operation, pathPart, kind, passes: nth - 1, isLasting: false });
@@ -236,7 +244,7 @@ export class SimDisk implements Disk {
     this.engine.slowUs = undefined;
   }
 
-  /** How much longer each sync takes than it would; needs a clock, as `stall` does. */
+  /** The extra time that each sync takes. Like `stall`, this needs a clock. */
   get syncDelayMs(): number {
     return this.engine.syncDelayUs / 1000;
   }
@@ -245,22 +253,24 @@ export class SimDisk implements Disk {
     this.engine.syncDelayUs = Math.ceil(ms * 1000);
   }
 
-  /** Every operation takes so much longer, as drawn (ms); undefined: no more. */
+  /**
+   * Slows every operation down by a random time in this range (ms). Undefined ends the slowdown.
+   */
   slowDown(range: readonly [number, number] | undefined): void {
     this.engine.slowUs = range && [Math.ceil(range[0] * 1000), Math.ceil(range[1] * 1000)];
   }
 
-  /** Operations go on, but who ordered them does not hear of it before `resume`. */
+  /** Operations continue, but their callers are not notified until `resume`. */
   suspend(): void {
     this.engine.life.suspend();
   }
 
-  /** Gives what it has to hear. */
+  /** Returns the notifications that were held back. */
   resume(): readonly (() => void)[] {
     return this.engine.life.resume();
   }
 
-  /** Nothing completes for so long: what hangs, hangs, and then goes on. */
+  /** No operation completes for this long. Stalled operations then continue normally. */
   stall(ms: number): void {
     this.engine.stall(Math.ceil(ms * 1000));
   }
@@ -272,7 +282,10 @@ export class SimDisk implements Disk {
     node.flipBits(position, mask);
   }
 
-  /** The medium has lost all of it. For a disk on which nothing runs, after a power cut. */
+  /**
+   * Simulates the medium losing a whole directory. Use it only after a power cut, while nothing is
+   * running on the disk.
+   */
   loseDirectory(path: string): void {
     const [parent, name] = this.parentOf(path);
     parent.remove(name);
@@ -280,12 +293,15 @@ export class SimDisk implements Disk {
     this.syncs += 1;
   }
 
-  /** Another number whenever `syncedFiles` may have changed. */
+  /** Changes whenever `syncedFiles` may have changed. */
   get syncedVersion(): number {
     return this.syncs;
   }
 
-  /** The files of a directory as a power cut at this moment would leave them, none of the unsynced kept. */
+  /**
+   * The files of a directory as a power cut at this moment would leave them, assuming that
+   * everything unsynced is lost.
+   */
   syncedFiles(path: string): ReadonlyMap<string, FileNode> {
     let node: TreeNode | undefined = this.root;
     for (const part of partsOf(path)) {
@@ -305,7 +321,7 @@ export class SimDisk implements Disk {
     return describeTree(this.root, '');
   }
 
-  /** Equal for two disks on which programs see the same. */
+  /** Equal for two disks that look the same to programs. */
   fingerprint(): string {
     return fingerprintOf(this.root, '');
   }

@@ -1,4 +1,7 @@
-/** The doors of a simulated broker, the sessions that ship, on frames of the simulated network. */
+/**
+ * The gateways of a simulated broker: the production sessions, running on frames of the simulated
+ * network.
+ */
 import type { LocalBroker } from '../broker/local-api.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { startKafkaGateway } from '../gateway/kafka/gateway.ts';

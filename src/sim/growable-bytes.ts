@@ -1,8 +1,11 @@
-/** The content of a file: grows at need, gaps read as zeros. */
+/** The content of a file. It grows as needed, and gaps read as zeros. */
 export class GrowableBytes {
   private buffer = new Uint8Array(0);
   private used = 0;
-  /** With a clone: whoever changes it first takes a copy. Most clones are only read, and many are thrown away. */
+  /**
+   * True if the buffer is shared with a clone and must be copied before a write. Most clones are
+   * only read, and many are discarded.
+   */
   private isShared = false;
 
   get length(): number {

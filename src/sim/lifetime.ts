@@ -1,7 +1,7 @@
 /**
- * One life of a node, from its start to its kill. Whatever the world owes a node (timers, disk completions,
- * network events) is owed to a life: after its end nothing reaches the dead code any more, and its promises
- * never settle.
+ * One incarnation of a node, from its start until it is killed. Timers, disk completions and
+ * network events all belong to an incarnation. Once it has ended, nothing reaches its code anymore,
+ * and its promises never settle.
  */
 export class Lifetime {
   private ended = false;
@@ -26,14 +26,17 @@ export class Lifetime {
     if (!this.ended) this.held ??= [];
   }
 
-  /** Gives what came meanwhile, in order. */
+  /** Returns the callbacks that were held during the suspension, in order. */
   resume(): readonly (() => void)[] {
     const held = this.held ?? [];
     this.held = undefined;
     return held;
   }
 
-  /** Runs `fire` only while this life lasts, and not while it is suspended. */
+  /**
+   * Wraps `fire` so that it is dropped after this incarnation has ended, and held while it is
+   * suspended.
+   */
   guard(fire: () => void): () => void {
     return () => {
       if (this.ended) return;

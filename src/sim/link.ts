@@ -1,6 +1,9 @@
 import type { SimRandom } from './sim-random.ts';
 
-/** Chances of each message; `lateUs`: how much later than drawn a late one or the second of a repeated one comes. */
+/**
+ * The probability of each fault per message. `lateUs` is the range of extra delay for a late
+ * message, or for the second copy of a repeated one.
+ */
 export interface MessageFaults {
   readonly lost: number;
   readonly repeated: number;
@@ -10,16 +13,19 @@ export interface MessageFaults {
 
 export type MessageFate = 'lost' | 'repeated' | 'late';
 
-/** From one node to another, in this direction only. */
+/** A one-way link from one node to another. */
 export class Link {
   /** Whether the link is cut: nothing gets through, and TCP keeps trying. */
   isCut = false;
   stalledUntilUs = 0;
   latencyUs: readonly [number, number];
   bytesPerUs = 125;
-  /** Added to the latency of each frame, which stay in order: a clogged link. */
+  /** Extra latency for each frame, to simulate a congested link. Frames stay in order. */
   clogUs: readonly [number, number] | undefined;
-  /** Only of messages that are made for it (`SimNetwork.isMessage`): to all others this is a stream, as TCP is. */
+  /**
+   * Applies only to frames that tolerate such faults (`SimNetwork.isMessage`). For all others, the
+   * link is an ordered stream like TCP.
+   */
   messageFaults: MessageFaults | undefined;
 
   private readonly random: SimRandom;
@@ -38,7 +44,7 @@ export class Link {
     return clogUs + this.random.integer(...this.latencyUs) + Math.ceil(bytes / this.bytesPerUs);
   }
 
-  /** Draws the fate of the next message. Undefined if it arrives as usual. */
+  /** Randomly picks the fate of the next message. Returns undefined if it arrives normally. */
   drawFate(): MessageFate | undefined {
     const { lost, repeated, late } = this.messageFaults!;
     const drawn = this.random.integer(0, 999_999) / 1_000_000;

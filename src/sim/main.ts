@@ -1,7 +1,8 @@
 /**
- * `npm run sim -- --seed 7 [--trace]` replays one random life of a cluster; `--seeds 1..100 [--jobs 2] [--minutes 5]
- * [--journal FILE]` runs many, a line for each that failed; `--figures FILE` adds up a journal. Exit code 1 when a
- * promise was broken. docs/testing/simulation.md says how to read it all.
+ * The simulator's command line. `npm run sim -- --seed 7 [--trace]` replays one random run of a
+ * cluster. `--seeds 1..100 [--jobs 2] [--minutes 5] [--journal FILE]` runs many, and prints a line
+ * for each failure. `--figures FILE` summarizes a journal. The exit code is 1 if a guarantee was
+ * violated. docs/testing/simulation.md explains the output.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { codeIdentity } from './command/code-identity.ts';
@@ -45,7 +46,7 @@ function parsePositive(text: string): number {
   return value;
 }
 
-/** Runs a seed again and prints all that is known of it. */
+/** Replays a seed and prints its result. */
 async function replay(seed: number, withTrace: boolean): Promise<boolean> {
   const { commit } = codeIdentity(program);
   // An error that nobody catches would end a broker's process.
@@ -65,7 +66,7 @@ async function replay(seed: number, withTrace: boolean): Promise<boolean> {
   return true;
 }
 
-/** One line that replays it. */
+/** One line that describes the failure and includes the command to replay it. */
 function showFailure(seed: number, commit: string, failure: string): string {
   return `seed=${seed} commit=${commit} ${failure}; npm run sim -- --seed ${seed} --trace`;
 }

@@ -15,9 +15,9 @@ import type { Timeline } from './timeline.ts';
 
 export interface SimNetworkOptions {
   readonly timeline: Timeline;
-  /** A stream by name; the same name is the same stream. */
+  /** Returns the random stream with this name. The same name always gives the same stream. */
   readonly random: (name: string) => SimRandom;
-  /** The present life of a node; a dead node starts a new one by asking. */
+  /** Returns the current incarnation of a node. For a dead node, this starts a new one. */
   readonly lifeOf: (name: string) => Lifetime;
   readonly fold: (text: string) => void;
 }
@@ -43,7 +43,10 @@ const MARKS = {
   bufferedBytesMax: 136 * 1024 * 1024,
 };
 
-/** All nodes and the links between them. A node's name is its host. Links are faulty only when told so. */
+/**
+ * All nodes and the links between them. A node's name is its host name. Links have no faults unless
+ * some are injected.
+ */
 export class SimNetwork {
   /** Counts the faults of messages on links with `messageFaults`. */
   readonly mistreated: Record<MessageFate, number> = { lost: 0, repeated: 0, late: 0 };
@@ -52,7 +55,7 @@ export class SimNetwork {
   private readonly links = new Map<string, Link>();
   private readonly servers = new Map<string, Server>();
   private readonly connections = new Set<SimConnection>();
-  /** Nodes without power: not even a kernel answers. */
+  /** Nodes without power, where not even the kernel responds. */
   private readonly dark = new Set<string>();
   private readonly known = new Set<string>();
   private lastPort = 30_000;
@@ -63,7 +66,10 @@ export class SimNetwork {
     this.options = options;
   }
 
-  /** The network as the present life of this node has it. Its address is its name, whatever host it listens on. */
+  /**
+   * The network as seen by the current incarnation of this node. Its address is its name, whatever
+   * host it listens on.
+   */
   node(name: string): Network {
     this.known.add(name);
     this.dark.delete(name);
@@ -103,7 +109,7 @@ export class SimNetwork {
     this.link(from, to).isCut = true;
   }
 
-  /** Both directions between two nodes, or everything. */
+  /** Heals both directions between two nodes, or all links. */
   heal(a?: string, b?: string): void {
     const links =
       a === undefined || b === undefined ? this.links.values() : [this.link(a, b), this.link(b, a)];
@@ -123,7 +129,7 @@ export class SimNetwork {
     }
   }
 
-  /** The kernel of a suspended node took what came; now its process reads it. */
+  /** The kernel of a suspended node kept receiving data. This lets the resumed process read it. */
   resumeNode(name: string): void {
     for (const connection of this.connections) {
       if (connection.node === name) connection.goOn();
@@ -243,7 +249,10 @@ export class SimNetwork {
     });
   }
 
-  /** Over the newest connection that is there then; lost when there is none. */
+  /**
+   * Delivers the frame over the newest connection that exists on arrival. The frame is lost if
+   * there is none.
+   */
   private deliverLate(late: {
     readonly from: string;
     readonly to: string;

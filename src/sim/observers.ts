@@ -1,4 +1,4 @@
-/** Logs go into the trace of the simulation; numbers go nowhere. */
+/** Logs go into the simulation's trace, and metrics are discarded. */
 import type { Counter, Histogram, Meter } from '../platform/meter.ts';
 import type { Logger } from '../platform/logger.ts';
 

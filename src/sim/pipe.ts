@@ -1,6 +1,7 @@
 /**
- * One direction of a connection, as TCP gives it: frames arrive whole, in order, each once, or the connection ends.
- * While the link lets nothing through, the head of the queue is tried again and again until it is given up.
+ * One direction of a connection, with TCP's guarantees: frames arrive whole, in order and exactly
+ * once, or the connection ends. While the link is blocked, the head of the queue is retried until
+ * it times out.
  */
 import { invariant } from '../base/invariant.ts';
 import { bytesIn, checksumOf, concatenate } from './byte-chunks.ts';
@@ -11,9 +12,9 @@ import type { Timeline } from './timeline.ts';
 const RETRY_US = 200_000;
 
 export interface PipeSender {
-  /** Something was taken out at the other end. */
+  /** Called when the other end has consumed a frame. */
   flowed(): void;
-  /** Nobody takes it any more: the connection is over. */
+  /** Called when data can no longer be delivered, which ends the connection. */
   lost(reason: string): void;
 }
 
@@ -29,12 +30,12 @@ export interface PipeWorld {
   readonly giveUpAfterUs: number;
   /** The link from sender to receiver. */
   readonly link: Link;
-  /** True when the receiver's machine runs and could answer "no such connection". */
+  /** True if the receiver's machine is up and could respond with a reset. */
   readonly canRefuse: () => boolean;
   readonly fold: (text: string) => void;
-  /** Whether a frame is of those that the link may lose, repeat or bring late. */
+  /** Whether the link may lose, repeat or delay this frame. */
   readonly isMessage: (frame: Uint8Array) => boolean;
-  /** A copy for whatever connection there is between the two when it arrives. */
+  /** Delivers a copy over whichever connection exists between the two nodes when it arrives. */
   readonly deliverLate: (frame: Uint8Array, delayUs: number) => void;
   readonly mistreated: (fate: MessageFate) => void;
 }
@@ -52,7 +53,10 @@ interface Item {
 
 export class Pipe {
   bufferedBytes = 0;
-  /** A message got through. The other end takes them, even late ones from another connection. */
+  /**
+   * Set once a message has been delivered. The receiver then also accepts late messages from other
+   * connections.
+   */
   takesMessages = false;
   private queue: Item[] = [];
   private isWaking = false;
@@ -83,7 +87,7 @@ export class Pipe {
     return this.world.isMessage(concatenate(chunks));
   }
 
-  /** False when nothing is to come in its turn. */
+  /** Returns false if the frame is lost or late, and so must not be sent in order. */
   private survives(chunks: readonly Uint8Array[]): boolean {
     const { link, mistreated, deliverLate } = this.world;
     const fate = link.drawFate();
@@ -103,13 +107,16 @@ export class Pipe {
     if (head !== undefined) this.wake(Math.max(0, head.readyAtUs - this.world.timeline.nowUs));
   }
 
-  /** The receiver has closed: its kernel still takes what comes, so that the sender reads to the end too. */
+  /**
+   * The receiver has closed. Its kernel still accepts incoming data, so that the sender can also
+   * read to the end.
+   */
   discard(): void {
     if (this.reader === 'reads') this.reader = 'discards';
     this.pump();
   }
 
-  /** The receiver no longer knows this connection. Whatever is still sent is refused. */
+  /** The receiver no longer knows this connection, so anything still sent is rejected. */
   abandon(): void {
     this.reader = 'is gone';
     this.pump();

@@ -1,10 +1,13 @@
-/** Speaks Kafka's protocol over one connection, in whatever version somebody wants, one answer after the other. */
+/**
+ * A minimal client that speaks any version of Kafka's protocol over one connection, with responses
+ * in request order.
+ */
 import { invariant } from '../base/invariant.ts';
 import type { Connection } from '../platform/network.ts';
 import { decodeResponse, encodeRequest } from '../protocol/kafka/frames.ts';
 import type { ApiName, RequestDraft, ResponseBody } from '../protocol/kafka/registry.ts';
 
-/** The network puts it there. */
+/** The size prefix of a frame, which the network layer adds. */
 const SIZE_BYTES = 4;
 
 interface Waiting {
@@ -33,7 +36,7 @@ export class RawKafkaClient implements AsyncDisposable {
     return this.closedBecause !== undefined;
   }
 
-  /** Rejects when the connection ends before the answer. */
+  /** Rejects if the connection ends before the response arrives. */
   async ask<Name extends ApiName>(
     name: Name,
     version: number,

@@ -1,4 +1,7 @@
-/** The WebSocket door of a simulated broker: its sessions, on frames of the simulated network instead of sockets. */
+/**
+ * The WebSocket gateway of a simulated broker. Its sessions run on frames of the simulated network
+ * instead of sockets.
+ */
 import type { BrokerApi } from '../broker/api.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { Allowance, SESSION_LIMITS, SUBSCRIPTIONS_OF_ALL_MAX } from '../gateway/ws/limits.ts';
@@ -20,7 +23,9 @@ export interface SessionGatewayModules {
 }
 
 export interface SessionGateway {
-  /** Takes nobody in any more, and tells the clients that the broker stops within so many ms. */
+  /**
+   * Stops accepting connections, and notifies clients that the broker will stop within `withinMs`.
+   */
   drain(withinMs: number): Promise<void>;
 }
 
@@ -37,7 +42,7 @@ export async function openSessionGateway(
     budget: new ByteBudget(SETTINGS['inflight.max.bytes'].default),
     fanOut: new FanOut(broker, clock),
     allowance: new Allowance(SUBSCRIPTIONS_OF_ALL_MAX),
-    // This door asks nobody who it is.
+    // This gateway does not authenticate clients.
     pendingLogins: new PendingLogins(0),
     serverVersion: 'simulated',
   };

@@ -8,7 +8,7 @@ export const EPOCH_MS = 1_735_689_600_000;
 
 /** How a node's clock differs from the true time of the simulation. May change during the run. */
 export interface ClockSkew {
-  /** Added to the wall clock: a jump when it changes. */
+  /** Added to the wall clock. Changing it makes the clock jump. */
   wallMs: number;
   /** How fast the clock runs; 1.01 gains 10 ms a second. Timers follow it. Set it before the run. */
   rate: number;
@@ -18,7 +18,10 @@ export class SimClock implements Clock {
   private readonly timeline: Timeline;
   private readonly lifetime: Lifetime;
   private readonly skew: ClockSkew;
-  /** Arbitrary and different for each life, so that nobody gets away with comparing two of them. */
+  /**
+   * Arbitrary and different for each incarnation, to expose code that compares monotonic times
+   * across incarnations.
+   */
   private readonly monotonicStartMs: number;
 
   constructor(timeline: Timeline, lifetime: Lifetime, skew: ClockSkew, monotonicStartMs: number) {

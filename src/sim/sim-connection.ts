@@ -17,7 +17,7 @@ export interface SimConnectionOptions {
   readonly onClosed: (connection: SimConnection) => void;
 }
 
-/** One end of a connection; belongs to one life of its node. */
+/** One end of a connection. It belongs to one incarnation of its node. */
 export class SimConnection implements Connection, PipeSender, PipeReceiver {
   readonly remote: Address;
   readonly node: string;
@@ -89,13 +89,13 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     this.finish(reason);
   }
 
-  /** The link was reset under both ends. */
+  /** Called when the connection is reset at both ends. */
   reset(): void {
     if (this.closeReason !== undefined) return;
     this.drop('the peer reset the connection');
   }
 
-  /** The node is dead. The peer hears of it when a kernel is left to tell it. */
+  /** Called when the node dies. The peer is notified only if the kernel is still running. */
   die(kind: 'process' | 'power', random: SimRandom): void {
     const { incoming, outgoing } = this.options;
     incoming.abandon();
@@ -133,7 +133,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     timeline.schedule(0, life.guard(tell));
   }
 
-  /** Closes without a word to the peer. */
+  /** Closes without notifying the peer. */
   private drop(reason: string): void {
     this.options.outgoing.clear();
     this.options.incoming.abandon();
@@ -146,7 +146,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     this.notifyClosed(reason);
   }
 
-  /** In an event of its own, so that nobody is called back inside of a call. */
+  /** Notifies in a separate event, so that callbacks are never reentrant. */
   private notifyClosed(reason: string): void {
     const { timeline, life } = this.options;
     timeline.schedule(

@@ -12,7 +12,10 @@ export interface SimFileOptions {
   readonly node: FileNode;
   readonly path: string;
   readonly isWritable: boolean;
-  /** Each write has its sync behind it: the worst that a system may make of one call. */
+  /**
+   * If true, each write is followed by a separate sync, which is the weakest way for a system to
+   * implement write-through.
+   */
   readonly isWriteThrough: boolean;
   readonly random: SimRandom;
   readonly room: DiskRoom;
@@ -65,7 +68,7 @@ export class SimFile implements DiskFile {
     });
   }
 
-  /** Returns false if that is not all. */
+  /** Returns false if not all bytes fit. */
   private writeWhatFits(position: number, bytes: Uint8Array): boolean {
     const { node, room } = this.options;
     const growth = Math.max(0, position + bytes.length - node.size);

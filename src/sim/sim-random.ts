@@ -3,7 +3,10 @@ import { uniformInteger } from '../base/uniform-integer.ts';
 import type { Random } from '../platform/random.ts';
 import { StringHash } from './string-hash.ts';
 
-/** A stream of its own per name: one draw more in one place does not shift the draws of all others. */
+/**
+ * Each name has its own random stream, so that an extra random number in one place does not shift
+ * all the others.
+ */
 export class SimRandom implements Random {
   private readonly source: SeededRandom;
 

@@ -1,7 +1,8 @@
 /**
- * A world with virtual time in which everything is drawn from one seed: the same seed gives the same run, byte for
- * byte. Events happen one at a time, in the order of time and scheduling; after each one all the promises that it
- * set off run to their end (`settle`), so that nothing is left to the order in which a machine happens to do things.
+ * A simulated world with virtual time, in which all randomness comes from one seed. The same seed
+ * gives the same run, byte for byte. Events fire one at a time, ordered by time and then by
+ * scheduling order. After each event, all promise reactions that it triggered run to completion
+ * (`settle`), so that nothing depends on the machine's timing.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -18,15 +19,18 @@ import { settledTurns, type Turns } from './turns.ts';
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Resolves when no promise reaction is left to run: in Node, a setImmediate. Or a faster way for the same. */
+  /**
+   * Resolves once no promise reaction is left to run, which in Node is a setImmediate. A `Turns`
+   * object does the same faster.
+   */
   readonly settle: (() => Promise<void>) | Turns;
-  /** How many of the latest lines are kept; the hash covers all. */
+  /** How many of the latest trace lines are kept. The hash covers all of them. */
   readonly traceLinesMax?: number;
 }
 
 export class Simulation {
   readonly network: SimNetwork;
-  /** Events by virtual microseconds: integers, so that sums are exact. */
+  /** Events by virtual time, in whole microseconds so that sums are exact. */
   private readonly events = new TimeQueue<() => void>();
   private readonly lives = new Map<string, Lifetime>();
   private readonly randoms = new Map<string, SimRandom>();
@@ -63,12 +67,15 @@ export class Simulation {
     return this.nowUs / 1000;
   }
 
-  /** How many have happened. */
+  /** The number of events that have fired. */
   get eventCount(): number {
     return this.fired;
   }
 
-  /** For the present life of a node: after `killNode`, its timers are gone, and a new clock is for the next life. */
+  /**
+   * A clock for the current incarnation of a node. After `killNode` its timers are gone, and the
+   * next incarnation needs a new clock.
+   */
   clock(node: string, skew: Partial<ClockSkew> = {}): Clock {
     Object.assign(this.skewOf(node), skew);
     const monotonicStartMs = this.random(`clock/${node}`).integer(0, 1_000_000_000);
@@ -80,7 +87,7 @@ export class Simulation {
     return obtain(this.skews, node, () => ({ wallMs: 0, rate: 1 }));
   }
 
-  /** The same name returns the same stream, which continues over the lives of a node. */
+  /** The same name returns the same stream, which continues across the incarnations of a node. */
   random(name: string): SimRandom {
     return obtain(this.randoms, name, () => new SimRandom(this.options.seed, name));
   }
@@ -96,7 +103,10 @@ export class Simulation {
     });
   }
 
-  /** Ends this life of a node: nothing of it runs any more; its disk keeps what such a crash leaves. */
+  /**
+   * Ends the current incarnation of a node. None of its code runs anymore, and its disk keeps
+   * whatever this kind of crash would leave.
+   */
   killNode(node: string, kind: 'process' | 'power' = 'process', cut: PowerCut = {}): void {
     this.trace(`${node} is killed (${kind})`);
     this.lives.get(node)?.end();
@@ -104,14 +114,17 @@ export class Simulation {
     this.disks.get(node)?.crash(kind, cut);
   }
 
-  /** Stops a node as SIGSTOP does: timers and deliveries wait, while its disk completes what was ordered. */
+  /**
+   * Stops a node as SIGSTOP does: timers and deliveries wait, while its disk completes the
+   * operations already issued.
+   */
   suspendNode(node: string): void {
     this.trace(`${node} is suspended`);
     this.lifeOf(node).suspend();
     this.disks.get(node)?.suspend();
   }
 
-  /** All that came meanwhile comes at once, in its order. */
+  /** Everything that arrived during the suspension is delivered immediately, in order. */
   resumeNode(node: string): void {
     const life = this.lifeOf(node);
     if (!life.isSuspended) return;
@@ -121,7 +134,7 @@ export class Simulation {
     this.network.resumeNode(node);
   }
 
-  /** Calls `fire` later, for the script of a test: not bound to a node. */
+  /** Calls `fire` later. This is meant for test scripts, and is not bound to any node. */
   after(ms: number, fire: () => void): void {
     this.timeline.schedule(Math.ceil(ms * 1000), fire);
   }
@@ -130,19 +143,22 @@ export class Simulation {
     await this.runWhile(() => true, ms);
   }
 
-  /** False when it did not come true within `msMax`. Asked after every event. */
+  /**
+   * Evaluates the predicate after every event. Returns false if it did not become true within
+   * `msMax`.
+   */
   async runUntil(predicate: () => boolean, msMax: number): Promise<boolean> {
     await this.runWhile(() => !predicate(), msMax);
     return predicate();
   }
 
-  /** Runs until the work is done, and gives its result. */
+  /** Runs until the work is done, and returns its result. */
   async run<T>(work: Promise<T>, msMax = 60_000): Promise<T> {
     if (await this.tryRun(work, msMax)) return work;
     throw new Error(`the work is not done after ${msMax} ms of virtual time`);
   }
 
-  /** False when the work is not done within `msMax`; rejects as it does. */
+  /** Returns false if the work is not done within `msMax`. Rejects if the work rejects. */
   async tryRun(work: Promise<unknown>, msMax: number): Promise<boolean> {
     let isSettled = false;
     const settled = (): void => {
@@ -169,7 +185,7 @@ export class Simulation {
     this.onLine?.(line);
   }
 
-  /** Shows every line of the trace to one listener, too. */
+  /** Also passes every trace line to this listener. There can be only one. */
   onTrace(listener: (line: string) => void): void {
     this.onLine = listener;
   }
@@ -197,7 +213,10 @@ export class Simulation {
     }
   }
 
-  /** False when nothing is left to happen until `endUs`: it is then. */
+  /**
+   * Fires the next event. If none is due by `endUs`, advances the time to `endUs` and returns
+   * false.
+   */
   private fireNext(endUs: number): boolean {
     const event = this.events.next;
     if (event === undefined || event.at > endUs) {

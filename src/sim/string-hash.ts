@@ -1,4 +1,7 @@
-/** A running 53-bit hash of text (cyrb53's mixing): equal runs give equal numbers, for tests only. */
+/**
+ * An incremental 53-bit hash of text (using cyrb53's mixing), so that identical runs give identical
+ * numbers. For tests only.
+ */
 export class StringHash {
   private h1: number;
   private h2: number;
@@ -20,7 +23,7 @@ export class StringHash {
     return this;
   }
 
-  /** A safe integer that is not negative. */
+  /** `number` must be a non-negative safe integer. */
   addNumber(number: number): this {
     const low = number >>> 0;
     const high = Math.floor(number / 0x1_0000_0000);

@@ -1,4 +1,4 @@
-/** Virtual time, and what is to happen in it. */
+/** Virtual time and its scheduled events. */
 export interface Timeline {
   /** Microseconds since the start of the simulation; an integer. */
   readonly nowUs: number;

@@ -1,6 +1,9 @@
 import { StringHash } from './string-hash.ts';
 
-/** What happened, in order: the hash covers all of it, `lines` only the latest, so that a long run fits in memory. */
+/**
+ * The ordered trace of a run. The hash covers all of it, but `lines` keeps only the latest part, so
+ * that a long run fits in memory.
+ */
 export class Trace {
   private readonly hash = new StringHash();
   private kept: string[] = [];
@@ -15,7 +18,7 @@ export class Trace {
     return this.kept.slice(-this.linesMax);
   }
 
-  /** Adds a line for people. */
+  /** Adds a human-readable line. */
   line(nowMs: number, text: string): void {
     const line = `[${nowMs.toFixed(3).padStart(11)}] ${text}`;
     this.hash.add(line);
@@ -23,7 +26,10 @@ export class Trace {
     if (this.kept.length >= 2 * this.linesMax) this.kept = this.kept.slice(-this.linesMax);
   }
 
-  /** For the comparison of two runs only: frequent things that would drown the lines. */
+  /**
+   * Adds text only to the hash, which is used to compare runs. This is for frequent events that
+   * would drown out the lines.
+   */
   fold(text: string): void {
     this.hash.add(text);
   }

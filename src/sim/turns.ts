@@ -1,6 +1,6 @@
-/** How promise reactions get their turn between two events. */
+/** Runs the pending promise reactions between two events. */
 export interface Turns {
-  /** Calls `step` until it gives false; before each call no promise reaction is left to run. */
+  /** Calls `step` until it returns false. All pending promise reactions run before each call. */
   repeat(step: () => boolean): Promise<void>;
 }
 

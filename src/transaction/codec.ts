@@ -1,4 +1,7 @@
-/** The requests and responses of requests.ts as bytes of transaction.proto: on the WebSocket, and between brokers. */
+/**
+ * Encodes the requests and responses of requests.ts as messages of transaction.proto, for the
+ * WebSocket and for traffic between brokers.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { unreachable } from '../base/invariant.ts';
 import { plainBytes } from '../base/plain-bytes.ts';

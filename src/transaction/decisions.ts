@@ -1,6 +1,6 @@
 /**
- * The rules of the coordinator (KIP-98, KIP-360, KIP-890), as pure functions from a state and a request to a step. A refusal
- * is a BrokerError, and changes nothing.
+ * The rules of the transaction coordinator (KIP-98, KIP-360, KIP-890), as pure functions from a
+ * state and a request to a step. A rejection throws a BrokerError and changes nothing.
  */
 import { BrokerError } from '../model/errors.ts';
 import { partitionKey, showTopicPartition } from '../model/topic-partition.ts';
@@ -14,24 +14,24 @@ import type {
 } from './requests.ts';
 import { isEnding, outcomeOf, type TransactionState } from './state.ts';
 
-/** `state` replaces the old one in every case. Undefined: it stays. */
+/** Whatever the kind of step, `state` replaces the old state if it is set. */
 export type Step<Answer> = { readonly state?: TransactionState } & (
   | { readonly kind: 'answer'; readonly answer: Answer }
-  /** Decide again when the markers of the transaction are written. */
+  /** Retry the decision once the transaction's markers are written. */
   | { readonly kind: 'wait' }
-  /** Decide again with a `freshProducerId`. */
+  /** Retry the decision with a `freshProducerId`. */
   | { readonly kind: 'needs-id' }
 );
 
 export interface Context {
   readonly nowMs: number;
-  /** Nobody has had it. */
+  /** A producer id that has never been used. */
   readonly freshProducerId: number | undefined;
 }
 
-/** No producer gets this epoch. It is left for the markers that fence the one before. */
+/** No producer gets this epoch. It is reserved for the markers that fence the previous epoch. */
 const FENCING_EPOCH = PRODUCER_EPOCH_MAX;
-/** Every record of a transaction lists them all. */
+/** Limited because every state record of a transaction lists all its partitions. */
 export const PARTITIONS_MAX = 10_000;
 
 const WAIT = { kind: 'wait' } as const;
@@ -67,7 +67,7 @@ export function init(
   return next.producerEpoch < FENCING_EPOCH ? answered(next) : usable(next, context);
 }
 
-/** Answers with the number of the transaction. */
+/** Adds partitions to the transaction. The result is the transaction number. */
 export function add(
   known: TransactionState | undefined,
   producer: TransactionalProducer,
@@ -92,7 +92,7 @@ export function add(
   return { kind: 'answer', answer: next.transactionNumber, state: next };
 }
 
-/** Answers with the number of the transaction, if the partition is in it. */
+/** Verifies that the partition is in the open transaction. The result is the transaction number. */
 export function verify(
   known: TransactionState | undefined,
   producer: TransactionalProducer,
@@ -108,7 +108,7 @@ export function verify(
   );
 }
 
-/** Answers with the identity for the next transaction. */
+/** Commits or aborts the transaction. The result is the producer's identity for the next one. */
 export function end(
   known: TransactionState | undefined,
   request: EndRequest,
@@ -121,11 +121,12 @@ export function end(
   const state = stateOfCurrent(known, request);
   if ((request.transactionNumber ?? Infinity) < state.transactionNumber) throw alreadyEnded();
   if (!raisesEpoch) return endInSameEpoch(state, outcome, context);
-  // Its epoch is that of the next transaction, which has not begun.
+  // The request has the epoch of the next transaction, which has not begun yet.
   if (isEnding(state)) return WAIT;
   const isOngoing = state.phase === 'Ongoing';
   if (!isOngoing && outcome === 'commit') throw nothingToEnd(state, outcome);
-  // An abort raises the epoch even if nothing is open: a write may still be on its way.
+  // An abort raises the epoch even if no transaction is open, because a write may still be in
+  // flight.
   const ending = prepared(state, outcome, context.nowMs);
   const next = {
     ...(isOngoing ? ending : completed(ending, context.nowMs)),
@@ -134,7 +135,7 @@ export function end(
   return next.producerEpoch < FENCING_EPOCH ? answered(next) : { ...WAIT, state: next };
 }
 
-/** The producer lost the answer, or does not know that its transaction timed out. */
+/** Handles a producer that lost the response, or does not know that its transaction timed out. */
 function endAgain(
   state: TransactionState,
   outcome: TransactionOutcome,
@@ -151,13 +152,16 @@ function endInSameEpoch(
   { nowMs }: Context,
 ): Step<ProducerIdentity> {
   if (state.phase === 'Ongoing') return answered(prepared(state, outcome, nowMs));
-  // Kafka refuses this abort, and librdkafka takes the refusal as fatal.
+  // Kafka rejects this abort, and librdkafka treats the rejection as fatal.
   const isHarmless = state.phase === 'Empty' && outcome === 'abort';
   if (!isHarmless && outcomeOf(state) !== outcome) throw nothingToEnd(state, outcome);
   return { kind: 'answer', answer: identityOf(state) };
 }
 
-/** Answers whether a transaction was open. */
+/**
+ * Aborts the open transaction and fences its producer. The result says whether a transaction was
+ * open.
+ */
 export function terminate(state: TransactionState | undefined, { nowMs }: Context): Step<boolean> {
   if (state === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
   if (state.phase !== 'Ongoing') return { kind: 'answer', answer: false };
@@ -165,12 +169,15 @@ export function terminate(state: TransactionState | undefined, { nowMs }: Contex
   return { kind: 'answer', answer: true, state: next };
 }
 
-/** For an open transaction whose time is over. Its producer may abort it too, and go on with the new epoch. */
+/**
+ * Aborts a transaction that has timed out. Its producer may also abort it, and then continue with
+ * the new epoch.
+ */
 export function expired(state: TransactionState, nowMs: number): TransactionState {
   return { ...prepared(state, 'abort', nowMs), ...raised(state, state), hasTimedOut: true };
 }
 
-/** Every partition has its marker. */
+/** The state once every partition has its marker. */
 export function completed(state: TransactionState, nowMs: number): TransactionState {
   const phase = state.phase === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort';
   return { ...state, phase, partitions: [], updatedMs: nowMs };
@@ -191,7 +198,10 @@ function prepared(
   return { ...state, phase, hasTimedOut: false, updatedMs: nowMs };
 }
 
-/** `previous` may use the new epoch. Undefined: the producer is fenced. */
+/**
+ * Raises the epoch. The producer with the identity `previous` may use the new epoch. If that is
+ * undefined, the producer is fenced.
+ */
 function raised(
   { producerEpoch }: TransactionState,
   previous: ProducerIdentity | undefined,
@@ -202,7 +212,10 @@ function raised(
   };
 }
 
-/** Answers with the identity of the state. When its epochs have run out, the markers need the old id, and then it gets a new one. */
+/**
+ * Returns the state's producer identity. If its epochs are exhausted, it gets a new producer id,
+ * but only after the markers have been written with the old one.
+ */
 function usable(state: TransactionState, { freshProducerId }: Context): Step<ProducerIdentity> {
   if (state.producerEpoch < FENCING_EPOCH) return { kind: 'answer', answer: identityOf(state) };
   if (isEnding(state)) return WAIT;
@@ -247,7 +260,7 @@ function has({ partitions }: TransactionState, wanted: TransactionPartition): bo
   );
 }
 
-/** A write asks for one partition, and a search is faster than an index then. */
+/** A write adds just one partition, and a linear search is then faster than building an index. */
 function missingIn(
   state: TransactionState,
   wanted: readonly TransactionPartition[],
@@ -261,7 +274,7 @@ function fenced(): BrokerError {
   return new BrokerError('PRODUCER_FENCED');
 }
 
-/** Kafka's code for it: applications that know transactions start again after it. */
+/** Uses the same error code as Kafka, after which transactional applications start over. */
 function timedOut({ timeoutMs }: TransactionState): BrokerError {
   return new BrokerError(
     'PRODUCER_FENCED',

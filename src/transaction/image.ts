@@ -1,4 +1,6 @@
-/** What the committed log of one partition of __transaction_state says: the state of each transactional id. */
+/**
+ * The committed state of one partition of __transaction_state: the state of each transactional id.
+ */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
 import {
@@ -13,7 +15,7 @@ const SNAPSHOT_VERSION = 1;
 
 interface Entry {
   readonly state: TransactionState;
-  /** Of its record. */
+  /** The size of the entry's record. */
   readonly bytes: number;
 }
 
@@ -38,7 +40,7 @@ export class TransactionImage {
     return image;
   }
 
-  /** The newest record of each id. */
+  /** A snapshot holds the latest record of each id. */
   snapshot(): Uint8Array {
     const writer = new ByteWriter(this.bytes + 8 * this.entries.size + 8);
     writer.uint16(SNAPSHOT_VERSION).uint32(this.entries.size);
@@ -49,7 +51,10 @@ export class TransactionImage {
     return writer.finish();
   }
 
-  /** One record of the log, in order. Without a value the id has expired. Throws MalformedBytes: then nothing has changed. */
+  /**
+   * Applies the next record of the log. A null value means that the id has expired. If it throws
+   * MalformedBytes, the image is unchanged.
+   */
   replay(key: Uint8Array, value: Uint8Array | null): void {
     const transactionalId = decodeTransactionKey(key);
     const entry = value && {

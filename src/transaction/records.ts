@@ -1,6 +1,7 @@
 /**
- * The records of __transaction_state in Kafka's formats, so that its tools read them (docs/formats/transaction-state.md). What
- * Kafka's record lacks stands in tagged fields from 1000 on.
+ * The records of __transaction_state, in Kafka's formats so that Kafka's tools can read them
+ * (docs/formats/transaction-state.md). Fields that Kafka's record lacks are stored as tagged
+ * fields, numbered from 1000.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { Uuid } from '../model/ids.ts';
@@ -64,7 +65,10 @@ export function encodeTransactionValue(state: TransactionState): Uint8Array {
   return writer.finish();
 }
 
-/** Throws MalformedBytes, also for a newer version: the image would silently differ from that of the other replicas. */
+/**
+ * Throws MalformedBytes, including for a newer version, because the image would otherwise silently
+ * diverge from the other replicas.
+ */
 export function decodeTransactionKey(bytes: Uint8Array): string {
   return KEY.read(readerOf(bytes, KEY_VERSION), KEY_VERSION).transactionalId;
 }

@@ -1,6 +1,6 @@
 /**
- * What producers, operators and brokers ask about transactions, and the answers, in no door's words. codec.ts has them as
- * bytes. A refusal is a BrokerError.
+ * The transaction requests of producers, operators and brokers, and their responses, independent of
+ * any wire format. codec.ts encodes them. A rejected request throws a BrokerError.
  */
 import type { ErrorName } from '../model/errors.ts';
 import type { PartitionId, TopicPartition } from '../model/topic-partition.ts';
@@ -10,7 +10,7 @@ import type {
   TransactionOutcome,
 } from '../model/transactions.ts';
 
-/** Kafka's names, in the order of their numbers in a record. */
+/** Kafka's names, indexed by their numeric codes in a record. */
 export const TRANSACTION_PHASES = [
   'Empty',
   'Ongoing',
@@ -26,19 +26,25 @@ export interface TransactionalProducer extends ProducerIdentity {
   readonly transactionalId: string;
 }
 
-/** With the id of its topic, so that a new topic of the same name is not meant. */
+/** Includes the topic id, so that a recreated topic of the same name does not match. */
 export interface TransactionPartition extends TopicPartition, PartitionId {}
 
-/** Takes over a transactional id: fences earlier producers, and ends what they left open. */
+/**
+ * Takes over a transactional id: fences earlier producers, and ends any transaction that they left
+ * open.
+ */
 export interface InitRequest {
   readonly kind: 'init';
   readonly transactionalId: string;
   readonly timeoutMs: number;
-  /** A producer that only wants a new epoch says who it is (KIP-360). It is refused if another one has taken over. */
+  /**
+   * The current identity of a producer that only wants a new epoch (KIP-360). The request is
+   * rejected if another producer has taken over.
+   */
   readonly current?: ProducerIdentity;
 }
 
-/** For clients whose writes do not add their partitions themselves. Adds all of them or none. */
+/** For clients whose writes do not add their partitions implicitly. Adds all partitions or none. */
 export interface AddRequest extends TransactionalProducer {
   readonly kind: 'add';
   readonly partitions: readonly TopicPartition[];
@@ -49,7 +55,10 @@ export interface AddRequest extends TransactionalProducer {
 export interface EndRequest extends TransactionalProducer {
   readonly kind: 'end';
   readonly outcome: TransactionOutcome;
-  /** The next transaction has a new epoch (KIP-890), so nothing late can slip into it. */
+  /**
+   * If true, the next transaction gets a new epoch (KIP-890), so that no late request can slip into
+   * it.
+   */
   readonly raisesEpoch: boolean;
   /** The transaction to end, if known. Once a later one has begun, the request fails with TRANSACTION_ABORTABLE. */
   readonly transactionNumber?: number | undefined;
@@ -68,20 +77,23 @@ export interface DescribeRequest {
 
 export interface ListRequest {
   readonly kind: 'list';
-  /** Empty: all. */
+  /** An empty list matches all phases. */
   readonly phases: readonly TransactionPhase[];
-  /** Empty: all. */
+  /** An empty list matches all producers. */
   readonly producerIds: readonly number[];
 }
 
 /** An operator aborts a transaction in one partition, because no coordinator knows it any more. */
 export interface AbortHangingRequest extends TopicPartition, ProducerIdentity {
   readonly kind: 'abort-hanging';
-  /** Kafka's tools name the one of the producer's last marker. Undefined: any. */
+  /**
+   * Kafka's tools pass the coordinator epoch of the producer's last marker. Undefined matches any
+   * epoch.
+   */
   readonly coordinatorEpoch?: number;
 }
 
-/** Between brokers: the leader of a partition asks whether it may take the writes of a producer. */
+/** Between brokers: a partition leader asks whether it may accept a producer's writes. */
 export interface AdmitRequest extends TransactionalProducer {
   readonly kind: 'admit';
   readonly partition: TransactionPartition;
@@ -99,7 +111,7 @@ export interface TransactionListing {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly phase: TransactionPhase;
-  /** For how long it has been open. Undefined if it is not. */
+  /** How long the transaction has been open. Undefined if none is open. */
   readonly openMs?: number;
 }
 
@@ -108,7 +120,9 @@ export interface TransactionDescription extends TransactionListing {
   readonly timeoutMs: number;
   /** When the open or the last transaction began. Undefined if there was none. */
   readonly startedMs?: number;
-  /** While it ends, only those that still lack their marker. */
+  /**
+   * While the transaction is ending, this lists only the partitions that still lack their marker.
+   */
   readonly partitions: readonly TopicPartition[];
 }
 
@@ -129,7 +143,10 @@ export type TransactionRequest =
 
 export type TransactionResponse =
   | ({ readonly kind: 'init' } & ProducerIdentity)
-  /** If any was refused, none was added, and there is no number. Brokers of older versions never report one. */
+  /**
+   * If any partition was rejected, none was added and there is no transaction number. Older brokers
+   * never report the number.
+   */
   | {
       readonly kind: 'add';
       readonly refused: readonly RefusedPartition[];

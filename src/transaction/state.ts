@@ -1,9 +1,11 @@
 /**
- * What a coordinator knows of one transactional id. Each change replaces the whole state, and becomes one record.
+ * A coordinator's state for one transactional id. Each change replaces the whole state and is
+ * written as one record.
  *
- *   Empty --first partition--> Ongoing --end, time-out, takeover--> Prepare… --last marker--> Complete… --> Ongoing, Empty
+ *   Empty --first partition--> Ongoing --end, timeout, takeover--> Prepare… --last marker--> Complete… --> Ongoing, Empty
  *
- * The outcome is decided when a Prepare record is committed. Nothing turns one Prepare into the other.
+ * The outcome is final once a Prepare record is committed. Nothing turns one Prepare state into the
+ * other.
  */
 import type { ProducerIdentity, TransactionOutcome } from '../model/transactions.ts';
 import type { TransactionPartition, TransactionPhase } from './requests.ts';
@@ -11,22 +13,23 @@ import type { TransactionPartition, TransactionPhase } from './requests.ts';
 export interface TransactionState extends ProducerIdentity {
   readonly phase: TransactionPhase;
   /**
-   * The identity before the last new epoch, unless that fenced the producer. A retry names it, also at the next coordinator.
+   * The identity before the last epoch bump, unless that bump fenced the producer. It is how a
+   * retry is recognized, even by the next coordinator.
    */
   readonly previous: ProducerIdentity | undefined;
-  /** The coordinator aborted the last transaction, because its time was over. */
+  /** True if the coordinator aborted the last transaction because it timed out. */
   readonly hasTimedOut: boolean;
-  /** Of the open or the last transaction. 0 before the first. */
+  /** The number of the open or last transaction. 0 before the first one. */
   readonly transactionNumber: number;
   /** Empty unless a transaction is open or ending. */
   readonly partitions: readonly TransactionPartition[];
   readonly timeoutMs: number;
-  /** Of the open or the last transaction. */
+  /** When the open or last transaction began. */
   readonly startedMs: number | undefined;
   readonly updatedMs: number;
 }
 
-/** Its markers are being written. */
+/** True while the transaction's markers are being written. */
 export function isEnding({ phase }: TransactionState): boolean {
   return phase === 'PrepareCommit' || phase === 'PrepareAbort';
 }
@@ -35,7 +38,9 @@ export function isOpen(state: TransactionState): boolean {
   return state.phase === 'Ongoing' || isEnding(state);
 }
 
-/** Undefined unless a transaction is ending, or was the last thing that happened. */
+/**
+ * The outcome of the transaction that is ending or has just ended. Undefined in any other phase.
+ */
 export function outcomeOf({ phase }: TransactionState): TransactionOutcome | undefined {
   if (phase === 'PrepareCommit' || phase === 'CompleteCommit') return 'commit';
   return phase === 'PrepareAbort' || phase === 'CompleteAbort' ? 'abort' : undefined;

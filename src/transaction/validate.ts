@@ -1,7 +1,10 @@
-/** Checks requests that are wrong in any state of their transactional id. */
+/** Rejects requests that are invalid regardless of the state of their transactional id. */
 import { BrokerError } from '../model/errors.ts';
 
-/** Kafka has no bound. Kafka Connect, Streams and Flink make ids of up to a few hundred characters. */
+/**
+ * Kafka has no limit. Kafka Connect, Streams and Flink generate ids of up to a few hundred
+ * characters.
+ */
 const ID_LENGTH_MAX = 1000;
 
 export function checkTransactionalId(transactionalId: string): void {
@@ -12,7 +15,7 @@ export function checkTransactionalId(transactionalId: string): void {
       `The transactional id has ${length} characters; the maximum is ${ID_LENGTH_MAX}.`,
     );
   }
-  // Two such texts could become the same bytes.
+  // Two different strings with lone surrogates could encode to the same bytes.
   if (/\p{Surrogate}/u.test(transactionalId)) {
     throw invalid('The transactional id is not well-formed text.');
   }

@@ -1,4 +1,7 @@
-/** Who should read what. Racks play no part, as in Kafka's two assignors. */
+/**
+ * The server-side assignors, which decide which member reads which partitions. Like Kafka's two
+ * assignors, they ignore racks.
+ */
 import type { Uuid } from '../../model/ids.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import { keyOf, numberIn, topicIdIn, type Partitions } from './partitions.ts';
@@ -8,11 +11,11 @@ export interface Subscriber {
   readonly groupInstanceId: string | undefined;
   /** Only topics that are to be assigned. */
   readonly topics: ReadonlySet<Uuid>;
-  /** Its last target. No partition is in two of them. */
+  /** The member's previous target. Targets never overlap. */
   readonly before: Partitions;
 }
 
-/** How many partitions each topic has. Each has at least one subscriber. */
+/** The partition count of each topic. Every topic has at least one subscriber. */
 export type PartitionCounts = ReadonlyMap<Uuid, number>;
 
 /** Returns the targets in the order of the subscribers. */
@@ -24,7 +27,10 @@ export const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
   ['range', range],
 ]);
 
-/** Neighbouring partitions, and the same numbers of all topics of the same size. Static members keep their place in the order. */
+/**
+ * Gives each member a contiguous range, with the same partition numbers in all topics of the same
+ * size. Static members keep their position in the order.
+ */
 function range(subscribers: readonly Subscriber[], counts: PartitionCounts): Partitions[] {
   const hands = subscribers.map((subscriber) => ({
     place:
@@ -51,7 +57,9 @@ interface Hand {
   readonly keys: PartitionKey[];
 }
 
-/** Members keep what they have, unless one with at least two partitions fewer could read it. */
+/**
+ * Members keep their partitions, unless a member with at least two fewer partitions could take one.
+ */
 function uniform(subscribers: readonly Subscriber[], counts: PartitionCounts): Partitions[] {
   const hands = subscribers.map(({ topics, before }): Hand => {
     const isKept = (key: PartitionKey) =>
@@ -71,7 +79,10 @@ function uniform(subscribers: readonly Subscriber[], counts: PartitionCounts): P
   return hands.map(({ keys }) => new Set(keys));
 }
 
-/** All read the same topics. Those that have the most keep the extra partitions, so as few move as possible. */
+/**
+ * For members that all subscribe to the same topics. Those with the most partitions keep the extra
+ * ones, so as few as possible move.
+ */
 function dealAlike(hands: readonly Hand[], free: PartitionKey[]): void {
   const total = hands.reduce((sum, { keys }) => sum + keys.length, free.length);
   const shares = hands
@@ -81,7 +92,8 @@ function dealAlike(hands: readonly Hand[], free: PartitionKey[]): void {
     });
   for (const { keys, size } of shares) {
     if (keys.length <= size) continue;
-    // It gives up the highest numbers of all its topics, and not one whole topic, which may be the busy one.
+    // The member gives up the highest-numbered partitions across all its topics rather than one
+    // whole topic, which might be the busy one.
     keys.sort((a, b) => numberIn(a) - numberIn(b) || (a < b ? -1 : 1));
     for (const key of keys.splice(size)) free.push(key);
   }
@@ -101,11 +113,17 @@ interface Reader {
 interface Pile {
   readonly free: readonly PartitionKey[];
   readonly readers: Reader[];
-  /** Only readers that have something of the topic. Most have nothing if there are many topics and many members. */
+  /**
+   * Contains only the readers that hold a partition of the topic. With many topics and many
+   * members, most hold none.
+   */
   readonly held: Map<Reader, PartitionKey[]>;
 }
 
-/** Each move makes the sizes more even, so this ends. */
+/**
+ * For members with different subscriptions. Each move makes the sizes more even, so the loop
+ * terminates.
+ */
 function dealUnlike(
   hands: readonly Hand[],
   free: ReadonlyMap<Uuid, readonly PartitionKey[]>,
@@ -124,7 +142,7 @@ function dealUnlike(
   for (const pile of piles) for (const key of pile.free) give(pile, poorest(pile), key);
   for (let open = piles; open.length > 0;) {
     const moved = open.filter((pile) => moveOne(pile));
-    // Only a round over all topics in which nothing moves shows that it is done.
+    // Stop only after a pass over all topics in which nothing moves.
     open = moved.length > 0 || open === piles ? moved : piles;
   }
   for (const { held } of piles)

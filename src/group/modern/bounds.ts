@@ -1,6 +1,7 @@
 /**
- * How large a consumer group may be. One decision is one batch, and the largest decisions touch every member and every
- * partition: all targets, or the end of all members. So each has its part of a batch.
+ * Size limits for a consumer group. Each decision is written as one batch, and the largest
+ * decisions (recomputing all targets, or removing all members) touch every member and every
+ * partition. So each kind of data is limited to a fraction of a batch.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Turn } from '../turn.ts';
@@ -10,9 +11,15 @@ import type { Profile } from './records.ts';
 
 /** A partition takes up to 22 bytes in a target and 30 in a member's progress. */
 const BATCH_BYTES_PER_PARTITION = 128;
-/** For the keys of all members, for the profile of one, and for the topics of one regex. */
+/**
+ * The fraction of a batch allowed for each of these: the keys of all members, one member's profile,
+ * and the topics of one regex.
+ */
 const BATCH_PART = 1 / 16;
-/** Members that are in may have more than new ones: a refusal would end them for good. */
+/**
+ * Existing members get higher limits than new ones, because a rejection would be fatal to the
+ * client.
+ */
 const GROWTH = 3 / 2;
 
 export function partitionsMax({ settings }: Turn): number {
@@ -23,7 +30,7 @@ export function partBytesMax({ settings }: Turn): number {
   return settings.batchBytesMax * BATCH_PART;
 }
 
-/** Whether what members bring along may not grow any more. */
+/** True if the data that members supply may not grow any further. */
 export function isStateFull({ state, settings }: Turn): boolean {
   return state.ahead.sizeBytes >= settings.stateBytesMax * GROWTH;
 }
@@ -32,11 +39,11 @@ interface Applicant {
   readonly groupId: string;
   readonly memberId: string;
   readonly profile: Profile;
-  /** The member that it is, or replaces. Undefined: it is new. */
+  /** The existing member that this one is or replaces. Undefined for a new member. */
   readonly before: ConsumerMember | undefined;
 }
 
-/** To be asked before anything is changed. `group` is undefined if there is none yet. */
+/** Call this before changing anything. `group` is undefined if the group does not exist yet. */
 export function requireRoom(
   turn: Turn,
   group: ConsumerGroup | undefined,

@@ -1,4 +1,7 @@
-/** The changes of a consumer group that are on record. Each changes the group and writes its record, so the two never differ. */
+/**
+ * The persistent changes to a consumer group. Each function updates the group and writes the
+ * matching record, so the two never diverge.
+ */
 import { invariant } from '../../base/invariant.ts';
 import { areSameBytes } from '../../base/same-bytes.ts';
 import { bytesOf } from '../member.ts';
@@ -15,7 +18,7 @@ import {
 } from './records.ts';
 
 const INT32_MAX = 0x7fff_ffff;
-/** What a record of a member needs in a batch besides the two ids and its partitions. */
+/** The size of a member's record in a batch, excluding the two ids and its partitions. */
 const RECORD_BYTES = 64;
 
 function write<Kind extends RecordKind>(
@@ -39,14 +42,17 @@ export function setEpoch(
   write(turn, group, ['group'], { epoch, topicsHash });
 }
 
-/** The targets are outdated. `reason` is for the history of the group, if no rebalance is under way. */
+/**
+ * Marks the targets as outdated. `reason` goes into the group's history, unless a rebalance is
+ * already in progress.
+ */
 export function raiseEpoch(turn: Turn, group: ConsumerGroup, reason: string): void {
   if (group.epoch === group.assignmentEpoch)
     turn.note({ kind: 'rebalance-began', groupId: group.id, reason });
   setEpoch(turn, group, group.epoch + 1);
 }
 
-/** The targets are those of the group's epoch. */
+/** Records that the targets are up to date with the group epoch. */
 export function setAssigned(turn: Turn, group: ConsumerGroup): void {
   group.assignmentEpoch = group.epoch;
   turn.homeOf(group).stateSinceMs = turn.dateMs;
@@ -58,7 +64,10 @@ export function keyBytesOf(groupId: string, memberId: string, { regex = '' }: Pr
   return RECORD_BYTES + utf8Length(groupId + memberId + regex);
 }
 
-/** Without a record: for a member that is on record, or as the first step of `addMember`. */
+/**
+ * Adds a member without writing a record: either it is being restored from the log, or this is the
+ * first step of `addMember`.
+ */
 export function enter(group: ConsumerGroup, member: ConsumerMember): void {
   const { memberId, profile, progress } = member;
   invariant(!group.members.has(memberId), 'a member is added once');
@@ -89,7 +98,7 @@ export function dropMember(turn: Turn, group: ConsumerGroup, member: ConsumerMem
   group.stir(turn.nowMs);
 }
 
-/** Writes nothing if it is the same as before. */
+/** Writes nothing if the profile is unchanged. */
 export function setProfile(
   turn: Turn,
   group: ConsumerGroup,
@@ -136,7 +145,7 @@ export function setProgress(
   if (hasFreed) group.stir(turn.nowMs);
 }
 
-/** Null: no member has this regex any more. */
+/** `topics` is null if no member uses this regex anymore. */
 export function setResolved(
   turn: Turn,
   group: ConsumerGroup,

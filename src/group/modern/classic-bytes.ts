@@ -14,9 +14,12 @@ interface TopicPartitions {
 
 export interface ClassicSubscription {
   readonly version: number;
-  /** Sorted, each once. */
+  /** Sorted and deduplicated. */
   readonly topics: readonly string[];
-  /** What a cooperative consumer keeps while it joins. Others give everything back first. */
+  /**
+   * The partitions that a cooperative consumer keeps while it rejoins. Eager consumers revoke
+   * everything first.
+   */
   readonly owned: readonly TopicPartitions[];
   readonly rackId: string | undefined;
 }
@@ -24,7 +27,10 @@ export interface ClassicSubscription {
 const VERSION_MAX = 3;
 const RACK_BYTES_MAX = 255;
 
-/** Undefined if the bytes are not one. Some clients name a version and leave out its fields. */
+/**
+ * Returns undefined if the bytes are not a valid subscription. Some clients declare a version but
+ * omit its fields.
+ */
 export function decodeSubscription(metadata: Uint8Array): ClassicSubscription | undefined {
   return read(metadata, (reader) => {
     const version = Math.min(Math.max(reader.int16(), 0), VERSION_MAX);
@@ -44,7 +50,9 @@ export function decodeSubscription(metadata: Uint8Array): ClassicSubscription | 
   });
 }
 
-/** Undefined if the bytes are not one. No bytes at all assign nothing. */
+/**
+ * Returns undefined if the bytes are not a valid assignment. An empty array is an empty assignment.
+ */
 export function decodeAssignment(
   assignment: Uint8Array,
 ): { readonly topics: readonly TopicPartitions[]; readonly hasUserData: boolean } | undefined {
@@ -71,12 +79,12 @@ export function encodeAssignment(topics: readonly TopicPartitions[], version: nu
   return writer.int32(0).finish();
 }
 
-/** Leaves out what no topic can be called. */
+/** Drops names that are too long to be topic names. */
 export function sortedNames(names: readonly string[]): string[] {
   return [...new Set(names)].filter(({ length }) => length <= TOPIC_NAME_LENGTH_MAX).toSorted();
 }
 
-/** In the order of their names. Leaves out deleted topics. */
+/** Sorted by topic name. Omits deleted topics. */
 export function named(
   cluster: ConsumerGroupContext,
   keys: Iterable<PartitionKey>,
@@ -112,7 +120,7 @@ function partitionsIn(reader: ByteReader): TopicPartitions[] {
   }));
 }
 
-/** Returns its length. */
+/** Returns the length of the user data. */
 function skipUserData(reader: ByteReader): number {
   return reader.remaining === 0 ? 0 : reader.bytes(Math.max(reader.int32(), 0)).length;
 }

@@ -1,6 +1,7 @@
 /**
- * Members that speak the classic protocol in a consumer group. The coordinator assigns for them too: a join reports what the
- * member owns and is answered at once, a sync fetches its partitions, and a heartbeat tells it when to join again.
+ * Handles classic-protocol members of a consumer group. The coordinator computes their assignments
+ * too: a join reports what the member owns and gets an immediate response, a sync fetches its
+ * partitions, and a heartbeat tells it when to rejoin.
  */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { because, handOutId } from '../join.ts';
@@ -59,7 +60,7 @@ export function classicJoin(
   else member = replace(turn, group, member, { memberId, profile });
   group.hear(member, turn.nowMs);
   assignIfDue(turn, group);
-  // A static member that is back owns nothing, whatever it remembers.
+  // A restarted static member owns nothing, regardless of what it reports.
   const owned = identified(group.cluster, isKnown ? subscription.owned : []);
   reconcile(turn, group, member, { epoch: member.progress.epoch, owned });
   member.duty = undefined;
@@ -101,7 +102,7 @@ export function classicSync(
   downgradeIfDue(turn, group);
 }
 
-/** Writes nothing, as in a classic group: it is answered also while the log takes nothing. */
+/** Writes nothing, as in a classic group, so it works even while the log accepts no writes. */
 export function classicHeartbeat(
   turn: Turn,
   group: ConsumerGroup,
@@ -121,7 +122,7 @@ export function classicHeartbeat(
   turn.answer(token, { kind: 'heartbeat' });
 }
 
-/** Administrators remove members of either protocol with it. */
+/** Administrators also use LeaveGroup to remove members of either protocol. */
 export function classicLeave(
   turn: Turn,
   group: ConsumerGroup,
@@ -174,7 +175,10 @@ function memberOfEpoch(group: ConsumerGroup, identity: MemberIdentity): Consumer
   return member;
 }
 
-/** Classic members name their partitions by topic. Every client joins again after this error. */
+/**
+ * Classic members identify partitions by topic name, which requires current metadata. Every client
+ * rejoins after this error.
+ */
 function requireKnownTopics(turn: Turn, group: ConsumerGroup): void {
   if (isMetadataBehind(turn, group)) throw new BrokerError('REBALANCE_IN_PROGRESS');
 }
@@ -199,7 +203,7 @@ function profileOf(request: JoinGroupRequest, { topics, rackId }: ClassicSubscri
     regex: undefined,
     assignor: undefined,
     rebalanceTimeoutMs: rebalanceTimeoutMs > 0 ? rebalanceTimeoutMs : sessionTimeoutMs,
-    // Copies: they may be views of a large frame.
+    // Copy the bytes, because they may be views of a large frame.
     classicProtocols: request.protocols.map(({ name, metadata }) => ({
       name,
       metadata: new Uint8Array(metadata),

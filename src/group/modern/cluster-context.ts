@@ -14,12 +14,12 @@ export interface ConsumerTimes {
 
 export type MigrationPolicy = 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
 
-/** All answers come from this broker's metadata, which may lag behind when a coordinator takes office. */
+/** Backed by this broker's metadata, which may lag behind when a coordinator becomes active. */
 export interface ConsumerGroupContext {
   readonly migrationPolicy: MigrationPolicy;
   topic(name: string): KnownTopic | undefined;
   nameOf(topicId: Uuid): string | undefined;
-  /** The topics that a regex can match: all but the broker's own. */
+  /** The topics that a regex can match: all except internal topics. */
   topicNames(): readonly string[];
   hasLeader(topicId: Uuid, partition: number): boolean;
   timesOf(groupId: string): ConsumerTimes;

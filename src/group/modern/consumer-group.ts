@@ -1,12 +1,13 @@
 /**
- * A group with the new consumer protocol (KIP-848) as its coordinator knows it. Its home is a `Group`, which stays empty and
- * keeps what all groups have: offsets, their expiry and the past.
+ * The coordinator's view of a group that uses the new consumer protocol (KIP-848). It belongs to a
+ * `Group`, its "home", which has no members and holds what all groups have in common: offsets,
+ * their expiry, and the past assignment.
  *
  *   group epoch        rises when members, subscriptions or partitions change
  *   assignment epoch   the group epoch for which the targets were computed (targets.ts)
  *   member epoch       the assignment epoch that the member has reached (reconcile.ts)
  *
- * It decides nothing. What is on record changes only through changes.ts.
+ * This class only holds state. Persistent fields change only through changes.ts.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -18,7 +19,10 @@ import type { Profile, Progress, RecordValues } from './records.ts';
 import type { ConsumerGroupContext, ConsumerTimes, TopicFilter } from './cluster-context.ts';
 
 export const JOIN_EPOCH = 0;
-/** A static member has stopped, and keeps its partitions until it returns or its session ends. */
+/**
+ * The epoch of a static member that has shut down. It keeps its partitions until it returns or its
+ * session expires.
+ */
 export const AWAY_EPOCH = -2;
 
 export const NO_PROGRESS: Progress = {
@@ -29,7 +33,7 @@ export const NO_PROGRESS: Progress = {
   revoking: NO_GRANTS,
 };
 
-/** A heartbeat whose answer waits for news. */
+/** A long-polling heartbeat, whose response is held until something changes. */
 export interface HeldHeartbeat {
   readonly token: number;
   readonly untilMs: number;
@@ -37,11 +41,11 @@ export interface HeldHeartbeat {
   readonly wasPending: boolean;
 }
 
-/** When the topics of a regex are looked for: regex.ts. */
+/** Schedules the search for the topics that match a regex: see regex.ts. */
 export interface Resolution {
   dueAtMs: number;
   beganAtMs: number;
-  /** Set while the names are gone through, a slice in each turn. */
+  /** Set while a search is in progress. Each turn checks a slice of the topic names. */
   search: Search | undefined;
 }
 
@@ -58,17 +62,20 @@ export class ConsumerMember {
   progress = NO_PROGRESS;
   target: Partitions = NO_PARTITIONS;
   sessionDeadlineMs = Number.POSITIVE_INFINITY;
-  /** What the group waits for, and until when: partitions, or a classic member's join or sync. */
+  /**
+   * What the group is waiting for this member to do, and the deadline: revoke partitions or, for a
+   * classic member, join or sync.
+   */
   duty: { readonly kind: 'revoke' | 'join' | 'sync'; readonly byMs: number } | undefined;
   held: HeldHeartbeat | undefined;
-  /** It has reported just the partitions that it is assigned. */
+  /** True if the member has reported owning exactly its assigned partitions. */
   hasConfirmed = false;
-  /** Undefined until this coordinator hears from it. */
+  /** Undefined until this coordinator receives a request from the member. */
   mayDescribe: TopicFilter | undefined;
-  /** Undefined: before this coordinator. */
+  /** Undefined if the member joined before this coordinator became active. */
   joinedAtMs: number | undefined;
   heardAtMs = 0;
-  /** Set from the end of its connection until something comes from it again. */
+  /** Set from when the member's connection ends until its next request. */
   connection: MemberSigns['connection'];
 
   constructor(memberId: string, profile: Profile) {
@@ -98,12 +105,15 @@ export class ConsumerGroup {
   assignmentEpoch = 0;
   readonly members = new Map<string, ConsumerMember>();
   readonly byInstance = new Map<string, ConsumerMember>();
-  /** Who has each partition, or must still give it back. */
+  /** The owner of each partition, including owners that have yet to revoke it. */
   readonly owners = new Map<PartitionKey, ConsumerMember>();
   readonly resolved = new Map<string, RecordValues['regex']>();
   /** One for each regex that a member has. */
   readonly resolutions = new Map<string, Resolution>();
-  /** What the last targets were made of, also the partitions of members that have gone since. */
+  /**
+   * The partition counts from which the last targets were computed, including partitions of members
+   * that have since left.
+   */
   partitionCounts: ReadonlyMap<Uuid, number> = new Map();
   /** The size of one record for each member, without values. */
   keyBytes = 0;
@@ -111,11 +121,11 @@ export class ConsumerGroup {
   profileBytes = 0;
   /** Targets are not computed again before this time. */
   assignableAtMs = 0;
-  /** When to look whether the subscribed topics have changed. */
+  /** When to check whether the subscribed topics have changed. */
   lookAtMs = Number.POSITIVE_INFINITY;
-  /** Something has changed that may be news for a heartbeat that is held. */
+  /** True if something has changed that a held heartbeat may need to report. */
   isStirred = false;
-  /** Never later than the first of its deadlines, but perhaps before it. */
+  /** Never later than the group's first deadline, but may be earlier. */
   wakeAtMs = Number.POSITIVE_INFINITY;
 
   constructor(id: string, cluster: ConsumerGroupContext) {
@@ -134,12 +144,15 @@ export class ConsumerGroup {
     return 'Stable';
   }
 
-  /** Whether the member has its target. */
+  /** True if the member has reached its target assignment. */
   hasArrived({ progress }: ConsumerMember): boolean {
     return progress.state === 'stable' && progress.epoch === this.assignmentEpoch;
   }
 
-  /** The names that it subscribes to, and what its regex has matched so far. A name may be in both. */
+  /**
+   * The topics that the member subscribes to by name, plus those that its regex has matched so far.
+   * May contain duplicates.
+   */
   topicsOf({ profile: { topics, regex } }: ConsumerMember): readonly string[] {
     const matched = regex === undefined ? undefined : this.resolved.get(regex)?.topics;
     return matched === undefined ? topics : [...topics, ...matched];
@@ -149,7 +162,7 @@ export class ConsumerGroup {
     return profile.sessionTimeoutMs ?? this.times.sessionTimeoutMs;
   }
 
-  /** A member that was replaced under its instance id learns just that. */
+  /** Throws FENCED_INSTANCE_ID for a static member that has been replaced. */
   existingMember({
     memberId,
     groupInstanceId,
@@ -163,7 +176,7 @@ export class ConsumerGroup {
     return member;
   }
 
-  /** The member gave a sign of life. */
+  /** Records that the member is alive and renews its session. */
   hear(member: ConsumerMember, nowMs: number): void {
     member.heardAtMs = nowMs;
     member.connection = undefined;
@@ -171,7 +184,10 @@ export class ConsumerGroup {
     this.wakeBy(member.sessionDeadlineMs);
   }
 
-  /** The member has its rebalance time-out for this. Asking again does not extend it. */
+  /**
+   * Gives the member its rebalance timeout to complete this step. Repeating the call does not
+   * extend the deadline.
+   */
   demand(member: ConsumerMember, kind: 'revoke' | 'join' | 'sync', nowMs: number): void {
     if (member.duty?.kind === kind) return;
     member.duty = { kind, byMs: nowMs + member.profile.rebalanceTimeoutMs };

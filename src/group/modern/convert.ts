@@ -1,4 +1,7 @@
-/** A group changes its protocol while it works. Members keep their partitions, and committed offsets stay. */
+/**
+ * Converts a live group between the classic and the new protocol. Members keep their partitions,
+ * and committed offsets are preserved.
+ */
 import { invariant } from '../../base/invariant.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
@@ -23,7 +26,7 @@ import { consumerRecord, type Profile } from './records.ts';
 import type { ConsumerGroupContext } from './cluster-context.ts';
 import { assignIfDue } from './targets.ts';
 
-/** For a member with the new protocol that joins. Throws before anything is changed. */
+/** Called when a member joins with the new protocol. If it throws, nothing has changed. */
 export function upgrade(turn: Turn, home: Group, instanceId: string | undefined): ConsumerGroup {
   const group = new ConsumerGroup(home.id, turn.state.cluster!);
   const members = home.size === 0 ? [] : convertedMembers(turn, group, instanceId);
@@ -42,7 +45,8 @@ export function upgrade(turn: Turn, home: Group, instanceId: string | undefined)
     addMember(turn, group, member);
     group.wakeBy(member.deadlineMs);
   }
-  // Not every partition has an owner yet, also if the newcomer only replaces a static member.
+  // Some partitions may have no owner yet, even if the joining member only replaces a static
+  // member.
   group.lookBy(turn.nowMs);
   if (members.length > 0) {
     turn.note({
@@ -71,7 +75,7 @@ function convertedMembers(
       'The coordinator may not know all topics yet; try again.',
     );
   }
-  // A client that has no id yet starts over when its join is refused.
+  // A client that has no member id yet starts over when its join is rejected.
   const classic = home.members.filter(
     ({ isNew, groupInstanceId }) => !isNew || groupInstanceId !== undefined,
   );
@@ -93,7 +97,7 @@ function convertedMembers(
   const members = read.map(({ member, profile, owned }, at) => {
     const converted = new ConsumerMember(member.memberId, profile);
     const epoch = home.generationId;
-    // A cooperative member may still read what its last assignment took away.
+    // A cooperative member may still be reading partitions that its last assignment revoked.
     const revoking = take(owned);
     converted.target = new Set(assigned[at]);
     converted.progress = {
@@ -147,7 +151,7 @@ function readMember(home: Group, cluster: ConsumerGroupContext, member: Member) 
     classicProtocols: member.protocols,
   };
   const owned = identified(cluster, subscription.owned);
-  // Between join and sync a member has no assignment, and what it kept during its join.
+  // Between join and sync, a member has no assignment and owns only what it kept during its join.
   const assigned = member.assignment.length === 0 ? owned : identified(cluster, assignment.topics);
   return { member, profile, assigned, owned };
 }
@@ -159,7 +163,7 @@ function notConverted(why: string): BrokerError {
   );
 }
 
-/** Members have gone. */
+/** Call this after removing members. */
 export function afterLoss(turn: Turn, group: ConsumerGroup, reason: string): void {
   if (downgradeIfDue(turn, group)) return;
   raiseEpoch(turn, group, reason);
@@ -168,8 +172,9 @@ export function afterLoss(turn: Turn, group: ConsumerGroup, reason: string): voi
 }
 
 /**
- * A group of only classic members becomes classic again. It waits until all have the latest epoch, which becomes the
- * generation: a member with another one could not commit what it has read.
+ * Converts a group back to classic once it has only classic members. It waits until all of them
+ * have the latest epoch, which becomes the generation: a member with a different epoch could not
+ * commit its offsets.
  */
 export function downgradeIfDue(turn: Turn, group: ConsumerGroup): boolean {
   const { cluster } = group;
@@ -214,7 +219,8 @@ export function downgradeIfDue(turn: Turn, group: ConsumerGroup): boolean {
   }
   home.protocolName = protocolName;
   home.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, turn.dateMs);
-  // Assignments without a leader tell the next coordinator that this rebalance is due.
+  // A record with assignments but no leader tells the next coordinator that this rebalance is still
+  // due.
   turn.writeGeneration(home);
   rebalance(turn, home, 'the group changes to the classic protocol');
   return true;
@@ -257,7 +263,7 @@ function recordedOf(
   };
 }
 
-/** In the version of its subscription. */
+/** Encodes the member's assignment in the same version as its subscription. */
 export function classicAssignmentOf(
   { cluster }: ConsumerGroup,
   { profile, progress }: ConsumerMember,

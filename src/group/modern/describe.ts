@@ -1,4 +1,4 @@
-/** What tools see of a consumer group, and what it learns of its members' connections. */
+/** Describes a consumer group to tools, and tracks the state of its members' connections. */
 import { RETURN_MS_MAX } from '../group.ts';
 import type {
   ClientGoneRequest,
@@ -67,7 +67,10 @@ export function signsOfConsumers(group: ConsumerGroup): MemberSigns[] {
   });
 }
 
-/** The membership goes on, because the client repeats its request over another connection. One that does so at once gets less time. */
+/**
+ * The member stays in the group, because the client retries over another connection. A client that
+ * retries immediately gets a shorter session.
+ */
 export function connectionEnded(
   group: ConsumerGroup,
   member: ConsumerMember,

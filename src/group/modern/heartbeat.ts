@@ -25,7 +25,10 @@ import { assignIfDue } from './targets.ts';
 import { checkHeartbeat, isFull } from './validate.ts';
 
 export interface GuardedHeartbeat extends ConsumerHeartbeatRequest {
-  /** Which topics its regex may match. Undefined: the request was passed on by another broker, and nobody here knows. */
+  /**
+   * Which topics the member's regex may match. Undefined if another broker forwarded the request,
+   * so the permissions are unknown.
+   */
   readonly mayDescribe?: TopicFilter | undefined;
 }
 
@@ -37,7 +40,7 @@ export function consumerHeartbeat(turn: Turn, request: GuardedHeartbeat, token: 
   const { group, member } =
     request.memberEpoch === JOIN_EPOCH ? join(turn, request) : carryOn(turn, request, owned);
   release(turn, group, member);
-  // Searches have not asked for its rights since its connection ended.
+  // Regex searches have not checked this member's permissions since its connection ended.
   if (member.connection !== undefined) hideForbidden(turn, group, member);
   group.hear(member, turn.nowMs);
   resolveSome(turn, group);
@@ -68,7 +71,8 @@ export function consumerHeartbeat(turn: Turn, request: GuardedHeartbeat, token: 
   }
   answer(turn, group, member, {
     token,
-    // An earlier response with the assignment may have gone to a request that the member had given up.
+    // The assignment may have been sent earlier in response to a request that the member had
+    // already abandoned.
     withAssignment: hasNews || isFull(request) || !member.hasConfirmed,
     mayWait: request.waitMs !== undefined,
   });
@@ -79,7 +83,9 @@ interface Found {
   readonly member: ConsumerMember;
 }
 
-/** Always allowed, also for a member that is in: its first answer may have been lost. */
+/**
+ * Joining is always allowed, even for an existing member: its first response may have been lost.
+ */
 function join(turn: Turn, request: GuardedHeartbeat): Found {
   const { groupId, groupInstanceId, mayDescribe } = request;
   const memberId = request.memberId || turn.state.randomId();
@@ -87,7 +93,7 @@ function join(turn: Turn, request: GuardedHeartbeat): Found {
   const home = turn.groupOrNew(groupId);
   if (home.isPending(memberId) || home.member(memberId) !== undefined) throw idIsTaken();
   if (home.consumers === undefined) {
-    // A member that is refused converts nothing.
+    // Check the limits first, so that a rejected member does not convert the group.
     requireRoom(turn, undefined, { groupId, memberId, profile, before: undefined });
   }
   const group = home.consumers ?? upgrade(turn, home, groupInstanceId);
@@ -114,7 +120,10 @@ function idIsTaken(): BrokerError {
   return invalid('Another member of the group has this member id.');
 }
 
-/** A classic owner never says that it goes, and neither does a process that was killed. Its connection tells. */
+/**
+ * Neither a classic member nor a killed process releases its instance id. A killed process is
+ * recognized by its closed connection.
+ */
 function requireReleased(owner: ConsumerMember): void {
   if (owner.isAway || owner.isClassic || owner.connection?.how === 'closed') return;
   throw new BrokerError(
@@ -151,7 +160,10 @@ function carryOn(turn: Turn, request: GuardedHeartbeat, owned: Partitions | unde
   return { group, member };
 }
 
-/** The answer with its new epoch was lost. It must have nothing that another member may have by now. */
+/**
+ * True if the response with the member's new epoch was lost. The member must not own any partition
+ * that may since have gone to another member.
+ */
 function hasMissedAnswer(
   turn: Turn,
   group: ConsumerGroup,
@@ -184,7 +196,10 @@ function leave(turn: Turn, request: GuardedHeartbeat, token: number): void {
   turn.answer(token, { kind: 'consumer-heartbeat', memberId, memberEpoch, heartbeatIntervalMs: 0 });
 }
 
-/** Kafka says GROUP_ID_NOT_FOUND if the group is gone or classic again. That would stop the client for good. */
+/**
+ * Kafka returns GROUP_ID_NOT_FOUND if the group is gone or is classic again, but that error is
+ * fatal to the client.
+ */
 function find(turn: Turn, request: GuardedHeartbeat): Found {
   const group = turn.group(request.groupId)?.consumers;
   const member = group?.existingMember(request);
@@ -193,7 +208,7 @@ function find(turn: Turn, request: GuardedHeartbeat): Found {
   return { group, member };
 }
 
-/** What the request leaves out stays as it was. */
+/** Fields that the request omits keep their previous values. */
 function profileOf(request: GuardedHeartbeat, before: Profile | undefined): Profile {
   const regex = (request.regex ?? before?.regex) || undefined;
   if (regex !== undefined && regex !== before?.regex) {

@@ -1,4 +1,7 @@
-/** The answers to heartbeats. Our own client lets one without news wait, and so hears of each step of a rebalance at once. */
+/**
+ * Builds heartbeat responses. Flotilla's own client lets the coordinator hold a heartbeat until
+ * something changes, so it learns of each rebalance step immediately.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { ConsumerHeartbeatResponse } from '../requests.ts';
 import type { Turn } from '../turn.ts';
@@ -7,7 +10,7 @@ import type { ConsumerGroup, ConsumerMember, HeldHeartbeat } from './consumer-gr
 import { topicIdIn } from './partitions.ts';
 import { reconcile } from './reconcile.ts';
 
-/** A member that must ask for its partitions does so this often. */
+/** The heartbeat interval for a member that has to poll for its partitions. */
 const PENDING_INTERVAL_MS = 500;
 
 export function intervalOf(group: ConsumerGroup, { profile }: ConsumerMember): number {
@@ -59,7 +62,7 @@ export function hold(
   group.wakeBy(held.untilMs);
 }
 
-/** Answers the heartbeat of the member that is held, if there is one. */
+/** Responds to the member's held heartbeat, if there is one. */
 export function release(
   turn: Turn,
   group: ConsumerGroup,
@@ -70,7 +73,8 @@ export function release(
   if (held === undefined) return;
   answer(turn, group, member, {
     token: held.token,
-    // The news may have gone to a heartbeat that came late, and whose answer the client no longer waited for.
+    // The change may have been sent in response to a delayed heartbeat that the client was no
+    // longer waiting for.
     withAssignment: hasNews || held.isFull || !member.hasConfirmed,
     mayWait: true,
   });
@@ -81,13 +85,13 @@ export function refuseHeld(turn: Turn, member: ConsumerMember, error: BrokerErro
   if (held !== undefined) turn.refuse(held.token, error);
 }
 
-/** Nobody would take the answer. */
+/** Drops a held heartbeat whose client has disconnected. */
 export function forgetHeld(turn: Turn, token: number): void {
   const member = turn.state.held.get(token);
   if (member !== undefined) take(turn, member);
 }
 
-/** Answers the heartbeats that have news, or have waited long enough. */
+/** Responds to the held heartbeats that have a change to report or have waited long enough. */
 export function releaseDue(turn: Turn, group: ConsumerGroup): void {
   const { isStirred } = group;
   group.isStirred = false;
@@ -95,7 +99,7 @@ export function releaseDue(turn: Turn, group: ConsumerGroup): void {
     const { held, progress } = member;
     if (held === undefined) continue;
     if (turn.isHalfFull) return group.stir(turn.nowMs);
-    // What it owned when it asked may have changed since.
+    // The partitions that the member owned when it sent the heartbeat may have changed since.
     if (isStirred) reconcile(turn, group, member, { epoch: progress.epoch, owned: undefined });
     const hasNews = member.progress !== progress || (held.wasPending && !isPending(group, member));
     if (hasNews || held.untilMs <= turn.nowMs) release(turn, group, member, hasNews);

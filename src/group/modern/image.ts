@@ -1,4 +1,7 @@
-/** The part of the image that groups with the new consumer protocol have: the last value of each of their records. */
+/**
+ * The part of the image for groups that use the new consumer protocol: the latest value of each of
+ * their records.
+ */
 import type { GroupRecord } from '../records.ts';
 import {
   decodeConsumerKey,
@@ -8,7 +11,10 @@ import {
   type RecordValues,
 } from './records.ts';
 
-/** Values stay bytes, which snapshots take as they are. Only a new coordinator reads all of them. */
+/**
+ * Values stay encoded, so snapshots can use them as they are. Only a new coordinator decodes all of
+ * them.
+ */
 interface Entry extends ConsumerKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -18,7 +24,7 @@ export class ConsumerImage {
   private readonly groups = new Map<string, Map<string, Entry>>();
   private size = 0;
 
-  /** Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
+  /** If it throws GroupLogTooNew or MalformedBytes, the image is unchanged. */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
     const key = decodeConsumerKey(keyBytes);
     if (valueBytes !== null) decodeConsumerValue(key.kind, valueBytes);
@@ -28,7 +34,7 @@ export class ConsumerImage {
     if (before !== undefined) this.size -= before.key.length + before.value.length;
     if (valueBytes === null) entries.delete(place);
     else {
-      // Copies: they may be views of a large batch.
+      // Copy the bytes, because they may be views of a large batch.
       entries.set(place, {
         ...key,
         key: new Uint8Array(keyBytes),
@@ -68,7 +74,7 @@ export class ConsumerImage {
     return entry && decodeConsumerValue(kind, entry.value);
   }
 
-  /** By member id, or by regex. */
+  /** Yields the group's records of one kind, keyed by member id or by regex. */
   *all<Kind extends RecordKind>(
     kind: Kind,
     groupId: string,
@@ -78,7 +84,7 @@ export class ConsumerImage {
     }
   }
 
-  /** The records that take a whole group away. The group's own comes last, as Kafka has it. */
+  /** The tombstones that delete a whole group. The group's own record comes last, as in Kafka. */
   tombstonesOf(groupId: string): GroupRecord[] {
     const entries = [...(this.groups.get(groupId)?.values() ?? [])];
     const inOrder = entries.toSorted(

@@ -1,4 +1,4 @@
-/** Members of either protocol that come to a consumer group, change, or go. */
+/** Adds, updates and removes the members of a consumer group, for both protocols. */
 import { BrokerError } from '../../model/errors.ts';
 import type { Loss } from '../outcome.ts';
 import type { Turn } from '../turn.ts';
@@ -24,7 +24,10 @@ export function admit(turn: Turn, group: ConsumerGroup, arrival: Arrival): Consu
   return member;
 }
 
-/** A static member is back, perhaps under a new id. It takes over the partitions, and nobody else notices. */
+/**
+ * Replaces a static member that has returned, possibly with a new member id. It keeps its
+ * partitions, and the other members are not affected.
+ */
 export function replace(
   turn: Turn,
   group: ConsumerGroup,
@@ -54,7 +57,9 @@ export function update(
   if (profile.regex !== before.regex) regexChanged(turn, group, member, before.regex);
 }
 
-/** The caller goes on with `afterLoss` of convert.ts, once for all that it removes. */
+/**
+ * The caller must then call `afterLoss` in convert.ts, once for all the members that it removes.
+ */
 export function remove(
   turn: Turn,
   group: ConsumerGroup,
@@ -116,7 +121,8 @@ function subscriptionChanged(
     topics.every((name, at) => name === before.topics[at]);
   if (hasSameTopics && regex === before.regex && assignor === before.assignor) return;
   raiseEpoch(turn, group, `member ${member.memberId} has changed its subscription`);
-  // Clients do not expect a topic that they have just given up, so the next targets cannot wait.
+  // Clients do not expect to be assigned a topic that they have just unsubscribed from, so
+  // recompute the targets immediately.
   const wanted = new Set(group.topicsOf(member).map((name) => group.cluster.topic(name)?.topicId));
   if ([...member.target].some((key) => !wanted.has(topicIdIn(key)))) group.assignableAtMs = 0;
 }

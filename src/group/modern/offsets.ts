@@ -6,8 +6,8 @@ import type { ConsumerImage } from './image.ts';
 import { keyOf } from './partitions.ts';
 
 /**
- * KIP-1251. The answer with a new epoch may still be under way, so an older one counts for the partitions that the member
- * has had since then.
+ * KIP-1251: the response with a new epoch may still be in flight, so an older epoch is accepted for
+ * partitions that the member has owned since that epoch.
  */
 export function checkConsumerCommit(
   group: ConsumerGroup,
@@ -37,7 +37,9 @@ export function checkConsumerCommit(
   );
 }
 
-/** An epoch is in the image before its member hears of it. */
+/**
+ * An epoch reaches the image before its member learns of it, so the image is enough for this check.
+ */
 export function checkConsumerFetch(
   image: ConsumerImage,
   { groupId, memberId, generationId }: FetchOffsetsRequest,

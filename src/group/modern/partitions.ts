@@ -1,10 +1,12 @@
-/** Sets of partitions. They are named by the id of their topic, so a topic that is created again is another one. */
+/**
+ * Sets of partitions. They are keyed by topic id, so a recreated topic counts as a different topic.
+ */
 import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, type PartitionKey } from '../../model/topic-partition.ts';
 import type { PartitionsOfTopic } from '../requests.ts';
 
 export type Partitions = ReadonlySet<PartitionKey>;
-/** Partitions, each with the member's epoch when it got them (KIP-1251). */
+/** Partitions, each with the member epoch at which it was assigned (KIP-1251). */
 export type Grants = ReadonlyMap<PartitionKey, number>;
 
 export const NO_PARTITIONS: Partitions = new Set();
@@ -22,7 +24,8 @@ export function numberIn(key: PartitionKey): number {
 
 export function keysOf(topics: readonly PartitionsOfTopic[]): Set<PartitionKey> {
   const keys = new Set<PartitionKey>();
-  // The numbers come from clients, so they stay out of the table that `partitionKey` keeps.
+  // The partition numbers come from clients, so keep them out of the table that `partitionKey`
+  // maintains.
   for (const { topicId, partitions } of topics) {
     for (const partition of partitions) keys.add(`${topicId}:${partition}`);
   }
@@ -33,7 +36,7 @@ export function keyOf(topicId: Uuid, partition: number): PartitionKey {
   return partitionKey({ topicId, partition });
 }
 
-/** Sorted, so that equal sets are equal bytes. */
+/** Sorted, so that equal sets encode to the same bytes. */
 export function byTopic(keys: Iterable<PartitionKey>): PartitionsOfTopic[] {
   const topics = new Map<Uuid, number[]>();
   for (const key of keys) {

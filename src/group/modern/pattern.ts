@@ -1,27 +1,34 @@
 /**
- * The regex of a subscription, in RE2's syntax as in Kafka. It never goes to `RegExp`: one pattern that backtracks would
- * block the broker for all its partitions. re2js takes the size of the pattern times the length of the name.
+ * The regex of a subscription, in RE2 syntax as in Kafka. It is never passed to `RegExp`, because
+ * one backtracking pattern would block all partitions of the broker. With re2js, matching time is
+ * the size of the pattern times the length of the name.
  */
 import { RE2JS, RE2JSException } from 're2js';
 import { BrokerError } from '../../model/errors.ts';
 
 export interface Pattern {
-  /** About how many steps one character of a name takes at most. */
+  /** The approximate maximum number of steps per character of a name. */
   readonly size: number;
   /** The whole name must match. */
   matches(name: string): boolean;
 }
 
 const LENGTH_MAX = 4096;
-/** With its repetitions written out. */
+/** The limit on the size of a pattern with its repetitions expanded. */
 const SIZE_MAX = 5000;
-/** A class of Unicode, and even more a range of it without case, takes long to compile. Topic names need neither. */
+/**
+ * Unicode classes are slow to compile, and case-insensitive Unicode ranges even more so. Topic
+ * names need neither.
+ */
 const UNICODE_CLASS_SIZE = 100;
 const WIDE_CHARACTER_SIZE = 1000;
-/** A quoted text, an escape, a class, a count, flags, or one character. Each alternative reads on without going back. */
+/**
+ * Matches quoted text, an escape, a class, a repetition count, flags, or one character. None of the
+ * alternatives backtracks.
+ */
 const TOKEN =
   /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|\(\?[imsU-]*\)|[^]/g;
-/** After one of these, a count still repeats what stands before it. */
+/** A repetition count that follows one of these tokens still applies to the preceding operand. */
 const NO_OPERAND = /^(?:[*+?]|\(\?[imsU-]*\)|\\Q\\E)$/;
 
 /** Throws INVALID_REGULAR_EXPRESSION. */

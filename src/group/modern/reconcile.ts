@@ -1,7 +1,8 @@
 /**
- * One step of a member towards its target. It first gives back what it has too much, and its epoch stays meanwhile. Then it
- * takes the target's epoch, and each partition as soon as nobody has it. So a partition never has two owners, and never
- * two in one epoch.
+ * Moves a member one step toward its target assignment. The member first revokes the partitions
+ * that it must give up, keeping its epoch meanwhile. It then moves to the target's epoch and
+ * receives each new partition as soon as it is free. So a partition never has two owners, either at
+ * the same time or in the same epoch.
  */
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { Turn } from '../turn.ts';
@@ -16,10 +17,10 @@ import {
 } from './partitions.ts';
 import type { Progress } from './records.ts';
 
-/** What a member's request says. */
+/** What the member reports in its request. */
 export interface Report {
   readonly epoch: number;
-  /** Undefined: it may have all that it was given. */
+  /** If undefined, the member may still own everything that it was given. */
   readonly owned: Partitions | undefined;
 }
 
@@ -31,7 +32,8 @@ export function reconcile(
 ): void {
   if (group.hasArrived(member)) return;
   const before = member.progress;
-  // No client is told the partitions of a deleted topic, so none would report that it has given them back.
+  // Assignments never list the partitions of a deleted topic, so no client would report having
+  // revoked them.
   const mayHave = (key: PartitionKey): boolean =>
     (report.owned?.has(key) ?? true) && !isDeleted(turn, group, key);
   if ([...before.revoking.keys()].some(mayHave)) return;

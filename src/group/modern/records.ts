@@ -1,6 +1,6 @@
 /**
- * The records of groups with the new consumer protocol, in Kafka's formats: docs/formats/consumer-offsets.md. A null value
- * takes the thing away.
+ * The records of groups that use the new consumer protocol, in Kafka's formats: see
+ * docs/formats/consumer-offsets.md. A null value is a tombstone.
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -26,36 +26,39 @@ import { tooNew, type GroupRecord } from '../records.ts';
 import type { GroupProtocol } from '../requests.ts';
 import { byTopic, keyOf, keysOf, type Grants, type Partitions } from './partitions.ts';
 
-/** What a member has said about itself. */
+/** A member's subscription and settings, as it reported them. */
 export interface Profile {
   readonly groupInstanceId: string | undefined;
   readonly rackId: string | undefined;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Sorted, each once. */
+  /** Sorted and deduplicated. */
   readonly topics: readonly string[];
   readonly regex: string | undefined;
   readonly rebalanceTimeoutMs: number;
   readonly assignor: string | undefined;
-  /** Undefined: the group's. */
+  /** If undefined, the group's session timeout applies. */
   readonly sessionTimeoutMs: number | undefined;
-  /** Only of a member that speaks the classic protocol. */
+  /** Set only for a member that uses the classic protocol. */
   readonly classicProtocols: readonly GroupProtocol[] | undefined;
 }
 
-/** How far a member has come on its way to its target. */
+/** A member's current assignment, and its progress toward its target. */
 export interface Progress {
   readonly epoch: number;
-  /** The epoch that its client still has if the last answer was lost. */
+  /** The epoch that the client still has if the last response was lost. */
   readonly previousEpoch: number;
   readonly state: (typeof MEMBER_STATES)[number];
   readonly assigned: Grants;
-  /** It has been told to give them back, and nobody else gets them until it has. */
+  /**
+   * Partitions that the member has been told to revoke. No other member gets them until it has done
+   * so.
+   */
   readonly revoking: Grants;
 }
 
 export interface RecordValues {
-  /** `topicsHash` stands for the subscribed topics with their partition counts. */
+  /** `topicsHash` is a hash of the subscribed topics and their partition counts. */
   readonly group: { readonly epoch: number; readonly topicsHash: number };
   readonly assignment: { readonly epoch: number; readonly atMs: number };
   readonly profile: Profile;
@@ -69,14 +72,14 @@ export type RecordKind = keyof RecordValues;
 export interface ConsumerKey<Kind extends RecordKind = RecordKind> {
   readonly kind: Kind;
   readonly groupId: string;
-  /** The member id, or the regex. Empty for what a group has only once. */
+  /** The member id, or the regex. Empty for records that exist once per group. */
   readonly name: string;
 }
 
-/** In the order of Kafka's numbers. */
+/** Indexed by Kafka's numeric codes. */
 const MEMBER_STATES = ['stable', 'revoking', 'awaiting'] as const;
 const VALUE_VERSION = 0;
-/** Far from Kafka's own tags. Its readers skip it. */
+/** A tag number far above Kafka's own. Kafka's readers skip the field. */
 const OWN_TAG = 10_000;
 
 interface Format<Value> {

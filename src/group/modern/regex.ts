@@ -1,6 +1,7 @@
 /**
- * Finds the topics of each regex that members subscribe with. Until then a regex matches nothing. Members with the same
- * regex share its topics, so it matches only what all of them may describe.
+ * Resolves each subscription regex to a list of topics. A regex matches nothing until it is
+ * resolved. Members with the same regex share the result, so it includes only topics that all of
+ * them may describe.
  */
 import type { Turn } from '../turn.ts';
 import { isStateFull, partBytesMax } from './bounds.ts';
@@ -9,16 +10,16 @@ import type { ConsumerGroup, ConsumerMember, Resolution } from './consumer-group
 import { compilePattern } from './pattern.ts';
 import type { TopicFilter } from './cluster-context.ts';
 
-/** Topics that come in quick succession cost one search. */
+/** The minimum time between searches, so that a burst of new topics costs only one. */
 const PAUSE_MS = 10_000;
-/** Permissions change without notice. */
+/** Searches are repeated periodically because permissions change without notice. */
 const REFRESH_MS = 600_000;
 const RETRY_MS = 1000;
-/** Steps of a pattern in one turn: a few milliseconds. */
+/** The budget of pattern-matching steps for one turn, which takes a few milliseconds. */
 const SLICE_STEPS = 200_000;
 const STEPS_PER_PERMISSION = 50;
 
-/** Call this when a member with this regex has come or gone. */
+/** Call this when a member with this regex has joined or left. */
 export function regexUsersChanged(
   turn: Turn,
   group: ConsumerGroup,
@@ -36,7 +37,10 @@ export function regexUsersChanged(
   group.wakeBy(turn.nowMs);
 }
 
-/** A member that is new to a regex must not get a topic that only the others may know of, not even until the next search. */
+/**
+ * A member that starts using a regex must not be assigned a topic that only the other members may
+ * describe, not even until the next search.
+ */
 export function hideForbidden(
   turn: Turn,
   group: ConsumerGroup,
@@ -67,7 +71,7 @@ function searchSoon(turn: Turn, group: ConsumerGroup, resolution: Resolution): v
   group.wakeBy(resolution.dueAtMs);
 }
 
-/** One slice of one search, if any is due. */
+/** Runs one slice of one search, if any is due. */
 export function resolveSome(turn: Turn, group: ConsumerGroup): void {
   const dueAtMs = ({ search, dueAtMs: atMs }: Resolution): number => (search ? turn.nowMs : atMs);
   const due = [...group.resolutions].find(([, resolution]) => dueAtMs(resolution) <= turn.nowMs);
@@ -77,7 +81,7 @@ export function resolveSome(turn: Turn, group: ConsumerGroup): void {
 
 function searchOn(turn: Turn, group: ConsumerGroup, regex: string, resolution: Resolution): void {
   const filters = filtersOf(group, regex);
-  // Older metadata would take topics away that an earlier coordinator has found.
+  // Stale metadata would drop topics that an earlier coordinator found.
   const mayLose = !turn.state.isMetadataCurrent && group.resolved.has(regex);
   if (filters === undefined || mayLose) {
     Object.assign(resolution, { search: undefined, dueAtMs: turn.nowMs + RETRY_MS });
@@ -126,7 +130,7 @@ function found(turn: Turn, group: ConsumerGroup, regex: string, matched: readonl
   if (!isSame) raiseEpoch(turn, group, 'a regex matches other topics');
 }
 
-/** Undefined while it is not known what its members may describe. */
+/** Returns undefined while the permissions of the regex's members are unknown. */
 function filtersOf(group: ConsumerGroup, regex: string): TopicFilter[] | undefined {
   const present = usersOf(group, regex).filter(
     (member) => !member.isAway && member.connection === undefined,

@@ -6,7 +6,10 @@ import { NO_PARTITIONS } from './partitions.ts';
 import type { ConsumerGroupContext } from './cluster-context.ts';
 import { partitionCountsInUse, targetsAsAssignments } from './targets.ts';
 
-/** For a new coordinator. Members keep their epochs and partitions, and their time-outs begin anew. */
+/**
+ * Restores a group on a new coordinator. Members keep their epochs and partitions, and their
+ * timeouts restart.
+ */
 export function restoreConsumers(
   home: Group,
   image: ConsumerImage,
@@ -42,7 +45,10 @@ export function restoreConsumers(
   group.lookBy(nowMs);
 }
 
-/** The past of the group names topics, and the metadata may have lacked some when the group was restored. */
+/**
+ * Rebuilds the group's past assignment. It refers to topics by name, and the metadata may have
+ * lacked some of them when the group was restored.
+ */
 export function recallTargets(home: Group): void {
   const { consumers: group } = home;
   if (group && home.past?.isOver === false)

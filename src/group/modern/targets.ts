@@ -1,4 +1,4 @@
-/** When a consumer group gets new targets, and of which topics. */
+/** Decides when a consumer group gets new target assignments, and which topics they cover. */
 import type { Uuid } from '../../model/ids.ts';
 import { beginNewPartitions, datesOfTopics } from '../new-partitions.ts';
 import type { Turn } from '../turn.ts';
@@ -10,14 +10,18 @@ import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import { areSamePartitions, numberIn, topicIdIn } from './partitions.ts';
 import type { KnownTopic } from './cluster-context.ts';
 
-/** A new partition waits this long for its first leader. A client that gets it earlier may not look for it again. */
+/**
+ * How long a new partition is withheld while it has no leader yet. A client that is assigned it
+ * earlier may never look it up again.
+ */
 const YOUNG_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 const LOOK_FOR_ROOM_MS = 30_000;
 
 /**
- * Computes targets if the group's epoch is newer than theirs, or its topics have changed. It does so at most once in the
- * group's assignment interval: otherwise 50 members that start together cost 50 assignments.
+ * Computes new targets if the group epoch is ahead of the assignment epoch, or if the group's
+ * topics have changed. It does so at most once per assignment interval; otherwise 50 members that
+ * start together would cause 50 assignments.
  */
 export function assignIfDue(turn: Turn, group: ConsumerGroup): void {
   const isOutdated = group.epoch > group.assignmentEpoch;
@@ -43,7 +47,7 @@ export function assignIfDue(turn: Turn, group: ConsumerGroup): void {
   assign(turn, group, topics);
 }
 
-/** The one that most members name. */
+/** The assignor that most members ask for. */
 export function assignorOf({ members }: ConsumerGroup): string {
   const votes = new Map([[DEFAULT_ASSIGNOR, 0]]);
   for (const { profile } of members.values()) {
@@ -53,7 +57,10 @@ export function assignorOf({ members }: ConsumerGroup): string {
   return [...votes].reduce((most, one) => (one[1] > most[1] ? one : most))[0];
 }
 
-/** An earlier coordinator knew partitions that this broker has not heard of yet. They must not count as deleted. */
+/**
+ * True if an earlier coordinator assigned partitions that this broker's metadata does not have yet.
+ * They must not be treated as deleted.
+ */
 export function isMetadataBehind(turn: Turn, group: ConsumerGroup): boolean {
   if (turn.state.isMetadataCurrent) return false;
   const { cluster } = group;
@@ -63,7 +70,10 @@ export function isMetadataBehind(turn: Turn, group: ConsumerGroup): boolean {
   });
 }
 
-/** For new-partitions.ts and for the lag, which read classic bytes. */
+/**
+ * Encodes the targets as classic assignment bytes, which new-partitions.ts and the lag calculation
+ * read.
+ */
 export function targetsAsAssignments({ cluster, members }: ConsumerGroup): Uint8Array[] {
   const all = [...members.values()].flatMap(({ target }) => [...target]);
   return [encodeAssignment(named(cluster, all), 0)];
@@ -115,7 +125,10 @@ function subscriberOf(
   return { memberId, groupInstanceId: profile.groupInstanceId, topics: ids, before: target };
 }
 
-/** By name. Topics that the group reads come first, so that a new one never pushes them out. */
+/**
+ * The topics to assign, by name. Topics that the group already reads take priority, so that a new
+ * one never displaces them.
+ */
 function topicsToAssign(
   turn: Turn,
   group: ConsumerGroup,
@@ -145,7 +158,10 @@ function topicsToAssign(
   return { topics, leftOut };
 }
 
-/** Whether the partitions that are new to the group have leaders, or have had time enough to get them. */
+/**
+ * True if the partitions that are new to the group have leaders, or have had enough time to elect
+ * them.
+ */
 function areLed(
   turn: Turn,
   group: ConsumerGroup,
@@ -174,7 +190,10 @@ export function partitionCountsInUse({
   return counts;
 }
 
-/** 52 bits, from two hashes in the manner of FNV-1a. Topic ids are random, so nobody can aim at a collision. */
+/**
+ * A 52-bit hash, built from two FNV-1a-style hashes. Topic ids are random, so a collision cannot be
+ * crafted.
+ */
 function hashOf(topics: Iterable<KnownTopic>): number {
   let [low, high] = [0x811c_9dc5, 0x9e37_79b9];
   for (const { topicId, partitionCount } of topics) {

@@ -1,4 +1,7 @@
-/** What is due in a consumer group without a request: silent members, searches, targets, and heartbeats that are held. */
+/**
+ * Runs the timer-driven work of a consumer group: expiring members, regex searches, new targets,
+ * and held heartbeats.
+ */
 import type { Loss } from '../outcome.ts';
 import { afterEnd } from '../time-outs.ts';
 import type { Turn } from '../turn.ts';
@@ -19,14 +22,17 @@ export function wakeConsumers(turn: Turn, group: ConsumerGroup): void {
   if (group.members.size < sizeBefore) afterLoss(turn, group, 'a member did not answer in time');
   if (turn.homeOf(group).consumers !== group) return;
   for (const step of [resolveSome, assignIfDue, releaseDue]) {
-    // Each may need half a batch. What is left is still due.
+    // Each step may need half a batch. Skipped steps remain due.
     if (turn.isHalfFull) group.wakeBy(turn.nowMs);
     else step(turn, group);
   }
   for (const member of group.members.values()) group.wakeBy(member.deadlineMs);
 }
 
-/** Topics have come, gone or grown: perhaps some that it reads, by name or by regex. */
+/**
+ * Called when topics were created, deleted or given more partitions. The group may subscribe to
+ * some of them, by name or by regex.
+ */
 export function lookAtTopics(turn: Turn, group: ConsumerGroup): void {
   if (group.members.size === 0) return;
   group.lookBy(turn.nowMs);

@@ -1,4 +1,4 @@
-/** Checks heartbeats that are wrong in any state of their group. */
+/** Rejects heartbeats that are invalid regardless of the group's state. */
 import { BrokerError } from '../../model/errors.ts';
 import type { ConsumerHeartbeatRequest } from '../requests.ts';
 import type { GroupSettings } from '../settings.ts';
@@ -6,7 +6,10 @@ import { checkName, checkSessionTimeout, invalid } from '../validate.ts';
 import { ASSIGNORS } from './assignors.ts';
 import { AWAY_EPOCH, JOIN_EPOCH } from './consumer-group.ts';
 
-/** A client sends all of these after any error, because it cannot know what the coordinator has got. */
+/**
+ * A client sends all of these fields after any error, because it cannot know what the coordinator
+ * has received.
+ */
 export function isFull({
   rebalanceTimeoutMs,
   topics,

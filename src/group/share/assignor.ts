@@ -1,12 +1,13 @@
 /**
- * The assignor `simple`: each partition gets a member and each member a partition of each of its topics, as evenly as possible.
- * It does not look at the last assignment, because nobody stops when a partition moves. So nothing of it is stored.
+ * The `simple` assignor. Every partition gets at least one member, and every member gets at least
+ * one partition of each of its topics, as evenly as possible. It ignores the previous assignment,
+ * because moving a partition does not pause any member. So assignments are not stored.
  */
 import { uuid } from '../../model/ids.ts';
 import type { TopicShare } from '../../share/requests.ts';
 import type { StoredMember, StoredTopic } from './records.ts';
 
-/** `members` are by their ids, `topics` likewise. Equal maps give an equal result. */
+/** Both maps are keyed by id. The result is deterministic. */
 export function assignShares(
   members: ReadonlyMap<string, StoredMember>,
   topics: ReadonlyMap<string, StoredTopic>,

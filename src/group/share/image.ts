@@ -1,4 +1,7 @@
-/** What the log of __consumer_offsets says about share groups. It is a part of the image of all groups (../image.ts). */
+/**
+ * The state of share groups in __consumer_offsets. It is part of the image of all groups
+ * (../image.ts).
+ */
 import type { GroupRecord } from '../records.ts';
 import {
   decodeShareKey,
@@ -10,7 +13,7 @@ import {
   type ShareValues,
 } from './records.ts';
 
-/** `size`: the bytes of its record. */
+/** `size` is the size of the entry's record in bytes. */
 type Things<Kind extends ShareKind> = Map<string, ShareValues[Kind] & { readonly size: number }>;
 type OfGroup = { readonly [Kind in ShareKind]: Things<Kind> };
 
@@ -36,7 +39,7 @@ export class ShareImage {
     return this.all('group', groupId).get('')?.epoch ?? 0;
   }
 
-  /** By the names in their keys. */
+  /** The group's entries of one kind, by the name in their key. */
   all<Kind extends ShareKind>(kind: Kind, groupId: string): ReadonlyMap<string, ShareValues[Kind]> {
     return this.groups.get(groupId)?.[kind] ?? NONE;
   }
@@ -50,12 +53,12 @@ export class ShareImage {
     return bytes;
   }
 
-  /** Throws GroupLogTooNew or MalformedBytes: then nothing has changed. */
+  /** If it throws GroupLogTooNew or MalformedBytes, the image is unchanged. */
   replay(keyBytes: Uint8Array, valueBytes: Uint8Array | null): void {
     this.put(decodeShareKey(keyBytes), valueBytes, keyBytes.length);
   }
 
-  /** Replayed in this order, they give an equal image. */
+  /** Replaying the records in this order reproduces the image. */
   *records(): Generator<GroupRecord, void, undefined> {
     for (const groupId of this.groups.keys()) {
       for (const kind of SHARE_KINDS) {

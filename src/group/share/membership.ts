@@ -1,6 +1,7 @@
 /**
- * The members of one share group. Nobody owns a partition, so a change needs no rebalance: it raises the group's epoch, and
- * each member gets the new assignment with its next heartbeat. The log has the members, and this has their signs of life.
+ * The members of one share group. Partitions are not owned exclusively, so a change needs no
+ * rebalance: it raises the group epoch, and each member gets the new assignment with its next
+ * heartbeat. The log stores the members, and this class tracks their liveness.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type {
@@ -17,7 +18,10 @@ import type { ShareTurn } from './share-turn.ts';
 
 interface Presence {
   heardAtMs: number;
-  /** The epochs of its last request and of the answer, which may be lost. Undefined: it has not called this coordinator yet. */
+  /**
+   * The epochs in the member's last request and in the response, which may have been lost.
+   * Undefined until the member contacts this coordinator.
+   */
   epochs: { readonly asked: number; readonly told: number } | undefined;
 }
 
@@ -25,7 +29,7 @@ const LEAVES = -1;
 
 export class ShareMembership {
   readonly id: string;
-  /** No session ends before it. */
+  /** No session expires before this time. */
   wakeAtMs: number;
   private readonly present = new Map<string, Presence>();
   private assigned: { epoch: number; shares: ReturnType<typeof assignShares> } | undefined;
@@ -60,7 +64,7 @@ export class ShareMembership {
     return { kind: 'heartbeat', memberEpoch: epoch, heartbeatIntervalMs, assignment };
   }
 
-  /** What is left when the turn gets long is due at once. */
+  /** Removes expired members. If the turn gets too long, the rest remain due for the next tick. */
   timeOut(share: ShareTurn): void {
     const { sessionTimeoutMs } = share.clusterContext.timesOf(this.id);
     const { turn } = share;
@@ -129,7 +133,7 @@ export class ShareMembership {
   }
 }
 
-/** Refuses before it writes anything. */
+/** Performs all checks before it writes anything. */
 function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
   const { groupId, memberId, clientId, clientHost } = request;
   const before = share.all('member').get(memberId);
@@ -154,9 +158,11 @@ function subscribe(share: ShareTurn, request: HeartbeatRequest): void {
     );
   }
   requireRoomFor(share, memberId, member);
-  // The first member of a group may be all that can shrink its state.
+  // Admit the first member of an existing group even if the coordinator is full: it may be the only
+  // way to shrink the group's state.
   if (!share.exists || share.all('member').size > 0) share.requireRoom();
-  // Those that were awaited come first: they are younger than the subscription.
+  // Handle first the topics that other members were already waiting for, because those were created
+  // after the subscription.
   findAwaitedTopics(share, member.topics);
   findTopics(share, member, true);
   share.write('member', memberId, member);
@@ -188,7 +194,10 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
   return hasSameTopics && fields.every((field) => a[field] === b[field]);
 }
 
-/** Looks for the topics that members have subscribed to, all or `among` these, and that the group does not know yet. */
+/**
+ * Finds subscribed topics that the group has not recorded yet. If `among` is given, does so only if
+ * one of those topics is new.
+ */
 export function findAwaitedTopics(share: ShareTurn, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {
     const topicId = share.clusterContext.topic(name)?.topicId;
@@ -199,7 +208,10 @@ export function findAwaitedTopics(share: ShareTurn, among?: readonly string[]): 
   findTopics(share, { topics: [...awaited], fromBeginning: false });
 }
 
-/** Stores the topics that have come or grown. A lagging broker sees fewer partitions, which changes nothing. */
+/**
+ * Records topics that are new or have more partitions. A lagging broker sees fewer partitions,
+ * which is ignored.
+ */
 function findTopics(
   share: ShareTurn,
   { topics, fromBeginning }: Pick<StoredMember, 'topics' | 'fromBeginning'>,

@@ -1,4 +1,7 @@
-/** What the coordinator does with the positions of a share group: it keeps them for the leaders, and operators change them. */
+/**
+ * The coordinator's handling of share group positions: it stores them for the partition leaders,
+ * and lets operators change them.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import { uuid } from '../../model/ids.ts';
 import { partitionKey, showTopicPartition, type PartitionId } from '../../model/topic-partition.ts';
@@ -22,9 +25,12 @@ import {
 import { utf8Length } from '../records.ts';
 import type { ShareTurn } from './share-turn.ts';
 
-/** The most that the record of a position needs in its batch besides the group id and its unfinished records. */
+/**
+ * The maximum size of a position's record in a batch, excluding the group id and its unfinished
+ * records.
+ */
 const POSITION_BYTES_MAX = 120;
-/** The same for a topic, with its name. */
+/** The same for a topic's record, including the topic name. */
 const TOPIC_BYTES_MAX = 400;
 
 export function openPartition(share: ShareTurn, id: PartitionId): Opened {
@@ -44,7 +50,7 @@ export function openPartition(share: ShareTurn, id: PartitionId): Opened {
   return { kind: 'open', token, state: stored?.state, begins };
 }
 
-/** A full coordinator takes them too: they say what is finished. */
+/** Even a full coordinator accepts these writes, because they record which records are finished. */
 export function writeStates(share: ShareTurn, writes: readonly StateWrite[]): Written {
   const isTaken = writes.map(({ token, version, state, ...id }) => {
     const stored = share.all('partition').get(partitionKey(id));
@@ -88,7 +94,7 @@ function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionP
   return { ...progress, records };
 }
 
-/** As it was stored. A leader that has the partition open knows better. */
+/** The state as last stored. A leader that has the partition open has more recent information. */
 function stateOf({ isArchiving, dueInMs }: StoredRange): RecordState {
   if (isArchiving) return 'archiving';
   return dueInMs === undefined ? 'available' : 'delayed';
@@ -99,11 +105,11 @@ export function setOffsets(
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
   share.requireEmpty();
-  // Setting an offset that the group has already shrinks the state, so a full coordinator allows it.
+  // Overwriting an existing offset shrinks the state, so even a full coordinator allows it.
   const isKnown = share.exists && request.partitions.every(({ topic }) => hasTopic(share, topic));
   if (!isKnown) share.requireRoom();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
-  // If a partition is named more than once, its last offset counts.
+  // If a partition is listed more than once, its last offset wins.
   const lastAt = new Map(request.partitions.map((tp, at) => [showTopicPartition(tp), at]));
   requireOneBatch(share, lastAt.size, topicCount);
   const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
@@ -159,7 +165,10 @@ export function deleteShareOffsets(
   return { kind: 'delete-offsets', topics };
 }
 
-/** Forgets the deleted topics of this name. False: the turn is too long for the rest. */
+/**
+ * Drops the state of deleted topics with this name. Returns false if the turn got too long to
+ * finish.
+ */
 export function dropDeletedTopic(share: ShareTurn, name: string): boolean {
   const present = share.clusterContext.topic(name)?.topicId;
   for (const [id, topic] of share.all('topic')) {
@@ -187,7 +196,7 @@ function positionsIn(share: ShareTurn, topicIds: ReadonlySet<string>): string[] 
   return names.filter((name) => topicIds.has(name.slice(0, name.lastIndexOf(':'))));
 }
 
-/** A change happens whole or not at all. */
+/** A change must be atomic, so it has to fit in one batch. */
 function requireOneBatch({ turn, groupId }: ShareTurn, positions: number, topics: number): void {
   const idBytes = utf8Length(groupId);
   const bytes =

@@ -22,19 +22,22 @@ export interface StoredMember {
 export interface StoredTopic {
   readonly name: string;
   readonly partitionCount: number;
-  /** So many existed when the group subscribed. It reads the others from their start. */
+  /**
+   * The number of partitions that existed when the group subscribed. The group reads later
+   * partitions from the beginning.
+   */
   readonly oldPartitions: number;
   readonly fromBeginning: boolean;
 }
 
 export interface StoredPartition {
-  /** Of the leader that may write. Empty after a reset. */
+  /** The fencing token of the leader that may write. Empty after a reset. */
   readonly token: string;
   readonly version: number;
   readonly state: Uint8Array | undefined;
 }
 
-/** The name in a key is empty, a member id, a topic id, and the `partitionKey`. */
+/** The name in the key is, respectively: empty, a member id, a topic id, or the `partitionKey`. */
 export interface ShareValues {
   readonly group: { readonly epoch: number };
   readonly member: StoredMember;
@@ -95,7 +98,7 @@ const CODECS: {
     encode: ({ state = null, ...value }) => wire.StoredPartition.encode({ ...value, state }),
     decode: (bytes) => {
       const { token, version, state } = wire.StoredPartition.decode(bytes);
-      // A copy: it may be a view of a large batch.
+      // Copy the state, because it may be a view of a large batch.
       return {
         token: token ?? '',
         version: version ?? 0,

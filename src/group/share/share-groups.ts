@@ -1,6 +1,7 @@
 /**
- * The share groups of one coordinator. It knows their members and keeps their positions; the leaders of the partitions hand out
- * the records. A share group does not expire: a queue that nobody has served for a week must not skip what waits in it.
+ * The share groups of one coordinator. The coordinator tracks their members and stores their
+ * positions, while the partition leaders hand out the records. A share group never expires: a queue
+ * that has had no consumers for a week must not skip its backlog.
  */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import {
@@ -28,7 +29,7 @@ import {
 import { ShareTurn, type ShareGroupContext } from './share-turn.ts';
 
 const NO_BYTES = new Uint8Array();
-/** For a coordinator that gets no share groups. */
+/** The default context, for a coordinator that never has share groups. */
 const NOWHERE: ShareGroupContext = {
   topic: () => undefined,
   timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),
@@ -57,7 +58,10 @@ export class ShareGroups implements OtherGroups {
     return this.deletedTopics.length > 0 ? 0 : this.alarms.nextMs;
   }
 
-  /** Both are bytes of share/coordinator-calls.ts. A refusal has written nothing that it rests on. */
+  /**
+   * The call and the response are encoded by share/coordinator-calls.ts. A rejection never depends
+   * on a record that the same call wrote.
+   */
   answer(turn: Turn, groupId: string, call: Uint8Array): Uint8Array {
     return encodeAnswer(this.decide(this.turnOf(turn, groupId), decodeCall(call)));
   }
@@ -85,7 +89,7 @@ export class ShareGroups implements OtherGroups {
     }
   }
 
-  /** The next ticks forget its positions. */
+  /** The next ticks delete the positions in this topic. */
   topicDeleted(topic: string): void {
     for (const groupId of this.image.groupIds) {
       const topics = [...this.image.all('topic', groupId).values()];
@@ -112,7 +116,7 @@ export class ShareGroups implements OtherGroups {
     return this.memberships.get(groupId)?.signs(sessionTimeoutMs, members) ?? [];
   }
 
-  /** Undefined if it is no share group. */
+  /** Returns undefined if this is not a share group. */
   description(groupId: string): GroupDescription | undefined {
     if (!this.image.has(groupId)) return undefined;
     const members = Array.from(this.image.all('member', groupId), ([memberId, member]) => ({
@@ -133,7 +137,7 @@ export class ShareGroups implements OtherGroups {
     };
   }
 
-  /** Returns why not. */
+  /** Returns an error name if the group cannot be deleted. */
   delete(turn: Turn, groupId: string): ErrorName | undefined {
     try {
       removeShareGroup(this.turnOf(turn, groupId));

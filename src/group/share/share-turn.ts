@@ -1,10 +1,10 @@
-/** One call of the coordinator about one share group: reads what is decided, and writes records. */
+/** One coordinator call for one share group. It reads the decided state and writes records. */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Turn } from '../turn.ts';
 import { shareRecord, type ShareKind, type ShareValues } from './records.ts';
 
-/** What the broker knows, and the log does not. */
+/** Information that comes from the broker rather than from the log. */
 export interface ShareGroupContext {
   topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
   timesOf(groupId: string): {
@@ -37,7 +37,10 @@ export class ShareTurn {
     return this.turn.state.ahead.shares.all(kind, this.groupId);
   }
 
-  /** Null removes it. Members and topics make the assignment, so their change raises the epoch. */
+  /**
+   * A null value deletes the entry. Members and topics determine the assignment, so changing either
+   * raises the epoch.
+   */
   write<Kind extends ShareKind>(kind: Kind, name: string, value: ShareValues[Kind] | null): void {
     const { turn, groupId } = this;
     if ((kind === 'member' || kind === 'topic') && !this.hasNewEpoch) {

@@ -1,7 +1,8 @@
 /**
- * What was acknowledged with acks=all is there at the end, at its offset, on every replica that leads in turn, and before
- * that in every answer that speaks of the end of the log: the first promise of a log.
- * Looks at each answer, and at the whole partition when all is well again.
+ * Checks the most basic guarantee of a log: a record acknowledged with acks=all is never lost. It
+ * must be at its offset at the end of the run, on every replica that becomes leader, and until then
+ * every reported log end must cover it. Checks each response, and the whole partition once the
+ * cluster is healthy again.
  */
 import { Checker, type Tally } from './checker.ts';
 
@@ -21,7 +22,10 @@ export class AckedNeverLost extends Checker {
     return this.end;
   }
 
-  /** `endWhenSent`: the acknowledgedEnd at that moment. What was acknowledged before lies before. */
+  /**
+   * `endWhenSent` is the `acknowledgedEnd` when the request was sent. Records acknowledged before
+   * then must have lower offsets.
+   */
   acknowledged(baseOffset: number, values: readonly string[], endWhenSent: number): void {
     this.looked(values.length);
     if (baseOffset < endWhenSent) {
@@ -39,7 +43,10 @@ export class AckedNeverLost extends Checker {
     this.somewhere.add(value);
   }
 
-  /** An answer to "what is the latest offset", asked when everything below `endWhenAsked` was acknowledged. */
+  /**
+   * Checks a "latest offset" response to a request that was sent when everything below
+   * `endWhenAsked` had been acknowledged.
+   */
   latestListed(latest: number, endWhenAsked: number): void {
     this.looked();
     if (latest >= endWhenAsked) return;
@@ -48,7 +55,7 @@ export class AckedNeverLost extends Checker {
     );
   }
 
-  /** The whole partition from `logStart` to `end`. */
+  /** Checks the contents of the whole partition, from `logStart` to `end`. */
   readToEnd(valueAt: ReadonlyMap<number, string>, logStart: number, end: number): void {
     this.looked(this.valueAt.size);
     for (const [offset, value] of this.valueAt) {
@@ -59,7 +66,7 @@ export class AckedNeverLost extends Checker {
         `${this.partition} has [${logStart}, ${end}), and acknowledged ${offset} ${what}`,
       );
     }
-    // What retention took cannot be told from what was never there.
+    // A record that retention deleted cannot be distinguished from one that was never written.
     if (logStart > 0 || this.somewhere.size === 0) return;
     const there = new Set(valueAt.values());
     const lost = [...this.somewhere].find((value) => !there.has(value));

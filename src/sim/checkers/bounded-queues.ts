@@ -1,7 +1,8 @@
 /**
- * What waits in a broker stays within the bound that its code states: forwarded requests, bytes for a peer, readers and
- * uncommitted bytes of a partition, early messages. A queue without a bound is memory that a slow peer or disk fills.
- * Looks at every broker that is up, twice a simulated second.
+ * Checks that every queue in a broker stays within its declared bound: forwarded requests, bytes
+ * for a peer, a partition's readers and uncommitted bytes, and early messages. An unbounded queue
+ * would let a slow peer or disk exhaust memory. Checks every running broker twice per simulated
+ * second.
  */
 import type { QueueLength } from '../../base/queue-length.ts';
 import { Checker } from './checker.ts';

@@ -1,7 +1,8 @@
 /**
- * Replicas that have everything hold the same bytes: below the lowest commit position, and above the highest base, the synced
- * entries of all replicas of a partition are equal to the last byte. Looks when all is
- * well again, at every partition that is hosted then; not at replicas whose files their disk has spoiled.
+ * Checks that caught-up replicas are identical: between the highest base and the lowest commit
+ * position, the synced entries of all replicas of a partition must match byte for byte. Runs once
+ * the cluster is healthy again, on every partition that is hosted then. Skips replicas whose files
+ * were corrupted by their disk.
  */
 import { isAtOrBefore, isBefore, showPosition, type Position } from '../../model/position.ts';
 import { Checker, type Tally } from './checker.ts';
@@ -23,8 +24,8 @@ export class ByteEqualLogs extends Checker {
   }
 
   /**
-   * Names a broker that has yet to sync the entries, if there is one. A commit needs the disks of a majority, and a
-   * leader need not wait for its own.
+   * Names a broker that has yet to sync the entries, if there is one. A commit needs only a
+   * majority of disks, which need not include the leader's.
    */
   missing(partition: WatchedPartition, brokers: readonly number[], span: Span): string | undefined {
     for (const id of this.soundOf(partition, brokers)) {

@@ -1,6 +1,9 @@
-/** A checker looks at what happened and throws BrokenPromise. How often it looked, and at how much, goes into a tally. */
+/**
+ * A checker verifies one guarantee and throws BrokenPromise if it is violated. A tally counts how
+ * many checks it ran and how many items they covered.
+ */
 
-/** A promise is broken; the run ends with it. */
+/** A guarantee was violated, which ends the run. */
 export class BrokenPromise extends Error {
   override readonly name = 'BrokenPromise';
 }

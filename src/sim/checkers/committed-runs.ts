@@ -1,11 +1,12 @@
 /**
- * What is known to be committed of one partition, over all replicas and lives: the positions and their terms. By Log Matching
- * these name the entries, so two logs that agree on the term at a position agree on everything before it.
+ * The positions and terms that are known to be committed in one partition, across all replicas and
+ * incarnations. By Log Matching these identify the entries, so two logs that agree on the term at a
+ * position agree on everything before it.
  */
 import type { LogBase, TermRun } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../../model/position.ts';
 
-/** What the core of a replica says of its log. */
+/** A replica's log as its Raft core reports it. */
 export interface LogView {
   readonly base: LogBase;
   readonly commitIndex: Position;
@@ -35,7 +36,7 @@ export class CommittedRuns {
     return this.runs.find(({ to }) => isAtOrBefore(position, to))?.term ?? 0;
   }
 
-  /** `log` has committed more than was known, and agrees with it up to `end`. */
+  /** Call this when `log` has committed beyond `end` and agrees with the known runs up to there. */
   extend(log: LogView): void {
     const { commitIndex } = log;
     const last = this.runs.at(-1);
@@ -51,7 +52,7 @@ export class CommittedRuns {
     this.stage(log.currentTerm);
   }
 
-  /** What servers of terms before `term` took for committed. */
+  /** The highest position that servers in terms before `term` considered committed. */
   endBeforeTerm(term: number): Position {
     let end = ORIGIN;
     for (const stage of this.stages) if (stage.term < term) end = later(end, stage.end);

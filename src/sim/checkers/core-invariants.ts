@@ -1,6 +1,7 @@
 /**
- * The invariants of one core by itself (src/raft/invariants.ts), which its unit tests check after every step: here, in
- * whole brokers, after one turn in so many, because a description of a core costs more than a turn of it.
+ * Checks the invariants of a single Raft core (src/raft/invariants.ts) inside whole brokers. The
+ * unit tests check them after every step, but this checker only samples, because describing a core
+ * costs more than running one turn of it.
  */
 import type { RaftDescription } from '../../raft/describe.ts';
 import { checkState } from '../../raft/invariants.ts';

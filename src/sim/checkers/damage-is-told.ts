@@ -1,19 +1,23 @@
 /**
- * A broker whose votes, whose name, or whose peers' names its disk has spoiled does not start, and says that they are damaged
- * (it could vote twice); and what a damaged broker does not do any more at the end, it has said that it does not. Looks
- * at every start of the damaged broker, and at the end.
+ * Checks that a broker reports disk corruption. If its votes, its identity or its peers' identities
+ * are corrupted, it must refuse to start and say that they are damaged, because it could otherwise
+ * vote twice. At the end of the run, a damaged broker must have reported everything that it no
+ * longer does. Checks every start of the damaged broker, and the end of the run.
  */
 import { Checker } from './checker.ts';
 
 export class DamageIsTold extends Checker {
-  /** `spoiled`: files that it must not start with. */
+  /** `spoiled` lists the corrupted files that should have prevented the start. */
   started(broker: number, spoiled: readonly string[]): void {
     this.looked();
     if (spoiled.length === 0) return;
     this.broken(`broker ${broker} starts, and ${spoiled.join(' and ')} is damaged`);
   }
 
-  /** `isRefusal`: in a sentence for a person, not as any other failure. */
+  /**
+   * `isRefusal` is true if the broker refused to start with a human-readable message, rather than
+   * failing in some other way.
+   */
   refused(
     broker: number,
     spoiled: readonly string[],
@@ -24,7 +28,7 @@ export class DamageIsTold extends Checker {
     this.broken(`broker ${broker} does not call ${spoiled.join(' and ')} damaged: ${why.text}`);
   }
 
-  /** `complaints`: what is not well with it, and was said. */
+  /** `complaints` is the number of problems that the broker has and has reported. */
   ended(complaints: number): void {
     this.looked(complaints);
   }

@@ -1,8 +1,8 @@
 /**
- * What a client was told with acks=all is synced on a majority of the replicas, with the bytes that it sent, at the moment
- * when it hears of it. It is DurableBeforeCommit from the outside: a broker that answers before its log says so is
- * seen here and nowhere else. A batch that retention dropped since counts as held. Whose disk was
- * damaged may have had it synced: that is not looked at.
+ * Checks that when a client receives an acks=all acknowledgement, the bytes that it sent are synced
+ * on a majority of the replicas. This is DurableBeforeCommit as seen from outside, and the only
+ * checker that catches a broker that responds before its log has committed. A batch that retention
+ * has since dropped counts as held. So does a batch on a damaged disk, which may have synced it.
  */
 import { baseOffsetAt, crcAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/records.ts';

@@ -1,9 +1,10 @@
 /**
- * Whatever a leader calls committed is synced on a majority of its voters at that moment (Kafka's MajorityReachedHW).
- * Not what the replicas say of themselves counts, but what a power cut would
- * leave of their disks. Looks whenever the commit position of a leader moves, of every partition that is never deleted:
- * replicas of one that is may be gone before the last of them is told. A replica whose files its disk has spoiled may have
- * had it synced: that is not looked at.
+ * Checks that whatever a leader considers committed is synced on a majority of its voters at that
+ * moment (Kafka's MajorityReachedHW). It relies on what would survive a power cut on their disks,
+ * not on what the replicas report. It runs whenever a leader's commit position advances, but only
+ * for partitions that are never deleted, because the replicas of a deleted partition disappear at
+ * different times. A replica with corrupted files counts as holding the entry, because it may have
+ * synced it.
  */
 import type { Configuration } from '../../model/log-entry.ts';
 import { showPosition, type Position } from '../../model/position.ts';

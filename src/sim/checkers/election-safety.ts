@@ -1,7 +1,8 @@
 /**
- * Election Safety (Raft, Figure 3): "at most one leader can be elected in a given term". Two leaders of one term give the
- * same positions to different entries and call both the same; nothing that is built on terms is true any more. Looks
- * whenever a replica takes office, and remembers over all lives of all brokers.
+ * Election Safety (Raft, Figure 3): "at most one leader can be elected in a given term". Two
+ * leaders in one term would give different entries the same position and term, which breaks
+ * everything that relies on terms. Runs whenever a replica becomes leader, and remembers the
+ * leaders across all incarnations of all brokers.
  */
 import { Checker } from './checker.ts';
 

@@ -1,15 +1,16 @@
 /**
- * A group is given every record: no member is handed one while an earlier one was never handed to any of them, whoever came,
- * left or died in between. Which records come twice after a rebalance is not checked,
- * commits being behind what was handled. Where retention takes records a group may miss them. Looks at every record that a
- * member's handler gets, and at the end, when the group has had time to catch up.
+ * Checks that a group receives every record: no member gets a record while an earlier one was never
+ * delivered to any member, regardless of joins, leaves and crashes. Duplicates after a rebalance
+ * are not checked, because commits lag behind processing. A group may miss records that retention
+ * deletes. Checks every record that a member's handler receives, and again at the end, once the
+ * group has had time to catch up.
  */
 import { Checker, type Tally } from './checker.ts';
 
 export class GroupDeliversAll extends Checker {
   private readonly partition: string;
   private readonly mayLosePrefix: boolean;
-  /** Every offset below it was handed to somebody, or dropped. */
+  /** Every offset below this was delivered to some member, or deleted. */
   private end = 0;
 
   constructor(tally: Tally, options: { partition: string; mayLosePrefix: boolean }) {

@@ -1,8 +1,8 @@
 /**
- * An acknowledged commit of a consumer group never goes back, whoever coordinates next, and nobody reads a commit that was
- * not tried. One ledger is one group's partition whose commits are 1, 2, 3, ...; a
- * commit of unknown outcome may still be carried out later, overtaken by its own repetition. Looks at every
- * fetched offset.
+ * Checks that a consumer group's acknowledged commit never goes backward, even across coordinator
+ * changes, and that no client reads a commit that was never attempted. A ledger tracks one
+ * partition of one group, whose commits are 1, 2, 3, and so on. A commit with an unknown outcome
+ * may still be applied later, after its own retry. Checks every fetched offset.
  */
 import { Checker } from './checker.ts';
 
@@ -18,7 +18,10 @@ export class CommitLedger {
 }
 
 export class GroupOffsetMonotone extends Checker {
-  /** `acknowledgedWhenAsked`: of the ledger when the request was sent. 0: no commit is there. */
+  /**
+   * `acknowledgedWhenAsked` is the ledger's acknowledged offset when the request was sent. 0 means
+   * that nothing is committed.
+   */
   fetched(ledger: CommitLedger, offset: number, acknowledgedWhenAsked: number): void {
     this.looked();
     const isOld = offset < acknowledgedWhenAsked && !ledger.mayComeLate.has(offset);

@@ -1,7 +1,7 @@
 /**
- * Within one leader epoch no answer shows a lower high watermark than an earlier one, nor a record at or above its own
- * high watermark. Looks at every answer to a fetch; answers are judged by when their request was sent, for two that are
- * under way together may overtake each other.
+ * Checks that within one leader epoch no response shows a lower high watermark than an earlier one,
+ * or a record at or above its own high watermark. Checks every fetch response against the state
+ * when its request was sent, because concurrent responses may overtake each other.
  */
 import { Checker, type Tally } from './checker.ts';
 
@@ -14,7 +14,10 @@ export class HighWatermarkMonotone extends Checker {
     this.partition = partition;
   }
 
-  /** To be asked when a request is sent, and given to `answered`: what every epoch has shown by then. */
+  /**
+   * Returns the highest high watermark seen so far in each epoch. Call this when sending a request,
+   * and pass the result to `answered`.
+   */
   asking(): ReadonlyMap<number, number> {
     return new Map(this.highest);
   }

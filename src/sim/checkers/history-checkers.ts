@@ -1,4 +1,4 @@
-/** The checkers of what clients of one partition are told. */
+/** The checkers for the responses that the clients of one partition receive. */
 import { AckedNeverLost } from './acked-never-lost.ts';
 import { GroupDeliversAll } from './group-delivers-all.ts';
 import { HighWatermarkMonotone } from './high-watermark-monotone.ts';

@@ -1,8 +1,11 @@
 /**
- * What holds of a compacted topic, where records disappear: what is there was sent and lies where it did; an acknowledged record,
- * or a later one of its key, is on a majority of disks, and at the end on every replica; and all replicas show the same last value of
- * each key. Every value is sent once in the whole run. A record without a value deletes its key: from then on there is such a record
- * or none, and never an older value. What deletes keys sends one batch after the other, each until it is acknowledged.
+ * Checks a compacted topic, where records disappear. Every remaining record was sent and is at its
+ * original offset. An acknowledged record, or a later one with its key, is on a majority of disks,
+ * and at the end on every replica. All replicas have the same last value for each key.
+ *
+ * Each value is sent only once per run. After a tombstone, a key has either the tombstone or no
+ * record, and never an older value. A producer that deletes keys sends one batch at a time, and
+ * retries each until it is acknowledged.
  */
 import { iterateRecords } from '../../record/records.ts';
 import { Checker, type Tally } from './checker.ts';
@@ -11,18 +14,21 @@ import type { SyncedDisks, WatchedPartition } from './synced-disks.ts';
 export interface KeyedRecord {
   readonly offset: number;
   readonly key: string;
-  /** Null: the key is deleted. */
+  /** Null for a tombstone. */
   readonly value: string | null;
 }
 
 export class LastValues extends Checker {
   private readonly disks: SyncedDisks;
-  /** By value. */
+  /** The key that each value was sent with. */
   private readonly keyOf = new Map<string, string>();
   private readonly valueAt = new Map<number, string | null>();
-  /** By key: the latest that was acknowledged. */
+  /** The latest acknowledged record of each key. */
   private readonly acknowledged = new Map<string, KeyedRecord>();
-  /** Keys that may be gone: nothing was acknowledged for them since they were to be deleted. */
+  /**
+   * Keys that may be absent, because no value was acknowledged for them since their tombstone was
+   * sent.
+   */
   private readonly deleted = new Set<string>();
 
   constructor(tally: Tally, disks: SyncedDisks) {
@@ -52,7 +58,7 @@ export class LastValues extends Checker {
     );
   }
 
-  /** Shows what a reader of each replica gets, when all is well again. */
+  /** Compares what a reader gets from each replica, once the cluster is healthy again. */
   compare(replicas: ReadonlyMap<number, readonly KeyedRecord[]>): void {
     const [first, ...others] = [...replicas].map(([id, records]) => this.lastOf(id, records));
     if (first === undefined) return;
@@ -96,7 +102,10 @@ export class LastValues extends Checker {
     this.valueAt.set(offset, value);
   }
 
-  /** The record, or a later one of its key in place of it. Of a deletion nothing may be left, if nothing older is. */
+  /**
+   * True if the broker has synced the record, or a later one with the same key. A tombstone may be
+   * gone, provided that no older record of its key remains.
+   */
   private holds(broker: number, partition: WatchedPartition, wanted: KeyedRecord): boolean {
     if (this.disks.isSpoiled(broker, partition)) return true;
     const entries = this.disks.logOf(broker, partition).entries();
@@ -113,7 +122,7 @@ export class LastValues extends Checker {
   }
 }
 
-/** A deletion says as much as no record. */
+/** A tombstone is equivalent to no record. */
 function valueIn(last: ReadonlyMap<string, KeyedRecord>, key: string): KeyedRecord | undefined {
   const found = last.get(key);
   return found?.value === null ? undefined : found;

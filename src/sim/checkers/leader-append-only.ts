@@ -1,7 +1,7 @@
 /**
- * Leader Append-Only (Raft, Figure 3): "a leader never overwrites or deletes entries in its log; it only appends". What a
- * leader has counted as synced somewhere must stay what it was. Looks at whatever a replica does that led the
- * same term before and leads it still.
+ * Leader Append-Only (Raft, Figure 3): "a leader never overwrites or deletes entries in its log; it
+ * only appends". Entries that a leader has counted as synced on some replica must not change.
+ * Checks every step of a replica that is leader of the same term before and after it.
  */
 import { isBefore, showPosition, type Position } from '../../model/position.ts';
 import type { Effect } from '../../raft/effects.ts';

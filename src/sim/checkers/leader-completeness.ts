@@ -1,7 +1,9 @@
 /**
- * Leader Completeness (Raft, Figure 3): "if a log entry is committed in a given term, then that entry will be present in
- * the logs of the leaders for all higher-numbered terms". A leader without it will overwrite it on everybody. Looks
- * whenever a replica takes office. Leaders of *higher* terms: a vote that comes late may elect one in a term that is over.
+ * Leader Completeness (Raft, Figure 3): "if a log entry is committed in a given term, then that
+ * entry will be present in the logs of the leaders for all higher-numbered terms". A leader without
+ * the entry would overwrite it on every replica. Runs whenever a replica becomes leader. It applies
+ * only to leaders of *higher* terms, because a late vote may elect a leader in a term that is
+ * already over.
  */
 import { isAtOrBefore, isBefore, showPosition } from '../../model/position.ts';
 import { Checker, type Tally } from './checker.ts';

@@ -1,12 +1,13 @@
 /**
- * Once everything is repaired the cluster is well in bounded time: all brokers up, every partition with a leader, everybody in
- * sync, a write to each partition acknowledged, and all brokers of one mind about the topics.
- * Looks while it waits, and names what is still wrong when the time is over.
+ * Checks that the cluster becomes healthy within a bounded time after all faults are repaired: all
+ * brokers are up, every partition has a leader, all replicas are in sync, a write to each partition
+ * is acknowledged, and all brokers agree on the topics. Polled while waiting, and reports what is
+ * still wrong when the time is up.
  */
 import { Checker } from './checker.ts';
 
 export class LivenessAfterHeal extends Checker {
-  /** `complaint`: what is not well yet; undefined when all is. */
+  /** `complaint` says what is still unhealthy, or is undefined if everything is healthy. */
   waited(
     what: string,
     waitedMs: number,

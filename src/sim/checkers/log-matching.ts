@@ -1,8 +1,9 @@
 /**
- * Log Matching (Raft, Figure 3): "if two logs contain an entry with the same index and term, then the logs are identical
- * in all entries up through the given index". It holds if every (position, term) that ever reaches a log names one
- * entry behind one other; so that is what is checked, once for each entry that is appended anywhere and once for each that is
- * synced to a disk. A gap must stand for whole batches of its term.
+ * Log Matching (Raft, Figure 3): "if two logs contain an entry with the same index and term, then
+ * the logs are identical in all entries up through the given index". This holds if every (position,
+ * term) that ever reaches a log identifies one entry with one predecessor. So that is what is
+ * checked, for each entry that is appended anywhere and again when it is synced to a disk. A gap
+ * must replace whole batches of its term.
  */
 import { isBefore, isSamePosition, showPosition, type Position } from '../../model/position.ts';
 import { iterateRecords, type RecordView } from '../../record/records.ts';
@@ -23,7 +24,10 @@ export interface NamedEntry {
 const ORDINALS = 1 << 16;
 
 export class LogMatching extends Checker {
-  /** The keys of partitions that lose records to compaction. Their batches may have some of those that they began with. */
+  /**
+   * The keys of compacted partitions. Their batches may contain only a subset of their original
+   * records.
+   */
   readonly compacted = new Set<string>();
   private readonly partitions = new Map<string, Map<number, Map<number, NamedEntry>>>();
 
@@ -51,7 +55,7 @@ export class LogMatching extends Checker {
     this.broken(`${name} is ${meaningOf(known)}, and also ${meaningOf(entry)}`);
   }
 
-  /** From its end back to its start there must be batches of its term, and nothing else. */
+  /** A gap must cover a chain of batches of its own term, and nothing else. */
   private checkGap(partition: string, gap: NamedEntry): void {
     const ends = this.partitions.get(partition)?.get(gap.term);
     let last = ends?.get(keyOf(gap.end));
@@ -73,7 +77,7 @@ function keyOf({ nextOffset, ordinal }: Position): number {
   return nextOffset * ORDINALS + ordinal;
 }
 
-/** The leader's own append comes first, so `whole` has all that was ever there. */
+/** The leader's own append is seen first, so `whole` has all the original records. */
 function isPartOf({ batch }: NamedEntry, { batch: whole }: NamedEntry): boolean {
   if (batch === undefined || whole === undefined) return false;
   const before = new Map(Array.from(iterateRecords(whole), (one) => [one.offset, textOf(one)]));

@@ -1,14 +1,14 @@
 /**
- * What one replica may never take back. Within a life: its term, its commit position and the base of its log only grow. From
- * one life to the next: the term and vote that the core was told are durable, and the log up to where it was told so,
- * are there again after any crash; whoever forgets what it answered for
- * votes twice, or was counted in a majority that does not exist.
+ * Checks the state that a replica may never roll back. Within one incarnation, its term, commit
+ * position and log base only grow. Across a crash, the term, vote and log entries that were
+ * reported to the core as durable must survive. A replica that forgets them could vote twice, or
+ * would have been counted in a majority that does not exist.
  */
 import type { HardState, LogBase } from '../../model/log-entry.ts';
 import { isBefore, ORIGIN, showPosition, type Position } from '../../model/position.ts';
 import { Checker } from './checker.ts';
 
-/** What the core of a replica says of itself. */
+/** A replica's state as its Raft core reports it. */
 export interface CoreView {
   readonly currentTerm: number;
   readonly votedFor: number | undefined;
@@ -20,7 +20,7 @@ export interface CoreView {
   termAt(position: Position): number | undefined;
 }
 
-/** One replica over all its lives. */
+/** The state of one replica across all its incarnations. */
 interface Remembered {
   currentTerm: number;
   base: Position;
@@ -28,14 +28,16 @@ interface Remembered {
   durable: Position;
   durableTerm: number;
   hardState: HardState;
-  /** Set while a reset of the log is under way: as far as was durable when it began. */
+  /**
+   * Set while a log reset is in progress, to the position that was durable when the reset began.
+   */
   resettingFrom?: Position | undefined;
 }
 
 export class MonotonicState extends Checker {
   private readonly replicas = new Map<string, Remembered>();
 
-  /** After a start. `name` is of the partition and the broker. */
+  /** Called after a start. `name` identifies the partition and the broker. */
   opened(name: string, core: CoreView): void {
     const before = this.replicas.get(name);
     if (before !== undefined) this.survived(name, before, core);
@@ -62,7 +64,10 @@ export class MonotonicState extends Checker {
     }
   }
 
-  /** Its log is about to begin anew elsewhere: a crash may leave the old one or the new one. */
+  /**
+   * Called when the log is about to restart at another position. A crash may then leave either the
+   * old log or the new one.
+   */
   resetting(name: string): void {
     const before = this.replicas.get(name);
     if (before === undefined) return;
@@ -71,7 +76,10 @@ export class MonotonicState extends Checker {
     before.durableTerm = 0;
   }
 
-  /** A disk was damaged or replaced by whoever makes the faults: nothing is owed for it. */
+  /**
+   * Forgets a replica whose disk was damaged or replaced by fault injection, so that it is not held
+   * to its earlier state.
+   */
   excuse(name: string): void {
     this.replicas.delete(name);
   }

@@ -1,21 +1,22 @@
 /**
- * Every value is sent once by the application, so it is in the log at most once, and what one idempotent producer sent is in
- * the order in which it was sent, however often its client sent it again. Looks at every record
- * that is acknowledged or read, and at the order when a whole partition is read. The order of raw writers is
- * not checked: what they gave up on may be written after what they sent next.
+ * Checks that each value is in the log at most once, since the application sends it only once, and
+ * that the records of an idempotent producer are in the order sent, however often its client
+ * retried. Checks every record that is acknowledged or read, and checks the order when a whole
+ * partition is read. The order of raw writers is not checked, because a write that they gave up on
+ * may land after their next one.
  */
 import { Checker, type Tally } from './checker.ts';
 
 export interface Origin {
   readonly producer: string;
-  /** The numbers of one producer rise. */
+  /** Increases with each record of the same producer. */
   readonly number: number;
 }
 
 export class NoDuplicate extends Checker {
   private readonly partition: string;
   private readonly offsetOf = new Map<string, number>();
-  /** Undefined if no order is promised for the value. */
+  /** Returns undefined if no order is guaranteed for the value. */
   private readonly originOf: (value: string) => Origin | undefined;
 
   constructor(

@@ -1,7 +1,7 @@
 /**
- * Nobody reads what was never sent to this partition, and what somebody read is there at the end: a reader sees only what can
- * no longer be lost. Looks at every record that is read, and at
- * the whole partition when all is well again.
+ * Checks that no client reads a record that was never sent to this partition, and that every record
+ * read is still there at the end: readers see only what can no longer be lost. Checks every record
+ * that is read, and the whole partition once the cluster is healthy again.
  */
 import { Checker, type Tally } from './checker.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Every batch that a client gets is a whole batch v2 whose CRC is true, whatever happened to the disk that it came from.
- * That its records belong to this partition is seen by NoPhantomRead: every value names
- * its partition's sends. Looks at every batch that any reader gets.
+ * Checks that every batch that a client gets is a complete v2 batch with a valid CRC, whatever
+ * happened to the disk that it came from. NoPhantomRead checks that its records belong to this
+ * partition.
  */
 import { batchSizeAt, crcIsTrue, MAGIC_V2, magicAt } from '../../record/batch-header.ts';
 import { Checker } from './checker.ts';

@@ -1,6 +1,6 @@
 /**
- * Offsets begin at 0 and have no gap: whoever reads on gets the next one, and a partition starts later only where retention
- * is on. Looks at every record that any reader gets.
+ * Checks that offsets start at 0 and have no gaps: a sequential reader always gets the next offset,
+ * and a partition starts later only if retention is on. Checks every record that any reader gets.
  */
 import { Checker, type Tally } from './checker.ts';
 

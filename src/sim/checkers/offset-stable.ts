@@ -1,6 +1,6 @@
 /**
- * An offset has one value for ever, whoever says it, to a writer or to a reader, from whichever replica.
- * Looks at every record that is acknowledged or read.
+ * Checks that an offset always has the same value, whichever replica reports it to a writer or a
+ * reader. Checks every record that is acknowledged or read.
  */
 import { Checker, type Tally } from './checker.ts';
 
@@ -23,7 +23,7 @@ export class OffsetStable extends Checker {
   }
 }
 
-/** Values are padded; what tells them apart comes first. */
+/** Values are padded, and their distinguishing part comes first. */
 function show(value: string): string {
   return JSON.stringify(value.slice(0, 20));
 }

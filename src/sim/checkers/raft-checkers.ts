@@ -1,4 +1,4 @@
-/** The checkers of what must hold between replicas. */
+/** The checkers of the invariants that must hold across replicas. */
 import { CoreInvariants } from './core-invariants.ts';
 import type { CommittedRuns } from './committed-runs.ts';
 import { DurableBeforeCommit } from './durable-before-commit.ts';

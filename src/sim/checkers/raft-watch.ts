@@ -1,7 +1,7 @@
 /**
- * Sees what every replica of every broker does (partition/replica-options.ts), and shows it to the checkers of what must
- * hold between them. One for a run; each life of a broker has a watcher of its own, since what a dead one still does
- * says nothing.
+ * Observes every replica of every broker (partition/replica-options.ts) and feeds the Raft
+ * checkers. There is one instance per run. Each incarnation of a broker has its own watcher,
+ * because whatever a killed incarnation still does is meaningless.
  */
 import type { Replica } from '../../partition/replica.ts';
 import type { ReplicaWatcher } from '../../partition/replica-options.ts';
@@ -14,14 +14,14 @@ import type { WatchedPartition } from './synced-disks.ts';
 export interface RaftWatchOptions {
   readonly checkers: RaftCheckers;
   /**
-   * Whether the topic may be deleted. Then the replicas need not agree: they are deleted one after the other, and a
-   * broker that replays old metadata opens one again for a moment, without its old vote.
+   * Whether the topic may be deleted. If so, its replicas need not agree: they are deleted one
+   * after another, and a broker that replays old metadata briefly reopens one without its old vote.
    */
   readonly isDeletable: (topic: string) => boolean;
   readonly broken: (error: unknown) => void;
 }
 
-/** A replica, as it was when it was seen last. */
+/** The last observed state of a replica. */
 interface Seen {
   readonly partition: WatchedPartition;
   /** The names of the partition and the broker. */
@@ -38,7 +38,7 @@ export class RaftWatch {
     this.options = options;
   }
 
-  /** The watcher for one life of a broker. */
+  /** Creates the watcher for one incarnation of a broker. */
   watcherOf(broker: number): ReplicaWatcher<Replica> {
     const seen = new Map<Replica, Seen>();
     const guarded = (look: () => void): void => {

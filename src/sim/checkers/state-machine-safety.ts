@@ -1,7 +1,8 @@
 /**
- * State Machine Safety (Raft, Figure 3): "if a server has applied a log entry at a given index to its state machine, no
- * other server will ever apply a different log entry for the same index". Looks whenever the commit position of any
- * replica moves: its log must have, at its commit position, the term that was committed there before.
+ * State Machine Safety (Raft, Figure 3): "if a server has applied a log entry at a given index to
+ * its state machine, no other server will ever apply a different log entry for the same index".
+ * Runs whenever the commit position of any replica advances: its log must have the same term there
+ * as was committed before.
  */
 import { isAtOrBefore, isBefore, showPosition } from '../../model/position.ts';
 import { Checker, type Tally } from './checker.ts';
@@ -10,7 +11,7 @@ import { CommittedRuns, type LogView } from './committed-runs.ts';
 export class StateMachineSafety extends Checker {
   private readonly partitions: Map<string, CommittedRuns>;
 
-  /** `partitions` is what it finds out: others may read it. */
+  /** This checker fills in `partitions`, and other checkers may read it. */
   constructor(tally: Tally, partitions: Map<string, CommittedRuns>) {
     super(tally);
     this.partitions = partitions;

@@ -1,4 +1,7 @@
-/** The synced logs of all partitions on all disks of a run; what is parsed on the way also serves Log Matching. */
+/**
+ * The synced logs of all partitions on all disks of a run. Every entry that is parsed also goes to
+ * the Log Matching checker.
+ */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { JOURNAL } from '../../storage/journal/journal.ts';
@@ -18,7 +21,10 @@ export interface SyncedDisksOptions {
   readonly diskOf: (broker: number) => SimDisk;
   readonly data: string;
   readonly matching: LogMatching;
-  /** Its disk has spoiled files of this replica: what it had synced cannot be read off them. */
+  /**
+   * True if the disk has corrupted files of this replica, so they no longer show what it had
+   * synced.
+   */
   readonly isSpoiled?: (broker: number, partition: WatchedPartition) => boolean;
 }
 

@@ -1,4 +1,4 @@
-/** An entry as the synced bytes of a disk hold it. */
+/** A log entry as parsed from the synced bytes of a disk. */
 import { crcAt } from '../../record/batch-header.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isBefore, type Position } from '../../model/position.ts';
@@ -26,7 +26,7 @@ export function nameOf(entry: LogEntry, prevTerm: number): SyncedEntry {
   return entry.kind === 'gap' ? { ...named, isGap: true } : named;
 }
 
-/** Removes what lies after `to`, but not the part of a gap before it. */
+/** Removes everything after `to`. A gap that spans `to` is shortened. */
 export function cutSynced(entries: SyncedEntry[], to: Position): void {
   let last = entries.at(-1);
   while (last !== undefined && isBefore(to, last.end)) {

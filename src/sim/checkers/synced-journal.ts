@@ -1,6 +1,6 @@
 /**
- * The journal of one disk as its synced bytes hold it. Frames are parsed once, when they are first asked for after their
- * sync; all of them again when a file went or was rewritten.
+ * The journal of one disk, as parsed from its synced bytes. Each frame is parsed once, on first use
+ * after its sync. All frames are parsed again if a file is deleted or rewritten.
  */
 import { isSamePosition } from '../../model/position.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
@@ -56,9 +56,9 @@ export class SyncedJournal {
     const nodes = disk.syncedFiles(directory);
     const names = journalFileNames([...nodes.keys()]);
     const isAsBefore = this.files.every(({ name, node, rewrites, parsedBytes }, i) => {
-      // The journal uses a file again under another name, which says where its frames begin.
+      // The journal reuses files under new names, and the name says where a file's frames begin.
       const isThere = names[i]?.text === name.text && nodes.get(name.text) === node;
-      // What follows there was zeros before.
+      // Changes beyond the parsed bytes are harmless, because that part held only zeros.
       return isThere && node.changedSince(rewrites) >= parsedBytes;
     });
     if (!isAsBefore) {

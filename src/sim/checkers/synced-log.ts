@@ -1,8 +1,9 @@
 /**
- * The log of one partition as the synced bytes of one disk hold it, read by the storage's own readers: what a power cut at this
- * moment would leave for certain. An entry is parsed once, when it is first asked for after its sync, and again
- * only when the file under it was rewritten. A file that only lost bits is not read again: what was synced there was
- * synced, and whoever flips bits answers for them.
+ * The log of one partition, as parsed from the synced bytes of one disk by the storage layer's own
+ * readers. This is what a power cut at this moment would be certain to leave. Each entry is parsed
+ * once, on first use after its sync, and again only if its file is rewritten. A file that merely
+ * had bits flipped is not reread: its entries were synced, and the fault injector is responsible
+ * for the damage.
  */
 import { comparePositions, isBefore, isSamePosition, type Position } from '../../model/position.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -33,7 +34,7 @@ interface SyncedBase {
 interface SegmentRead {
   node: FileNode;
   rewrites: number;
-  /** The file of a rewrite that is under way. */
+  /** The file of a rewrite in progress. */
   rewrite: FileNode | undefined;
   parsedBytes: number;
   readonly entries: SyncedEntry[];
@@ -43,7 +44,7 @@ export interface SyncedLogOptions {
   readonly disk: SimDisk;
   readonly directory: string;
   readonly id: PartitionId;
-  /** What its disk has synced in the journal. */
+  /** The synced journal of the same disk. */
   readonly journal?: SyncedJournal;
   /** Called for each entry that is parsed. */
   readonly parsed?: (entry: SyncedEntry) => void;
@@ -58,7 +59,9 @@ export class SyncedLog {
   private readonly segments = new Map<string, SegmentRead>();
   private names: string[] = [];
   private nodes: ReadonlyMap<string, FileNode> = new Map();
-  /** The files at the last look. If the directory has changed, it is another map. */
+  /**
+   * The files at the last refresh. The disk returns a different map once the directory has changed.
+   */
   private files: ReadonlyMap<string, FileNode> | undefined;
 
   private readonly options: SyncedLogOptions;
@@ -69,7 +72,9 @@ export class SyncedLog {
     this.identity = encodePartitionIdentity(options.id);
   }
 
-  /** Whether the entry that ends there in that term is synced, or was and is covered by a synced base. */
+  /**
+   * True if the entry with this end position and term is synced, or is covered by a synced base.
+   */
   holds(position: Position, term: number): boolean {
     this.refresh();
     if (this.base === undefined) return false;
@@ -120,7 +125,7 @@ export class SyncedLog {
     return [...segments, { entries: this.journaled() }];
   }
 
-  /** While a reset is under way, the journal still has what was before it. */
+  /** While a reset is in progress, the journal still has the old entries, which are ignored. */
   private journaled(): readonly SyncedEntry[] {
     const { journal } = this.options;
     return journal === undefined || this.isReset ? [] : journal.entriesOf(this.identity);
@@ -153,7 +158,7 @@ export class SyncedLog {
     for (const name of this.segments.keys()) if (!this.nodes.has(name)) this.segments.delete(name);
   }
 
-  /** As recovery would find them: it finishes a swap that has begun. */
+  /** The segments as recovery would find them, which includes completing an interrupted swap. */
   private segmentsIn(files: ReadonlyMap<string, FileNode>): Map<string, FileNode> {
     const nodes = new Map([...files].filter(([name]) => name.endsWith(LOG_SUFFIX)));
     const intent = files.get(SWAP);
@@ -232,7 +237,7 @@ export class SyncedLog {
     }
   }
 
-  /** From `read.parsedBytes` on, as far as it is sound. */
+  /** Parses from `read.parsedBytes` up to the first invalid data. */
   private parse(read: SegmentRead, bytes: Uint8Array): void {
     let at = 0;
     try {
@@ -248,7 +253,7 @@ export class SyncedLog {
         };
         let prevTerm: number = seal.prevTerm;
         for (const entry of openRun(partition)) {
-          // Only a power cut tears a batch that a sound seal covers.
+          // Only a power cut can tear a batch that is covered by a valid seal.
           if (read.rewrites > 0 && !entryIsIntact(entry)) return;
           const parsed = nameOf(entry, prevTerm);
           read.entries.push(parsed);

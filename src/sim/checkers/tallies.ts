@@ -1,10 +1,13 @@
-/** How often each checker of a run looked, and at how much; and the same of many runs together. */
+/**
+ * Counts how many checks each checker ran and how many items they covered, for one run or summed
+ * over many.
+ */
 import { Tally } from './checker.ts';
 
 export interface Look {
   readonly looks: number;
   readonly things: number;
-  /** Runs in which it should have looked. */
+  /** The number of runs in which the checker was expected to run. */
   readonly due: number;
 }
 
@@ -14,7 +17,7 @@ export class Tallies {
   private readonly tallies: Tally[] = [];
   private readonly notDue = new Set<string>();
 
-  /** Several checkers may share a name: one for each partition, say. */
+  /** Several checkers may share a name, for example one per partition. */
   of(checker: string): Tally {
     const tally = new Tally(checker);
     this.tallies.push(tally);
@@ -53,14 +56,17 @@ export function addLooks(a: Looks, b: Looks): Looks {
   return sum;
 }
 
-/** Returns the checkers that should have looked and never did. A checker that sees nothing is worse than none. */
+/**
+ * Returns the checkers that were expected to run but never did. A checker that sees nothing is
+ * worse than none.
+ */
 export function blindCheckers(looks: Looks): string[] {
   return Object.entries(looks)
     .filter(([, look]) => look.due > 0 && look.looks === 0)
     .map(([checker]) => checker);
 }
 
-/** One line a checker: name, how often it looked, at how much. */
+/** One line per checker: its name, the number of checks, and the number of items checked. */
 export function showLooks(looks: Looks): string[] {
   const width = Math.max(0, ...Object.keys(looks).map((checker) => checker.length));
   return Object.entries(looks)

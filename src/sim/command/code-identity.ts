@@ -1,12 +1,18 @@
-/** Which code ran: a seed is the same run only on the same code and the same major version of Node. */
+/**
+ * Identifies the code that ran. A seed reproduces a run only on the same code and the same major
+ * version of Node.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 export interface CodeIdentity {
-  /** For people: the commit, with a `+` when the sources differ from it. */
+  /** The commit, for display, with a `+` if the sources differ from it. */
   readonly commit: string;
-  /** A hash of the program itself: two commits that differ in documents only are the same code. */
+  /**
+   * A hash of the program itself, so two commits that differ only in documentation count as the
+   * same code.
+   */
   readonly code: string;
   readonly node: number;
 }

@@ -1,9 +1,9 @@
-/** Results added up, for people. */
+/** Sums up the results of many seeds for display. */
 import { blindCheckers, showLooks } from '../checkers/tallies.ts';
 import { NOTHING, showSummary, sum, type SwarmSummary } from '../swarm/summary.ts';
 import type { JournalLine, SeedResult } from './journal.ts';
 
-/** Within so many each checker has had something to look at. */
+/** Within this many seeds, every checker should have had something to check. */
 const SEEDS_TO_SEE = 10;
 
 export class Figures {
@@ -26,12 +26,12 @@ export class Figures {
     return this.total.seeds + this.failures;
   }
 
-  /** Checkers that should have looked in these runs and never did. */
+  /** Checkers that were expected to run in these runs but never did. */
   get blind(): readonly string[] {
     return this.total.seeds < SEEDS_TO_SEE ? [] : blindCheckers(this.total.looks);
   }
 
-  /** How often each checker looked, and at how much. */
+  /** How many checks each checker ran, and how many items they covered. */
   showLooks(): string {
     const lines = showLooks(this.total.looks);
     const blind = this.blind.map((checker) => `${checker} never looked`);
@@ -57,7 +57,7 @@ export class Figures {
   }
 }
 
-/** A paragraph for each code that the journal has seeds of. */
+/** One paragraph for each version of the code in the journal. */
 export function showJournal(lines: readonly JournalLine[]): string {
   const byCode = new Map<string, JournalLine[]>();
   for (const line of lines) {

@@ -1,6 +1,6 @@
 /**
- * What was run, as JSON lines: one for each seed, written when it ends, so that a later call of the same range goes on
- * where an earlier one was interrupted. Seeds of other code stay in the file and count for themselves.
+ * Records finished seeds as JSON lines, one per seed, so that an interrupted range can be resumed.
+ * Seeds that ran on other versions of the code stay in the file and are counted separately.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import type { SwarmSummary } from '../swarm/summary.ts';
@@ -8,7 +8,7 @@ import type { CodeIdentity } from './code-identity.ts';
 
 export interface SeedResult {
   readonly seed: number;
-  /** Processor time of the first run, and of the second where there was one (ms). */
+  /** The CPU time of the first run, and of the repeat if there was one. */
   readonly cpuMs: number;
   readonly repeatCpuMs?: number;
   readonly hash: string;
@@ -21,7 +21,7 @@ export class Journal {
   private readonly path: string | undefined;
   private readonly identity: CodeIdentity;
 
-  /** Without a path nothing is kept. */
+  /** Without a path, nothing is recorded. */
   constructor(path: string | undefined, identity: CodeIdentity) {
     this.path = path;
     this.identity = identity;
@@ -45,7 +45,7 @@ export class Journal {
   }
 }
 
-/** A line that was cut off by a kill is left out: its seed will be run again. */
+/** Skips a line that was truncated by a kill, so that its seed runs again. */
 export function readJournal(path: string): readonly JournalLine[] {
   if (!existsSync(path)) return [];
   return readFileSync(path, 'utf8')

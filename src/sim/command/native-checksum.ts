@@ -1,4 +1,7 @@
-/** Checksums are a good part of a run; the native ones give the same numbers. */
+/**
+ * Checksums take a large share of a run's time, and the native implementation gives the same
+ * results.
+ */
 import { crc32cPure, installNativeCrc32c } from '../../base/crc32c.ts';
 
 export async function useNativeChecksum(): Promise<void> {
@@ -7,6 +10,6 @@ export async function useNativeChecksum(): Promise<void> {
     const { crc32c } = await import('@node-rs/crc32');
     if (crc32c(sample, 5) === crc32cPure(sample, 5)) installNativeCrc32c(crc32c);
   } catch {
-    // Not on this machine: the pure one is slower, and nothing else.
+    // The native module is not available on this machine. The pure implementation is only slower.
   }
 }

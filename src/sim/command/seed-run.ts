@@ -1,4 +1,7 @@
-/** One seed, measured; what nobody waits for and nobody catches would end a broker's process, and so it fails the seed. */
+/**
+ * Runs and measures one seed. An unhandled error fails the seed, because it would terminate a real
+ * broker's process.
+ */
 import { runSwarm, type SwarmRun } from '../swarm/swarm.ts';
 import type { SeedResult } from './journal.ts';
 import { fastTurns, settle } from './turns.ts';

@@ -1,6 +1,7 @@
 /**
- * Turns of a simulation in Node. V8 can be asked to run all promise reactions at once, which costs a fifth of a turn of
- * the event loop; it does so only outside of a promise reaction, so here in the callback of a setImmediate.
+ * Drives the turns of a simulation in Node. V8 can be asked to run all pending promise reactions at
+ * once, which costs a fifth of a turn of the event loop. That works only outside a promise
+ * reaction, so it is done in a setImmediate callback.
  */
 import { setFlagsFromString } from 'node:v8';
 import { compileFunction } from 'node:vm';

@@ -1,15 +1,18 @@
 /**
- * Seeds spread over processes, one at a time each. A process that dies, or that does not end a seed, fails that seed
- * and is replaced.
+ * Distributes seeds over worker processes, each of which runs one seed at a time. A process that
+ * dies or hangs fails its seed and is replaced.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import type { SeedResult } from './journal.ts';
 import { runSeed } from './seed-run.ts';
 
-/** Wall time: a run in which virtual time stands still would never end by itself. Beside other work a seed may take minutes. */
+/**
+ * A wall-clock limit, because a run in which virtual time stands still would never end. On a busy
+ * machine, a seed may take minutes.
+ */
 const SEED_MS_MAX = 1_800_000;
 const WORKER_ARGUMENT = '--worker';
-/** Short-lived garbage is most of what a run makes. */
+/** Most of what a run allocates is short-lived garbage. */
 const NODE_FLAGS = ['--max-semi-space-size=32', '--enable-source-maps'];
 
 export interface SeedRange {
@@ -76,7 +79,7 @@ export function isWorker(): boolean {
   return process.argv[2] === WORKER_ARGUMENT;
 }
 
-/** What nobody catches ends this process, as it would end a broker's. */
+/** An unhandled error terminates this process, as it would a broker's. */
 export function serveSeeds(): void {
   process.on('message', (seed) => {
     void runSeed(seed as number).then(({ result }) => process.send!(result));

@@ -1,12 +1,18 @@
-/** Cuts a part out of what was recorded of a group: around a moment, or what changed most, without the quiet hours. */
+/**
+ * Extracts part of a Raft group's recording: either the events around a given moment, or the
+ * highlights without the quiet periods.
+ */
 import type { RecordedEvent, RecordedState } from '../../raft/recording.ts';
 
-/** Some minutes for whoever plays it, and less than a megabyte. */
+/** Enough for a few minutes of playback, and less than a megabyte. */
 const EVENTS_MAX = 2000;
-/** The number of events shown before and after a remarkable one. */
+/** The number of events shown before and after a notable one. */
 const NEIGHBOURS = 20;
 
-/** Everything around a moment. It stands at two thirds, because people want to know how it came to it. */
+/**
+ * The events around a moment. The moment is placed two thirds of the way in, because viewers want
+ * to see what led up to it.
+ */
 export function around(events: readonly RecordedEvent[], ms: number): readonly RecordedEvent[] {
   const found = events.findIndex(({ atMs }) => atMs >= ms);
   const place = found < 0 ? events.length : found;
@@ -15,7 +21,7 @@ export function around(events: readonly RecordedEvent[], ms: number): readonly R
   return partOf(events, (i) => i >= from && i < from + EVENTS_MAX);
 }
 
-/** Elections, lost entries and what was done to the servers, with what happened just before and after. */
+/** Elections, lost entries and injected faults, with the events just before and after each. */
 export function highlights(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
   const kept = new Set<number>();
   for (const place of remarkable(events)) {
@@ -25,7 +31,10 @@ export function highlights(events: readonly RecordedEvent[]): readonly RecordedE
   return partOf(events, (i) => kept.has(i));
 }
 
-/** The places where a server began or ended to lead or to campaign, or lost a part of its log. */
+/**
+ * The indexes of the events at which a server started or stopped leading or campaigning, or lost
+ * part of its log.
+ */
 export function remarkable(events: readonly RecordedEvent[]): readonly number[] {
   const latest = new Map<number, RecordedState>();
   return events.flatMap((event, i) => {
@@ -38,7 +47,7 @@ export function remarkable(events: readonly RecordedEvent[]): readonly number[] 
   });
 }
 
-/** After a gap, each server is shown as it is by then. */
+/** After a gap, inserts the latest state of each server that changed during the gap. */
 function partOf(
   events: readonly RecordedEvent[],
   isKept: (place: number) => boolean,

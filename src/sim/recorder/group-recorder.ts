@@ -1,5 +1,5 @@
 /**
- * Records what every Raft group of a simulated run does, for people who look at one of them later (raft/recording.ts). It
+ * Records what every Raft group of a simulated run does, for later playback (raft/recording.ts). It
  * keeps the latest events of each group.
  */
 import type { PartitionKey } from '../../model/topic-partition.ts';
@@ -10,13 +10,19 @@ import { CHECKS_BEGIN, type Spectator } from '../swarm/swarm.ts';
 import { RecordedGroup } from './recorded-group.ts';
 
 const ENDED = /^broker-(\d+) is (?:killed|stopped)/;
-/** What the simulator does to the brokers, and no line of theirs. */
+/**
+ * Matches the trace lines for the simulator's actions on brokers, but not the brokers' own log
+ * lines.
+ */
 const DEED = /^(?:swarm: [a-z-]+$|broker-\d+ (?:is|goes) )/;
 
 export class GroupRecorder implements Spectator {
   private readonly simulation: Simulation;
   private readonly groups = new Map<PartitionKey, RecordedGroup>();
-  /** The checks let each replica lead in its turn. That would hide what happened before. */
+  /**
+   * Recording stops when the final checks begin. They make each replica leader in turn, which would
+   * hide what happened before.
+   */
   private isOver = false;
 
   constructor(simulation: Simulation) {

@@ -12,7 +12,9 @@ import type {
 
 /** A busy group has some thousands of messages in a run. */
 const EVENTS_MAX = 40_000;
-/** What is on its way longer than the latest of a link is lost. */
+/**
+ * A message that has not arrived after this many newer ones were sent on its link counts as lost.
+ */
 const WAITING_MAX = 64;
 const EPOCHS_MAX = 20;
 
@@ -43,7 +45,7 @@ export class RecordedGroup {
     this.add({ kind: 'note', atMs: this.now(), text });
   }
 
-  /** Keeps the state of a server if it has changed. */
+  /** Records the state of a server if it has changed. */
   saw(server: number, raft: Raft): void {
     const known = this.latest.get(server);
     const state = stateOf(server, raft, known);
@@ -60,7 +62,7 @@ export class RecordedGroup {
   carriesOut(from: number, effect: Effect): void {
     if (effect.kind === 'send') this.sent(from, effect.to, lightened(effect.message));
     if (effect.kind === 'send-entries') {
-      // How many entries it takes is known when it arrives.
+      // The number of entries is known only when the message arrives.
       this.sent(from, effect.to, { ...effect.request, entries: { length: 0 } });
     }
   }
@@ -105,7 +107,7 @@ export class RecordedGroup {
   }
 }
 
-/** `known` itself if nothing has changed. Most turns of a server change nothing that people could see. */
+/** Returns `known` itself if nothing has changed. Most turns of a server change nothing visible. */
 function stateOf(server: number, raft: Raft, known: RecordedState | undefined): RecordedState {
   const followers = raft.followers().map(({ nodeId, match, next }) => ({
     id: nodeId,
@@ -156,7 +158,7 @@ function lightened(message: Message): LightMessage {
   return { kind, term, logStartOffset, base: { position: base.position } };
 }
 
-/** Two messages of a link with the same signature say the same. */
+/** Two messages on a link with the same signature are equivalent. */
 function signatureOf(message: LightMessage): string {
   const { kind, term } = message;
   switch (message.kind) {

@@ -1,4 +1,4 @@
-/** All checkers of one run of the swarm, and what they look at. */
+/** Creates all checkers for one swarm run, and connects them to what they observe. */
 import type { Uuid } from '../../model/ids.ts';
 import { partitionKey, METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
@@ -58,7 +58,7 @@ export class SwarmChecks {
       diskOf: (broker) => simulation.disk(hostOf(broker)),
       data: DATA_DIRECTORY,
       isSpoiled: (broker, { topic, id }) =>
-        // What nobody has read stays as it is on the disk.
+        // Damage that no read has hit stays on the disk.
         (plan.hasSickDisks && topic === TOPIC) ||
         this.lostLogs.has(broker, topic, id.partition) ||
         this.damaged?.spoils(broker, topic, id.partition) === true,

@@ -1,4 +1,4 @@
-/** The load of a run: writers and readers of the kinds that the plan wants, and an operator. */
+/** The workload of a run: the writers and readers that the plan asks for, and an operator. */
 import { commitForEver } from './committers.ts';
 import { talkKafka } from './kafka-clients.ts';
 import { consumeForEver, produceForEver } from './shipped-clients.ts';
@@ -32,7 +32,7 @@ export function startClients(world: SwarmWorld): Promise<unknown> {
     ...(world.scenario?.start() ?? (world.plan.hasTransactions ? transactionClients(world) : [])),
     ...(world.plan.hasShareGroup ? shareClients(world) : []),
     ...(world.plan.hasConsumerGroups ? [runConsumerGroup(world)] : []),
-    // A life cannot afford both.
+    // Running both would make a run too expensive.
     ...(world.plan.hasTransactions || hasOwnLoad(world.plan) ? [] : [changeTopics(world)]),
     ...(world.plan.changesMembers ? [changeMembers(world)] : []),
     ...(world.table === undefined

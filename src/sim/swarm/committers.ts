@@ -1,12 +1,15 @@
-/** Somebody who commits 1, 2, 3, ... for a group of his own, and asks any broker what is committed. */
+/**
+ * A client that commits offsets 1, 2, 3, ... for its own group, and asks random brokers for the
+ * committed offset.
+ */
 import type { BrokerError } from '../../model/errors.ts';
 import { CommitLedger } from '../checkers/group-offset-monotone.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
-/** The time to wait for an answer: longer than a commit takes if its coordinator is cut off. */
+/** How long to wait for a response. Longer than a commit takes if its coordinator is cut off. */
 const ANSWER_MS_MAX = 9000;
-/** Outcomes after which a commit may still be carried out later, overtaken by its own repetition. */
+/** Errors after which a commit may still be applied later, even after its own retry. */
 const MAY_COME_LATE = new Set(['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']);
 
 export async function commitForEver(world: SwarmWorld, number: number): Promise<void> {
@@ -45,7 +48,7 @@ async function commit(world: SwarmWorld, ledger: CommitLedger): Promise<void> {
   else if (outcome === undefined || MAY_COME_LATE.has(outcome)) ledger.mayComeLate.add(offset);
 }
 
-/** Returns false if there was no answer. */
+/** Returns false if there was no response. */
 export async function fetchCommitted(world: SwarmWorld, ledger: CommitLedger): Promise<boolean> {
   const broker = world.fleet.pick(world.simulation.random('swarm/committers'));
   if (broker === undefined) return false;

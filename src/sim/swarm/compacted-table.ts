@@ -1,6 +1,7 @@
 /**
- * A topic that the brokers compact, with keys that are written and deleted again and again. Its producer is idempotent: each
- * batch is sent until it is acknowledged, also when compaction has taken the records of an earlier attempt.
+ * A workload on a compacted topic, whose keys are written and deleted repeatedly. The producer is
+ * idempotent, and retries each batch until it is acknowledged, even if compaction has removed the
+ * records of an earlier attempt.
  */
 import type { Broker } from '../../broker/broker.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -17,13 +18,15 @@ const DELETION_CHANCE = 0.3;
 const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 3000;
 const VALUE_BYTES_MAX = 150;
-/** For bad blocks, a segment must span several blocks and fill up within a short life. */
+/**
+ * For the bad-blocks scenario, a segment must span several blocks and fill up within a short run.
+ */
 const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
 const LARGE_VALUE_BYTES_MAX = 1600;
 /** The writer keeps this pace in quiet stretches too. */
 const BAD_BLOCKS_PACE = 2;
 
-/** Often there is no room for all keys. */
+/** The dedupe buffer is often too small for all keys. */
 export function compactionSettings(random: SimRandom): Readonly<Record<string, number>> {
   return {
     'log.cleaner.backoff.ms': random.integer(50, 1000),
@@ -92,7 +95,7 @@ function drawRecords(random: SimRandom, n: number, valueBytesMax: number): Table
   }));
 }
 
-/** Undefined when the run is over before. */
+/** Returns the base offset, or undefined if the run ends first. */
 async function sendUntilWritten(
   world: SwarmWorld,
   random: SimRandom,

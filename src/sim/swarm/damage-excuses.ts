@@ -1,7 +1,8 @@
 /**
- * What may stay wrong with the damaged broker: only what it has said itself. It does not start, since it refuses to; or
- * it is up, and its readiness names the replicas that have failed on it. Nobody repairs it here: a replaced disk is another
- * voter, and takes a membership change.
+ * Decides which problems of the damaged broker are tolerated at the end of a run: only those that
+ * it reports itself. Either it refuses to start, or it is up and its readiness check names its
+ * failed replicas. The run does not repair it, because a replaced disk is a different voter and
+ * needs a membership change.
  */
 import { METADATA_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
 import { StorageRefused } from '../../storage/storage-refused.ts';
@@ -9,7 +10,7 @@ import { hostOf } from '../cluster.ts';
 import type { SwarmWorld } from './world.ts';
 
 export interface Excuses {
-  /** These take part in everything. */
+  /** The brokers that are fully healthy. */
   readonly well: readonly number[];
   /** Whether the damage excuses this complaint of broker `by`. */
   isExcused(by: number, complaint: string): boolean;
@@ -42,7 +43,8 @@ export function excusesOf({ fleet, checks }: Pick<SwarmWorld, 'fleet' | 'checks'
   return {
     well: isOut ? well : fleet.ids,
     isExcused: (by, complaint) => {
-      // The part that others have received from the damaged broker, or say of its replica of the metadata.
+      // The prefixes of complaints that other brokers relay from the damaged broker, or make about
+      // its metadata replica.
       const [prefix, ofMetadata] = [`Broker ${id}, `, `Broker ${id}: `];
       const isItsWord = complaint.startsWith(prefix);
       if (isOut) {

@@ -1,4 +1,7 @@
-/** What the disk of the damaged broker does to what lies on it; mostly it dies with that, and has to start on it. */
+/**
+ * Faults that corrupt the data on the damaged broker's disk. Usually the broker is also killed, and
+ * has to restart on the corrupted data.
+ */
 import { SECTOR_BYTES } from '../disk-tree.ts';
 import type { SimRandom } from '../sim-random.ts';
 import type { DamageTarget } from './damage-targets.ts';
@@ -6,9 +9,12 @@ import { damageTargets } from './damage-targets.ts';
 import type { DamagedBroker } from './damaged-broker.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** The most draws until one changes anything. */
+/** The maximum number of attempts to find a corruption that changes anything. */
 const DRAWS = 20;
-/** Kinds of files, by their names; a broker that has lost one of the last line is out for good. */
+/**
+ * Kinds of files, matched by name. A broker that loses a file of the last kind can never start
+ * again.
+ */
 const KINDS: readonly { readonly names: RegExp; readonly weight: number }[] = [
   { names: /\.log$/, weight: 12 },
   { names: /\.(index|timeindex)$/, weight: 3 },
@@ -39,7 +45,7 @@ export function flipBit(context: FaultContext): boolean {
   });
 }
 
-/** A sector of one file lies where one of another file, or of another place of the same, should. */
+/** Overwrites a sector with one from another file, or from elsewhere in the same file. */
 export function misdirectWrite(context: FaultContext): boolean {
   return spoil(context, (target, random, all) => {
     const from = all[random.integer(0, all.length - 1)]!.node;
@@ -52,7 +58,10 @@ export function misdirectWrite(context: FaultContext): boolean {
   });
 }
 
-/** A write that was synced has not reached the medium: the sector is as it was before. */
+/**
+ * Simulates a synced write that never reached the medium, by restoring the sector's previous
+ * content.
+ */
 export function loseWrite(context: FaultContext): boolean {
   return spoil(context, (target, random) => {
     const sector = drawSector(target, random);
@@ -61,7 +70,7 @@ export function loseWrite(context: FaultContext): boolean {
   });
 }
 
-/** A whole one, or the last of the file. */
+/** Picks a whole sector within the target range, or the partial last sector of the file. */
 function drawSector({ node, end }: DamageTarget, random: SimRandom): number | undefined {
   const count =
     end === node.durableSize ? Math.ceil(end / SECTOR_BYTES) : Math.floor(end / SECTOR_BYTES);
@@ -96,7 +105,7 @@ function drawTarget(targets: readonly DamageTarget[], random: SimRandom): Damage
   let drawn = random.integer(1, WEIGHT);
   const kind = KINDS.find(({ weight }) => (drawn -= weight) <= 0)!;
   const named = targets.filter(({ path }) => kind.names.test(path));
-  // A start reads the last segment to its end, and of others the indexes.
+  // On startup a broker reads the whole last segment, but only the indexes of the others.
   const last = named.filter(({ isLastSegment }) => isLastSegment);
   const among = last.length > 0 && random.chance(0.5) ? last : named;
   return among.length === 0 ? undefined : among[random.integer(0, among.length - 1)];
@@ -106,7 +115,7 @@ function changesAnything({ node }: DamageTarget, { at, bytes }: Spoiled): boolea
   return node.readDurable(at, bytes.length).some((byte, i) => byte !== bytes[i]);
 }
 
-/** Kills a damaged broker at once, soon, or only when something else does. */
+/** Kills the damaged broker immediately, kills it soon, or leaves that to another fault. */
 function dieOfIt({ world, random }: FaultContext, { id }: DamagedBroker): void {
   const { fleet, simulation } = world;
   const kind = random.chance(0.5) ? 'power' : 'process';

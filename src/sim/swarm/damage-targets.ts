@@ -1,9 +1,12 @@
 /**
- * What the disk of the damaged broker may spoil: any byte of any file of its, but those that nothing else vouches for. A last
- * write that is gone cannot be told from one that a crash cut short, by any log that has no second copy of its end; so
- * - of a log only what lies below the durable mark of a later write that is committed: no truncation takes that one away;
- * - of the votes all but the last block that is durable, unless it is the first, which was there before the file had its name.
- * Both are read off the synced bytes, since a power cut may follow.
+ * Decides which bytes on the damaged broker's disk may be corrupted: any byte of any file, provided
+ * that later data proves it was written. A log without a second copy of its end cannot distinguish
+ * a lost last write from one that a crash cut short.
+ *
+ * So in a log, only bytes below the durable mark of a later committed write are eligible, because
+ * no truncation removes that write. In the votes file, all blocks except the last durable one are
+ * eligible. The first block always is, because it was written before the file got its name. Both
+ * limits are read from the synced bytes, since a power cut may follow.
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../../model/position.ts';
@@ -25,7 +28,7 @@ import type { SimDisk } from '../disk.ts';
 export interface DamageTarget {
   readonly path: string;
   readonly node: FileNode;
-  /** The number of bytes at the start of the file that may be spoiled. */
+  /** The number of bytes at the start of the file that may be corrupted. */
   readonly end: number;
   readonly isLastSegment: boolean;
 }
@@ -72,7 +75,9 @@ interface FoundSeal {
   readonly seal: Seal;
 }
 
-/** For each segment, oldest first, the end of the bytes that are vouched for. */
+/**
+ * For each segment, oldest first, the end of the bytes that a later committed write proves durable.
+ */
 function vouchedLog(segments: readonly FileNode[], log: HostedLog): Map<FileNode, number> {
   const identity = encodePartitionIdentity(log.id);
   const seals = segments.flatMap((node) => sealsOf(node, identity));
@@ -90,7 +95,10 @@ function vouchedLog(segments: readonly FileNode[], log: HostedLog): Map<FileNode
   return ends;
 }
 
-/** Ends at bytes that are already spoiled. Nothing after them in this segment is spoiled. */
+/**
+ * Stops at the first seal that is already corrupted, so nothing after it in this segment gets
+ * corrupted.
+ */
 export function sealsOf(node: FileNode, identity: Uint8Array): FoundSeal[] {
   const seals: FoundSeal[] = [];
   const bytes = node.readDurable(0, node.durableSize);

@@ -1,6 +1,7 @@
 /**
- * The one broker of a run whose disk damages its data. It is a minority of every partition, so the others must go on and
- * no acknowledged record may be lost. The damage is remembered, for checks that look at the disks.
+ * The one broker in a run whose disk corrupts its data. It is a minority of every partition, so the
+ * other brokers must keep working and no acknowledged record may be lost. The damage is recorded
+ * for the checks that inspect the disks.
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { DiskFault } from '../../platform/disk.ts';
@@ -14,7 +15,7 @@ import { HARD_STATE } from '../../storage/meta-properties.ts';
 import { BLOCKS_AT, HEADER_BYTES } from '../../storage/hard-state-file.ts';
 import { StorageRefused } from '../../storage/storage-refused.ts';
 
-/** A start writes these again if they are damaged. */
+/** A starting broker recreates these files if they are damaged. */
 const RECREATED: ReadonlySet<string> = new Set([JOURNAL_FILES, UNCLAIMED]);
 
 interface Hit {
@@ -50,7 +51,7 @@ export class DamagedBroker {
     this.directories.add(hit.path.slice(0, hit.path.lastIndexOf('/')));
   }
 
-  /** Whether any file of this replica was spoiled. */
+  /** True if any file of this replica was corrupted. */
   spoils(broker: number, topic: string, partition: number): boolean {
     if (broker !== this.id) return false;
     return this.directories.has(partitionDirectory(DATA_DIRECTORY, topic, partition));
@@ -66,7 +67,7 @@ export class DamagedBroker {
   }
 
   notStarted(error: unknown): void {
-    // A fault of the disk that was ordered may have come first.
+    // An injected disk fault may have failed the start first.
     const isOtherFault = error instanceof DiskFault && error.message.includes('simulated');
     if (!this.isHit || isOtherFault) return;
     const isRefusal = error instanceof StorageRefused;
@@ -77,7 +78,10 @@ export class DamagedBroker {
     if (this.isHit) this.told.ended(complaints);
   }
 
-  /** It is still so, in a file of the whole broker, at a place where it matters. */
+  /**
+   * True if the damage is still present, is in a broker-wide file, and is at a position that
+   * matters.
+   */
   private isFatal({ path, node, at, bytes }: Hit): boolean {
     const name = path.slice(DATA_DIRECTORY.length + 1);
     if (name.includes('/') || this.disk.fileAt(path) !== node) return false;

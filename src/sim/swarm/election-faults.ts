@@ -1,14 +1,18 @@
-/** Faults that come at the moment when a leader is chosen, or does not know yet that another one was. */
+/**
+ * Faults that strike during an election, or while a leader does not yet know that it has been
+ * replaced.
+ */
 import { hostOf } from '../cluster.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** Longer than it takes until the power goes, which ends a stall. */
+/** Longer than the time until the power cut, which ends the stall. */
 const DISK_STALL_MS = 5000;
 
 /**
- * A leader dies, and the disks of all but one of the others hang, so that whoever votes for that one cannot have stored its vote.
- * Then these lose power, with the dead leader they choose anew, and the one that they may have voted for is cut off:
- * a vote that was given before it was durable makes two leaders of one term.
+ * Kills a leader and stalls the disks of all other brokers except one candidate, so that no vote
+ * for the candidate can be stored. The voters then lose power and hold a new election with the old
+ * leader, while the candidate is cut off. If a vote was granted before it was durable, this
+ * produces two leaders in one term.
  */
 export function loseVotes({ world, random }: FaultContext, leader: number | undefined): boolean {
   const { fleet, simulation } = world;
@@ -33,8 +37,9 @@ export function loseVotes({ world, random }: FaultContext, leader: number | unde
 }
 
 /**
- * Just so long that another is chosen, and those who wait for the old one still do when it is back: what it appended last
- * is replaced, and they must not take that for theirs.
+ * Cuts a leader off just long enough for another to be elected, so that its clients are still
+ * waiting when it returns. Its last entries are then replaced, and those clients must not mistake
+ * the new entries for their own.
  */
 export function cutOffLeader({ world, random }: FaultContext, leader: number | undefined): boolean {
   const { fleet, simulation } = world;

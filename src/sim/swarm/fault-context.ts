@@ -1,7 +1,6 @@
 import type { SimRandom } from '../sim-random.ts';
 import type { SwarmWorld } from './world.ts';
 
-/** What a fault is given. */
 export interface FaultContext {
   readonly world: SwarmWorld;
   readonly random: SimRandom;

@@ -1,4 +1,6 @@
-/** What goes wrong in a run, or is done to it: one thing every few hundred milliseconds, as drawn. */
+/**
+ * The faults and operator actions of a run. One is picked at random every few hundred milliseconds.
+ */
 import { nodeId } from '../../model/ids.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { hostOf } from '../cluster.ts';
@@ -78,12 +80,14 @@ export type FaultKind = keyof typeof FAULTS;
 
 export const FAULT_KINDS = Object.keys(FAULTS) as FaultKind[];
 
-/** The faults that a seed may leave out. The others belong together, and fewer seeds have them. */
+/**
+ * The faults that a seed may omit individually. The others come in sets, and fewer seeds have them.
+ */
 export const USUAL_KINDS = FAULT_KINDS.filter(
   (kind) => ![hasDamage, hasNewAddresses, hasSickDisks].some((isIn) => faultOf(kind).isIn === isIn),
 );
 
-/** Draws one and does it; gives its name. */
+/** Picks a random fault, injects it, and returns its name. */
 export function inflictOne(context: FaultContext): FaultKind | undefined {
   const { world, random } = context;
   const { plan } = world;
@@ -140,8 +144,9 @@ function killLeader(context: FaultContext): boolean {
 }
 
 /**
- * The disk of a leader hangs while its followers go on; then it loses power with all that it had not synced, and one of
- * them is away when it comes back: this shows if anything counted on its disk too early.
+ * Stalls a leader's disk while its followers continue. The leader then loses power and everything
+ * unsynced, and another broker is away when it comes back. This exposes any code that counted on
+ * the leader's disk too early.
  */
 function loseSlowLeader(context: FaultContext): boolean {
   const { world, random } = context;
@@ -187,7 +192,7 @@ function stallLink(context: FaultContext): boolean {
   return onTwo(context, (a, b) => context.world.simulation.network.stall(a, b, ms));
 }
 
-/** All that is sent comes, in order, but late: for some seconds. */
+/** For a few seconds, everything sent on the link arrives in order but late. */
 function clogLink(context: FaultContext): boolean {
   const { random, world } = context;
   const { network } = world.simulation;
@@ -201,7 +206,10 @@ function clogLink(context: FaultContext): boolean {
   });
 }
 
-/** Messages of Raft are lost, come twice, or late, on one link or on all, until the network is healed. */
+/**
+ * Raft messages are lost, duplicated or delayed, on one link or on all, until the network is
+ * healed.
+ */
 function loseMessages({ random, world }: FaultContext): boolean {
   const { fleet, simulation } = world;
   const faults = {
@@ -240,7 +248,10 @@ function isolate(context: FaultContext): boolean {
   return true;
 }
 
-/** One broker, several or all get new addresses. Through the first one, which moves only with all, the others find each other. */
+/**
+ * Gives one, several or all brokers new addresses. The first broker moves only when all do, so that
+ * the others can find each other through it.
+ */
 function moveSome({ world, random }: FaultContext): boolean {
   const { fleet } = world;
   const others = fleet.ids.slice(1);
@@ -261,7 +272,8 @@ function cutAllLinks({ world, random }: FaultContext): boolean {
 
 function heal({ world }: FaultContext): boolean {
   world.fleet.heal();
-  // Retention has to make room by itself, and whatever else goes on meanwhile has to get along.
+  // Leave full disks full: retention has to free space by itself, and everything else has to cope
+  // meanwhile.
   if (world.plan.retentionBytes !== undefined) return true;
   for (const id of world.fleet.ids) world.simulation.disk(hostOf(id)).isFull = false;
   return true;

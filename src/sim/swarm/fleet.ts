@@ -1,4 +1,7 @@
-/** The brokers of a run, each up or on its way: they may be killed at any moment of their start and their stop too. */
+/**
+ * Manages the brokers of a run. They can be killed at any moment, including while they start or
+ * stop.
+ */
 import type { QueueLength } from '../../base/queue-length.ts';
 import type { Broker } from '../../broker/broker.ts';
 import { earlier, later, type Position } from '../../model/position.ts';
@@ -20,7 +23,7 @@ export interface HostedPartition {
   readonly to: Position;
 }
 
-/** What somebody wants to know of a start that begins. */
+/** Callbacks for the outcome of a broker's start. */
 export interface BrokerStart {
   up(): void;
   refused(error: unknown): void;
@@ -32,13 +35,16 @@ export class Fleet {
   private readonly simulation: Simulation;
   private readonly cluster: SimCluster;
   private readonly states = new Map<number, BrokerState>();
-  /** A start or stop that was overtaken by a kill has nothing to say any more. */
+  /**
+   * The incarnation number of each broker, used to ignore a start or stop that a kill has
+   * overtaken.
+   */
   private readonly lives = new Map<number, number>();
   /** The brokers that stay away, and until when (ms). */
   private readonly absentUntil = new Map<number, number>();
   private readonly isolated = new Set<number>();
   private readonly suspended = new Set<number>();
-  /** Why the last start of a broker failed; none when it did not. */
+  /** Why the last start of a broker failed. No entry if it succeeded. */
   private readonly refusals = new Map<number, unknown>();
   private readonly starting: ((id: number) => BrokerStart) | undefined;
 
@@ -53,7 +59,7 @@ export class Fleet {
     return this.cluster.ids;
   }
 
-  /** How many there were so far, also those that left. */
+  /** The number of brokers so far, including those that have left. */
   get idsEver(): number {
     return this.states.size;
   }
@@ -62,7 +68,7 @@ export class Fleet {
     return this.states.get(id) === 'up' && !this.suspended.has(id);
   }
 
-  /** Whether this life of the broker goes on, even if it is paused. */
+  /** True if this incarnation of the broker is still running, even if it is suspended. */
   runs(id: number, broker: Broker): boolean {
     return this.states.get(id) === 'up' && this.broker(id) === broker;
   }
@@ -77,7 +83,7 @@ export class Fleet {
     if (!this.states.has(id)) this.states.set(id, 'down');
   }
 
-  /** This id is never given again. */
+  /** Marks an id as used, so that it is never assigned again. */
   passOver(id: number): void {
     this.states.set(id, 'down');
   }
@@ -160,7 +166,7 @@ export class Fleet {
     this.cluster.kill(id, kind, cut);
   }
 
-  /** They end, and come back at new addresses. */
+  /** Kills these brokers, which come back at new addresses. */
   move(ids: readonly number[]): void {
     for (const id of ids) if (!this.isDown(id)) this.kill(id, 'process');
     this.cluster.move(ids);
@@ -186,7 +192,7 @@ export class Fleet {
     }
   }
 
-  /** A disk that fails at the start refuses it: the process would end, and somebody would start it again. */
+  /** A disk failure can make the start fail. A real process would then exit and be restarted. */
   private start(id: number): void {
     const life = this.nextLife(id);
     const start = this.starting?.(id);
@@ -218,7 +224,7 @@ export class Fleet {
     this.cluster.stopBroker(id).then(ended, ended);
   }
 
-  /** Off, or cut off from all others, for so long. */
+  /** Powers a broker off, or cuts it off from all others, for `ms`. */
   sendAway(id: number, kind: 'off' | 'cut off', ms: number): void {
     this.absentUntil.set(id, this.simulation.now + ms);
     if (kind === 'off') this.kill(id, 'power');
@@ -252,7 +258,7 @@ export class Fleet {
     }
   }
 
-  /** Heals the network, except for brokers that are to be cut off for long. */
+  /** Heals the network, except for brokers that are meant to stay cut off for a long time. */
   heal(): void {
     this.simulation.network.heal();
     for (const id of this.isolated) this.isolate(id);

@@ -1,4 +1,4 @@
-/** The settings of the brokers in a run with the new kinds of groups. */
+/** The broker settings for a run with share groups or the new consumer protocol. */
 import type { SimRandom } from '../sim-random.ts';
 
 /** Segments are small, so that snapshots replace the log of the coordinator. */

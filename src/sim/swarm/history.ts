@@ -1,6 +1,7 @@
 /**
- * What clients of one partition were told, shown to the checkers. Every value is sent once in the whole run, so a value
- * stands for its record: it has one offset for ever, and an offset has one value for ever.
+ * Feeds the responses that the clients of one partition receive to the checkers. Each value is sent
+ * only once per run, so a value identifies its record: it always has the same offset, and an offset
+ * always has the same value.
  */
 import type { FetchResult } from '../../broker/api.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
@@ -17,7 +18,7 @@ export class PartitionHistory {
   acknowledgedCount = 0;
   readCount = 0;
   private readonly checkers: HistoryCheckers;
-  /** Looks at the disks, when the answer is there. */
+  /** Checks the disks when an acknowledgement arrives. */
   private readonly durable: ((baseOffset: number, values: readonly string[]) => void) | undefined;
 
   constructor(
@@ -60,7 +61,7 @@ export class PartitionHistory {
     this.readCount += 1;
   }
 
-  /** What to give to `fetched` when the answer is there. */
+  /** Call this when sending a request, and pass the result to `fetched`. */
   asking(): ReadonlyMap<number, number> {
     return this.checkers.highWatermark.asking();
   }
@@ -77,12 +78,12 @@ export class PartitionHistory {
     this.readCount += 1;
   }
 
-  /** A client whose answers have no epochs got these batches. */
+  /** Reports the batches received by a client whose responses have no epochs. */
   served(batches: readonly Uint8Array[]): void {
     this.checkers.noServeCorrupt.served(this.name, batches);
   }
 
-  /** An answer to a fetch; what is in it is not read yet. */
+  /** Reports a fetch response, before its records are read. */
   fetched(answer: FetchResult, shownWhenAsked: ReadonlyMap<number, number>): void {
     const { batches, leaderEpoch, highWatermark } = answer;
     this.checkers.noServeCorrupt.served(this.name, batches);
@@ -108,7 +109,7 @@ export class PartitionHistory {
     this.checkers.offsetDense.startSeen(logStart);
   }
 
-  /** The whole partition, when all is well again. */
+  /** Checks the whole partition, once the cluster is healthy again. */
   readToEnd(records: readonly ReadRecord[], logStart: number): void {
     this.logStartSeen(logStart);
     for (const [at, record] of records.entries()) this.read(record, logStart + at);

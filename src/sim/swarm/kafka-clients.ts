@@ -1,4 +1,7 @@
-/** Clients of the Kafka door: what they ask is encoded by Kafka's schemas and answered by the sessions that ship. */
+/**
+ * Clients of the Kafka listener. Their requests are encoded with Kafka's schemas and handled by the
+ * production sessions.
+ */
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { splitBatches } from '../../client/connection/split-batches.ts';
 import { BrokenPromise } from '../checkers/checker.ts';
@@ -13,14 +16,14 @@ import { pause, within, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
 const HOST = 'kafka-client';
-/** The number of a writer that no raw writer has. */
+/** A writer number that no raw writer uses. */
 const WRITER = 50;
 const ANSWER_MS_MAX = 9000;
 /** The versions of kafkajs, by which the broker recognizes it and forwards its fetches. */
 const PRODUCE_VERSION = 7;
 const FETCH_VERSION = 11;
 
-/** Writes and reads by turns, through one broker as long as it is there. */
+/** Writes and reads in random order, staying with one broker while its connection lasts. */
 export async function talkKafka(world: SwarmWorld, number: number): Promise<void> {
   const random = world.simulation.random(`swarm/kafka-${number}`);
   const nextOffset = world.histories.map(() => 0);
@@ -53,7 +56,7 @@ async function connect(world: SwarmWorld, random: SimRandom): Promise<RawKafkaCl
   );
 }
 
-/** True when there was an answer. */
+/** Returns true if there was a response. */
 async function produce(
   world: SwarmWorld,
   client: RawKafkaClient,

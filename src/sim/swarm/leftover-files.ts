@@ -1,9 +1,12 @@
-/** What brokers have on their disks of partitions that they should not have: once all is well, nothing. */
+/**
+ * Checks that once the cluster is healthy, no broker has files of partitions that it should not
+ * host.
+ */
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import { excusesOf } from './damage-excuses.ts';
 import { pause, type SwarmWorld } from './world.ts';
 
-/** A deletion that met a full disk is repeated after five seconds. */
+/** A deletion that hit a full disk is retried after five seconds. */
 const REMOVED_MS_MAX = 15_000;
 const PARTITION = /^(.+)-(\d+)$/;
 const STRAY = /^(.{22})-\d+\.stray$/;

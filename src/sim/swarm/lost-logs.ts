@@ -1,4 +1,7 @@
-/** Replicas whose log a disk has lost: what they had synced cannot be read off it any more. */
+/**
+ * Tracks the replicas whose log a disk has lost, so that the disk no longer shows what they had
+ * synced.
+ */
 export class LostLogs {
   private readonly replicas = new Set<string>();
   private readonly partitions = new Set<string>();
@@ -14,7 +17,10 @@ export class LostLogs {
     return this.replicas.size > 0 && this.replicas.has(`${broker} ${topic}/${partition}`);
   }
 
-  /** Any replica of this partition, ever: a second one could be half of those that are left. */
+  /**
+   * True if any replica of this partition has ever lost its log. A second loss could take half of
+   * the remaining replicas.
+   */
   hasPartition(topic: string, partition: number): boolean {
     return this.partitions.has(`${topic}/${partition}`);
   }
@@ -23,7 +29,7 @@ export class LostLogs {
     return this.brokers.has(broker);
   }
 
-  /** All were copied anew. */
+  /** Called once all lost logs have been copied again. */
   healed(): void {
     this.replicas.clear();
   }

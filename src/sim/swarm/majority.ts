@@ -1,12 +1,13 @@
 /**
- * A majority of the brokers is healed, and the rest stays down or cut off: the cluster must go on all the same, within a
- * bound. Each partition with a majority of its replicas among the healed takes records, and topics can be changed.
+ * Heals a majority of the brokers while the rest stay down or cut off, and checks that the cluster
+ * makes progress within a bounded time. Every partition with a majority of its replicas on healed
+ * brokers must accept records, and topics must be changeable.
  */
 import { clearFaults } from './verdict.ts';
 import { pause, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
-/** The brokers stay away until the repair of everything calls them back. */
+/** Long enough that the brokers stay away until the final repair brings them back. */
 const AWAY_MS = 1_000_000;
 const GOES_ON_MS_MAX = 40_000;
 

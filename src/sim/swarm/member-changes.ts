@@ -1,4 +1,4 @@
-/** What members.ts does, and how often it was done in a run. */
+/** The kinds of changes that members.ts makes, and how often each happened in a run. */
 export const MEMBER_CHANGES = [
   'join',
   'move',
@@ -11,7 +11,7 @@ export const MEMBER_CHANGES = [
 export type MemberChange = (typeof MEMBER_CHANGES)[number];
 export type MemberChanges = Record<MemberChange, number>;
 
-/** Counts all brokers that the cluster ever had, also those that were removed. */
+/** The limit on brokers that the cluster may ever have had, including removed ones. */
 export const BROKERS_MAX = 10;
 export function noChanges(): MemberChanges {
   return Object.fromEntries(MEMBER_CHANGES.map((kind) => [kind, 0])) as MemberChanges;

@@ -1,6 +1,7 @@
 /**
- * Somebody who changes the members of the cluster all the time, in the middle of all faults: brokers join, are drained and
- * removed, partitions move, with a new target on their way or back, and disks lose the logs of single replicas.
+ * An operator that keeps changing the cluster's membership while faults are being injected. Brokers
+ * join, are drained and are removed. Partitions move, are retargeted mid-move, or move back. Disks
+ * lose the logs of individual replicas.
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { listBrokers, listMoves, movePartitions, setBrokerState } from '../../broker/operations.ts';
@@ -18,12 +19,12 @@ import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from './worl
 const REPLICAS = 3;
 const ANSWER_MS_MAX = 5000;
 const SETTLED_MS_MAX = 60_000;
-/** Reasons to refuse that others who are at work at the same time may bring about. */
+/** Rejections that concurrent changes may cause. */
 const REFUSALS = [
   'INVALID_REQUEST',
   'INVALID_REPLICA_ASSIGNMENT',
   'NO_REASSIGNMENT_IN_PROGRESS',
-  // The broker that was asked what the leaving one still has did not know the latest.
+  // The broker that listed the leaving broker's replicas had stale metadata.
   'POLICY_VIOLATION',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ];
@@ -51,7 +52,7 @@ export async function changeMembers(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** Gives false when it was refused or not answered. */
+/** Returns false if the request was rejected or got no response. */
 async function ask(world: SwarmWorld, work: Promise<MemberChange | undefined>): Promise<boolean> {
   let isDone = false;
   const answered = work
@@ -82,7 +83,7 @@ async function join({ world, random }: Context): Promise<MemberChange | undefine
   } catch (error) {
     const wasRemoved = error instanceof BrokerError && error.message.includes('was removed');
     if (!wasRemoved) throw error;
-    // An earlier request got no answer, and somebody removed the broker before it ever started.
+    // An earlier request got no response, and the broker was removed before it ever started.
     fleet.passOver(id);
     return undefined;
   }
@@ -165,7 +166,10 @@ function drawSome(from: readonly number[], count: number, random: SimRandom): nu
   return drawn;
 }
 
-/** One log of a partition in a run: the others are a majority, whatever moves in the meantime. */
+/**
+ * Each partition loses at most one log per run, so the other replicas remain a majority whatever
+ * moves meanwhile.
+ */
 function loseLog({ fleet, checks, simulation }: SwarmWorld, random: SimRandom): boolean {
   const id = fleet.up[random.integer(0, Math.max(0, fleet.up.length - 1))];
   if (id === undefined) return false;
@@ -185,8 +189,9 @@ function loseLog({ fleet, checks, simulation }: SwarmWorld, random: SimRandom): 
 }
 
 /**
- * A process that hears that its broker was removed ends, and nobody starts it again. One that takes its former self for another
- * process ends too: late frames of that one made it look alive. A supervisor starts it again.
+ * A process that learns that its broker was removed exits, and is not restarted. A process also
+ * exits if late frames from its previous incarnation make that one look like a second live process.
+ * In that case a supervisor restarts it.
  */
 export function retireRemoved({ fleet }: SwarmWorld): void {
   for (const id of fleet.ids) {
@@ -198,7 +203,9 @@ export function retireRemoved({ fleet }: SwarmWorld): void {
   }
 }
 
-/** Whatever was begun ends: joins, moves and removals; nothing is drained any more. */
+/**
+ * Waits for all joins, moves and removals in progress to finish, and reactivates draining brokers.
+ */
 export async function settleMembers(world: SwarmWorld): Promise<void> {
   const { fleet, simulation, checks } = world;
   const random = simulation.random('swarm/members-settle');
@@ -228,7 +235,7 @@ async function unsettled(world: SwarmWorld, random: SimRandom): Promise<string |
         complaint = `broker ${id} does not hear that it was removed`;
         return;
       }
-      // Its registration was never answered.
+      // The broker's registration never got a response.
       if (state !== 'removed' && !world.fleet.ids.includes(id)) await world.fleet.admit(id, broker);
     }
     const [moving] = await admin.ask(listMoves, {});

@@ -1,4 +1,7 @@
-/** Somebody who changes topics all the time: those beside the checked one come and go, and its settings change. */
+/**
+ * An operator that keeps changing topics. It creates and deletes side topics, and changes the
+ * settings of the checked topic.
+ */
 import type { Broker } from '../../broker/broker.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from './world.ts';
@@ -9,7 +12,7 @@ const ANSWER_MS_MAX = 5000;
 
 interface Change {
   readonly work: Promise<unknown>;
-  /** Names of refusals, besides those that can be tried again. */
+  /** The error names that are expected in addition to retriable errors. */
   readonly mayBe?: readonly string[];
 }
 
@@ -32,7 +35,7 @@ export async function changeTopics(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** A broker that has just begun to remove the files may leave the rest of them. */
+/** A broker that is killed just after it starts deleting the files may leave the rest behind. */
 function killWhileDeleting(world: SwarmWorld): void {
   const random = world.simulation.random('swarm/kill-while-deleting');
   if (!world.plan.changesMembers || !random.chance(0.5)) return;

@@ -1,12 +1,12 @@
 /**
- * Keys that are written once, deleted some time later, and never written again. A replica that was away at the deletion has the
- * old value, and no newer one would hide that.
+ * Keys that are written once, deleted some time later, and never written again. A replica that
+ * missed the deletion still has the old value, and no newer value would mask that.
  */
 import type { SimRandom } from '../sim-random.ts';
 
 export interface TableRecord {
   readonly key: string;
-  /** Null: the key is deleted. */
+  /** Null for a tombstone. */
   readonly value: string | null;
 }
 

@@ -1,18 +1,23 @@
-/** What kind of a run a seed stands for: the size of the cluster, and which of the rarer faults it has at all. */
+/**
+ * Derives the plan of a run from its seed: the size of the cluster, and which of the rarer faults
+ * it includes.
+ */
 import type { HostLimits } from '../../host/host.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios/scenario.ts';
 
 /** Where every run writes its records. */
 export const TOPIC = 'orders';
-/** It has keys, and its replicas are compacted (tables.ts). */
+/** A keyed topic whose replicas are compacted (tables.ts). */
 export const TABLE = 'table';
 /** Only transactions write to these two (transactions/topics.ts). The second is compacted. */
 export const OUTPUTS = 'outputs';
 export const BALANCES = 'balances';
-/** What the share group gives up (shares/queue.ts). */
+/** The share group's dead letter topic (shares/queue.ts). */
 export const LETTERS = 'dlq.queue';
-/** Its retention or compaction is turned off during the run (scenarios/stale-config.ts). */
+/**
+ * A topic whose retention or compaction is turned off during the run (scenarios/stale-config.ts).
+ */
 export const RECONFIGURED = 'reconfigured';
 
 /**
@@ -21,7 +26,7 @@ export const RECONFIGURED = 'reconfigured';
  */
 export type ClientMix = 'raw' | 'shipped' | 'all';
 
-/** Calls are much cheaper, so most of the seeds have nothing else. */
+/** Direct calls are much cheaper, so most seeds use nothing else. */
 const MIXES: readonly ClientMix[] = ['raw', 'raw', 'raw', 'raw', 'raw', 'shipped', 'all', 'all'];
 
 export interface SwarmPlan {
@@ -36,21 +41,31 @@ export interface SwarmPlan {
   /** For the metadata partition. It is tiny, so a broker that was away for a while needs a snapshot. */
   readonly snapshotEveryBytes: number | undefined;
   readonly hasDiskFaults: boolean;
-  /** Several disks lose old sectors (sick-disks.ts), and no broker crashes: it would have to read them to start. */
+  /**
+   * Several disks lose old sectors (sick-disks.ts). No broker crashes, because it would have to
+   * read those sectors to restart.
+   */
   readonly hasSickDisks: boolean;
-  /** Brokers that are cut off, or off, for so long that logs and snapshots have moved on. */
+  /**
+   * Brokers are cut off or powered off for so long that logs and snapshots move on without them.
+   */
   readonly hasLongAbsences: boolean;
   readonly hasBadClocks: boolean;
   /** Brokers move to new addresses, and all links fail at once. */
   readonly hasNewAddresses: boolean;
-  /** The one whose disk spoils what it keeps. */
+  /** The broker whose disk corrupts its data. */
   readonly damagedBroker: number | undefined;
   readonly clients: ClientMix;
-  /** Each write has one record, and all records have this size. Undefined: as drawn. */
+  /**
+   * If set, each write has one record, and all records have this size. Otherwise both are random.
+   */
   readonly valueBytes?: number | undefined;
   /** Consumer groups whose offsets are committed. */
   readonly hasCommitters: boolean;
-  /** Kinds of faults that this seed does not have: what many of them together hide, few of them show. */
+  /**
+   * The kinds of faults that this seed omits. Some bugs are masked when many faults strike
+   * together, and show only with a few.
+   */
   readonly without: ReadonlySet<string>;
   /** Whether a majority is repaired first, and everything later. */
   readonly healsMajorityFirst: boolean;
@@ -58,19 +73,28 @@ export interface SwarmPlan {
   readonly narrowLimits: Partial<HostLimits> | undefined;
   /** Brokers join and leave, partitions move between them, and logs of replicas are lost (members.ts). */
   readonly changesMembers: boolean;
-  /** All machines lose power when all is well again, and everything is checked a second time. */
+  /**
+   * All machines lose power once the cluster is healthy again, and everything is checked a second
+   * time.
+   */
   readonly endsInBlackout: boolean;
-  /** Replicas of `TABLE` remove old values, each for itself. */
+  /** Replicas of `TABLE` remove old values independently of each other. */
   readonly hasTable: boolean;
-  /** And that as brokers do it. Otherwise they remove some of them at random, so that their logs differ more. */
+  /**
+   * If true, the brokers' real compaction removes those values. Otherwise they are removed at
+   * random, so that the logs differ more.
+   */
   readonly hasCompaction: boolean;
   /** Transactional producers write to `OUTPUTS`, and with compaction also to `BALANCES`. */
   readonly hasTransactions: boolean;
-  /** How many aborted transactions a partition lists. Undefined: the usual number, which no life reaches. */
+  /**
+   * How many aborted transactions a partition lists. If undefined, the usual limit applies, which
+   * no run reaches.
+   */
   readonly abortedTransactionsMax?: number | undefined;
   /** Members with the new consumer protocol share partitions. */
   readonly hasConsumerGroups: boolean;
-  /** A share group works off `TOPIC`. */
+  /** A share group consumes `TOPIC`. */
   readonly hasShareGroup: boolean;
   /** `TOPIC` has fewer writers and readers, and quiet stretches are shorter. */
   readonly isLight: boolean;
@@ -88,26 +112,33 @@ export const PACES = {
   },
 } as const;
 
-/** Seeds from here on change the members of the cluster; those below are the lives that they always were. */
+/**
+ * Seeds from here on change the cluster's membership. Lower seeds still produce the runs that they
+ * always did.
+ */
 const FIRST_WITH_CHANGES = 10_000;
 
-/** Lives from here on are short and cheap, so that thousands of them fit into an hour (`shortened`). */
+/**
+ * Runs from this seed on are short and cheap, so that thousands of them fit into an hour
+ * (`shortened`).
+ */
 const FIRST_SHORT = 20_000;
-/** Short lives with a topic that is compacted. */
+/** Short runs with a compacted topic. */
 const FIRST_WITH_TABLE = 30_000;
-/** Short lives in which compaction and transactions come independently. */
+/** Short runs in which compaction and transactions are enabled independently. */
 const FIRST_WITH_TRANSACTIONS = 40_000;
-/** Short lives with a consumer group of the new protocol, a share group, or both. */
+/** Short runs with a consumer group of the new protocol, a share group, or both. */
 const FIRST_WITH_GROUPS = 50_000;
-/** The shortest lives, each with one scenario. */
+/** The shortest runs, each with one scenario. */
 const FIRST_WITH_SCENARIO = 900_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
-/** `kinds`: those of which some are left out. */
+/** `kinds` lists the kinds of faults that the plan may omit. */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
   const usual = drawUsualPlan(seed, random, kinds);
-  // Two that moved find each other through the others, and those may be away while only a majority is healed.
+  // Two brokers that have moved find each other through the others, which may be away while only a
+  // majority is healed.
   const hasOthers = usual.damagedBroker === undefined && !usual.healsMajorityFirst;
   const plan = {
     ...usual,
@@ -125,7 +156,8 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
-  // Who is a majority changes all the time, and a damaged replica does not stay so.
+  // Membership changes keep changing which brokers form a majority, and a damaged replica does not
+  // stay damaged.
   const others = {
     healsMajorityFirst: false,
     hasNewAddresses: false,
@@ -135,7 +167,10 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   return { ...plan, ...others, changesMembers: true };
 }
 
-/** What meets often in them is disks: each has another fault of these, and records of one size, which lie on old ones. */
+/**
+ * Short runs focus on disks. Most have disk faults, and records of a single size, which land
+ * exactly on top of old ones.
+ */
 function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   return {
     ...plan,
@@ -145,7 +180,7 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
     hasCommitters: false,
     healsMajorityFirst: false,
     damagedBroker: undefined,
-    // Who was away gets gaps from its leader.
+    // A replica that was away receives gaps from its leader.
     hasLongAbsences: plan.seed >= FIRST_WITH_TABLE,
     partitions: random.integer(1, 2),
     rounds: random.integer(4, 9),
@@ -156,7 +191,10 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   };
 }
 
-/** The two lowest bits of a seed choose the journal, and the next two the load. So 16 seeds in a row have every mix. */
+/**
+ * The two lowest bits of a seed choose the journal, and the next two the workload. So 16
+ * consecutive seeds cover every combination.
+ */
 function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   const hasCompaction = (plan.seed & 4) !== 0;
   const hasTransactions = (plan.seed & 8) !== 0;
@@ -172,7 +210,10 @@ function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   };
 }
 
-/** Of 20 seeds in a row, 8 have a consumer group, 8 a share group, and 4 both. The queue is checked against the whole log. */
+/**
+ * Of 20 consecutive seeds, 8 have a consumer group, 8 a share group, and 4 both. Retention is off,
+ * because the queue is checked against the whole log.
+ */
 function withGroups(plan: SwarmPlan): SwarmPlan {
   const kind = Math.floor(plan.seed / 4) % 5;
   return {
@@ -286,12 +327,12 @@ function withSickDisks(plan: SwarmPlan): SwarmPlan {
   };
 }
 
-/** A client's batch has up to 3 KB, and a partition some six readers. */
+/** A client's batch has up to 3 KB, and a partition has about six readers. */
 function drawNarrowLimits(random: SimRandom): Partial<HostLimits> {
   return {
     appendBytesMax: random.integer(200, 3000),
     inflightBytesMax: random.integer(500, 6000),
-    // Also what a follower has in memory of what its leader has in flight.
+    // This also limits how much of the leader's in-flight data a follower keeps in memory.
     uncommittedBytesMax: random.integer(12_000, 20_000),
     waitersPerPartitionMax: random.integer(3, 12),
     peerBufferedBytesMax: random.integer(4000, 32_000),

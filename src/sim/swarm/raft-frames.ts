@@ -1,10 +1,14 @@
-/** Which frames between brokers may be lost, repeated or late: those with nothing but messages of Raft. */
+/**
+ * Decides which frames between brokers may be lost, duplicated or delayed: those that contain only
+ * Raft messages.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';
 
 /**
- * Raft is made for it. Beats are numbered and answered in order, leaderships replace each other, and requests are carried
- * out once: for them a connection is a stream.
+ * Raft tolerates such faults. The other contents rely on the connection being an ordered stream:
+ * beats are numbered and answered in order, leadership announcements replace each other, and
+ * requests are executed once.
  */
 export function isRaftFrame(frame: Uint8Array): boolean {
   try {

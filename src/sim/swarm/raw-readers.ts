@@ -1,4 +1,4 @@
-/** Readers that call brokers without any client between. */
+/** Readers that call brokers directly, without a client. */
 import type { Broker } from '../../broker/broker.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { SimRandom } from '../sim-random.ts';
@@ -7,7 +7,7 @@ import { recordsOf } from './history.ts';
 import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
-/** Reads on and on from where it is, as a consumer does. */
+/** Reads sequentially from its current offset, as a consumer does. */
 export class RawReader {
   private readonly world: SwarmWorld;
   private readonly history: PartitionHistory;
@@ -52,7 +52,8 @@ export class RawReader {
         ...sizes,
       });
       history.fetched(fetched, shownWhenAsked);
-      // An answer that came too late to be waited for.
+      // Ignore the records of a response that arrived after the reader had given up on it and moved
+      // on.
       if (this.next === from) this.take(recordsOf(fetched.batches, from));
     } catch (error) {
       checkRefusal(error, 'fetch', 'OFFSET_OUT_OF_RANGE');
@@ -69,7 +70,7 @@ export class RawReader {
     }
   }
 
-  /** Retention took what comes next. */
+  /** Skips to the log start after retention has deleted the next records. */
   private async goToStart(broker: Broker): Promise<void> {
     const { history, partition } = this;
     try {
@@ -89,7 +90,10 @@ export class RawReader {
     return random.chance(0.3) ? this.askByTime(broker, random) : this.askLatest(broker);
   }
 
-  /** Producers have clocks of their own, so nothing is known of what is found; but something is, or a refusal is given. */
+  /**
+   * Producers have their own clocks, so the result cannot be predicted. This only checks that the
+   * lookup succeeds or is rejected cleanly.
+   */
   private async askByTime(broker: Broker, random: SimRandom): Promise<void> {
     const { partition } = this;
     const at = { kind: 'timestamp', timestampMs: random.integer(0, 1001) } as const;

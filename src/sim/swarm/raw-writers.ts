@@ -1,4 +1,7 @@
-/** Writers that call brokers without any client between: each batch is sent once, with acks 0, 1 or all. */
+/**
+ * Writers that call brokers directly, without a client. Each batch is sent once, with acks 0, 1 or
+ * all.
+ */
 import type { Acks } from '../../broker/api.ts';
 import type { Broker } from '../../broker/broker.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
@@ -12,7 +15,7 @@ const ANSWER_MS_MAX = 9000;
 /** With fewer acknowledgements than `all`, records may be lost. But a record that was read never changes. */
 const ACKS_1_CHANCE = 0.1;
 const ACKS_0_CHANCE = 0.03;
-/** Lives with groups or a scenario spend their time on those. */
+/** Runs with groups or a scenario slow this writer down, to spend their time on those instead. */
 const BACKGROUND_PACE = 8;
 
 export async function writeRaw(world: SwarmWorld, writer: number): Promise<void> {
@@ -53,7 +56,7 @@ async function send(
   await produce(world, broker, { partition, values, acks: drawAcks(random) });
 }
 
-/** Returns false if the write was refused or its outcome is unknown. */
+/** Returns false if the write was rejected or its outcome is unknown. */
 async function produce(
   world: SwarmWorld,
   broker: Broker,
@@ -78,7 +81,7 @@ async function produce(
   }
 }
 
-/** One record, acks=all; for who wants to know whether a partition takes writes. */
+/** Writes one record with acks=all, to test whether a partition accepts writes. */
 export function writeOnce(
   world: SwarmWorld,
   broker: Broker,

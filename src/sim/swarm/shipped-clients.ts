@@ -1,6 +1,6 @@
 /**
- * Applications with the client that ships (src/client), over the real WebSocket sessions of the brokers: idempotent
- * producers, and members of a consumer group that come, leave, and die.
+ * Applications that use the production client (src/client) over the brokers' real WebSocket
+ * sessions: idempotent producers, and consumer group members that join, leave and die.
  */
 import { KafkaJSError } from '../../client/errors.ts';
 import { Kafka } from '../../client/kafka.ts';
@@ -18,7 +18,10 @@ const GROUP = 'crowd';
 /** How many unanswered sends a producer may have. */
 const UNANSWERED_MAX = 10;
 const DELIVERY_MS = [2000, 60_000] as const;
-/** When the run is over all has been well for seconds: a client may yet rest up to 20 s before it connects, and sends then. */
+/**
+ * When the run ends, the cluster has been healthy for seconds, but a client may still back off for
+ * up to 20 s before it reconnects and sends.
+ */
 const LAST_ANSWERS_MS_MAX = 25_000;
 const SESSION_MS = 2000;
 const CUT_CHANCE = 0.02;
@@ -113,12 +116,15 @@ function acknowledged(
   },
 ): void {
   const { baseOffset } = receipts[0]!;
-  // A broker may have forgotten the offset of what it wrote long ago, not that it wrote it.
+  // For an old write, a broker may remember that it happened but not its offset.
   if (baseOffset === undefined) history.acknowledgedSomewhere(value);
   else history.acknowledged(Number(baseOffset), [value], endWhenSent);
 }
 
-/** A client may give up, and says what is not known; it never blames the application that did nothing wrong. */
+/**
+ * A client may give up or report an unknown outcome, but must never blame an application that did
+ * nothing wrong.
+ */
 function checkClientError(error: unknown): void {
   const isExpected =
     error instanceof KafkaJSError &&
@@ -128,7 +134,7 @@ function checkClientError(error: unknown): void {
   if (!isExpected) throw error;
 }
 
-/** One member after the other, under the same name. */
+/** Runs one member after another, under the same name. */
 export async function consumeForEver(world: SwarmWorld, number: number): Promise<void> {
   const random = world.simulation.random(`swarm/consumer-${number}`);
   while (!world.isOver) {
@@ -145,11 +151,12 @@ export async function consumeForEver(world: SwarmWorld, number: number): Promise
   }
 }
 
-/** Gives what makes it leave. */
+/** Starts a consumer, and returns a function that makes it leave. */
 async function consume(world: SwarmWorld, { kafka }: Application): Promise<() => Promise<void>> {
   const consumer = kafka.consumer({
     groupId: GROUP,
-    // Kept seeds stay the lives that they were. groups/consumers.ts has the new protocol.
+    // Use the classic protocol so that saved seeds still reproduce their runs. groups/consumers.ts
+    // covers the new protocol.
     groupProtocol: 'classic',
     sessionTimeout: SESSION_MS,
     rebalanceTimeout: 2 * SESSION_MS,
@@ -160,7 +167,7 @@ async function consume(world: SwarmWorld, { kafka }: Application): Promise<() =>
     if (restart) return;
     noteBroken(world, new BrokenPromise(`a consumer crashed for good: ${error.stack}`));
   });
-  // As connecting may, subscribing fails while no broker knows what topics there are.
+  // Like connecting, subscribing can fail while no broker knows which topics exist.
   await untilConnected(world, async () => {
     await consumer.connect();
     await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
@@ -183,7 +190,7 @@ async function consume(world: SwarmWorld, { kafka }: Application): Promise<() =>
   return () => consumer.disconnect();
 }
 
-/** A member that reads what the others have left, until nothing is left. */
+/** Runs a member that reads everything that the others have left unread. */
 export async function catchUp(world: SwarmWorld, msMax: number): Promise<void> {
   const { histories, simulation, checks } = world;
   const application = new Application(world, 'last-consumer');

@@ -1,6 +1,7 @@
 /**
- * Disks that take away no promise: old places that cannot be read any more, on several brokers, and moments without a free
- * file descriptor. Each record stays readable on all brokers but one, so nothing may fail, and nothing may be lost.
+ * Disk faults that must not break any guarantee: old sectors that become unreadable on several
+ * brokers, and periods without a free file descriptor. Each record stays readable on all brokers
+ * but one, so nothing may fail and nothing may be lost.
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
@@ -10,7 +11,9 @@ import { sealsOf } from './damage-targets.ts';
 import type { FaultContext } from './fault-context.ts';
 import { TOPIC } from './plan.ts';
 
-/** The same broker may lose some of this many offsets in a row. */
+/**
+ * Offsets are divided into ranges of this size, and only one broker may lose records in each range.
+ */
 const OFFSETS = 8;
 
 export function loseSectors({ world, random }: FaultContext): boolean {
@@ -22,7 +25,7 @@ export function loseSectors({ world, random }: FaultContext): boolean {
       if (topic !== TOPIC || random.chance(0.5)) continue;
       const directory = partitionDirectory(DATA_DIRECTORY, topic, partition.partition);
       const files = [...disk.syncedFiles(directory)].filter(([name]) => name.endsWith(LOG_SUFFIX));
-      // The start after a crash would read the last segment.
+      // Spare the last segment, because a start after a crash would read it.
       const older = files.sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, -1);
       const places = older.flatMap(([name, node]) =>
         sealsOf(node, encodePartitionIdentity(partition))
@@ -41,7 +44,7 @@ export function loseSectors({ world, random }: FaultContext): boolean {
 
 function isOwn(offset: number, id: number, brokers: number): boolean {
   const inTurn = Math.floor(offset / OFFSETS) % brokers === id % brokers;
-  // A run may have several records, and the next ones belong to another broker.
+  // A sealed write may contain several records, which must not extend into the next broker's range.
   return inTurn && offset % OFFSETS < OFFSETS / 2;
 }
 

@@ -1,10 +1,10 @@
-/** Figures of one run, or of many together. */
+/** Statistics for one run, or summed over many. */
 import { addLooks, type Looks } from '../checkers/tallies.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 import { MEMBER_CHANGES, type MemberChange } from './member-changes.ts';
 import { SCENARIO_FAULTS, type ScenarioFaults } from './scenarios/scenario.ts';
 
-/** Single messages on lossy links are counted as well. */
+/** Includes the faults of individual messages on lossy links. */
 type CountedKind =
   | FaultKind
   | MemberChange
@@ -32,7 +32,7 @@ export interface SwarmSummary {
   readonly read: number;
   readonly topicChanges: number;
   readonly looks: Looks;
-  /** Times that a replica took over a snapshot, or a log that begins later, from its leader. */
+  /** How often a replica installed a snapshot, or a log with a later start, from its leader. */
   readonly installs: number;
   readonly faults: Readonly<FaultCounts>;
   /** The longest time from the last repair until all brokers reported good health. */

@@ -1,8 +1,9 @@
 /**
- * A random life of a cluster, all of it from one seed: whole brokers under load and faults, then repaired and checked
- * (verdict.ts). What is promised and checked: what was acknowledged is there, at its offset, once, in order; nothing
- * is there that was not sent; "latest" covers what was acknowledged; no replica fails without a fault of its disk;
- * all brokers are well soon after the last fault.
+ * One random run of a cluster, derived entirely from a seed. Complete brokers run under load and
+ * faults, and are then repaired and checked (verdict.ts). The guarantees checked are: every
+ * acknowledged record is present at its offset, once and in order; nothing is present that was not
+ * sent; "latest" covers everything acknowledged; no replica fails without a disk fault; and all
+ * brokers are healthy soon after the last fault.
  */
 import { BrokenPromise } from '../checkers/checker.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -34,12 +35,12 @@ import { noteBroken, pause, type SwarmWorld } from './world.ts';
 import { TOPIC } from './plan.ts';
 
 export interface SwarmOptions extends Pick<SimulationOptions, 'seed' | 'settle'> {
-  /** Sees the run and changes nothing, so the seed stays the same life. */
+  /** Observes the run without changing it, so the seed still produces the same run. */
   readonly spectator?: (simulation: Simulation) => Spectator;
 }
 
 export interface Spectator {
-  /** The watcher for one life of a broker. */
+  /** Creates the watcher for one incarnation of a broker. */
   watcherOf(broker: number): ReplicaWatcher<Replica>;
 }
 
@@ -50,17 +51,20 @@ export interface SwarmRun {
   readonly outcome: { readonly summary: SwarmSummary } | { readonly failure: string };
 }
 
-/** The line of the trace after which each replica leads once and is read to its end. */
+/** The trace line after which each replica becomes leader once and is read to its end. */
 export const CHECKS_BEGIN = 'swarm: the checks begin';
 
-/** None, and some whose files come and go. Chosen by the seed alone. */
+/**
+ * The journal sizes: disabled, and several sizes, some so small that journal files come and go. The
+ * seed alone selects one.
+ */
 const JOURNAL_BYTES = [0, 4000, 40_000, 64 * 1024 * 1024];
 const VIRTUAL_MS_MAX = 900_000;
 const SWAP_INTERVAL_MS = 50;
-/** So that deletions go in the short time of a life. */
+/** Short enough that tombstones are removed within a run. */
 const CLEAN_ENDS_MS = 300;
 const RETENTION_CHECK_MS = 700;
-/** Clocks that gain or lose up to one in a hundred. */
+/** Clocks run up to 1% fast or slow. */
 const CLOCK_RATE_PERMILLE = 10;
 const TIMESTAMP_AFTER_MS_MAX = 30 * 24 * 3_600_000;
 const QUIET_CHANCE = 0.5;
@@ -70,10 +74,13 @@ const LIGHT_QUIET_MS_MAX = 3000;
 /** How long the clients keep running once the cluster is healthy again. */
 const HEALTHY_LOAD_MS = 2000;
 const SCENARIO_HEALTHY_LOAD_MS = 200;
-/** Clients that ask once a second, not 40 times. */
+/** In quiet periods, clients send one request per second instead of 40. */
 const QUIET_PACE = 40;
 
-/** Never rejects for what a broker does: `failure` says in one line when it was seen, what, and in which world. */
+/**
+ * Never rejects because of a broker's behavior. Instead, `failure` says in one line what went
+ * wrong, when, and under which plan.
+ */
 export async function runSwarm(options: SwarmOptions): Promise<SwarmRun> {
   const simulation = new Simulation(options);
   const spectator = options.spectator?.(simulation);
@@ -156,7 +163,9 @@ function withMessages(
   return { ...faults, 'message-lost': lost, 'message-repeated': repeated, 'message-late': late };
 }
 
-/** Something goes wrong every few hundred milliseconds; now and then everybody has some seconds to breathe. */
+/**
+ * Injects a fault every few hundred milliseconds, with occasional quiet periods of a few seconds.
+ */
 async function playRound(world: SwarmWorld, faults: FaultCounts): Promise<void> {
   const random = world.simulation.random('swarm/faults');
   if (random.chance(QUIET_CHANCE)) {
@@ -186,7 +195,8 @@ async function begin(
 ): Promise<{ world: SwarmWorld; resets: () => number }> {
   const random = simulation.random('swarm/begin');
   simulation.network.isMessage = isRaftFrame;
-  // The world is made from the fleet, and the fleet's brokers log from their first moment on.
+  // The world is built from the fleet, but the brokers log from the moment that they start, so
+  // early lines are buffered.
   const early: string[] = [];
   let onLogLine = (line: string): void => void early.push(line);
   const earlyBroken: unknown[] = [];
@@ -270,7 +280,7 @@ function both(
   };
 }
 
-/** The damaged broker may have to refuse its start. */
+/** The damaged broker may be required to refuse to start. */
 function startOf(checks: SwarmChecks, id: number, broken: (error: unknown) => void): BrokerStart {
   const damaged = checks.damaged?.id === id ? checks.damaged : undefined;
   const guarded = (look: () => void): void => {
@@ -299,7 +309,7 @@ function limitsOf(plan: SwarmPlan): object {
   return { host: { ...host, snapshotEveryBytes }, metadataSegmentBytes: segmentBytes, ...swaps };
 }
 
-/** Gives the id of the topic. */
+/** Returns the topic id. */
 async function createTopic(world: SwarmWorld): Promise<Uuid> {
   const { segmentBytes, retentionBytes, partitions, hasBadClocks } = world.plan;
   const configs: Record<string, string> = {
@@ -307,7 +317,8 @@ async function createTopic(world: SwarmWorld): Promise<Uuid> {
     'retention.ms': '-1',
   };
   if (retentionBytes !== undefined) configs['retention.bytes'] = String(retentionBytes);
-  // Clocks jump by an hour, more than once: no broker may take a client's time for that of a wrong clock.
+  // Clocks jump by up to an hour, more than once, and that must not make a broker reject a client's
+  // timestamps.
   if (hasBadClocks) configs['message.timestamp.after.max.ms'] = String(TIMESTAMP_AFTER_MS_MAX);
   const request = {
     name: TOPIC,
@@ -320,7 +331,7 @@ async function createTopic(world: SwarmWorld): Promise<Uuid> {
   return topicId;
 }
 
-/** Every complaint of a broker must have an excuse. */
+/** Every error that a broker logs must be explained by an injected fault. */
 function judgeLine(world: SwarmWorld, line: string): void {
   if (!line.startsWith('error ')) return;
   const { damaged } = world.checks;
@@ -332,13 +343,16 @@ function judgeLine(world: SwarmWorld, line: string): void {
   noteBroken(world, new BrokenPromise(`a broker says: ${line}`));
 }
 
-/** A broker that was removed ends, and one that lost a log says so. */
+/**
+ * True for errors that membership changes explain: a removed broker exits, and a broker that lost a
+ * log reports it.
+ */
 function isOfMembers({ checks }: SwarmWorld, line: string): boolean {
   const [, id] = /\{"node":(\d+),/.exec(line) ?? [];
   return line.startsWith('error broker-excluded') || checks.lostLogs.hasAny(Number(id));
 }
 
-/** The intent of a reset is renamed into its place (storage/log-files.ts). */
+/** Counts log resets by watching for the rename of their intent file (storage/log-files.ts). */
 function countResets(world: SwarmWorld): () => number {
   let count = 0;
   for (const id of world.fleet.ids) {

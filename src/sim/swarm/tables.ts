@@ -1,6 +1,7 @@
 /**
- * A topic with keys, of which each replica removes old values at moments of its own: whole batches, which leave gaps, or some
- * of their records. So followers join, fall behind, truncate and lead with logs that have different gaps.
+ * A keyed topic in which each replica removes old values on its own schedule: either whole batches,
+ * which leave gaps, or some of their records. So replicas join, fall behind, truncate and lead with
+ * logs that have different gaps.
  */
 import type { Broker } from '../../broker/broker.ts';
 import { isBefore, ORIGIN, type Position } from '../../model/position.ts';
@@ -87,7 +88,7 @@ async function send(
   }
 }
 
-/** One replica after the other, each at its own pace. */
+/** Compacts one random replica at a time, so that each progresses at its own pace. */
 export async function compactTables(world: SwarmWorld, table: WatchedPartition): Promise<void> {
   const random = world.simulation.random('swarm/compaction');
   const busy = new WeakSet<Log>();
@@ -129,7 +130,7 @@ async function compact({ log, raft }: Replica, random: SimRandom): Promise<void>
   }
 }
 
-/** Removes some of the old values, and the last value of no key. */
+/** Removes some old values, but never the last value of a key. */
 function withoutOld(newest: ReadonlyMap<string, number>, random: SimRandom): KeptOf {
   const encoder = new TextEncoder();
   return (batch) => {
@@ -143,7 +144,7 @@ function withoutOld(newest: ReadonlyMap<string, number>, random: SimRandom): Kep
   };
 }
 
-/** What a reader gets, wherever the log has it. */
+/** Reads all records that a reader would get, wherever the log stores them. */
 async function readAll(log: Log, { nextOffset: end }: Position): Promise<KeyedRecord[]> {
   const records: KeyedRecord[] = [];
   for (let at = log.logStartOffset; at < end;) {

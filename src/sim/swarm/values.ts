@@ -1,10 +1,15 @@
-/** Values that tell who sent them: each is sent once in a run, so it stands for its record. */
+/**
+ * Record values that identify their sender. Each is sent only once per run, so it identifies its
+ * record.
+ */
 import type { Origin } from '../checkers/no-duplicate.ts';
 import type { SimRandom } from '../sim-random.ts';
 
 const PADDING_BYTES_MAX = 200;
 
-/** `2-17-0-xxxx`: the record 0 of the 17th send of writer 2, which may have given up on others. */
+/**
+ * `2-17-0-xxxx` is record 0 of the 17th send of writer 2, which may have given up on other sends.
+ */
 export function rawValue(writer: number, send: number, at: number, random: SimRandom): string {
   return `${writer}-${send}-${at}-${padding(random)}`;
 }

@@ -1,4 +1,7 @@
-/** The end of a run: everything is repaired, and then every promise must be seen to hold, from every side. */
+/**
+ * The end of a run: all faults are repaired, and then every guarantee is checked against every
+ * replica.
+ */
 import type { NodeId } from '../../model/ids.ts';
 import { isBefore } from '../../model/position.ts';
 import { hostOf } from '../cluster.ts';
@@ -17,9 +20,9 @@ import { TOPIC } from './plan.ts';
 import { checkTables } from './tables.ts';
 import { checkTransactions } from './transactions/verdict.ts';
 
-/** The longest stall of a disk, and what follows it. */
+/** Covers the longest disk stall and its aftermath. */
 const FAULTS_OVER_MS = 4000;
-/** Nothing is to be seen while the last faults end: clients may rest. */
+/** Clients slow down while the last faults wear off, because there is nothing to observe then. */
 const WAITING_PACE = 20;
 const HEALTHY_MS_MAX = 40_000;
 const AGREED_MS_MAX = 1000;
@@ -29,7 +32,7 @@ const WRITTEN_MS_MAX = 5000;
 const FINAL_WRITER = 99;
 const NEEDS_RESTART = /failed|cannot store its votes/;
 
-/** No fault from here on. Gives how long it took until everything was well (ms). */
+/** Ends all faults. Returns how many milliseconds the cluster took to become healthy. */
 export async function repair(world: SwarmWorld): Promise<number> {
   const { fleet } = world;
   fleet.callBack('all');
@@ -39,7 +42,7 @@ export async function repair(world: SwarmWorld): Promise<number> {
   return awaitHealth(world);
 }
 
-/** The disks of these brokers are well, and no fault that was ordered is still on its way. */
+/** Repairs the disks of these brokers, and waits until no scheduled fault is still pending. */
 export async function clearFaults(world: SwarmWorld, ids: readonly number[]): Promise<void> {
   const { simulation, fleet } = world;
   world.isRepairing = true;
@@ -51,7 +54,8 @@ export async function clearFaults(world: SwarmWorld, ids: readonly number[]): Pr
   await pause(world, FAULTS_OVER_MS);
   world.pace = 1;
   for (const id of ids) {
-    // Also when the partition that failed is gone: a broker that cannot store its votes asks for a restart.
+    // A broker that cannot store its votes needs a restart, even if the partition that failed is
+    // gone.
     const hasFailed = fleet.isUp(id) && fleet.readiness(id).some((why) => NEEDS_RESTART.test(why));
     if (hasFailed) fleet.kill(id, 'power');
   }
@@ -62,7 +66,7 @@ export async function awaitHealth(world: SwarmWorld): Promise<number> {
   const { simulation, fleet } = world;
   const startedMs = simulation.now;
   for (;;) {
-    // One that was away when it was removed may have been the one that was asked whether all is settled.
+    // `settleMembers` may have asked a broker that was away when it was removed, so check again.
     retireRemoved(world);
     const [complaint] = await complaints(world);
     const waitedMs = simulation.now - startedMs;
@@ -72,7 +76,7 @@ export async function awaitHealth(world: SwarmWorld): Promise<number> {
     });
     if (complaint === undefined) return waitedMs;
     await pause(world, 100);
-    // A broker that ended itself at a start is started again, as a supervisor does.
+    // Restart any broker that exited during its start, as a supervisor would.
     fleet.startDown();
   }
 }
@@ -95,14 +99,17 @@ async function complaints(world: SwarmWorld): Promise<string[]> {
 async function complaintsOf({ fleet }: SwarmWorld, id: number): Promise<string[]> {
   if (!fleet.isUp(id)) return ['not up'];
   const health = await fleet.broker(id).clusterHealth();
-  // Nobody corrects the clocks or rebalances the racks.
+  // Ignore these reasons, because the run never corrects the clocks or rebalances the racks.
   const reasons = health.reasons.filter(
     (reason) => !reason.startsWith('The clock of broker ') && !isSharedRackReason(reason),
   );
   return [...fleet.readiness(id), ...reasons];
 }
 
-/** Each replica of each partition leads in turn, and what it has is read through another broker. */
+/**
+ * Runs the final checks. Each replica of each partition becomes leader in turn, and its log is read
+ * through another broker.
+ */
 export async function checkAll(world: SwarmWorld): Promise<void> {
   await checkTopicsAgree(world);
   await world.scenario?.check?.();
@@ -121,7 +128,7 @@ export async function checkAll(world: SwarmWorld): Promise<void> {
   await compareLogs(world);
 }
 
-/** Each partition takes a write, in time. */
+/** Checks that each partition accepts a write in time. */
 async function checkWrites(world: SwarmWorld): Promise<void> {
   const random = world.simulation.random('swarm/final-writer');
   for (const partition of world.histories.keys()) {
@@ -144,7 +151,10 @@ async function checkWrites(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** The last change may have been answered a moment ago; the others hear of it with the next beat. */
+/**
+ * The last change may have been acknowledged only a moment ago, and the other brokers learn of it
+ * with the next beat.
+ */
 async function checkTopicsAgree(world: SwarmWorld): Promise<void> {
   const startedMs = world.simulation.now;
   for (;;) {
@@ -265,7 +275,7 @@ async function readPartition(
   }
 }
 
-/** Refusals that a client would answer by another attempt. */
+/** Retries after the errors that a client would retry. */
 async function untilDone(
   world: SwarmWorld,
   what: string,
@@ -277,7 +287,7 @@ async function untilDone(
       await attempt();
       return;
     } catch (error) {
-      // Retention may take what is just being read.
+      // Retention may delete the records that are being read.
       checkRefusal(error, what, 'OFFSET_OUT_OF_RANGE');
       refusal = error;
       await pause(world, 100);

@@ -17,7 +17,7 @@ export interface SwarmWorld {
   readonly simulation: Simulation;
   readonly fleet: Fleet;
   readonly checks: SwarmChecks;
-  /** Of `TOPIC`, once it exists. */
+  /** The id of `TOPIC`, once it exists. */
   topicId: Uuid | undefined;
   /** One history for each partition of `TOPIC`. */
   histories: readonly PartitionHistory[];
@@ -25,20 +25,20 @@ export interface SwarmWorld {
   table: WatchedPartition | undefined;
   /** The ledgers of the committers. */
   readonly ledgers: CommitLedger[];
-  /** How many were acknowledged. */
+  /** The number of acknowledged topic changes. */
   topicChanges: number;
   /** Counts the changes of members, by kind. */
   readonly memberChanges: MemberChanges;
-  /** Set once its topics exist, if the plan has one. */
+  /** The plan's scenario, if it has one. Set once the scenario's topics exist. */
   scenario: Scenario | undefined;
   readonly scenarioFaults: ScenarioFaults;
-  /** How much longer than usual the clients rest between two requests. */
+  /** The factor by which clients lengthen their pauses between requests. */
   pace: number;
-  /** Set when the repair begins: nothing more is to be broken. */
+  /** Set when the repair begins. No more faults are injected after that. */
   isRepairing: boolean;
   /** Set when the clients are to stop. */
   isOver: boolean;
-  /** The first promise that was seen broken, wherever that was. */
+  /** The first violated guarantee, wherever it was detected. */
   broken: Error | undefined;
 }
 
@@ -46,7 +46,7 @@ export function pause(world: Pick<SwarmWorld, 'simulation'>, ms: number): Promis
   return new Promise((resolve) => world.simulation.after(ms, resolve));
 }
 
-/** A broker that was killed never answers. */
+/** Resolves to undefined after `ms`. This is needed because a killed broker never responds. */
 export async function within<T>(
   world: Pick<SwarmWorld, 'simulation'>,
   work: Promise<T>,
@@ -55,7 +55,7 @@ export async function within<T>(
   return Promise.race([work, pause(world, ms).then(() => undefined)]);
 }
 
-/** A broker may refuse anything that can be tried again; another refusal must be one of those that were expected. */
+/** A broker may return any retriable error. Any other error must be one of those in `expected`. */
 export function checkRefusal(error: unknown, what: string, ...expected: readonly string[]): void {
   if (error instanceof BrokerError) {
     if (error.retriable || expected.includes(error.errorName)) return;

@@ -1,6 +1,7 @@
 /**
- * Soon after the last fault the members of a group know of every partition exactly once, their shares differ by one at most,
- * and the coordinator calls the group stable. Looks until that is so.
+ * Checks that a group converges soon after the last fault: every partition belongs to exactly one
+ * member, the members' shares differ by at most one, and the coordinator reports the group as
+ * stable. Polled until that is the case.
  */
 import { Checker } from '../checker.ts';
 
@@ -9,12 +10,12 @@ const CONVERGED_MS_MAX = 30_000;
 export interface GroupSight {
   readonly state: string;
   readonly partitions: readonly string[];
-  /** What each member believes that it has. */
+  /** The partitions that each member believes it owns. */
   readonly shares: readonly (readonly string[])[];
 }
 
 export class GroupConverges extends Checker {
-  /** True: it has converged. */
+  /** Returns true once the group has converged. */
   look({ state, partitions, shares }: GroupSight, waitedMs: number): boolean {
     this.looked(partitions.length);
     const sizes = shares.map(({ length }) => length);

@@ -1,7 +1,7 @@
 /**
- * No two members of a group are told that they have a partition in the same epoch or generation, whoever coordinates and
- * however often the group changes its protocol. A static member counts by its instance id. Looks at every assignment that a
- * broker answers, also if the answer is then lost.
+ * Checks that no two members of a group are assigned the same partition in the same epoch or
+ * generation, across coordinator changes and protocol conversions. A static member is identified by
+ * its instance id. Checks every assignment that a broker sends, even if the response is then lost.
  */
 import { Checker } from '../checker.ts';
 

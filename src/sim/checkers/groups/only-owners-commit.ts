@@ -1,12 +1,12 @@
 /**
- * A member that has not given a partition back can commit for it, also while its new epoch is under way (KIP-1251). Another
- * member gets the partition only when the first is out of the group, and then the first can commit no more. Looks at the
- * answer to every commit.
+ * Checks that a member can commit for a partition that it has not revoked, even while its new epoch
+ * is in flight (KIP-1251). Another member gets the partition only after the first has been removed
+ * from the group, and then the first can no longer commit. Checks the response to every commit.
  */
 import { Checker } from '../checker.ts';
 
 export class OnlyOwnersCommit extends Checker {
-  /** Who got each partition last, and in which epoch. */
+  /** The member that each partition was last assigned to, and the epoch. */
   private readonly latest = new Map<
     string,
     { readonly memberId: string; readonly epoch: number }
@@ -19,7 +19,10 @@ export class OnlyOwnersCommit extends Checker {
     }
   }
 
-  /** Call this when a member sends a commit for a partition that it holds. The result takes the answer: 'done', or the error. */
+  /**
+   * Call this when a member sends a commit for a partition that it holds. Pass the outcome to the
+   * returned function: 'done', or the error name.
+   */
   committing(memberId: string, epoch: number, partition: string): (outcome: string) => void {
     const latest = this.latest.get(partition);
     const successor =

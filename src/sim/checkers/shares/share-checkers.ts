@@ -3,12 +3,16 @@ import { Checker } from '../checker.ts';
 import type { Tallies } from '../tallies.ts';
 
 /**
- * When a call was made or answered, and the terms of the partition then. A deposed leader that does not know it yet may deliver
- * what its successor has finished. So only a fetch that no such leader can have answered is held against an earlier answer.
+ * The time of a request or response, and the partition's term at that time. A deposed leader that
+ * has not noticed yet may deliver a record that its successor has finished. So a fetch is checked
+ * against an earlier response only if no such leader could have served it.
  */
 export interface Moment {
   readonly atMs: number;
-  /** Of a call: the lowest term of a leader that may answer it. Of an answer: the highest term so far. */
+  /**
+   * For a request, the lowest term of any leader that may serve it. For a response, the highest
+   * term so far.
+   */
   readonly term: number;
 }
 
@@ -23,9 +27,9 @@ export interface Delivered {
 /** What the members did with one record. */
 export class JobStory {
   value: string | undefined;
-  /** From each of these moments on, no attempt has a lower number. */
+  /** From each of these moments on, no delivery may have a lower attempt number. */
   readonly floors: { readonly since: Moment; readonly attempt: number }[] = [];
-  /** Since then it is stored as accepted or rejected. */
+  /** When the record was stored as accepted or rejected. */
   finished: Moment | undefined;
   mayBeAccepted = false;
   mayBeRejected = false;
@@ -46,7 +50,10 @@ class FinishedStaysFinished extends Checker {
   }
 }
 
-/** The number of a record's attempt never falls, rises after a confirmed release, and stays within the limit. */
+/**
+ * A record's attempt number never decreases, increases after a confirmed release, and stays within
+ * the limit.
+ */
 class AttemptsNeverFall extends Checker {
   delivered({ name, attempt, asked }: Delivered, { floors }: JobStory, attemptsMax: number): void {
     this.looked();
@@ -58,7 +65,10 @@ class AttemptsNeverFall extends Checker {
   }
 }
 
-/** At the end each record was accepted or is a dead letter, and members and letters had what the log has. */
+/**
+ * At the end, every record was either accepted or dead-lettered, and members and dead letters had
+ * the same value as the log.
+ */
 class NoJobLost extends Checker {
   ended(
     name: string,
@@ -85,14 +95,20 @@ export interface Letter {
   readonly attempts: number;
 }
 
-/** Longer than all locks that members let run out, and several elections. Shorter than the other locks. */
+/**
+ * Longer than any lock that members let expire, plus several elections, but shorter than the other
+ * locks.
+ */
 const DRAINED_MS_MAX = 15_000;
 
-/** The stored start offset never falls, and soon after the last fault it is the end of the log. */
+/**
+ * The stored start offset never decreases, and reaches the end of the log soon after the last
+ * fault.
+ */
 class StartOffsetMoves extends Checker {
   private readonly highest = new Map<string, number>();
 
-  /** For one reader, which asks again only when it has the last answer or has given up on it. */
+  /** Assumes a single reader that has at most one request outstanding. */
   saw(partition: string, startOffset: number | undefined): void {
     this.looked();
     const before = this.highest.get(partition);
@@ -127,7 +143,7 @@ export class ShareCheckers {
     this.attemptsNeverFall = new AttemptsNeverFall(tallyOf('AttemptsNeverFall'));
   }
 
-  /** `name`: the partition and the offset. */
+  /** `name` identifies the partition and the offset. */
   storyOf(name: string): JobStory {
     if (!this.stories.has(name)) this.stories.set(name, new JobStory());
     return this.stories.get(name)!;

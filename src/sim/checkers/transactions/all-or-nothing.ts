@@ -1,20 +1,20 @@
 /**
- * Readers get all records of a transaction or none: all if its commit was acknowledged, none if it was aborted, and one of
- * the two if its producer got no answer. Looks at every answer to a reader of committed records, and at every outcome that
- * a producer is told.
+ * Checks that readers get either all records of a transaction or none: all if its commit was
+ * acknowledged, none if it was aborted, and either if its producer got no response. Checks every
+ * response to a read_committed reader, and every outcome reported to a producer.
  */
 import { Checker, type Tally } from '../checker.ts';
 import type { KeyedRecord } from '../last-values.ts';
 import type { LedgerEntry, TransactionLedger } from './ledger.ts';
 
-/** One answer to a reader of committed records. */
+/** One response to a read_committed reader. */
 export interface CommittedRead {
   readonly partition: string;
   readonly from: number;
-  /** The reader goes on here. */
+  /** The offset at which the reader continues. */
   readonly next: number;
   readonly records: readonly KeyedRecord[];
-  /** A record that is missing may have been committed. */
+  /** If true, a missing record may have been committed and then compacted away. */
   readonly isCompacted: boolean;
 }
 

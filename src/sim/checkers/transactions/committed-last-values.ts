@@ -1,6 +1,7 @@
 /**
- * In a compacted topic, the last value of each key is that of the last committed transaction: an aborted record displaces
- * nothing, and a deleted key stays deleted. Looks at each replica when all transactions have ended.
+ * Checks that in a compacted topic, the last value of each key comes from the last committed
+ * transaction: an aborted record displaces nothing, and a deleted key stays deleted. Checks each
+ * replica once all transactions have ended.
  */
 import { Checker, type Tally } from '../checker.ts';
 import type { KeyedRecord } from '../last-values.ts';
@@ -14,7 +15,7 @@ export class CommittedLastValues extends Checker {
     this.ledger = ledger;
   }
 
-  /** `records`: all that a reader of committed records gets from this broker. */
+  /** `records` is everything that a read_committed reader gets from this broker. */
   compare(partition: string, broker: number, records: readonly KeyedRecord[]): void {
     const found = new Map(records.map(({ key, value }) => [key, value]));
     const allowed = this.allowedValues(partition);
@@ -28,7 +29,10 @@ export class CommittedLastValues extends Checker {
     }
   }
 
-  /** By key: the last value that is known to be committed, and later ones whose outcome nobody knows. */
+  /**
+   * For each key, the last value that is known to be committed, plus later values whose outcome is
+   * unknown.
+   */
   private allowedValues(partition: string): Map<string, (string | null)[]> {
     const allowed = new Map<string, (string | null)[]>();
     const written = [...this.ledger.recordsIn(partition)].sort(([a], [b]) => a - b);

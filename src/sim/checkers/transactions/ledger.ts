@@ -1,24 +1,33 @@
-/** What the producers of a run know about their transactions, and what readers have shown of them. */
+/**
+ * What the producers of a run know about their transactions, and what readers have observed of
+ * them.
+ */
 
 export interface LedgerEntry {
-  /** Rises with each transaction of the run. Its values name it, and it is the offset that it sends to its group. */
+  /**
+   * Increases with each transaction of the run. It appears in the transaction's values, and is the
+   * offset that the transaction sends to its group.
+   */
   readonly serial: number;
-  /** What its producer knows. It asks for a commit only when all writes are acknowledged, and may never get an answer. */
+  /**
+   * The state as the producer knows it. The producer requests a commit only after all writes are
+   * acknowledged, and may never get a response.
+   */
   told: 'open' | 'asked to commit' | 'committed' | 'aborted';
-  /** Where a reader first got a part of it. */
+  /** Where a reader first received a part of the transaction. */
   shown?: string;
-  /** Where a reader first passed a part of it without getting it. */
+  /** Where a reader first skipped a part of the transaction. */
   hidden?: string;
 }
 
 export interface LedgerRecord {
   readonly transaction: LedgerEntry;
   readonly key: string;
-  /** Null: the key is deleted. */
+  /** Null for a tombstone. */
   readonly value: string | null;
 }
 
-/** Not 0: a coordinator answers with the start of the log in place of that offset. */
+/** Not 0, because a coordinator returns the start of the log in place of that offset. */
 const FIRST_SERIAL = 1;
 
 export class TransactionLedger {

@@ -1,6 +1,7 @@
 /**
- * A reader of committed records gets a record only after its producer has asked for the commit, and only at the offset of
- * its receipt. So it gets nothing that is open or aborted, and nothing twice. Looks at every answer, of leaders and followers.
+ * Checks that a read_committed reader gets a record only after its producer has requested the
+ * commit, and only at the offset in its receipt. So it gets nothing that is open or aborted, and
+ * nothing twice. Checks every response from leaders and followers.
  */
 import { Checker, type Tally } from '../checker.ts';
 import type { CommittedRead } from './all-or-nothing.ts';

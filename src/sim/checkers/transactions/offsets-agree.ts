@@ -1,7 +1,7 @@
 /**
- * The offset of a group and the records of the same transaction count together. Each transaction sends its serial as the
- * offset. So the offset names a transaction that has committed, and no later one of the group has. An answer that calls
- * itself unstable may be behind.
+ * Checks that a group's offset commits atomically with the records of the same transaction. Each
+ * transaction sends its serial as the offset, so a fetched offset must identify the group's latest
+ * committed transaction. A response that is marked unstable may lag behind.
  */
 import { Checker, type Tally } from '../checker.ts';
 import { isCommitted, mayBeCommitted, type TransactionLedger } from './ledger.ts';
@@ -19,7 +19,7 @@ export class OffsetsAgree extends Checker {
     this.ledger = ledger;
   }
 
-  /** What to give to `fetched` when the answer is there. */
+  /** Call this when sending a request, and pass the result to `fetched`. */
   asking(groupId: string): number {
     return this.ledger.sendersTo(groupId).findLast(isCommitted)?.serial ?? -1;
   }

@@ -1,10 +1,11 @@
 /**
- * No transaction holds readers back for ever. Soon after the last fault and the last time-out, the last stable offset of
- * every replica is its high watermark, no group has a pending offset, and no coordinator has an open transaction.
+ * Checks that no transaction blocks readers forever. Soon after the last fault and the last
+ * timeout, every replica's last stable offset equals its high watermark, no group has a pending
+ * offset, and no coordinator has an open transaction.
  */
 import { Checker } from '../checker.ts';
 
-/** The longest time-out of the producers, and several elections. */
+/** Covers the producers' longest timeout, plus several elections. */
 const STABLE_MS_MAX = 15_000;
 
 export class StableOffsetMoves extends Checker {

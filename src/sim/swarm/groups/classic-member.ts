@@ -1,4 +1,7 @@
-/** A member with the classic protocol. It gives everything back before it joins, and as the leader deals the partitions in turn. */
+/**
+ * A member that uses the classic protocol. It revokes all partitions before it joins, and as leader
+ * assigns them round-robin.
+ */
 import { encodeAssignment, encodeSubscription } from '../../../group/modern/classic-bytes.ts';
 import type { JoinGroupResponse, SyncGroupRequest } from '../../../group/requests.ts';
 import { assignedPartitions } from '../../../group/subscription.ts';
@@ -7,7 +10,7 @@ import { HEARTBEAT_MS, REBALANCE_MS, SESSION_MS, SwarmMember } from './member.ts
 
 export class ClassicMember extends SwarmMember {
   private mustJoin = true;
-  /** As the leader: the partition counts that it has assigned by. */
+  /** For the leader: the partition counts on which its assignment was based. */
   private assignedBy: string | undefined;
 
   async step(): Promise<void> {
@@ -57,7 +60,8 @@ export class ClassicMember extends SwarmMember {
     if (joined.isMemberIdRequired) return;
     const { generationId } = joined;
     this.epoch = generationId;
-    // A leader that is back as a static member does not know by which counts it was assigned.
+    // A leader that returns as a static member does not know which counts the current assignment
+    // was based on.
     this.assignedBy =
       joined.leader === this.memberId ? (joined.skipAssignment ? '' : this.counts) : undefined;
     const synced = await this.ask({

@@ -1,6 +1,7 @@
 /**
- * The consumer group of a run. Its members come, leave and die, its coordinator moves, and one of its topics grows. In a mixed
- * group the protocol of new members changes from time to time, so it is converted both ways.
+ * The consumer group of a run. Its members join, leave and die, its coordinator moves, and one of
+ * its topics grows. In a mixed group, the protocol of new members changes from time to time, so the
+ * group is converted in both directions.
  */
 import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
@@ -11,7 +12,7 @@ import { ClassicMember } from './classic-member.ts';
 import { GROUP, HEARTBEAT_MS, SESSION_MS, type SwarmMember } from './member.ts';
 import { ModernMember } from './modern-member.ts';
 
-/** Nobody writes to it. */
+/** This topic stays empty. */
 const SECOND_TOPIC = `${TOPIC}-late`;
 const PLACES = 3;
 const MEMBER_LIFE_MS = [300, 5000] as const;
@@ -38,9 +39,9 @@ export async function createConsumerTopic({ fleet }: SwarmWorld): Promise<void> 
 interface Stage {
   readonly world: SwarmWorld;
   readonly topics: Map<string, number>;
-  /** By place. */
+  /** The current member in each slot. */
   readonly members: SwarmMember[];
-  /** Some of its members speak the classic protocol. */
+  /** True if some members use the classic protocol. */
   readonly isMixed: boolean;
   isOver: boolean;
 }
@@ -105,7 +106,7 @@ async function grow({ world, topics }: Stage): Promise<void> {
             'INVALID_PARTITIONS',
             'INVALID_REPLICATION_FACTOR',
           );
-          // An earlier attempt has done it.
+          // An earlier attempt has already added the partition.
           return (error as { errorName: string }).errorName === 'INVALID_PARTITIONS';
         },
       );
@@ -114,7 +115,10 @@ async function grow({ world, topics }: Stage): Promise<void> {
   }
 }
 
-/** A life has only a few faults, and each change of the coordinator meets a rebalance at another step. */
+/**
+ * Moves the coordinator often, because a run has only a few faults, and each coordinator change
+ * hits a rebalance at a different step.
+ */
 async function moveCoordinator(world: SwarmWorld): Promise<void> {
   const random = world.simulation.random('swarm/consumer-coordinator');
   while (!world.isRepairing) {

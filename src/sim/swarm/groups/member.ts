@@ -1,4 +1,4 @@
-/** What the members of the swarm's consumer group share, whichever protocol they speak. */
+/** The base class for members of the swarm's consumer group, with either protocol. */
 import type { Broker } from '../../../broker/broker.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../../../group/requests.ts';
 import type { BrokerError, ErrorName } from '../../../model/errors.ts';
@@ -14,7 +14,10 @@ export const HEARTBEAT_MS = 300;
 /** Longer than a join waits. */
 const ANSWER_MS_MAX = 3500;
 const MAY_COME_LATE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
-/** What a member can get at any time, when it was too slow or a successor has its instance id. */
+/**
+ * Errors that a member can get at any time, if it was too slow or a successor has taken its
+ * instance id.
+ */
 const OF_MEMBERS: readonly ErrorName[] = [
   'UNKNOWN_MEMBER_ID',
   'FENCED_MEMBER_EPOCH',
@@ -30,19 +33,22 @@ export interface MemberSetting {
   readonly random: SimRandom;
   readonly name: string;
   readonly instanceId: string | undefined;
-  /** What the group subscribes to, with as many partitions as are known to exist. */
+  /** The subscribed topics, with their known partition counts. */
   readonly topics: ReadonlyMap<string, number>;
 }
 
 export abstract class SwarmMember {
-  /** What it reads, or has not given back yet. */
+  /** The partitions that the member reads or has not revoked yet. */
   held: readonly TopicPartition[] = [];
   /** Another member has taken its instance id. */
   isFenced = false;
   protected memberId = '';
   protected epoch = 0;
   protected readonly setting: MemberSetting;
-  /** A request may still arrive, and report that the member owns less than it does by then. */
+  /**
+   * True if a delayed request may still arrive and report fewer owned partitions than the member
+   * has by then.
+   */
   protected hasStragglers = false;
   private coordinator: Broker | undefined;
 
@@ -50,7 +56,7 @@ export abstract class SwarmMember {
     this.setting = setting;
   }
 
-  /** One heartbeat and what follows from it. */
+  /** Sends one heartbeat and acts on the response. */
   abstract step(): Promise<void>;
   abstract leave(): Promise<void>;
 
@@ -91,7 +97,10 @@ export abstract class SwarmMember {
     world.checks.consumers.onlyOwnersCommit.assigned(this.memberId, epoch, names);
   }
 
-  /** The answer, or the name of the refusal. Undefined: none came. `isDirect`: as Kafka's clients, which look for the coordinator. */
+  /**
+   * Returns the response, the error name, or undefined if nothing came back. With `isDirect`, the
+   * member looks for the coordinator itself, as Kafka's clients do.
+   */
   protected async ask<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind> & { readonly kind: Kind },
     isDirect = false,
@@ -107,7 +116,8 @@ export abstract class SwarmMember {
     const answer = sent && (await within(world, sent, ANSWER_MS_MAX));
     if (isDirect) this.coordinator = typeof answer === 'object' ? broker : undefined;
     if (isDirect && answer === 'NOT_COORDINATOR') {
-      // Only this question creates __consumer_offsets for them. The next request goes to any broker all the same.
+      // For such clients, only FindCoordinator creates __consumer_offsets. The next request still
+      // goes to a random broker.
       broker?.findCoordinator(GROUP).catch(() => undefined);
     }
     const mayComeLate =

@@ -1,18 +1,27 @@
-/** A member with the new consumer protocol. It sends only what has changed, loses answers, and takes its time to give partitions back. */
+/**
+ * A member that uses the new consumer protocol. It sends only what has changed, drops some
+ * responses, and is slow to revoke partitions.
+ */
 import type { AssignedTopic, ConsumerHeartbeatRequest } from '../../../group/requests.ts';
 import { BrokenPromise } from '../../checkers/checker.ts';
 import { TOPIC } from '../plan.ts';
 import { pause } from '../world.ts';
 import { HEARTBEAT_MS, REBALANCE_MS, SwarmMember, type MemberSetting } from './member.ts';
 
-/** Also after the last fault: the next rebalance would hide that a member has missed this one. */
+/**
+ * The chance of dropping a response with a new assignment. It applies even after the last fault,
+ * because a later rebalance would hide that a member has missed one.
+ */
 const LOST_NEWS = 0.3;
 const LOST_ANSWERS = 0.1;
 
 export class ModernMember extends SwarmMember {
   private assignment: readonly AssignedTopic[] = [];
   private sendsNext: 'all' | 'owned' | 'nothing' = 'all';
-  /** As our own client: through any broker, with heartbeats that wait. Otherwise as Kafka's clients. */
+  /**
+   * If true, the member acts like Flotilla's client: it goes through any broker and long-polls its
+   * heartbeats. Otherwise it acts like Kafka's clients.
+   */
   private readonly waits: boolean;
   private readonly subscription: Pick<ConsumerHeartbeatRequest, 'topics' | 'regex'>;
 

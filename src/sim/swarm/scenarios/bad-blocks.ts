@@ -16,7 +16,10 @@ import { attempt, moveLeader } from './requests.ts';
 import type { Scenario } from './scenario.ts';
 
 const BLOCK_BYTES = 4096;
-/** Each one can cost the slow cleaner two of its pauses, and the cluster must be healthy again in time. */
+/**
+ * Each bad block can cost the slow cleaner two of its pauses, and the cluster must be healthy again
+ * in time.
+ */
 const BLOCKS_MAX = 4;
 const REPAIRED_MS_MAX = 30_000;
 const PARTITION = { topic: TABLE, partition: 0 };

@@ -43,7 +43,10 @@ const PROFILES: readonly ClientProfile[] = [
 ];
 const TRANSACTIONAL_ID = TRANSACTIONAL_IDS[0]!;
 const TRANSACTION_TIMEOUT_MS = 3000;
-/** Each producer draws one of these. The last leaves out the other requests, whose faults would hide those of writes. */
+/**
+ * Each producer picks one of these at random. The last delays only writes, because faults in other
+ * requests would mask bugs in writes.
+ */
 const DELAY_CHANCES: readonly DelayChances[] = [
   { InitProducerId: 0.05, AddPartitionsToTxn: 0.1, Produce: 0.15, EndTxn: 0.4 },
   { AddPartitionsToTxn: 0.05, EndTxn: 0.6 },
@@ -68,8 +71,9 @@ export class KafkaProducer {
   /** The connections that have added a partition to the current transaction. */
   private readonly addedOn = new Set<RawKafkaClient>();
   /**
-   * An EndTxn is still on its way on a connection that added nothing. No broker can tell which transaction it is for, so only a
-   * new epoch protects the next one (docs/transactions.md).
+   * True if an EndTxn is still in flight on a connection that added no partition. No broker can
+   * tell which transaction it is for, so only a new epoch protects the next one
+   * (docs/transactions.md).
    */
   private needsNewEpoch = false;
 

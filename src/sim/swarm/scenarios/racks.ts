@@ -13,7 +13,10 @@ import { attempt } from './requests.ts';
 import type { Scenario } from './scenario.ts';
 
 const RACKS = ['rack-a', 'rack-b', 'rack-c'];
-/** The other brokers notice a crash at once, because its connections close. The rest takes them several seconds. */
+/**
+ * The other brokers notice a crash immediately, because its connections close. They need several
+ * seconds to notice the other outages.
+ */
 const OUTAGES = ['crashes', 'crashes', 'loses power', 'loses its uplink'] as const;
 const TOPICS_MAX = 3;
 const SAMPLE_MS = 5;

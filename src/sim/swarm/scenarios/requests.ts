@@ -25,7 +25,7 @@ export function attempt<T>(
   return within(world, outcome, RESPONSE_MS_MAX);
 }
 
-/** The transfer may fail: the scenario goes on with whichever broker leads. */
+/** The transfer may fail, in which case the scenario continues with whichever broker leads. */
 export async function moveLeader(
   world: SwarmWorld,
   broker: Broker,

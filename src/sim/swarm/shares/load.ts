@@ -1,4 +1,7 @@
-/** The clients of a run with a share group, and its end: the queue drains, and each record is accounted for. */
+/**
+ * The clients of a run with a share group, and its final check: the queue must drain, and every
+ * record must be accounted for.
+ */
 import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
 import { iterateRecords, type RecordView } from '../../../record/records.ts';
@@ -59,7 +62,10 @@ async function progressOf(world: SwarmWorld): Promise<readonly PartitionProgress
   return partitions;
 }
 
-/** A life has only a few faults, and each change of a leader meets the queue at another step. */
+/**
+ * Moves leaders often, because a run has only a few faults, and each leader change hits the queue
+ * at a different step.
+ */
 async function moveLeaders(world: SwarmWorld): Promise<void> {
   const { fleet, plan, simulation } = world;
   const random = simulation.random('swarm/share-leaders');
@@ -76,7 +82,10 @@ async function moveLeaders(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** Call this before leaders change again: a new one would forget the locks that should have ended. */
+/**
+ * Call this before leaders change again, because a new leader would forget the locks that should
+ * have expired.
+ */
 export async function checkQueue(world: SwarmWorld): Promise<void> {
   const { simulation, checks } = world;
   let drained: readonly PartitionProgress[] | undefined;

@@ -1,4 +1,4 @@
-/** The share group of a run: it works off `TOPIC`, and has dead letters. */
+/** The share group of a run. It consumes `TOPIC` and has a dead letter topic. */
 import { changeGroupConfigs } from '../../../broker/operations/group-configs.ts';
 import { partitionKey, type PartitionKey } from '../../../model/topic-partition.ts';
 import type { Moment } from '../../checkers/shares/share-checkers.ts';
@@ -7,7 +7,10 @@ import { pause, type SwarmWorld } from '../world.ts';
 
 export const QUEUE = 'queue';
 export const ATTEMPTS_MAX = 4;
-/** Every broker has heard of the configs by then. Without them it would drop what is given up. */
+/**
+ * Long enough for every broker to receive the configs. A broker without them would drop records
+ * instead of writing dead letters.
+ */
 const SPREAD_MS = 500;
 
 export async function createQueue(world: SwarmWorld): Promise<void> {
@@ -34,7 +37,7 @@ export function nameOf(partition: number, offset: number): string {
   return `${TOPIC}/${partition}@${offset}`;
 }
 
-/** Looks into the brokers for the terms of `TOPIC`. */
+/** Reads the Raft terms of the partitions of `TOPIC` directly from the brokers. */
 export class Terms {
   private readonly world: SwarmWorld;
   private readonly keys: readonly PartitionKey[];
@@ -48,7 +51,7 @@ export class Terms {
     );
   }
 
-  /** By partition. */
+  /** Returns one moment per partition. */
   asking(): Moment[] {
     return this.keys.map((_, partition) => {
       const replicas = this.replicasOf(partition);

@@ -1,6 +1,7 @@
 /**
- * A member of the share group, for the life of one connection. It accepts, releases, rejects and forgets its records at random.
- * Half of the members have locks that outlast the run: what they hold comes back only if the brokers notice that they have gone.
+ * A member of the share group, for the duration of one connection. It accepts, releases, rejects
+ * and ignores its records at random. Half of the members have locks that outlast the run, so their
+ * records are redelivered only if the brokers notice that the member has gone.
  */
 import type { Broker } from '../../../broker/broker.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -30,7 +31,7 @@ export interface Shift {
   readonly terms: Terms;
   readonly random: SimRandom;
   readonly memberId: string;
-  /** It accepts everything. */
+  /** If true, the worker accepts every record. */
   readonly isKind: boolean;
   readonly isOver: () => boolean;
 }
@@ -38,7 +39,7 @@ export interface Shift {
 const WAIT_MS = 1000;
 const ANSWER_MS_MAX = 4500;
 const LONG_LOCK_MS = 3_600_000;
-/** Each attempt at them fails. */
+/** Records whose offset is a multiple of this fail on every attempt. */
 const POISON_EVERY = 13;
 
 export class SwarmWorker {
@@ -47,7 +48,7 @@ export class SwarmWorker {
   private readonly broker: Broker;
   private readonly connection = new AbortController();
   private readonly lockMs: number;
-  /** It speaks to the leader itself, as Kafka's clients do. */
+  /** If true, the worker talks to the leader directly, as Kafka's clients do. */
   private readonly isDirect: boolean;
 
   constructor(shift: Shift, entryBroker: number) {
@@ -71,11 +72,14 @@ export class SwarmWorker {
     });
     let shouldContinue = joined !== undefined;
     while (shouldContinue && !isOver()) shouldContinue = await this.work();
-    // A broker that was killed sees no end of a connection.
+    // A broker that was killed does not see the connection end.
     if (world.fleet.runs(this.entryBroker, this.broker)) this.connection.abort();
   }
 
-  /** False: it may hold records that it will not acknowledge, so its connection has to end. */
+  /**
+   * Returns false if the worker may hold records that it will not acknowledge, in which case its
+   * connection must end.
+   */
   private async work(): Promise<boolean> {
     const { world, terms, random, memberId, isKind } = this.shift;
     const asked = terms.asking();
@@ -157,7 +161,7 @@ export class SwarmWorker {
     return true;
   }
 
-  /** Undefined: it lets the lock run out. */
+  /** Returns undefined to let the lock expire. */
   private typeFor({ offset }: Job): AcknowledgeType | undefined {
     const { random, isKind } = this.shift;
     if (isKind) return 'accept';
@@ -168,7 +172,7 @@ export class SwarmWorker {
     return random.chance(0.05) ? 'reject' : 'accept';
   }
 
-  /** Undefined if it was refused, or not answered. */
+  /** Returns undefined if the request was rejected or got no response. */
   private async ask<Kind extends ShareRequestKind>(
     request: ShareRequestOf<Kind> & { readonly kind: Kind },
   ): Promise<ShareResponseOf<Kind> | undefined> {

@@ -1,4 +1,7 @@
-/** Carries the requests of one transactional producer to any broker, again and again, and sends late copies of some. */
+/**
+ * Sends the requests of one transactional producer to random brokers, retries them, and sends late
+ * duplicates of some.
+ */
 import type { Broker } from '../../../broker/broker.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import type { SimRandom } from '../../sim-random.ts';
@@ -7,16 +10,16 @@ import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from '../wor
 export interface Call<Answer> {
   readonly what: string;
   readonly send: (broker: Broker) => Promise<Answer>;
-  /** Refusals that it may get, besides those of a producer that is fenced. */
+  /** The errors that this call may get, in addition to those for a fenced producer. */
   readonly mayBe?: readonly ErrorName[];
 }
 
 export type Result<Answer> =
   | { readonly answer: Answer }
-  /** `isCertain`: no attempt has had an effect, or will have one. */
+  /** `isCertain` is true if no attempt has had an effect or ever will. */
   | { readonly answer?: undefined; readonly isCertain: boolean };
 
-/** Shorter than brokers wait, so a repetition can overtake its original. */
+/** Shorter than the brokers' timeouts, so a retry can overtake its original. */
 const ANSWER_MS_MAX = 2500;
 const FENCED: readonly ErrorName[] = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
 const TOO_LATE: readonly ErrorName[] = [
@@ -26,11 +29,11 @@ const TOO_LATE: readonly ErrorName[] = [
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'DUPLICATE_SEQUENCE_NUMBER',
 ];
-/** After these the request may still be on its way between two brokers. */
+/** After these errors, the request may still be in flight between two brokers. */
 const MAY_COME_LATE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 
 export class Caller {
-  /** An attempt may still arrive. */
+  /** True if an earlier attempt may still arrive. */
   hasStragglers = false;
   private readonly world: SwarmWorld;
   private readonly random: SimRandom;
@@ -40,7 +43,9 @@ export class Caller {
     this.random = random;
   }
 
-  /** Has no answer if the request is refused for good, or the run is over. */
+  /**
+   * The result has no `answer` if the request fails with a non-retriable error, or the run is over.
+   */
   async ask<Answer>({ what, send, mayBe = [] }: Call<Answer>): Promise<Result<Answer>> {
     const { world, random } = this;
     for (let attempts = 0; !world.isOver; attempts += 1) {
@@ -58,7 +63,7 @@ export class Caller {
     return { isCertain: false };
   }
 
-  /** Nobody waits for the answer. */
+  /** Sends a delayed copy of the request, without waiting for the response. */
   sendLate({ what, send }: Call<unknown>): void {
     const { world, random } = this;
     world.simulation.after(random.integer(0, random.chance(0.7) ? 60 : 1500), () => {

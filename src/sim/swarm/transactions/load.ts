@@ -1,4 +1,7 @@
-/** The clients of a run with transactions: producers that take over from each other, readers, and changes of leaders. */
+/**
+ * The clients of a run with transactions: producers that take over from each other, readers, and a
+ * task that moves leaders.
+ */
 import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../model/topic-partition.ts';
 import { checkRefusal, noteBroken, pause, within, type SwarmWorld } from '../world.ts';
@@ -6,7 +9,7 @@ import { SwarmProducer } from './producer.ts';
 import { readForEver, watchOffsets } from './readers.ts';
 import { TRANSACTIONAL_IDS, writtenPartitions } from './topics.ts';
 
-/** After so long a producer gets a successor, although it still runs. */
+/** After this long, a producer gets a successor even though it is still running. */
 const TAKEOVER_MS = [300, 10_000] as const;
 
 export function transactionClients(world: SwarmWorld): Promise<void>[] {
@@ -32,13 +35,17 @@ async function produceForEver(world: SwarmWorld, transactionalId: string): Promi
       random.integer(...TAKEOVER_MS),
     );
     if (!hasEnded || world.isOver) continue;
-    // Sometimes the time-out ends what it left open, and sometimes its successor does.
+    // Sometimes the timeout ends the transaction that the producer left open, and sometimes its
+    // successor does.
     await pause(world, random.integer(1, random.chance(0.3) ? 2000 : 100));
   }
   await Promise.all(started);
 }
 
-/** A life has only a few faults, and each change of a leader meets transactions at another step. */
+/**
+ * Moves leaders often, because a run has only a few faults, and each leader change hits
+ * transactions at a different step.
+ */
 export async function moveLeaders(world: SwarmWorld): Promise<void> {
   const { fleet, plan, simulation } = world;
   const random = simulation.random('swarm/transaction-leaders');

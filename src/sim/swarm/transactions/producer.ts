@@ -1,7 +1,8 @@
 /**
- * One transactional producer, from its start until it is fenced or dies. In protocol 2 (KIP-890) any request may come again
- * at any time. Protocol 1 keeps its epoch, so a late end, offset or aborted batch would count for the next transaction. There
- * the producer takes a new epoch whenever such a request may be on its way.
+ * One transactional producer, from its start until it is fenced or dies. With protocol 2 (KIP-890),
+ * any request may be duplicated at any time. Protocol 1 keeps the same epoch, so a late end
+ * request, offset or aborted batch would be applied to the next transaction. With that protocol,
+ * the producer gets a new epoch whenever such a request may be in flight.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -23,7 +24,7 @@ const CHANCES = {
   death: 0.015,
   offsets: 0.5,
   commit: 0.65,
-  /** Of an abort: it does not wait for the last write. */
+  /** The chance that an abort does not wait for the last write. */
   haste: 0.4,
   copy: 0.15,
   deletion: 0.2,
@@ -38,7 +39,7 @@ export class SwarmProducer {
   private readonly timeoutMs: number;
   private identity: ProducerIdentity | undefined;
   private sequences = new Map<string, number>();
-  /** Of the current transaction. */
+  /** The writes of the current transaction. */
   private writes: Call<unknown>[] = [];
 
   constructor(world: SwarmWorld, transactionalId: string, random: SimRandom) {
@@ -55,7 +56,7 @@ export class SwarmProducer {
     if (!(await this.takeEpoch())) return;
     while (await this.transact(world.checks.transactions.ledger.begin())) {
       if (this.protocol === 1 && caller.hasStragglers && !(await this.takeEpoch())) return;
-      // Without a rest, the next transaction meets what is late of this one.
+      // When there is no pause, the next transaction runs into the late requests of this one.
       if (random.chance(0.6))
         await pause(world, Math.min(world.pace, 10) * random.integer(20, 250));
     }
@@ -78,7 +79,7 @@ export class SwarmProducer {
       : this.end(transaction, 'abort');
   }
 
-  /** Always one that is not compacted: it tells the outcome. */
+  /** Always includes a partition that is not compacted, because that one reveals the outcome. */
   private drawPartitions(): TopicPartition[] {
     const { world, random } = this;
     const outputs = random.chance(0.3) ? OUTPUT_PARTITIONS : [this.drawOutput()];
@@ -117,7 +118,7 @@ export class SwarmProducer {
     return { ...this.identity!, transactionalId: this.transactionalId };
   }
 
-  /** In protocol 2 the write itself does that. */
+  /** Adds partitions to the transaction. With protocol 2, the write itself does that. */
   private async add(partitions: readonly TopicPartition[], groupId?: string): Promise<boolean> {
     if (this.protocol === 2) return true;
     const group = groupId === undefined ? {} : { groupId };
@@ -165,7 +166,8 @@ export class SwarmProducer {
     let hasReceipt = false;
     const send: Call<number>['send'] = async (broker) => {
       const { baseOffset } = await broker.produce({ ...request, records: batch.slice() });
-      // If a repetition is written again, readers get records that the ledger lacks.
+      // Only the first receipt is recorded. If a retry is written again, readers get records that
+      // the ledger lacks.
       if (hasReceipt) return baseOffset;
       hasReceipt = true;
       const acknowledged = world.checks.transactions.ledger.recordsIn(name);
@@ -224,7 +226,8 @@ export class SwarmProducer {
       ),
       this.end(transaction, 'abort'),
     ]);
-    // Its sequence numbers may be used or not, and only a new epoch settles that.
+    // The write may or may not have used up its sequence numbers, and only a new epoch settles
+    // that.
     if (written.answer === undefined) caller.hasStragglers = true;
     return shouldContinue;
   }

@@ -1,4 +1,4 @@
-/** Readers of committed records and of the offsets of groups. They show each answer to the checkers. */
+/** Readers of committed records and of group offsets. They pass every response to the checkers. */
 import type { FetchRequest, FetchResult } from '../../../broker/api.ts';
 import type { Broker } from '../../../broker/broker.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -13,7 +13,7 @@ import { INPUT, TRANSACTIONAL_IDS } from './topics.ts';
 
 const ANSWER_MS_MAX = 1000;
 
-/** Follows the end of the log at its leader, and reads older parts again at any replica. */
+/** Tails the log on its leader, and rereads older parts on any replica. */
 export async function readForEver(world: SwarmWorld, tp: TopicPartition): Promise<void> {
   const random = world.simulation.random(`swarm/committed-reader-${showTopicPartition(tp)}`);
   let next = 0;
@@ -37,7 +37,10 @@ export async function readForEver(world: SwarmWorld, tp: TopicPartition): Promis
   }
 }
 
-/** Often so small that the marker of a transaction is not in the same answer. */
+/**
+ * The fetch is often so small that a transaction's marker is not in the same response as its
+ * records.
+ */
 export function drawFetch(random: SimRandom, tp: TopicPartition, offset: number): FetchRequest {
   const bytesMax = random.integer(1, random.chance(0.5) ? 600 : 5000);
   return { ...tp, offset, bytesMin: 1, bytesMax, waitMsMax: 100 };
@@ -74,7 +77,7 @@ export async function watchOffsets(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** Asks for the offset of the group. Returns false if it is pending, or there is no answer. */
+/** Fetches the group's offset. Returns false if it is pending, or there is no response. */
 export async function isStable(
   { checks }: SwarmWorld,
   broker: Broker,

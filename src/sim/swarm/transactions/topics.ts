@@ -1,11 +1,11 @@
-/** Where the transactions of a run write, and the settings of their brokers. */
+/** The topics that a run's transactions write to, and the broker settings for such a run. */
 import { partitionKey, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { compactedConfigs } from '../compacted-table.ts';
 import { BALANCES, OUTPUTS, type SwarmPlan } from '../plan.ts';
 import type { SwarmWorld } from '../world.ts';
 
-/** Each has a group of the same name. */
+/** Each transactional id has a consumer group of the same name. */
 export const TRANSACTIONAL_IDS = ['pay', 'ship'];
 /** The partition that the groups have an offset for. */
 export const INPUT = { topic: OUTPUTS, partition: 0 };

@@ -1,4 +1,7 @@
-/** The end of a run with transactions: all of them end, and then every replica shows the same outcomes. */
+/**
+ * The final checks of a run with transactions: all transactions must end, and every replica must
+ * then show the same outcomes.
+ */
 import {
   partitionKey,
   showTopicPartition,
@@ -23,7 +26,8 @@ export async function checkTransactions(world: SwarmWorld): Promise<void> {
       checks.transactions.lastValues.compare(showTopicPartition(tp), id, records);
     }
   }
-  // Only now the readers have shown which of the unanswered commits count.
+  // Check again, because only now have the readers revealed which of the unanswered commits took
+  // effect.
   await untilStable(world);
 }
 
