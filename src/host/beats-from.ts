@@ -1,35 +1,40 @@
 /**
- * The beats of one broker. Nearly all of them repeat what they said before, to replicas to which nothing has happened
- * since. These replicas rest, and such a beat counts as accepted without being decoded.
+ * Processes the lists of beats (heartbeats of idle partitions) received from one broker. Nearly all
+ * beats are the same as in the previous list and go to replicas that have not changed since. Those
+ * replicas are resting (see heartbeats.ts), and their beats count as accepted without being
+ * decoded.
  */
 import type { PartitionKey } from '../model/topic-partition.ts';
 import { BEAT_BYTES, decodeBeat, isEmptyBeat, isSameBeat } from './wire/beats-wire.ts';
 import type { Beat } from './wire/peer-item.ts';
 
-/** What a replica makes of a beat. The key is that of a replica that rests from now on. */
+/** A replica's response to a beat. `resting` means that it accepted the beat and is now resting. */
 export type Heard = 'refused' | 'accepted' | { readonly resting: PartitionKey };
 
 export interface BeatsFromModules {
-  /** Gives the beat to its replica. */
+  /** Passes the beat to its replica. */
   readonly hear: (beat: Beat) => Heard;
-  /** No beat speaks for the resting replica any more. */
+  /** Wakes a resting replica because no beat keeps it resting any longer. */
   readonly rouse: (key: PartitionKey) => void;
 }
 
 export class BeatsFrom {
   private readonly modules: BeatsFromModules;
   private latest = new DataView(new ArrayBuffer(0));
-  /** The replicas that rest, by their place in the latest list. */
+  /** The resting replicas, by their slot in the latest list. */
   private readonly resting: (PartitionKey | undefined)[] = [];
   private readonly places = new Map<PartitionKey, number>();
-  /** When the latest list came, in ticks. */
+  /** When the latest list arrived, in ticks. */
   heardAt = 0;
 
   constructor(modules: BeatsFromModules) {
     this.modules = modules;
   }
 
-  /** Returns the places whose replicas do not agree. Undefined if all replicas rest and go on resting. */
+  /**
+   * Returns the slots whose replicas rejected their beat, or undefined if all replicas were resting
+   * and still are.
+   */
   received(beats: Uint8Array, nowTicks: number): number[] | undefined {
     const { resting, latest: before } = this;
     // A copy, because the list outlives its frame.
@@ -56,7 +61,7 @@ export class BeatsFrom {
     return hasNews ? refused : undefined;
   }
 
-  /** Something happened to the replica, so it must hear the next beat itself. */
+  /** The replica woke up, so it must process the next beat itself. */
   roused(key: PartitionKey): void {
     const place = this.places.get(key);
     if (place === undefined) return;
@@ -69,7 +74,7 @@ export class BeatsFrom {
   }
 
   private rests(key: PartitionKey, place: number): void {
-    // Holes would make the list slow.
+    // Avoids a sparse array, which would be slow.
     while (this.resting.length < place) this.resting.push(undefined);
     this.resting[place] = key;
     this.places.set(key, place);

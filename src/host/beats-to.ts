@@ -1,6 +1,7 @@
 /**
- * The beats for one broker. Each Raft group keeps its place in the list, so that a list differs from the one before only
- * where something has changed, and the other broker need not look at the rest.
+ * Builds the list of beats (heartbeats of idle partitions) sent to one broker. Each Raft group
+ * keeps its slot in the list, so a list differs from the previous one only where something changed
+ * and the receiver can skip the rest.
  */
 import type { Term } from '../model/ids.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
@@ -14,7 +15,7 @@ interface Sender {
 
 export interface BeatList {
   readonly bytes: Uint8Array;
-  /** The replicas that were awake, by their place. Each waits for the answer to its own beat. */
+  /** The replicas that were awake, by slot. Each waits for the response to its own beat. */
   readonly awake: ReadonlyMap<number, Sender>;
 }
 
@@ -24,10 +25,10 @@ export class BeatsTo {
   private readonly taken: (PartitionKey | undefined)[] = [];
   private readonly free: number[] = [];
   private added = new Map<number, Sender>();
-  /** Places of replicas that were awake at the last heartbeat or have been roused since. */
+  /** Slots of replicas that were awake at the last heartbeat or have woken up since. */
   private unsettled = new Set<number>();
 
-  /** All that have a place. */
+  /** The partitions that have a slot. */
   get keys(): Iterable<PartitionKey> {
     return this.places.keys();
   }
@@ -42,13 +43,13 @@ export class BeatsTo {
     this.added.set(place, { key, term: beat.term });
   }
 
-  /** From now on the replica needs a new beat for each list, or it loses its place. */
+  /** From now on the replica must add a new beat for each list, or it loses its slot. */
   roused(key: PartitionKey): void {
     const place = this.places.get(key);
     if (place !== undefined) this.unsettled.add(place);
   }
 
-  /** The list for this heartbeat. The beat of a replica that rests stays as it is. */
+  /** Returns the list for this heartbeat. The beats of resting replicas are left unchanged. */
   list(isResting: (key: PartitionKey) => boolean): BeatList {
     const awake = this.added;
     for (const place of this.unsettled) {
@@ -74,7 +75,7 @@ export class BeatsTo {
     return place;
   }
 
-  /** Zeros stand in an empty place. */
+  /** An empty slot is filled with zeros. */
   private leave(key: PartitionKey, place: number): void {
     this.bytes.fill(0, place * BEAT_BYTES, (place + 1) * BEAT_BYTES);
     this.places.delete(key);

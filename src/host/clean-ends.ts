@@ -1,10 +1,13 @@
 /**
- * Finds out how far all replicas of a compacted partition are compacted: only below that may tombstones and transaction
- * markers go (partition/compaction-progress.ts). The leader asks each member in rounds. It believes what all have said in one
- * round when the next one has confirmed it: then all of them were clean at one moment, and nobody has an older value that it
- * could give to another since. docs/storage.md has the argument.
+ * Determines the offset up to which all replicas of a compacted partition have been compacted.
+ * Tombstones and transaction markers may only be removed below that offset
+ * (partition/compaction-progress.ts). The leader polls the members in rounds and trusts the results
+ * of a round once the next round confirms them. That proves that all replicas were clean at the
+ * same moment, so none of them has an older value that it could have replicated to another since.
+ * docs/storage.md has the argument.
  *
- * A partition is asked about only while its leader has compacted more than all replicas are known to have.
+ * A partition is polled only while its leader has compacted further than all replicas are known to
+ * have.
  */
 import { offset, type NodeId, type Offset, type Term, type Uuid } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
@@ -20,7 +23,7 @@ export interface CleanEndQuestion {
   readonly id: PartitionId;
   readonly term: Term;
   readonly round: number;
-  /** What all replicas have reached, as the leader knows it. */
+  /** The clean end that all replicas have reached, as far as the leader knows. */
   readonly everywhere: Offset;
   /** The transactions whose markers must stay below that offset. */
   readonly openInBases: readonly OpenInBase[];
@@ -36,15 +39,18 @@ export interface CleanEndAnswer extends Report {
 
 interface Report {
   readonly cleanEnd: Offset;
-  /** Within one life, the clean end only rises. */
+  /** The clean end never decreases while this id stays the same. */
   readonly life: number;
   readonly openInBase: readonly OpenInBase[];
 }
 
-/** Where the replicas of a partition should be. A leader that was deposed may have begun to copy to one that its successor does not know. */
+/**
+ * The assigned replicas of each partition. They are needed because a deposed leader may have
+ * started copying to a replica that its successor does not know about.
+ */
 export interface Placement {
   readonly replicasOf: (id: PartitionId) => readonly ReplicaId[];
-  /** Resolves when `replicasOf` knows all that was decided before the call. */
+  /** Resolves when `replicasOf` reflects everything decided before the call. */
   readonly caughtUp: () => Promise<void>;
 }
 
@@ -58,22 +64,28 @@ export interface CleanEndsModules {
   readonly send: (to: NodeId, item: CleanEndQuestion | CleanEndAnswer) => void;
 }
 
-/** Pauses between rounds that bring nothing grow up to so many intervals: some replica has yet to compact its log. */
+/**
+ * The maximum backoff, in intervals, between rounds that make no progress because some replica has
+ * not compacted its log yet.
+ */
 const LONGEST_PAUSE = 12;
-/** A connected replica that is silent for more intervals is named as the one that the others wait for. */
+/**
+ * A connected replica that does not respond for this many intervals is reported as the one holding
+ * up the others.
+ */
 const SILENT = 3;
 
-/** What the leader of a partition has heard in its term. */
+/** The reports that a partition's leader has collected in its term. */
 interface Ledger {
   readonly replica: Replica;
   readonly term: Term;
   round: number;
   roundBeganMs: number;
-  /** Of this round, by replica. */
+  /** The reports of the current round, by replica. */
   answers: Map<string, Report>;
-  /** Of the round before. */
+  /** The reports of the previous round. */
   before: ReadonlyMap<string, Report>;
-  /** The next round may begin then. */
+  /** The earliest time at which the next round may start. */
   dueMs: number;
   pauseMs: number;
   isRaising: boolean;
@@ -105,7 +117,10 @@ export class CleanEnds {
     this.awaySince.delete(peer);
   }
 
-  /** What it knew may be lost, and its next answers may be those of another life. */
+  /**
+   * Discards the peer's reports: it may have lost its state, and its next responses may come from
+   * another incarnation.
+   */
   disconnected(peer: NodeId): void {
     this.awaySince.set(peer, this.modules.clock.now());
     for (const { answers } of this.ledgers.values()) {
@@ -116,7 +131,8 @@ export class CleanEnds {
   asked(from: NodeId, { id, term, round, everywhere, openInBases }: CleanEndQuestion): void {
     const replica = this.modules.replica(partitionKey(id));
     if (replica === undefined || replica.faultReason !== undefined) return;
-    // A replica that follows a later leader may get from it what this one does not know of.
+    // A replica that follows a newer leader may receive records that this stale leader does not
+    // know about.
     if (term < replica.raft.currentTerm) return;
     learn(replica, everywhere, openInBases);
     const { directoryId } = replica.options.self;
@@ -145,7 +161,7 @@ export class CleanEnds {
     replica.compaction.cleanEverywhere = { offset: everywhere, ...(waitsFor && { waitsFor }) };
   }
 
-  /** Undefined unless the replica leads in the term of its ledger. */
+  /** Returns undefined unless the replica is still the leader in the ledger's term. */
   private ledgerOf(replica: Replica): Ledger | undefined {
     const ledger = this.ledgers.get(replica.key);
     const isCurrent = ledger?.replica === replica && ledger.term === replica.raft.currentTerm;
@@ -171,7 +187,7 @@ export class CleanEnds {
 
   private close(replica: Replica): void {
     this.ledgers.delete(replica.key);
-    // Only its leader knows for whom a partition waits.
+    // Only the leader knows which replica a partition is waiting for.
     const { offset: everywhere } = replica.compaction.cleanEverywhere;
     replica.compaction.cleanEverywhere = { offset: everywhere };
   }
@@ -226,7 +242,10 @@ export class CleanEnds {
     }
   }
 
-  /** What all members had reached at the moment between the last round and this one. */
+  /**
+   * The clean end that all members had reached at the moment between the previous round and this
+   * one.
+   */
   private confirmed({ replica, before, answers }: Ledger): number {
     const ends = this.membersOf(replica).map((member) => {
       const [first, second] = [before.get(keyOf(member)), answers.get(keyOf(member))];
@@ -251,7 +270,7 @@ export class CleanEnds {
     if (reached <= replica.compaction.cleanEverywhere.offset) return;
     learn(replica, reached, openBelow(reached, ledger));
     ledger.pauseMs = this.intervalMs;
-    // It tells the others, too.
+    // The new round also sends the new offset to the other replicas.
     this.beginRound(ledger);
   }
 
@@ -268,7 +287,10 @@ export class CleanEnds {
     return undefined;
   }
 
-  /** What the log has dropped has no old values either. */
+  /**
+   * The range that the log has already deleted counts as clean, because it holds no old values
+   * either.
+   */
   private reportOf(replica: Replica): Report {
     const { compaction, raft } = replica;
     const cleanEnd = offset(Math.max(compaction.cleanEnd, raft.base.position.nextOffset));
@@ -289,7 +311,7 @@ export class CleanEnds {
   }
 }
 
-/** No older value can come back, so this never becomes less. */
+/** The offset never decreases, because older values cannot come back. */
 function learn({ compaction }: Replica, reached: Offset, openInBases: readonly OpenInBase[]): void {
   if (reached <= compaction.cleanEverywhere.offset) return;
   compaction.cleanEverywhere = { offset: reached };

@@ -1,4 +1,7 @@
-/** Hands a message to a replica, unless it answers for a replica that is not a member. */
+/**
+ * Delivers a Raft message to a replica, unless it is a response from a replica that is not a
+ * member.
+ */
 import type { NodeId } from '../model/ids.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import { generationOf } from '../model/replica-generation.ts';
@@ -6,8 +9,9 @@ import type { Replica } from '../partition/replica.ts';
 import type { RaftItem } from './wire/peer-item.ts';
 
 /**
- * The core knows its peers by their node ids. A broker can have a second replica of a partition after the first one left or
- * lost its log (model/replica-generation.ts). Votes and acknowledgements of one must not count for the other.
+ * The Raft core identifies peers by node id, but a broker can host a second replica of a partition
+ * after the first one was removed or lost its log (model/replica-generation.ts). The votes and
+ * acknowledgments of one must not count for the other.
  */
 export function deliver(replica: Replica, from: NodeId, item: RaftItem): void {
   const { message, generation = 0 } = item;

@@ -1,8 +1,8 @@
 /**
- * Keeps messages for partitions that this broker does not have yet. The leader of a new topic may ask for votes before
- * every broker has the record that creates the topic. The messages are kept for a moment only. Their number has a
- * limit, and the oldest are dropped first. Messages with records are not kept: they would hold whole frames in memory,
- * and are sent again anyway.
+ * Buffers messages for partitions that this broker does not have yet. The leader of a new topic may
+ * request votes before every broker has the record that creates the topic. Messages are kept only
+ * briefly, and the oldest are dropped when the buffer is full. Messages with records are not
+ * buffered: they would pin whole frames in memory, and they are resent anyway.
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';

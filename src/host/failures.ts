@@ -1,4 +1,7 @@
-/** The replicas of a broker that have failed, when they were opened or later, and why. They neither vote nor serve. */
+/**
+ * Tracks which replicas of a broker have failed, on opening or later, and why. Failed replicas
+ * neither vote nor serve requests.
+ */
 import type { PartitionKey } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
 
@@ -16,22 +19,22 @@ export class Failures {
     this.replicas = replicas;
   }
 
-  /** Notes a partition whose log could not be opened. */
+  /** Records that a partition's log could not be opened. */
   notOpened(key: PartitionKey, unopened: Unopened): void {
     this.unopened.set(key, unopened);
   }
 
-  /** Forgets a partition that is open now, or gone. */
+  /** Forgets a partition that has since been opened or removed. */
   forget(key: PartitionKey): void {
     this.unopened.delete(key);
   }
 
-  /** Why it could not be opened. */
+  /** Why the partition could not be opened. */
   ofOpening(key: PartitionKey): string | undefined {
     return this.unopened.get(key)?.reason;
   }
 
-  /** Why a partition has failed, or takes no records for the moment. */
+  /** Why a partition has failed or is temporarily rejecting records. */
   of(key: PartitionKey): string | undefined {
     return this.ofOpening(key) ?? this.replicas.get(key)?.obstacle;
   }
@@ -41,7 +44,7 @@ export class Failures {
     return this.unopened.size + later.length;
   }
 
-  /** Replicas whose log is damaged or lost, and how. */
+  /** The replicas whose log is damaged or lost, with the reason. */
   get lostLogs(): ReadonlyMap<PartitionKey, string> {
     const lost = new Map<PartitionKey, string>();
     for (const [key, { reason, isLost }] of this.unopened) if (isLost) lost.set(key, reason);

@@ -1,11 +1,12 @@
 /**
- * Ticks the replicas that have something to do, and lets the quiet ones rest. Each heartbeat sends one list of beats to
- * each broker. It tells all partitions that the broker follows "I still lead you, and you have everything". One answer
- * names those that do not agree.
+ * Ticks the active replicas and lets the idle ones rest. On each heartbeat, one list of beats is
+ * sent to each broker. A beat tells a follower "I am still your leader, and you are caught up". A
+ * single response lists the followers that disagree.
  *
- * A quiet replica rests: nobody ticks it, its beat stays in the list, and lists and answers of the other broker count
- * for it. Whatever happens to it rouses it first, and then its timers show what they would show if it had been ticked. So
- * do all that rest by the word of a broker that falls silent, long before a timer can end.
+ * A resting replica is not ticked. Its beat stays in the list, and the other broker's lists and
+ * responses count as contact for it. Any event wakes ("rouses") it first, and its timers are then
+ * advanced as if it had been ticked all along. When a broker goes silent, all resting replicas that
+ * depend on it are woken long before any of their timers could expire.
  */
 import type { NodeId, Term } from '../model/ids.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
@@ -17,15 +18,18 @@ import type { Beat, PeerItem } from './wire/peer-item.ts';
 type BeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;
 
 export interface HeartbeatsModules {
-  /** The ticks so far. */
+  /** The number of ticks so far. */
   readonly ticks: () => number;
-  /** A replica is awake, so `tick` has to be called for every tick. */
+  /** Signals that a replica is awake, so `tick` must be called on every tick. */
   readonly wake: () => void;
   readonly replica: (key: PartitionKey) => Replica | undefined;
-  /** Somebody looks at the messages of the partition, so each of its beats is a message of its own. */
+  /**
+   * True if the partition's messages are being observed, so each of its beats is sent as a separate
+   * message.
+   */
   readonly isWatched: (key: PartitionKey) => boolean;
   readonly send: (to: NodeId, item: BeatItem) => void;
-  /** Hears what a replica here answered. */
+  /** Observes a local replica's response to a beat. */
   readonly answered: (key: PartitionKey, to: NodeId, term: Term, hasAgreed: boolean) => void;
 }
 
@@ -34,26 +38,29 @@ export interface HeartbeatsOptions {
   readonly electionTicksMin: number;
 }
 
-/** After so many heartbeats without an answer, a beat counts as lost. */
+/** A beat counts as lost after this many heartbeats without a response. */
 const UNANSWERED_MAX = 8;
 
 interface Follower {
   readonly beats: BeatsTo;
   readonly unanswered: Map<number, BeatList['awake']>;
-  /** When the replica last answered, in ticks. */
+  /** When the follower last responded, in ticks. */
   answeredAt: number;
 }
 
 export class Heartbeats {
   private readonly options: HeartbeatsOptions;
   private readonly modules: HeartbeatsModules;
-  /** The replicas that do not rest. */
+  /** The replicas that are not resting. */
   readonly awake = new Set<Replica>();
-  /** When each of them was ticked last. */
+  /** When each resting replica was last ticked. */
   private readonly resting = new Map<PartitionKey, number>();
   private readonly followers = new Map<NodeId, Follower>();
   private readonly leaders = new Map<NodeId, BeatsFrom>();
-  /** The latest list of each leader that brought no news. Nobody waits for its answer, so that leaves with our own lists. */
+  /**
+   * For each leader, the latest list that contained no changes. Its response is not urgent, so it
+   * is sent along with our own lists.
+   */
   private readonly unhurried = new Map<NodeId, number>();
   private sequence = 0;
 
@@ -67,7 +74,7 @@ export class Heartbeats {
     return this.awake.size > 0;
   }
 
-  /** Replicas begin awake. */
+  /** Replicas start out awake. */
   opened(replica: Replica): void {
     this.awake.add(replica);
     this.modules.wake();
@@ -84,7 +91,7 @@ export class Heartbeats {
       if (isHeartbeatDue && replica.isLeader) this.restIfIdle(replica);
     }
     this.rouseThoseOfSilentBrokers();
-    // The beats of this tick are effects of the replicas, which are carried out before.
+    // This tick's beats are replica effects, which are executed before this microtask.
     if (isHeartbeatDue) void Promise.resolve().then(() => this.sendLists());
   }
 
@@ -109,13 +116,14 @@ export class Heartbeats {
     }
     const { sequence, beats } = item;
     const refused = leader.received(beats, this.modules.ticks());
-    // A leader with shorter heartbeats than ours must not take us for silent.
+    // Respond at once to a second list, so that a leader with a shorter heartbeat interval does not
+    // consider us silent.
     const mayWait = refused === undefined && !this.unhurried.has(from);
     if (mayWait) this.unhurried.set(from, sequence);
     else this.answer(from, sequence, refused);
   }
 
-  /** Call it when every replica has learned of it. */
+  /** Call this after every replica has been notified of the disconnect. */
   disconnected(peer: NodeId): void {
     this.followers.delete(peer);
     this.leaders.delete(peer);

@@ -1,4 +1,4 @@
-/** What a host is given, and what it is told of a partition. */
+/** The options of a host, and the specification of each partition that it runs. */
 import type { Uuid } from '../model/ids.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
@@ -19,13 +19,19 @@ export interface HostOptions {
   readonly electionTicksMax: number;
   readonly lagTicksMax: number;
   readonly flushConcurrency: number;
-  /** What the journal that all partitions share holds, roughly. 0: there is none. */
+  /** The approximate capacity of the journal that all partitions share. 0 disables the journal. */
   readonly journalBytes: number;
-  /** The size of the file that is given up when the disk is full (storage/disk/reserve.ts). */
+  /**
+   * The size of the reserve file, which is released when the disk is full
+   * (storage/disk/reserve.ts).
+   */
   readonly reserveBytes: number;
   readonly producerExpirationMs: number;
   readonly limits: HostLimits;
-  /** The partition that names the brokers of the cluster. Its leader may be unknown here (unknown-peers.ts). */
+  /**
+   * The metadata partition, which lists the cluster's brokers. Its leader may be unknown to this
+   * broker (unknown-peers.ts).
+   */
   readonly guide?: PartitionId;
 }
 
@@ -33,37 +39,48 @@ export interface HostLimits {
   readonly appendBytesMax: number;
   readonly inflightBytesMax: number;
   readonly uncommittedBytesMax: number;
-  /** The most bytes of all partitions together that wait for the disk. */
+  /** The maximum number of bytes waiting for the disk, across all partitions. */
   readonly unsyncedBytesMax: number;
   readonly waitersPerPartitionMax: number;
   readonly peerBufferedBytesMax: number;
   readonly peerFrameBytesMax: number;
-  /** Other brokers refuse longer frames. Default: none. */
+  /** Other brokers reject frames longer than this. Default: no limit. */
   readonly peerWholeBytesMax?: number;
   readonly forwardedMax: number;
-  /** Connections of clients that other brokers pass on to this one. */
+  /** The maximum number of client connections that other brokers tunnel to this one. */
   readonly tunnelsMax: number;
   readonly snapshotEveryBytes: number;
-  /** Log that a start reads again at most, to know the idempotent producers. */
+  /**
+   * The maximum number of log bytes replayed at startup to rebuild the idempotent producer state.
+   */
   readonly producerCheckpointBytes: number;
-  /** How many aborted transactions a partition lists. Readers find the others in the log. Undefined: the usual number. */
+  /**
+   * How many aborted transactions a partition lists. Readers find the others in the log. Undefined
+   * selects the default.
+   */
   readonly abortedTransactionsMax?: number;
-  /** The cached bytes of one partition, and of all together. */
+  /** The cache limit for one partition, and for all partitions together. */
   readonly tailCacheBytes: number;
   readonly cacheBytesMax: number;
-  /** How often the leaders of compacted partitions look how far the other replicas are. Default: 5 s. */
+  /**
+   * How often the leader of a compacted partition checks the other replicas' compaction progress.
+   * Default: 5 s.
+   */
   readonly cleanEndsMs?: number;
 }
 
 export interface PartitionSpec {
   readonly id: PartitionId;
   readonly topic: string;
-  /** A replica that moved here has an id of its own; others have that of the broker. */
+  /** A replica that moved to this broker has its own id. Other replicas use the broker's id. */
   readonly self?: ReplicaId;
-  /** With which a new log begins. Empty for a replica that joins a partition: it learns the members from the leader. */
+  /**
+   * The initial configuration of a new log. Empty for a replica that joins a partition, which
+   * learns the members from the leader.
+   */
   readonly configuration: Configuration;
   readonly settings: LogSettings;
   readonly stateMachine?: StateMachine;
-  /** Called with the replica, and with each one that takes its place after a fault of its log. */
+  /** Called with the replica, and again with each replacement opened after a log failure. */
   readonly opened?: (replica: Replica) => void;
 }

@@ -1,6 +1,7 @@
 /**
- * Runs all Raft groups of a process: ticks, messages over one connection per pair of brokers, the disk, and the table
- * of leaders. The host knows partitions and not topics; `broker/` tells it which partitions exist.
+ * Runs all Raft groups of a process. It provides ticks, messaging over one connection per pair of
+ * brokers, disk access and the leadership table. The host knows about partitions but not topics;
+ * `broker/` tells it which partitions exist.
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -55,30 +56,33 @@ export interface HostModules {
 }
 
 /**
- * After so many election time-outs without a word, the connection to a peer is replaced. The time is enough for a large
- * frame on a slow link.
+ * A peer connection is replaced after this many election timeouts of silence. That is long enough
+ * for a large frame on a slow link.
  */
 const SILENT_ELECTIONS_MAX = 5;
-/** A broker without metadata waits this many times longer before it campaigns, so that others lead unless only it has all records. */
+/**
+ * A broker without metadata waits this many times longer before it campaigns, so that it only
+ * becomes leader if no other replica has all records.
+ */
 const RELUCTANCE = 4;
-/** A log that takes no entries for twice as long keeps none in memory. */
+/** A log that receives no entries for twice this time releases its cache. */
 const CACHE_IDLE_MS = 10_000;
 const CLEAN_ENDS_MS = 5000;
-/** The time that a stopping broker waits for a free file descriptor. */
+/** How long a stopping broker waits for a free file descriptor. */
 const STOP_PATIENCE_MS = 5000;
 
-/** Leaderships in one message. The header of a frame has a limit. */
+/** The maximum number of leadership rows per message, because the frame header has a size limit. */
 const ROWS_MAX = 10_000;
 
 export class Host {
   readonly leadership = new LeadershipTable();
   readonly peers: Peers;
-  /** The Raft messages that this broker sends, for whoever looks at a partition. */
+  /** Captures the Raft messages that this broker sends, for users who are watching a partition. */
   readonly messages: MessageTap;
-  /** Asks other brokers for what a replica here cannot read any more. */
+  /** Fetches from other brokers the entries that a local replica can no longer read. */
   gatherElsewhere: (replica: Replica, gathered: GatheredEntries) => Promise<void> = () =>
     Promise.reject(new Error('nobody is asked yet'));
-  /** Where the replicas of each partition should be, for hosts that have somebody above them who knows. */
+  /** The assigned replicas of each partition. Set by the broker layer, if there is one. */
   placement: Placement = { replicasOf: () => [], caughtUp: () => Promise.resolve() };
   private readonly options: HostOptions;
   private readonly modules: HostModules;
@@ -97,8 +101,8 @@ export class Host {
   private readonly peerListeners = new Set<() => void>();
   private readonly marks: TimeMarks;
   /**
-   * Resolves with the reason when this broker may no longer take part. It no longer talks to other brokers then, and
-   * the caller must stop it.
+   * Resolves with the reason when this broker must no longer take part in the cluster. By then it
+   * has stopped talking to other brokers, and the caller must stop it.
    */
   readonly excluded: Promise<Refusal>;
   private readonly ticker: Ticker;
@@ -186,11 +190,15 @@ export class Host {
     return replica && { id: replica.options.id, leader: replica.raft.leader };
   }
 
-  /** Opens the broker-wide files and listens. Ticks begin with `run`, when the first partitions are there. */
+  /**
+   * Opens the broker-wide files and starts listening. Ticks start with `run`, once the first
+   * partitions are open.
+   */
   static async start(options: HostOptions, modules: HostModules): Promise<Host> {
     const opened = await openBrokerFiles(options, modules);
     const host = new Host(options, modules, opened);
-    // Those that rest would not notice that they take no more records, and that others should lead.
+    // Resting replicas would not notice that they can no longer accept records and should hand over
+    // leadership.
     opened.reserve.onFull(() => {
       for (const replica of host.allReplicas()) replica.rouse();
     });
@@ -208,17 +216,20 @@ export class Host {
     this.peerListeners.add(listener);
   }
 
-  /** Small writes share their syncs from now on. */
+  /** Enables the journal, so that small writes share their syncs from now on. */
   useJournal(): void {
     this.files.useJournal();
   }
 
-  /** The data directory gets this format, if it has an older one, and what needs it begins. */
+  /**
+   * Upgrades the data directory to this format if it is older, and enables the features that depend
+   * on it.
+   */
   raiseFormat(version: number): void {
     this.files.raiseFormat(version);
   }
 
-  /** No version that does not know gaps can come to read the logs here. */
+  /** True if the logs can no longer be read by a version that does not support gaps. */
   get hasGaps(): boolean {
     return this.files.hasGaps;
   }
@@ -237,29 +248,29 @@ export class Host {
     return [this.early.queueLength, ...this.peers.queueLengths(), ...ofReplicas];
   }
 
-  /** Says why no replica on this broker can vote any more. */
+  /** Why no replica on this broker can vote anymore, if so. */
   get votesFault(): string | undefined {
     return this.hardState.fault;
   }
 
-  /** Says why no file can be opened at the moment. */
+  /** Why no file can be opened at the moment, if so. */
   get filesBlocker(): string | undefined {
     return this.disk.obstacle;
   }
 
-  /** Says why no partition here takes records: the disk is full. */
+  /** Set while the disk is full and no partition on this broker accepts records. */
   get diskBlocker(): string | undefined {
     return this.reserve.obstacle;
   }
 
-  /** Says why votes have to wait. */
+  /** Why votes cannot be stored at the moment, if so. */
   get votesBlocker(): string | undefined {
     return this.hardState.obstacle;
   }
 
   /**
-   * Opens the log, recovers, and takes part. Undefined when the log is damaged (see `failures`), or when the partition was
-   * deleted or this replica left it before.
+   * Opens and recovers the log and starts the replica. Returns undefined if the log is damaged (see
+   * `failures`), or if the partition was deleted or this replica was removed from it.
    */
   async addReplica(spec: PartitionSpec, applied?: Position): Promise<Replica | undefined> {
     const key = partitionKey(spec.id);
@@ -275,7 +286,8 @@ export class Host {
       this.modules.random.integer(min, max) * (this.hasLostGuide ? RELUCTANCE : 1);
     const replica = new Replica(replicaOptions(this.options, { spec, name, draw }), {
       log,
-      // The guide says what to delete, and on a full disk all else may wait for that.
+      // The metadata partition is exempt: it says what to delete, and on a full disk everything
+      // else may be waiting for that.
       ...(this.isGuide(key) ? {} : { backlog: this.backlog }),
       logger,
       turn: this.turn,
@@ -314,8 +326,8 @@ export class Host {
   }
 
   /**
-   * For a partition of a deleted topic. Deletes its files too. `metadataEnd` is the end of the metadata log when the
-   * broker learned of the deletion.
+   * Closes a partition of a deleted topic and deletes its files. `metadataEnd` is the end of the
+   * metadata log when the broker learned of the deletion.
    */
   async removeReplica(
     spec: Pick<PartitionSpec, 'id' | 'topic'>,
@@ -326,7 +338,7 @@ export class Host {
     await this.files.addTombstones(spec, metadataEnd);
   }
 
-  /** The partition goes on without this replica. */
+  /** Removes this broker's replica of a partition that continues on other brokers. */
   async leaveReplica(spec: Pick<PartitionSpec, 'id' | 'topic' | 'self'>): Promise<void> {
     await this.close(spec.id);
     await this.files.leave(spec);
@@ -351,7 +363,10 @@ export class Host {
     if (replica !== undefined) this.modules.watcher?.removed?.(replica);
   }
 
-  /** What an earlier process left of replicas that this broker should not have. The metadata is up to date, and gives it `wanted`. */
+  /**
+   * Finds replicas left on disk by an earlier process that this broker should not have. `wanted` is
+   * its assignment according to up-to-date metadata.
+   */
   replicasLeft(wanted: ReadonlyMap<PartitionKey, PartitionSpec>): Promise<readonly ReplicaName[]> {
     const { replicas, failures } = this;
     const isKnown = (key: PartitionKey): boolean =>
@@ -359,7 +374,10 @@ export class Host {
     return this.files.findLeft(wanted, { isKnown, isOpen: (key) => replicas.has(key) });
   }
 
-  /** What the metadata no longer speaks of, from `start` to `end` in its offsets, is never opened again. */
+  /**
+   * Forgets deleted partitions that the metadata between offsets `start` and `end` no longer
+   * mentions. They are never opened again.
+   */
   async forgetDeleted(
     { start, end }: { readonly start: number; readonly end: number },
     isDeleted: (id: PartitionId) => boolean,
@@ -389,7 +407,7 @@ export class Host {
     this.stopped = true;
     this.ticker.stop();
     this.marks.stop();
-    // The connections that end free descriptors, and without them the stop would not be a clean one.
+    // Closing connections frees file descriptors, which a clean shutdown needs.
     const patience = this.modules.clock.setTimer(STOP_PATIENCE_MS, () => this.disk.giveUp());
     await this.peers.stop();
     await this.reopening.stop();
@@ -422,7 +440,10 @@ export class Host {
     }
   }
 
-  /** The replica that names the brokers and partitions has failed, so this broker goes on with what it knew then. */
+  /**
+   * True if the metadata replica has failed, so this broker is running on the metadata it had at
+   * that time.
+   */
   get hasLostGuide(): boolean {
     const { guide } = this.options;
     if (guide === undefined) return false;
@@ -484,9 +505,9 @@ export class Host {
   }
 
   /**
-   * The first replica of a partition without a known leader campaigns as soon as it can reach a majority, so that a new
-   * topic and a cluster that starts need not wait for an election time-out. PreVote keeps this from disturbing a
-   * leader that only this broker has not heard yet.
+   * If a partition has no known leader, its first replica campaigns as soon as it can reach a
+   * majority, so that a new topic or a starting cluster does not wait for an election timeout.
+   * PreVote keeps this from disrupting a leader that only this broker has not heard from yet.
    */
   private campaignIfPreferred(replica: Replica): void {
     const { raft } = replica;

@@ -1,7 +1,8 @@
 /**
- * Which broker leads which partition, as far as this broker knows: from its own replicas and from the messages of the
- * others. The highest term wins. The table may be outdated. A broker that is asked in error says so. A change of leader
- * writes nothing to the metadata log.
+ * Tracks which broker leads which partition, based on this broker's own replicas and on
+ * announcements from other brokers. The highest term wins. The table may be stale, in which case
+ * the wrongly addressed broker rejects the request. A leader change writes nothing to the metadata
+ * log.
  */
 import type { NodeId, Term } from '../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
@@ -12,7 +13,7 @@ export interface Leadership {
   readonly term: Term;
   /** Undefined if this term has no known leader. */
   readonly leader: NodeId | undefined;
-  /** What the leader said last. Empty if unknown. */
+  /** The in-sync replicas that the leader last announced. Empty if unknown. */
   readonly inSync: readonly NodeId[];
 }
 
@@ -38,7 +39,10 @@ export class LeadershipTable {
     return true;
   }
 
-  /** The supposed leader is gone or denies that it leads. A later term will name the next one. */
+  /**
+   * Clears a leader that has disconnected or says that it is not the leader. A later term will name
+   * the next one.
+   */
   disown(key: PartitionKey, leader: NodeId): void {
     const known = this.rows.get(key);
     if (known?.leader !== leader) return;

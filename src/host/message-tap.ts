@@ -1,6 +1,7 @@
 /**
- * The latest Raft messages that this broker sent, for people who look at a partition. Messages of a partition are kept only
- * while somebody asks for them again and again; for all others a message costs one comparison.
+ * Captures the latest Raft messages that this broker sent, for users who are watching a partition.
+ * A partition's messages are kept only while a viewer keeps polling for them. For all other
+ * partitions, a message costs one comparison.
  */
 import type { NodeId, Term } from '../model/ids.ts';
 import type { Position } from '../model/position.ts';
@@ -9,14 +10,17 @@ import { positionPair } from '../partition/vocabulary.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { AppendEntriesResponse, Message } from '../raft/messages.ts';
 
-/** A heartbeat of a quiet partition (raft/beat.ts) and its answer travel together with those of others. */
+/**
+ * The heartbeat of an idle partition (raft/beat.ts) and its response. Both are sent in batches with
+ * those of other partitions.
+ */
 export type Beat =
   | { readonly kind: 'beat'; readonly term: Term; readonly commitIndex: Position }
   | { readonly kind: 'beat-answer'; readonly term: Term; readonly hasAgreed: boolean };
 
-/** A message as people and scripts see it: what it says, and not what it carries. */
+/** A summary of a message for users and scripts, without its payload. */
 export interface SeenMessage {
-  /** Counts the messages that its sender kept, from 1 on. */
+  /** Numbers the sender's captured messages, starting at 1. */
   readonly sequence: number;
   readonly atMs: number;
   readonly from: NodeId;
@@ -26,7 +30,7 @@ export interface SeenMessage {
   /** Set if there was no connection to send the message over. */
   readonly isLost?: true;
   readonly isPreVote?: boolean;
-  /** Whether the answer grants the vote, or says that the log fits. */
+  /** Whether the response grants the vote, or reports that the log matches. */
   readonly isGranted?: boolean;
   /** `[nextOffset, ordinal]` of the first entry, of the end of a candidate's log, or of what a follower has synced. */
   readonly position?: readonly [number, number];
@@ -39,7 +43,7 @@ export interface SeenMessage {
 
 const KEPT_MAX = 200;
 const PARTITIONS_MAX = 32;
-/** Whoever looks asks again sooner. */
+/** Longer than a viewer's polling interval. */
 const LOOK_MS = 10_000;
 
 interface Look {
@@ -54,7 +58,7 @@ export class MessageTap {
   private readonly looks = new Map<PartitionKey, Look>();
   private sequence = 0;
 
-  /** `begun` is called at each look. */
+  /** `begun` is called on every poll. */
   constructor(clock: Clock, self: NodeId, begun: (key: PartitionKey) => void = () => {}) {
     this.clock = clock;
     this.self = self;
@@ -87,7 +91,10 @@ export class MessageTap {
     });
   }
 
-  /** The oldest first. The first look finds none and begins to keep them. */
+  /**
+   * Returns the captured messages, oldest first. The first call returns none and starts the
+   * capture.
+   */
   look(key: PartitionKey): readonly SeenMessage[] {
     const nowMs = this.clock.monotonic();
     const known = this.looks.get(key);
@@ -95,7 +102,7 @@ export class MessageTap {
       if (untilMs < nowMs) this.looks.delete(other);
     }
     const messages = known !== undefined && known.untilMs >= nowMs ? known.messages : [];
-    // The one that was looked at last stands last, so that the first can make room.
+    // Keep the map in least-recently-polled order, so that the first entry can be evicted.
     this.looks.delete(key);
     if (this.looks.size >= PARTITIONS_MAX) this.looks.delete(this.looks.keys().next().value!);
     this.looks.set(key, { untilMs: nowMs + LOOK_MS, messages });
@@ -103,7 +110,7 @@ export class MessageTap {
     return [...messages];
   }
 
-  /** How many partitions are looked at. */
+  /** The number of partitions being watched. */
   get size(): number {
     return this.looks.size;
   }

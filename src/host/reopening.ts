@@ -1,7 +1,7 @@
 /**
- * Opens replicas again whose log could not be opened, or has failed since. The cause may have passed: a cable, a controller, a
- * machine in trouble. Opening goes through recovery, as at a start of the broker, so nothing depends on pages that the kernel
- * may have dropped. The pauses grow.
+ * Reopens, with backoff, replicas whose log could not be opened or has failed since. The cause may
+ * be transient: a cable, a disk controller, a struggling machine. Reopening runs the same recovery
+ * as a broker start, so nothing depends on pages that the kernel may have dropped.
  */
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
 import type { Position } from '../model/position.ts';
@@ -19,15 +19,18 @@ export interface ReopeningModules {
   readonly logger: Logger;
   readonly hardState: HardStateStore;
   readonly failures: Failures;
-  /** `applied`: what its state machine has already. */
+  /** `applied` is the position that the replica's state machine has already applied. */
   readonly open: (spec: PartitionSpec, applied: Position | undefined) => Promise<unknown>;
-  /** Closes a replica whose files stay. Does nothing if it is closed already. */
+  /** Closes a replica but keeps its files. Does nothing if it is already closed. */
   readonly close: (failed: Replica) => Promise<void>;
 }
 
 const FIRST_PAUSE_MS = 5000;
 const LONGEST_PAUSE_MS = 10 * 60_000;
-/** A sector that cannot be read so often stays so, and the replica is better copied anew. */
+/**
+ * After this many failed reads a sector is considered permanently bad, and it is better to copy the
+ * replica again.
+ */
 const READS_MAX = 3;
 
 interface Attempt {
@@ -43,7 +46,7 @@ export class Reopening {
   /** How each partition was opened, with its latest settings. */
   private readonly specs = new Map<PartitionKey, PartitionSpec>();
   private readonly attempts = new Map<PartitionKey, Attempt>();
-  /** Steps that use the files of a replica. */
+  /** Operations in progress that use a replica's files. */
   private readonly underWay = new Map<PartitionKey, Promise<unknown>>();
   private stopped = false;
 
@@ -74,7 +77,7 @@ export class Reopening {
   logFailed(replica: Replica): void {
     const { key } = replica;
     this.later(key, async () => {
-      // What cannot be closed is not written any more either.
+      // Even if closing fails, the log is no longer written to.
       await this.withFiles(key, this.modules.close(replica)).catch((error: unknown) => {
         this.modules.logger.warn('log-not-closed', { reason: String(error) });
       });
@@ -82,7 +85,10 @@ export class Reopening {
     });
   }
 
-  /** The files of a replica may go: resolves when nothing opens it any more. */
+  /**
+   * Cancels reopening. Once this resolves, nothing opens the replica's files, so they can be
+   * deleted.
+   */
   async giveUp(key: PartitionKey): Promise<void> {
     const attempt = this.attempts.get(key);
     this.specs.delete(key);
@@ -105,7 +111,8 @@ export class Reopening {
         : undefined;
     };
     try {
-      // The new replica takes its term and vote for durable. On a full disk that waits for room, and nobody waits for it.
+      // The new replica assumes that its term and vote are durable. On a full disk this write waits
+      // for space, but `giveUp` does not wait for it.
       const last = wanted() && hardState.read(key);
       if (last !== undefined) await hardState.write(key, last);
       const spec = wanted();
@@ -125,7 +132,10 @@ export class Reopening {
     }
   }
 
-  /** Tries again after twice the last pause, unless that was long ago. */
+  /**
+   * Schedules a retry with twice the previous delay, or with the initial delay if the last attempt
+   * was long ago.
+   */
   private later(key: PartitionKey, open: () => Promise<void>): void {
     const { clock } = this.modules;
     const last = this.attempts.get(key);

@@ -24,7 +24,7 @@ export interface ReplicaLogsModules {
   readonly synced: (seconds: number) => void;
 }
 
-/** Where a journal is. */
+/** The location of a journal. */
 export interface JournalHome {
   readonly directory: string;
   /** See JournalOptions. */
@@ -35,9 +35,12 @@ export interface JournalHome {
 export interface LogPlace {
   readonly directory: string;
   readonly generation: number;
-  /** Its records say what to delete, so they do not wait while the disk is full. */
+  /**
+   * True for the metadata partition. Its records say what to delete, so they are written even while
+   * the disk is full.
+   */
   readonly isGuide: boolean;
-  /** It takes the place of an earlier replica on this broker. */
+  /** True if this replica replaces an earlier one on this broker. */
   readonly isSuccessor: boolean;
   /** See SegmentedLogOptions. */
   readonly isClosedToOlder: boolean;
@@ -95,7 +98,10 @@ export class ReplicaLogs {
     return new ReplicaLogs(options, modules, flush, journal);
   }
 
-  /** Called at intervals: what was not written to since the last call is read from the disk again. */
+  /**
+   * Called periodically. Releases the cache of each log that has not been written to since the last
+   * call.
+   */
   releaseIdleCaches(): void {
     this.cacheBudget.releaseIdle();
   }
@@ -105,7 +111,10 @@ export class ReplicaLogs {
     return this.journal.forget(encodePartitionIdentity(id));
   }
 
-  /** Rejects with LogDamage when the log is damaged. `mark` notes that a successor has its log. */
+  /**
+   * Rejects with LogDamage if the log is damaged. `mark` records that a successor replica has its
+   * log.
+   */
   async open(
     spec: PartitionSpec,
     place: LogPlace,
@@ -115,7 +124,8 @@ export class ReplicaLogs {
     const { directory, generation } = place;
     const log = await this.openLog(spec, place, logger);
     try {
-      // If an earlier log of this process failed, what it wrote last may be in the journal all the same.
+      // If an earlier log in this process failed, its last write may still have reached the
+      // journal.
       await this.journal.member(encodePartitionIdentity(spec.id), generation).cut(log.lastPosition);
       if (place.isSuccessor) await mark();
       if (spec.stateMachine !== undefined) return { log, producers: undefined };
@@ -129,7 +139,7 @@ export class ReplicaLogs {
       );
       return { log, producers };
     } catch (error) {
-      // Its files and its place in the journal belong to the log that follows.
+      // Release the files and the journal membership for the next log that is opened.
       await log.close().catch((fault: unknown) => {
         logger.warn('log-not-closed', { directory, reason: String(fault) });
       });
@@ -160,7 +170,7 @@ export class ReplicaLogs {
     logger: Logger,
   ): Promise<SegmentedLog> {
     const { clock, disk, reserve } = this.modules;
-    // A late read of a log that was deleted may have opened a file of this name anew.
+    // A late read from a deleted log may have reopened a file with the same name.
     await this.readHandles.forgetDirectory(directory);
     return SegmentedLog.open({
       disk: isGuide ? reserve.remedies : disk,

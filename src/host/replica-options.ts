@@ -1,11 +1,11 @@
-/** The options of a replica, from those of its host. */
+/** Derives a replica's options from the host's options. */
 import type { ReplicaOptions } from '../partition/replica-options.ts';
 import type { HostOptions, PartitionSpec } from './host-options.ts';
 
 export interface HostedReplica {
   readonly spec: PartitionSpec;
   readonly name: string;
-  /** An election time-out between these, in ticks. */
+  /** Picks a random election timeout in this range, in ticks. */
   readonly draw: (ticksMin: number, ticksMax: number) => number;
 }
 
@@ -30,7 +30,8 @@ export function replicaOptions(
       inflightBytesMax: limits.inflightBytesMax,
       inflightMessagesMax: 512,
       hasBeats: true,
-      // Only a state machine waits for commits on a follower. With many partitions, telling them costs as many messages as the entries.
+      // On a follower, only a state machine waits for commits. With many partitions, announcing
+      // commits takes as many messages as the entries do.
       tellsCommitsSoon: spec.stateMachine !== undefined,
       drawElectionTicks: () => draw(electionTicksMin, electionTicksMax),
     },

@@ -1,6 +1,7 @@
 /**
- * Counts the ticks of a host. While every replica rests, nothing happens between two heartbeats, so one timer stands for
- * all ticks up to the next. Then an idle broker wakes the processor only for its heartbeats.
+ * Counts the ticks of a host. While all replicas are resting, nothing happens between heartbeats,
+ * so a single timer covers all ticks up to the next one. An idle broker therefore wakes the CPU
+ * only for its heartbeats.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 
@@ -12,7 +13,7 @@ export interface TickerOptions {
 export interface TickerModules {
   readonly clock: Clock;
   readonly tick: (isHeartbeatDue: boolean) => void;
-  /** Somebody has to hear of every tick. */
+  /** True if some replica needs every tick. */
   readonly isBusy: () => boolean;
 }
 
@@ -20,7 +21,7 @@ export class Ticker {
   private readonly options: TickerOptions;
   private readonly modules: TickerModules;
   private counted = 0;
-  /** The number of ticks that the timer stands for. */
+  /** The number of ticks that the current timer covers. */
   private ahead = 1;
   /** When the latest of the counted ticks began. */
   private sinceMs = 0;
@@ -31,7 +32,7 @@ export class Ticker {
     this.modules = modules;
   }
 
-  /** The ticks so far, with those for which nobody woke up. */
+  /** The number of ticks so far, including those that were slept through. */
   get ticks(): number {
     return this.counted + this.passed();
   }
@@ -46,7 +47,7 @@ export class Ticker {
     this.timer = undefined;
   }
 
-  /** Somebody has to hear of every tick from now on. */
+  /** Switches to firing on every tick. */
   wake(): void {
     if (this.ahead === 1 || this.timer === undefined) return;
     const passed = this.passed();
@@ -70,8 +71,8 @@ export class Ticker {
   }
 
   /**
-   * After a stall of the process, this counts no more ticks than the timer stood for, however long the stall was. So a busy
-   * event loop causes no election.
+   * After a process stall of any length, this counts only the ticks that the timer covered, so a
+   * busy event loop does not trigger an election.
    */
   private fire(): void {
     const { heartbeatTicks } = this.options;

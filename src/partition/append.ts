@@ -1,10 +1,13 @@
-/** The request to append on a leader, and its answer. */
+/** An append request to a leader, and its result. */
 import type { Offset, Term } from '../model/ids.ts';
 import type { BatchTrace } from './batch-trace.ts';
 import type { Sequence } from './producer-table.ts';
 
 export interface Append {
-  /** The caller has checked it: one whole batch that spans `offsetCount` offsets. It is stamped in place. */
+  /**
+   * One complete batch that spans `offsetCount` offsets, already validated by the caller. It is
+   * stamped in place.
+   */
   readonly bytes: Uint8Array;
   readonly offsetCount: number;
   /** Only for idempotent producers: the producer fields of the batch header. */
@@ -19,7 +22,7 @@ export interface Append {
   readonly isRenumbered?: boolean;
   /** What to wait for. Undefined if there is nothing to wait for. `deadlineMs` is on the monotonic clock. */
   readonly wait: { readonly deadlineMs: number; readonly replicasMin: number } | undefined;
-  /** Told of each step of the batch. */
+  /** Notified of each step that the batch goes through. */
   readonly trace?: BatchTrace | undefined;
 }
 

@@ -24,7 +24,7 @@ export class AppliedWaiters {
     for (const waiter of reached) waiter.resolve();
   }
 
-  /** Nothing will be applied here any more. */
+  /** Called when this replica will not apply any more entries. */
   refuseAll(error: BrokerError): void {
     for (const waiter of this.waiting.splice(0)) waiter.reject(error);
   }

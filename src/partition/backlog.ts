@@ -1,20 +1,21 @@
 /**
- * What all replicas of a broker have in memory because its disk does not have it yet. Other replicas commit without a slow
- * disk, so it would fill the memory.
+ * Tracks the unsynced bytes that all replicas of a broker hold in memory. The other replicas can
+ * commit without a broker whose disk is slow, so without a limit its backlog would exhaust the
+ * memory.
  */
 import type { LogEntry } from '../model/log-entry.ts';
 import type { Log } from '../storage/log.ts';
 
 interface Writer {
   readonly log: Pick<Log, 'unsyncedBytes'>;
-  /** What a replica that has failed holds is never written. */
+  /** A failed replica is not counted, because its data is never written. */
   readonly faultReason: string | undefined;
 }
 
 export class Backlog {
-  /** A leader takes nothing above this. */
+  /** Leaders reject appends above this limit. */
   readonly bytesMax: number;
-  /** At the latest tick, and what came since. */
+  /** The size measured at the last tick, plus the bytes appended since. */
   bytes = 0;
 
   constructor(bytesMax: number) {

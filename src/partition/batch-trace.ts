@@ -1,6 +1,7 @@
 /**
- * Notes when a batch reaches each step on its way, for a producer that asked for it (model/produce-trace.ts). A replica
- * without such a batch looks at the length of an empty list, and that is all.
+ * Records when a batch reaches each step of the produce path, for a producer that requested a trace
+ * (model/produce-trace.ts). For a replica without traced batches, the only cost is checking the
+ * length of an empty list.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId, Term } from '../model/ids.ts';
@@ -9,7 +10,7 @@ import { howFar, type ProduceTrace } from '../model/produce-trace.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { FollowerView } from '../raft/describe.ts';
 
-/** What this needs to see of a replica. */
+/** The parts of a replica that tracing needs. */
 export interface TracedLog {
   readonly isLeader: boolean;
   readonly commitIndex: Position;
@@ -26,11 +27,14 @@ export interface TracedLog {
 interface Place {
   readonly end: Position;
   readonly term: Term;
-  /** An earlier attempt has written the batch. */
+  /** Set if an earlier attempt already wrote the batch. */
   readonly isRepeated?: true;
 }
 
-/** How long the answer waits after the commit for the in-sync replicas that the commit did not need. */
+/**
+ * How long the response waits after the commit for the in-sync replicas that were not part of the
+ * majority.
+ */
 const LATE_MS_MAX = 1000;
 
 export class BatchTrace {
@@ -46,7 +50,7 @@ export class BatchTrace {
   private readonly complete: Promise<void>;
   private completed: () => void = () => undefined;
 
-  /** `startMs`: when the request reached the leader. */
+  /** `startMs` is when the request reached the leader. */
   constructor(leader: NodeId, clock: Clock, startMs: number = clock.monotonic()) {
     this.leader = leader;
     this.clock = clock;
@@ -63,7 +67,7 @@ export class BatchTrace {
     this.appendedMs ??= this.elapsed();
   }
 
-  /** Returns true when there is nothing left to see. */
+  /** Returns true when the trace is finished. */
   observe(log: TracedLog, { end, term }: Place): boolean {
     if (this.isAnswered) return true;
     const nowMs = this.elapsed();
@@ -79,7 +83,10 @@ export class BatchTrace {
     return true;
   }
 
-  /** Resolves when the batch is committed and the other in-sync replicas have it too, or are late. */
+  /**
+   * Resolves when the batch is committed and the other in-sync replicas either have it or have
+   * timed out.
+   */
   async follow(committed: Promise<void>): Promise<void> {
     try {
       await committed;
@@ -149,7 +156,7 @@ function latenessOf({ acknowledgedMs }: { readonly acknowledgedMs?: number }): n
   return acknowledgedMs ?? Number.MAX_SAFE_INTEGER;
 }
 
-/** More than these are not followed at once: then a trace ends with the queue. */
+/** The maximum number of batches traced at once. Beyond it, a trace ends at the queued step. */
 const FOLLOWED_MAX = 1000;
 
 /** The traces of one replica. */
@@ -161,14 +168,16 @@ export class BatchTraces {
     if (this.followed.length < FOLLOWED_MAX) this.followed.push({ trace, place });
   }
 
-  /** Everything up to `end` is on its way to the disk. */
+  /** Called when everything up to `end` is being written to disk. */
   writing(end: Position): void {
     for (const { trace, place } of this.followed) {
       if (isAtOrBefore(place.end, end)) trace.writing();
     }
   }
 
-  /** Call this after anything that may have moved the commit index or what a replica has. */
+  /**
+   * Call this after anything that may have advanced the commit index or a replica's match position.
+   */
   observe(log: TracedLog): void {
     if (this.followed.length === 0) return;
     this.followed = this.followed.filter(({ trace, place }) => !trace.observe(log, place));

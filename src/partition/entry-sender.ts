@@ -1,7 +1,8 @@
 /**
- * Turns the core's `send-entries` into AppendEntries that carry the entries. Entries in memory go out at once;
- * from the disk they come later, and then everything behind them to the same follower waits its turn, so that the
- * order of the core is kept. What belongs to a term that has ended meanwhile is dropped.
+ * Turns the Raft core's `send-entries` effects into AppendEntries messages. Entries in memory are
+ * sent immediately. Entries on disk are sent once they are read, and later messages to the same
+ * follower are queued behind them to preserve the core's order. Messages of a term that has ended
+ * in the meantime are dropped.
  */
 import type { NodeId, Offset, Term } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
@@ -14,14 +15,17 @@ export interface EntrySenderModules {
   readonly log: Log;
   readonly currentTerm: () => Term;
   readonly send: (to: NodeId, message: Message) => void;
-  /** The core sends the entries again later. */
+  /** Reports unreadable entries. The core resends them later. */
   readonly damaged: (damage: LogDamage) => void;
   readonly failed: (reason: string) => void;
-  /** Records before it were deleted on request. */
+  /** The records before this offset were deleted on request. */
   readonly deletedBefore: () => Offset | undefined;
 }
 
-/** More than the core's window of messages in flight; past it a follower is served again by the core's probe. */
+/**
+ * Larger than the core's window of in-flight messages. Messages beyond it are dropped, and the
+ * core's probe resumes replication.
+ */
 const QUEUED_MAX = 1024;
 
 export class EntrySender {
@@ -32,7 +36,9 @@ export class EntrySender {
     this.modules = modules;
   }
 
-  /** A message without entries, in its place behind those that still are being read. */
+  /**
+   * Sends a message without entries, after any earlier messages whose entries are still being read.
+   */
   send(to: NodeId, message: Message): void {
     if (this.isReadingFor(to)) this.enqueue(to, () => this.pass(to, message));
     else this.pass(to, message);
@@ -82,17 +88,23 @@ export class EntrySender {
     this.pass(to, withEntries(request, entries));
   }
 
-  /** A copy that is made anew has to hear what was deleted within its first segment (replicated-deletion.ts). */
+  /**
+   * Adds `deletedBefore`, because a newly copied replica must learn which records in its first
+   * segment were deleted (replicated-deletion.ts).
+   */
   private pass(to: NodeId, message: Message): void {
     if (message.kind !== 'append-entries') return this.modules.send(to, message);
     const deletedBefore = this.modules.deletedBefore();
     this.modules.send(to, deletedBefore === undefined ? message : { ...message, deletedBefore });
   }
 
-  /** Truncation and retention race with reads and are harmless: the core finds out and sends again. */
+  /**
+   * Truncation and retention can race with reads. That is harmless, because the core notices and
+   * resends.
+   */
   private readFailed(error: unknown): void {
     if (error instanceof LogDamage && error.kind === 'gone') return;
-    // So is a moment in which the process has no file to spare.
+    // Temporarily running out of file descriptors is harmless too.
     if (error instanceof DiskFault && error.kind === 'too-many-files') return;
     if (error instanceof LogDamage) this.modules.damaged(error);
     else throw error;

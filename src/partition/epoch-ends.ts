@@ -11,9 +11,12 @@ export interface EpochEnd {
   readonly endOffset: Offset;
 }
 
-/** Returns undefined for an epoch that this leader does not know. Throws a BrokerError if the replica does not lead. */
+/**
+ * Returns undefined for an epoch that this leader does not know. Throws a BrokerError if the
+ * replica is not the leader.
+ */
 export function endOfEpoch(replica: Replica, epoch: number): EpochEnd | undefined {
-  // A follower's log may lack what is committed.
+  // A follower's log may be missing committed records.
   replica.refuseUnlessReadable();
   const { currentTerm } = replica.raft;
   if (epoch < 0 || epoch > currentTerm) return undefined;

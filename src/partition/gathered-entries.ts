@@ -1,4 +1,7 @@
-/** Collects the entries of a part of the log from several replicas, of which none may be able to read all of it. */
+/**
+ * Collects the entries of a log range from several replicas, since no single replica may be able to
+ * read all of it.
+ */
 import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, showPosition } from '../model/position.ts';
 import type { Stretch } from '../storage/log.ts';
@@ -16,7 +19,7 @@ export class GatheredEntries {
     for (const entry of entries) this.entries.set(showPosition(entry.prev), entry);
   }
 
-  /** Undefined while some are missing. */
+  /** Undefined while any entries are missing. */
   get all(): readonly LogEntry[] | undefined {
     const { from, to } = this.stretch;
     const all: LogEntry[] = [];

@@ -5,7 +5,10 @@ import type { ReplicaOptions } from './replica-options.ts';
 
 type Heard = Pick<FollowerView, 'isVoter' | 'lacksRoom' | 'ticksSinceHeard' | 'ticksSinceCaughtUp'>;
 
-/** A voter whose disk has room, heard within an election time-out, and at the leader's log end within replica.lag.time.max.ms. */
+/**
+ * A follower is in sync if it is a voter with disk space, has responded within an election timeout,
+ * and has reached the leader's log end within replica.lag.time.max.ms.
+ */
 export function isInSync(follower: Heard, options: ReplicaOptions): boolean {
   return (
     follower.isVoter &&
@@ -15,7 +18,7 @@ export function isInSync(follower: Heard, options: ReplicaOptions): boolean {
   );
 }
 
-/** The leader itself among them unless it is about to leave, in the order of their ids. */
+/** Sorted by id. Includes the leader unless it is about to be removed. */
 export function inSyncReplicas(
   raft: Pick<Raft, 'isVoter' | 'followers'>,
   options: ReplicaOptions,

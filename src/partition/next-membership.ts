@@ -1,6 +1,7 @@
 /**
- * The next change of members that brings a partition from what it has to what it should have. The leader asks again after
- * each change, so a new leader continues wherever the last one stopped.
+ * Computes the next membership change that moves a partition from its current replicas toward the
+ * target. The leader recomputes it after each change, so a new leader continues where the previous
+ * one stopped.
  *
  *   learners first ──> they catch up ──> voters change (Raft 6) ──> done
  */
@@ -8,8 +9,9 @@ import type { Configuration, Membership, ReplicaId } from '../model/log-entry.ts
 import { isSameList, isSameReplica } from '../raft/quorum.ts';
 
 /**
- * Undefined when there is nothing to do: the voters are these in this order, or a change is under way. `keepsUp`: a learner has
- * the log. What is returned may still have to wait for others.
+ * Returns undefined if there is nothing to do: the voters already match the target, in order, or a
+ * change is in progress. `keepsUp` says whether a learner has caught up. The returned change may
+ * still have to wait for other learners.
  */
 export function nextMembership(
   now: Configuration,
@@ -19,8 +21,8 @@ export function nextMembership(
   const { voters, learners } = now;
   if (now.oldVoters !== undefined) return undefined;
   const missing = target.filter((replica) => !isIn(replica, voters));
-  // A broker whose replica is replaced by a fresh one gives up the old one first, one broker after the other:
-  // the two are never members together.
+  // When a broker's replica is replaced by a fresh one, the old one is removed first, one broker at
+  // a time, so that the two are never members together.
   const replaced = voters.filter((voter) => isOnSameBroker(voter, missing));
   const joining = missing.filter((replica) => !isOnSameBroker(replica, replaced));
   if (!isSameSet(joining, learners)) return { voters, learners: joining };
@@ -28,11 +30,12 @@ export function nextMembership(
   const ready = joining.filter(keepsUp);
   const late = joining.filter((replica) => !ready.includes(replica));
   if (replaced.length > 0) {
-    // The old one is of no use, so this waits for nobody.
+    // The old replica is useless, so its removal does not wait for any learner.
     const others = [...voters.filter((voter) => voter !== replaced[0]), ...ready];
     return others.length === 0 ? undefined : { voters: others, learners: late };
   }
-  // A broker that is dead may hold up its own replica, but not one that the partition needs to survive the next failure.
+  // A dead broker may delay its own replica, but not one that the partition needs to survive the
+  // next failure.
   const more = [...voters, ...ready.slice(0, Math.max(0, target.length - voters.length))];
   const isSafer = late.length > 0 && failuresSurvived(more) > failuresSurvived(voters);
   if (isSafer) return { voters: more, learners: joining.filter((replica) => !isIn(replica, more)) };

@@ -1,14 +1,17 @@
 /**
- * Producers that wait until their batch is committed. A wait continues after this replica loses leadership: the
- * committed log shows what became of the batch, so a change of leader alone never leaves a producer with an unknown
- * outcome. The outcome is unknown only after a time-out, or, for batches that can be resent safely, when this replica
- * has lost contact with the others.
+ * Tracks the producers that are waiting for their batch to be committed. A wait continues after
+ * this replica loses leadership: the committed log shows what happened to the batch, so a leader
+ * change alone never leaves a producer with an unknown outcome. The outcome is unknown only after a
+ * timeout or, for batches that can be resent safely, when this replica has lost contact with the
+ * others.
  *
- * A truncation here proves nothing, because another replica may still have the entry and commit it under a later
- * leader. Committed entries do prove the outcome. If the log is committed up to the end of the batch, the term there
- * either is that of the batch, or the batch can never be committed (State Machine Safety). If it is committed only up
- * to an earlier point but with a later term, the batch cannot be committed either, because terms never decrease along a
- * log. So the term-start of the next leader settles all batches that it does not have, even if nobody writes after it.
+ * A local truncation proves nothing, because another replica may still have the entry and commit it
+ * under a later leader. Committed entries do prove the outcome. If the log is committed up to the
+ * end of the batch, then either the term at that position is the batch's term, or the batch can
+ * never be committed (State Machine Safety). If the log is committed only up to an earlier position
+ * but with a later term, the batch cannot be committed either, because terms never decrease along a
+ * log. So the next leader's term-start entry settles all batches that it does not have, even if
+ * nothing is written after it.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Term } from '../model/ids.ts';
@@ -48,16 +51,22 @@ export interface CommittedLog {
   replicasSyncedAt(end: Position): number | undefined;
 }
 
-/** After this many election time-outs without leadership and without a new commit, this replica is probably cut off. */
+/**
+ * After this many election timeouts without leadership and without a new commit, this replica is
+ * probably cut off.
+ */
 const BLIND_ELECTIONS_MAX = 2;
 
 export class PendingAcks {
-  /** In the order of their ends, so that a commit touches only what it settles. */
+  /** Sorted by end position, so that a commit only visits the batches that it settles. */
   private waiting: PendingAck[] = [];
-  /** No waiting batch is of an earlier term. */
+  /** A lower bound on the terms of the waiting batches. */
   private termMin = Infinity;
   private settledUpTo: Position = ORIGIN;
-  /** Some are committed, and were not when they were looked at last, or wait for more replicas than a majority. */
+  /**
+   * True if some waiting batches are already committed, because they were added since the last
+   * check or need more replicas than a majority.
+   */
   private isDue = false;
   private blindTicks = 0;
   private commitAtTick: Position = ORIGIN;
@@ -106,7 +115,8 @@ export class PendingAcks {
     let count = 0;
     while (count < waiting.length && isAtOrBefore(waiting[count]!.end, log.commitIndex)) count += 1;
     if (count === 0) return;
-    // Whoever has synced up to the commit index has all of them, so one count usually serves them all.
+    // A replica that has synced up to the commit index has all of these batches, so one count is
+    // usually enough.
     const syncedMin = log.replicasSyncedAt(log.commitIndex);
     const kept = waiting.splice(0, count).filter((ack) => !settleOne(ack, log, syncedMin));
     if (kept.length === 0) return;
@@ -114,7 +124,7 @@ export class PendingAcks {
     this.waiting = kept.concat(waiting);
   }
 
-  /** A later term is committed before the place of these batches. */
+  /** Rejects the batches for which a later term has been committed at an earlier position. */
   private refuseOvertaken(log: CommittedLog): void {
     const committedTerm = log.termAt(log.commitIndex);
     if (committedTerm === undefined || committedTerm <= this.termMin) return;
@@ -137,7 +147,10 @@ export class PendingAcks {
     if (this.blindTicks >= this.blindTicksMax) this.outOfTouch();
   }
 
-  /** This replica was the leader and has lost its majority, or it is blind for another reason. */
+  /**
+   * Called when this replica has lost its majority as leader, or has otherwise lost contact with
+   * the others.
+   */
   outOfTouch(): void {
     if (this.waiting.length === 0) return;
     const released = this.waiting.filter(({ mayRepeat }) => mayRepeat);
@@ -178,8 +191,8 @@ function insertByEnd(waiting: PendingAck[], ack: PendingAck): void {
 }
 
 /**
- * The log is committed up to the end of the batch. `syncedMin` replicas have that end, perhaps more. Returns false if
- * more have to sync it.
+ * Requires the log to be committed up to the end of the batch, and at least `syncedMin` replicas to
+ * have it. Returns false if more replicas must sync it.
  */
 function settleOne(ack: PendingAck, log: CommittedLog, syncedMin: number | undefined): boolean {
   if (isBefore(ack.end, log.base.position)) {

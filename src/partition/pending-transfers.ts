@@ -1,4 +1,4 @@
-/** Callers that asked for a transfer of the leadership of one partition, and wait for its end. */
+/** The callers that are waiting for a partition's leadership transfer to finish. */
 import { BrokerError } from '../model/errors.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Effect } from '../raft/effects.ts';
@@ -14,7 +14,7 @@ export class PendingTransfers {
     });
   }
 
-  /** `name` is the partition's, for people. */
+  /** `name` is the partition's display name. */
   ended(name: string, { to, outcome }: TransferEnded, logger: Logger): void {
     logger.info('leadership-transfer-ended', { to, outcome });
     if (outcome === 'done') {

@@ -1,6 +1,7 @@
 /**
- * The committed part of a producer table as bytes (docs/formats/files.md): in the checkpoint of a log, and in the state
- * that its base carries. It says itself up to which offset it counts. Checksums are those of the file or frame around it.
+ * Serializes the committed part of a producer table (docs/formats/files.md), for a log's checkpoint
+ * and for the state stored with its base. The encoding includes the offset up to which it is valid.
+ * Checksums come from the enclosing file or frame.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -21,7 +22,7 @@ import {
   writeTransactionTable,
 } from './transactions/transaction-table-codec.ts';
 
-/** Older brokers read only the first. A cluster that has one of them has no transactions. */
+/** Older brokers can only read this version. A cluster with such a broker has no transactions. */
 const PLAIN_VERSION = 1;
 const VERSION = 2;
 const HEADER_BYTES = 14;
@@ -44,7 +45,7 @@ export function encodeProducerTable(table: ProducerTable): Uint8Array {
   return writer.finish();
 }
 
-/** Throws MalformedBytes. No bytes: the table of a log that has not begun. */
+/** Throws MalformedBytes. Empty input yields the table of an empty log. */
 export function decodeProducerTable(
   bytes: Uint8Array,
   expirationMs: number,

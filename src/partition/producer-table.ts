@@ -24,7 +24,7 @@ import {
 import { isTransactionMarker } from '../record/transaction-marker.ts';
 import { TransactionTable } from './transactions/transaction-table.ts';
 
-/** What a producer numbers: `count` records, starting at this sequence number. */
+/** Identifies a producer's batch: `count` records, starting at this sequence number. */
 export interface Sequence {
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -56,14 +56,15 @@ export interface KnownProducer {
 /** Kafka's limit: a producer has at most five requests in flight, so a retry is never older than that. */
 export const REMEMBERED_BATCHES = 5;
 /**
- * Above this number, the producers that were idle longest are forgotten. About 3 MB in a checkpoint, 10 MB in memory.
+ * Above this number, the longest-idle producers are evicted. About 3 MB in a checkpoint, 10 MB in
+ * memory.
  */
 const PRODUCERS_MAX = 20_000;
 /** This many are kept even after they expire, so that an idle producer can simply continue. */
 const IDLE_PRODUCERS_KEPT = 1_000;
 const SEQUENCES = 0x8000_0000;
 
-/** The fields of a batch that the leader has checked (record/validate.ts). */
+/** Reads the fields of a batch that the leader has validated (record/validate.ts). */
 function producedBatchIn(bytes: Uint8Array): ProducedBatch {
   const hasAppendTime = (attributesAt(bytes) & LOG_APPEND_TIME_BIT) !== 0;
   const producerId = producerIdAt(bytes);
@@ -231,7 +232,7 @@ export class ProducerTable {
     this.head = 0;
   }
 
-  /** Removes expired producers, but keeps the newest of them. */
+  /** Removes expired producers, but keeps the most recently active ones. */
   forgetExpired(nowMs: number): void {
     this.transactions.forgetMarkersBefore(nowMs - this.expirationMs);
     this.forgetSilent(IDLE_PRODUCERS_KEPT, (producer) => this.isExpired(producer, nowMs));
@@ -247,7 +248,7 @@ export class ProducerTable {
     return count;
   }
 
-  /** Removes the producers that were idle longest until this many are left. */
+  /** Evicts the longest-idle producers until `kept` are left. */
   private forgetSilent(
     kept: number,
     mayGo: (producer: KnownProducer) => boolean = () => true,
@@ -267,7 +268,10 @@ export class ProducerTable {
   }
 }
 
-/** All at once: after a start a producer may have very many batches, and each removal moves them all. */
+/**
+ * Removes the surplus in one step: after a restart a producer may have a huge number of batches,
+ * and each removal shifts them all.
+ */
 function forgetOldest(producer: KnownProducer): void {
   const surplus = producer.committed - REMEMBERED_BATCHES;
   if (surplus <= 0) return;

@@ -1,7 +1,8 @@
 /**
- * Keeps the producer table of one replica in step with its log. It sees every append, truncation, commit and reset in
- * order, so in steady state it never reads the log back. A checkpoint bounds how much log a restart must read. The
- * state of deleted records stays with the base of the log (docs/formats/files.md).
+ * Keeps a replica's producer table in sync with its log. It sees every append, truncation, commit
+ * and reset in order, so in steady state it never reads the log back. A checkpoint limits how much
+ * of the log a restart must read. The state of deleted records is stored with the base of the log
+ * (docs/formats/files.md).
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { invariant } from '../base/invariant.ts';
@@ -37,9 +38,12 @@ import type { TransactionTable } from './transactions/transaction-table.ts';
 export interface ProducersOptions {
   /** producer.id.expiration.ms */
   readonly expirationMs: number;
-  /** The most log, in bytes, that a restart has to read again. */
+  /** The maximum number of log bytes that a restart has to replay. */
   readonly checkpointEveryBytes: number;
-  /** How many batches a restart can still take back when the log is truncated. Only tests change it. */
+  /**
+   * How many batches can still be rolled back by a truncation after a restart. Only tests change
+   * it.
+   */
   readonly uncommittedMaxAtLoad?: number;
   /** How many aborted transactions the table lists. Only tests change it. */
   readonly abortedMax?: number | undefined;
@@ -57,22 +61,25 @@ const UNCOMMITTED_MAX_AT_LOAD = 1_000_000;
 
 export class Producers {
   readonly admissions = new Admissions(() => this.transactions);
-  /** Records before this offset were deleted on request since the start. */
+  /** The records before this offset were deleted on request since this replica started. */
   private deletedTo: Offset | undefined;
   private readonly toldDeletion: ReplicatedDeletion;
   private readonly options: ProducersOptions;
   private readonly modules: ProducersModules;
   private table: ProducerTable;
   /**
-   * At the start, batches below this offset were assumed to be committed, because there were more than can be taken
-   * back.
+   * At startup, batches below this offset were assumed to be committed, because there were too many
+   * to keep for rollback.
    */
   private presumedTo: Offset = offset(0);
   /** Uses the monotonic clock, so that a change of the wall clock does not expire producers. */
   private readonly dates: ReturnType<typeof steadyDates>;
   private readonly unknownProducers = new UnknownProducers();
   private bytesSinceCheckpoint = 0;
-  /** The latest checkpoint, which may still be on its way to the disk. Undefined if it is outdated or was not written. */
+  /**
+   * The latest checkpoint, whose write may still be in progress. Undefined if it is outdated or was
+   * not written.
+   */
   private checkpoint: { readonly at: Offset; readonly isStored: Promise<boolean> } | undefined;
   private decodedBase: { readonly state: Uint8Array; readonly open: OpenInBase[] } | undefined;
 
@@ -102,15 +109,18 @@ export class Producers {
     return this.table.transactions;
   }
 
-  /** Nobody knows yet which records from here on count: a transaction is open, or the table has not heard of their commit. */
+  /**
+   * The outcome of the records from this offset on is not known yet: a transaction is open, or the
+   * table has not seen them committed.
+   */
   get firstUndecidedOffset(): number {
     return Math.min(this.transactions.firstOpenOffset, this.table.committedTo);
   }
 
-  /** As `judge`, for all that a batch says about its producer. */
+  /** Like `judge`, but also checks the batch's transaction. */
   judgeAppend(sequence: Sequence, append: Append): ProducedBatch | undefined {
     const { transactionalId } = append;
-    // The epoch first: a fenced producer must hear that it is fenced.
+    // Check the epoch first, so that a fenced producer gets the fencing error.
     this.table.refuseFenced(sequence);
     if (transactionalId === undefined) this.refuseWithinTransaction(sequence);
     else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
@@ -173,7 +183,7 @@ export class Producers {
     return !this.table.knows(producerId) && !this.table.isComplete;
   }
 
-  /** Call this when this replica becomes leader or stops being leader. */
+  /** Call this when this replica gains or loses leadership. */
   activeChanged(): void {
     this.unknownProducers.clear();
     this.admissions.clear();
@@ -185,8 +195,9 @@ export class Producers {
   }
 
   /**
-   * The base offsets of the committed batches that the table is made of: a replica that loses the table reads them again. Undefined
-   * while the table may be ahead of what is known to be committed.
+   * The base offsets of the committed batches that the table is built from. A replica that loses
+   * the table reads them again. Returns undefined while the table may be ahead of the known commit
+   * index.
    */
   remembered(commitIndex: Position): ReadonlySet<number> | undefined {
     if (!this.isTrueAt(commitIndex)) return undefined;
@@ -210,8 +221,9 @@ export class Producers {
   }
 
   /**
-   * Call this before compaction removes markers. An old checkpoint may need some that the table has forgotten, so all stay
-   * unless a new one is stored. On a full disk that write could wait for the space that compaction is to free.
+   * Call this before compaction removes markers. An old checkpoint may need markers that the table
+   * has forgotten, so all are kept unless a new checkpoint is stored. On a full disk none is
+   * stored, because the write could wait for the space that compaction is supposed to free.
    */
   async neededMarkers(
     commitIndex: Position,
@@ -238,7 +250,10 @@ export class Producers {
     if (isTransactionMarker(batch)) this.admissions.ended(producerIdAt(batch));
   }
 
-  /** Another replica has sent these old entries for a repair. They must not be written if this rejects. */
+  /**
+   * Called before old entries from another replica are written for a repair. They must not be
+   * written if this rejects.
+   */
   async restoring(entries: readonly LogEntry[], commitIndex: Position): Promise<void> {
     if (!entries.some((entry) => entry.kind === 'batch' && isInTransaction(entry.bytes))) return;
     this.distrustAborts();
@@ -248,9 +263,10 @@ export class Producers {
   }
 
   /**
-   * The log gets transactional batches that the table was not built from. The table may come from a log that was compacted
-   * further, and then it lacks their aborted transactions. So readers must look for the markers, which stay until every replica
-   * has compacted. Returns false if they do that already.
+   * Called when the log receives transactional batches that the table was not built from. The table
+   * may come from a log that was compacted further, in which case it lacks their aborted
+   * transactions. Readers must then search for the markers, which are kept until every replica has
+   * compacted. Returns false if they already do.
    */
   private distrustAborts(): boolean {
     const isNew = this.transactions.aborted.distrustBefore(this.table.committedTo);
@@ -305,15 +321,16 @@ export class Producers {
   }
 
   /**
-   * Records before this offset were deleted on request. Retention ends at a segment, so a log that starts within one was cut
-   * by somebody. (What was deleted up to a segment's end, as if by chance, is known only until the next start.)
+   * The records before this offset were deleted on request. Retention deletes whole segments, so a
+   * log that starts inside a segment was cut by a request. A deletion that happened to end at a
+   * segment boundary is remembered only until the next restart.
    */
   get deletedBefore(): Offset | undefined {
     const { logStartOffset, base } = this.modules.log;
     return logStartOffset > base.position.nextOffset ? logStartOffset : this.deletedTo;
   }
 
-  /** The leader says that the records before this offset were deleted on request. */
+  /** Called when the leader reports that the records before this offset were deleted on request. */
   hearDeletion(before: Offset, commitIndex: Position): void {
     this.toldDeletion.told(before);
     this.executeDeletion(commitIndex);
@@ -340,7 +357,10 @@ export class Producers {
     return isStored;
   }
 
-  /** After a start, the table may count batches as committed that this replica does not know to be committed yet. */
+  /**
+   * After a restart, the table may treat batches as committed that this replica does not yet know
+   * to be committed.
+   */
   isTrueAt(commitIndex: Position): boolean {
     return this.table.committedTo <= commitIndex.nextOffset;
   }
@@ -384,7 +404,8 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
   try {
     if (log.checkpoint !== undefined) {
       const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
-      // While a new replica catches up, its table and its checkpoint are as far ahead of the log as the base says.
+      // While a new replica catches up, its table and checkpoint may be ahead of the log, as far as
+      // the base state is.
       if (checkpoint.committedTo > Math.max(log.lastPosition.nextOffset, table.committedTo)) {
         throw new MalformedBytes('it is of a longer log');
       }
@@ -400,7 +421,7 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
   return table;
 }
 
-/** The leader changed, or a marker came, since the coordinator answered. */
+/** The leader changed or a marker was written after the coordinator responded. */
 function notAdmitted(): BrokerError {
   return new BrokerError(
     'NOT_ENOUGH_REPLICAS',

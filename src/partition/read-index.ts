@@ -1,4 +1,7 @@
-/** ReadIndex requests under way: the core answers by id, once leadership was confirmed by a quorum. */
+/**
+ * The ReadIndex requests in flight. The Raft core completes them by id once a quorum has confirmed
+ * leadership.
+ */
 import { BrokerError } from '../model/errors.ts';
 import type { Position } from '../model/position.ts';
 
@@ -11,7 +14,7 @@ export class PendingReads {
   private readonly pending = new Map<number, PendingRead>();
   private nextId = 1;
 
-  /** The id to hand to the core, and the promise of its answer. */
+  /** Returns the id to pass to the core, and a promise of the result. */
   open(): { readonly id: number; readonly confirmed: Promise<Position> } {
     const id = this.nextId;
     this.nextId += 1;

@@ -1,8 +1,9 @@
 /**
- * Reads committed records. The leader supports long polls and searches by time. Other replicas return what they know.
+ * Reads committed records. The leader supports long polling and lookups by timestamp. Other
+ * replicas return what they know to be committed.
  *
- * The broker itself leaves out the batches of aborted transactions. Kafka sends them with a list, by which some clients filter
- * wrongly.
+ * The broker filters out the batches of aborted transactions itself. Kafka sends them along with a
+ * list of aborted transactions, which some clients apply incorrectly.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Offset, Term } from '../model/ids.ts';
@@ -17,11 +18,14 @@ import { LogDamage } from '../storage/log.ts';
 import type { Replica } from './replica.ts';
 import { abortedAmong } from './transactions/outcomes.ts';
 
-/** What a reader sees of transactions. */
+/** Controls which transactional data a reader sees. */
 export interface Isolation {
-  /** Also the records of open and aborted transactions. */
+  /** Include the records of open and aborted transactions. */
   readonly readUncommitted?: boolean | undefined;
-  /** The reader knows the markers of transactions, as Kafka's clients do. Others get a header without records. */
+  /**
+   * The reader understands transaction markers, as Kafka clients do. Other readers get an empty
+   * batch instead.
+   */
   readonly takesMarkers?: boolean | undefined;
 }
 
@@ -32,31 +36,35 @@ export interface Wanted extends Isolation {
 
 export interface Read extends Wanted {
   readonly bytesMin: number;
-  /** On the monotonic clock: when to answer with what there is. */
+  /** When to respond with whatever is available, on the monotonic clock. */
   readonly deadlineMs: number;
 }
 
 export interface ReadBatches {
   /**
-   * Each has records for the reader, except that the last may be a header without records: the reader goes on behind it.
-   * It stands for what compaction has removed, or what this reader does not see.
+   * Every batch has records for the reader, except that the last may be an empty batch (a header
+   * only), after which the reader continues. It stands in for records that were compacted away or
+   * are hidden from this reader.
    */
   readonly batches: readonly Uint8Array[];
   readonly highWatermark: Offset;
-  /** Only while an open transaction keeps it below the high watermark. */
+  /** Set only while an open transaction keeps it below the high watermark. */
   readonly lastStableOffset?: Offset;
   readonly logStartOffset: Offset;
   readonly leaderEpoch: Term;
 }
 
-/** After this long a reader of a new leader is told to ask again. */
+/** How long a read waits for a new leader to become ready before the reader is told to retry. */
 const SERVING_MS_MAX = 500;
-/** Headers without records are small, and there may be many. */
+/** The minimum read size when skipping. Empty batches are small, and there may be many of them. */
 const SKIPPED_BYTES = 64 * 1024;
-/** An aborted transaction may be huge. After this much of it, the reader is told how far the read came. */
+/**
+ * An aborted transaction may be huge. After skipping this many bytes, the read returns just its
+ * progress.
+ */
 const HIDDEN_BYTES_MAX = 4 * 1024 * 1024;
 const NOTHING_HIDDEN: ReadonlySet<Uint8Array> = new Set();
-/** Each finds the log changed since the one before. */
+/** The maximum number of attempts when the log keeps changing during the read. */
 const READS_MAX = 3;
 
 /** Waits until there is enough to read. Throws BrokerErrors. `monotonic` is the clock that the deadline is on. */
@@ -78,7 +86,7 @@ export async function readCommitted(
   }
 }
 
-/** What `readNow` returns beside the records. Undefined if it may refuse. */
+/** The result of `readNow` without the records. Undefined if `readNow` might reject. */
 export function stateAt(replica: Replica, from: number): ReadBatches | undefined {
   const isInLog = from >= replica.log.logStartOffset && from <= replica.logEndOffset;
   return replica.isServing && isInLog ? withoutRecords(replica) : undefined;
@@ -104,10 +112,13 @@ export function endFor(
   return readUncommitted === true ? highWatermark : (lastStableOffset ?? highWatermark);
 }
 
-/** Returns what is committed now. Throws BrokerErrors, also if the replica does not lead or is not ready yet. */
+/**
+ * Returns the records that are committed now. Throws a BrokerError, for example if the replica is
+ * not the leader or is not ready yet.
+ */
 export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Promise<ReadBatches> {
-  // A deposed leader that does not know it yet lacks what the next one has committed. Its word that an offset does not
-  // exist could make a reader start elsewhere for good.
+  // A deposed leader that has not noticed yet lacks the records that its successor has committed.
+  // If it reported the offset as out of range, the reader might permanently reset its position.
   if (wanted.offset > replica.logEndOffset) await replica.confirmLeadership();
   refuseUnlessServing(replica);
   const from = offsetInLog(replica, wanted.offset);
@@ -117,7 +128,7 @@ export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Prom
   try {
     if (from < before) batches = await recordsBetween(replica, wanted, before);
   } catch (error) {
-    // Retention may have taken the segment away during the read.
+    // Retention may have deleted the segment during the read.
     if (error instanceof LogDamage || error instanceof DiskFault) offsetInLog(replica, from);
     const isGone = error instanceof LogDamage && error.kind === 'gone';
     const mayWork = isGone ? reads < READS_MAX : reads === 1 && (await isRepaired(replica, error));
@@ -134,14 +145,18 @@ export function awaitedOffset({ highWatermark }: ReadBatches, from: number): Off
   return highWatermark > from ? highWatermark : offset(from);
 }
 
-/** Ask this right before waiting. During the read, more may have been committed or the leadership lost. */
+/**
+ * Check this right before waiting. During the read, more records may have been committed or
+ * leadership may have been lost.
+ */
 export function hasMoved(replica: Replica, after: Offset): boolean {
   return replica.highWatermark > after || !replica.isServing;
 }
 
 /**
- * Reads what this replica knows to be committed from `from` on, whether it leads or not. No other leader takes that
- * back. Undefined if it knows of nothing or cannot read it. Then ask the leader.
+ * Reads the records that this replica knows to be committed, whether or not it is the leader. No
+ * later leader can undo them. Returns undefined if there are none or they cannot be read, in which
+ * case the caller should ask the leader.
  */
 export async function readKnownCommitted(
   replica: Replica,
@@ -167,8 +182,8 @@ export async function readKnownCommitted(
 }
 
 /**
- * Leaves out what compaction has left without records, and what the reader does not see. An empty answer would hold up some
- * clients for ever, so there is at least a header.
+ * Omits batches that compaction has emptied and batches that are hidden from the reader. An empty
+ * response would stall some clients forever, so the result has at least an empty batch.
  */
 async function recordsBetween(
   replica: Replica,
@@ -213,7 +228,7 @@ function headerAt(last: Uint8Array): Uint8Array {
   return emptyBatchBefore(endOffsetOf(last), leaderEpochAt(last));
 }
 
-/** The first one whatever its size. */
+/** Always includes the first batch, regardless of its size. */
 function fitting(batches: readonly Uint8Array[], bytesMax: number): readonly Uint8Array[] {
   let left = bytesMax;
   const end = batches.findIndex((batch, at) => (left -= batch.length) < 0 && at > 0);
@@ -226,13 +241,15 @@ export function sizeOf(batches: readonly Uint8Array[]): number {
   return bytes;
 }
 
-/** Returns true if there are more records for the reader than fitted into the answer. */
+/** Returns true if there are more records for the reader than fit into the response. */
 export function isCutShort(result: ReadBatches, wanted: Omit<Wanted, 'bytesMax'>): boolean {
   const last = result.batches.at(-1);
   return (last === undefined ? wanted.offset : endOffsetOf(last)) < endFor(result, wanted);
 }
 
-/** A new leader does not know yet how far its log is committed. A round trip and a sync later it does. */
+/**
+ * A new leader does not know how far its log is committed until one round trip and one sync later.
+ */
 export function untilServing(replica: Replica): Promise<void> | undefined {
   if (!replica.isLeader || replica.isServing) return undefined;
   return replica.waiters.wait(offset(Number.MAX_SAFE_INTEGER), SERVING_MS_MAX);
@@ -287,7 +304,7 @@ export async function findCommitted(
   }
 }
 
-/** Another replica may have what cannot be read here. */
+/** Another replica may have the entries that this one cannot read. */
 async function isRepaired({ repairs }: Replica, error: unknown): Promise<boolean> {
   return error instanceof LogDamage && error.kind === 'damaged' && repairs.found(error);
 }

@@ -1,4 +1,4 @@
-/** What a replica says when it does not do what it is asked. */
+/** The errors with which a replica rejects requests. */
 import { BrokerError } from '../model/errors.ts';
 import type { Uncommitted } from './uncommitted.ts';
 
@@ -26,7 +26,7 @@ export function refuseWithoutRoom({ log, options }: Asked): void {
   throw new BrokerError('KAFKA_STORAGE_ERROR', message);
 }
 
-/** What `append` would refuse so many bytes with now. */
+/** The error with which `append` would currently reject this many bytes, if any. */
 export function refusalOfAppend(
   replica: Asked & { readonly uncommitted: Pick<Uncommitted, 'refuseBeyondBound'> },
   bytes: number,

@@ -1,10 +1,11 @@
 /**
- * kafkajs uses its sequence numbers again when a request fails, even if the broker has written the batch and only the
- * answer was lost. The numbers may then belong to other records, because it distributes records without a key again,
- * and waiting `send`s overtake each other. Such a batch looks like a retry, and its records would be lost silently.
+ * kafkajs reuses its sequence numbers when a request fails, even if the broker wrote the batch and
+ * only the response was lost. The numbers may then be assigned to different records, because
+ * kafkajs repartitions records without a key and pending `send` calls overtake each other. Such a
+ * batch looks like a retry, and its records would be silently lost.
  *
- * So a batch that begins where the last one of its producer began is compared with it. No correct client gives a number to
- * two records, and for its retries nothing changes.
+ * So a batch with the same base sequence as its producer's last batch is compared with that batch.
+ * Correct clients never give two records the same number, so their retries are unaffected.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { baseOffsetAt, BATCH_HEADER_BYTES, lastOffsetDeltaAt } from '../record/batch-header.ts';
@@ -13,7 +14,9 @@ import { LogDamage, type Log } from '../storage/log.ts';
 import { endOffsetOf, type ProducedBatch, type Sequence } from './producer-table.ts';
 import type { Replica } from './replica.ts';
 
-/** Whether `batch` has other records than the last one that began with its number. */
+/**
+ * Whether `batch` has different records than the producer's last batch with the same base sequence.
+ */
 export async function isRenumbered(
   { log, producers }: Pick<Replica, 'log' | 'producers'>,
   sequence: Sequence,
@@ -21,11 +24,11 @@ export async function isRenumbered(
 ): Promise<boolean> {
   const earlier = producers?.lastFrom(sequence);
   if (earlier === undefined || !(await isOther(log, earlier, batch))) return false;
-  // Otherwise the same records may have come again, and been written, while the log was read.
+  // The same records may have been resent and written while the log was being read.
   return producers?.lastFrom(sequence) === earlier;
 }
 
-/** When the log cannot tell, the numbers decide. */
+/** If the earlier batch cannot be read, the sequence numbers alone decide. */
 async function isOther(log: Log, earlier: ProducedBatch, batch: Uint8Array): Promise<boolean> {
   const end = endOffsetOf(earlier);
   if (earlier.baseOffset < log.logStartOffset || end > log.lastPosition.nextOffset) return false;
@@ -38,7 +41,10 @@ async function isOther(log: Log, earlier: ProducedBatch, batch: Uint8Array): Pro
   }
 }
 
-/** A client that builds a batch again may give its records the time of now. Of `written`, compaction may have left less. */
+/**
+ * Ignores timestamps, because a client that rebuilds a batch may use the current time. Compaction
+ * may have removed records from `written`.
+ */
 function hasSameRecords(written: Uint8Array, batch: Uint8Array): boolean {
   if (isEqual(written.subarray(BATCH_HEADER_BYTES), batch.subarray(BATCH_HEADER_BYTES)))
     return true;

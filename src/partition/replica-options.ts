@@ -23,13 +23,19 @@ export const NEVER_VOTED: HardState = { currentTerm: 0 as Term, votedFor: undefi
 
 export interface ReplicaOptions {
   readonly id: PartitionId;
-  /** For people: the topic and partition in logs. */
+  /** The display name (topic and partition) used in log messages. */
   readonly name: string;
   readonly self: ReplicaId;
   readonly raft: Required<Omit<RaftOptions, 'self' | 'trace'>>;
-  /** A follower that was not caught up for longer is not in sync (replica.lag.time.max.ms, in ticks). */
+  /**
+   * A follower that has not been caught up for longer than this is out of sync
+   * (replica.lag.time.max.ms, in ticks).
+   */
   readonly lagTicksMax: number;
-  /** Bytes appended and not yet committed, or not yet synced here, above which a leader refuses more. */
+  /**
+   * A leader rejects appends when more than this many bytes are uncommitted or not yet synced
+   * locally.
+   */
   readonly uncommittedBytesMax: number;
   readonly waitersMax: number;
   readonly snapshotEveryBytes: number;
@@ -44,10 +50,10 @@ export interface ReplicaModules<Self> {
   readonly logger: Logger;
   readonly send: (to: NodeId, message: Message) => void;
   readonly sendBeat: (to: NodeId, term: Term, commitIndex: Position) => void;
-  /** Leader, term or in-sync set as known here may have changed. */
+  /** Called when this replica's view of the leader, term or in-sync set may have changed. */
   readonly leadershipChanged: (replica: Self) => void;
   readonly gatherElsewhere: GatherElsewhere;
-  /** The log takes nothing any more. Another one can be opened on its files. */
+  /** Called when the log no longer accepts writes. A new log can be opened on its files. */
   readonly logFailed: () => void;
   readonly observer: ReplicaObserver;
   readonly watcher?: ReplicaWatcher<Self>;
@@ -58,27 +64,27 @@ export interface ReplicaModules<Self> {
   readonly producers?: Producers;
 }
 
-/** Numbers for the meter; shared by all replicas of a broker. */
+/** Receives metrics. Shared by all replicas of a broker. */
 export interface ReplicaObserver {
   elected(reason: string): void;
   committedAfter(phases: CommitPhases): void;
-  /** On the leader. */
+  /** Called only on the leader. */
   appended(bytes: number, records: number): void;
 }
 
 /**
- * Sees a replica at work and changes nothing: for the broker's history, and for those who check what must hold between
- * replicas (sim/checkers).
+ * Observes a replica without changing it. Used by the broker's history and by the checkers of
+ * cross-replica invariants (sim/checkers).
  */
 export interface ReplicaWatcher<Self> {
-  /** Recovered, and nothing has happened to it yet. */
+  /** Called after recovery, before the replica handles any event. */
   opened(replica: Self): void;
-  /** Called with the effects of the core, in order, before they are carried out. */
+  /** Called with the core's effects, in order, before they are executed. */
   drained(replica: Self, effects: readonly Effect[]): void;
-  /** A message for its core has arrived. */
+  /** Called when a Raft message arrives for the replica. */
   received?(replica: Self, from: NodeId, message: Message): void;
-  /** Its `faultReason` says why. */
+  /** The replica's `faultReason` has the cause. */
   failed?(replica: Self): void;
-  /** The partition was deleted, or goes on without this replica. */
+  /** Called when the partition was deleted or this replica was removed from it. */
   removed?(replica: Self): void;
 }

@@ -1,7 +1,8 @@
 /**
- * A place in the past of a log that cannot be read takes away no promise: the replica still knows its vote and its end. So it
- * goes on, and this writes what is missing again, as another replica has it. While none has it, this tries again with
- * growing pauses.
+ * Repairs unreadable ranges in the older part of a log. Such damage breaks no Raft promise, because
+ * the replica still knows its vote and its log end. So the replica keeps running while the missing
+ * entries are copied from another replica. If no replica has them, the repair is retried with
+ * backoff.
  */
 import type { LogEntry } from '../model/log-entry.ts';
 import { isSamePosition, later, showPosition, type Position } from '../model/position.ts';
@@ -10,7 +11,10 @@ import type { Logger } from '../platform/logger.ts';
 import type { Log, LogDamage, Stretch } from '../storage/log.ts';
 import { GatheredEntries } from './gathered-entries.ts';
 
-/** Asks the other replicas for what is missing. Rejects when they do not have all of it now. */
+/**
+ * Fetches the missing entries from the other replicas. Rejects if they cannot currently supply all
+ * of them.
+ */
 export type GatherElsewhere = (gathered: GatheredEntries) => Promise<void>;
 
 export interface RepairModules {
@@ -18,13 +22,19 @@ export interface RepairModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly gatherElsewhere: GatherElsewhere;
-  /** Entries from there on may come from another replica. Resolves when this is durable. */
+  /**
+   * Records that entries from `from` on may come from another replica. Resolves when that is
+   * durable.
+   */
   readonly restoring: (from: Position) => Promise<void>;
-  /** These entries are written next. Resolves when what must be known of them is durable. */
+  /**
+   * Called before these entries are written. Resolves when the state that must precede them is
+   * durable.
+   */
   readonly rewriting?: (entries: readonly LogEntry[]) => Promise<void> | undefined;
-  /** Something can be read again. */
+  /** Called when a range is readable again. */
   readonly repaired: () => void;
-  /** Something cannot be read for now. */
+  /** Called when a repair attempt has failed. */
   readonly notRepaired: (fault: unknown) => void;
 }
 
@@ -39,7 +49,7 @@ interface Place {
 
 export class ReplicaRepair {
   private readonly modules: RepairModules;
-  /** The places where reads failed and that are not repaired yet, by position. */
+  /** The unreadable ranges that are not repaired yet, by position. */
   private readonly open = new Map<string, Place>();
   private readonly underWay = new Map<string, Promise<boolean>>();
   private pauseMs = FIRST_PAUSE_MS;
@@ -50,7 +60,7 @@ export class ReplicaRepair {
     this.modules = modules;
   }
 
-  /** Says what cannot be read, here or on another replica. */
+  /** Describes a range that neither this replica nor any other can currently read. */
   get obstacle(): string | undefined {
     const [place] = this.open.values();
     return (
@@ -58,7 +68,7 @@ export class ReplicaRepair {
     );
   }
 
-  /** A read has failed. Resolves with true when it may be repeated at once. */
+  /** Reports a failed read. Resolves with true if the read can be retried immediately. */
   found({ at, message }: LogDamage): Promise<boolean> {
     const { position: start } = this.modules.log.base;
     const place = { from: later(at ?? start, start), reason: message };
@@ -122,7 +132,7 @@ export class ReplicaRepair {
     await gatherElsewhere(gathered);
     const entries = gathered.all ?? [];
     await rewriting?.(entries);
-    // A pass of compaction may have ended meanwhile.
+    // A compaction pass may have finished in the meantime.
     await restoring(stretch.from);
     return entries;
   }

@@ -1,7 +1,8 @@
 /**
- * One replica of one partition: the consensus core, its log, and the requests that wait on them. Every event becomes a
- * `step` of the core. Effects run at the end of the turn, so that what arrives together is written and sent together.
- * A replica knows no topics, requests or connections. `partition/reader.ts` reads from it.
+ * One replica of one partition: the Raft core, its log, and the requests waiting on them. Every
+ * event becomes a `step` of the core. Effects run at the end of the event loop turn, so that
+ * requests that arrive together are written and sent together. A replica knows nothing about
+ * topics, requests or connections. `partition/reader.ts` reads from it.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { InvariantViolation, unreachable } from '../base/invariant.ts';
@@ -66,7 +67,9 @@ export class Replica {
   private inSyncShown = '';
   /** A readable reason for the current role. */
   roleReason = 'start';
-  /** Set while the replica rests: the host does not tick it then (host/heartbeats.ts). */
+  /**
+   * Set while the replica is resting, during which the host does not tick it (host/heartbeats.ts).
+   */
   endRest: (() => void) | undefined;
 
   constructor(options: ReplicaOptions, modules: ReplicaModules<Replica>) {
@@ -150,7 +153,7 @@ export class Replica {
     return this.fault;
   }
 
-  /** Says why this replica takes no records: it has failed, or its disk is full. */
+  /** Why this replica accepts no records: it has failed, or its disk is full. */
   get obstacle(): string | undefined {
     return this.fault ?? this.log.obstacle;
   }
@@ -159,7 +162,7 @@ export class Replica {
     return this.fault === undefined && this.raft.role === 'leader';
   }
 
-  /** True for a leader whose term-start entry is committed; only then may it answer reads. */
+  /** True for a leader whose term-start entry is committed. Only then may it serve reads. */
   get isServing(): boolean {
     return this.isLeader && !this.stopped && this.raft.isServing();
   }
@@ -168,7 +171,10 @@ export class Replica {
     return highWatermark(this.raft.commitIndex);
   }
 
-  /** Every transaction with records below it has ended. Retention may have removed the first records of one that has not. */
+  /**
+   * Every transaction with records below this offset has ended. Retention may have removed the
+   * first records of one that is still open.
+   */
   get lastStableOffset(): Offset {
     const firstOpen = this.producers?.firstUndecidedOffset ?? Infinity;
     if (firstOpen >= this.highWatermark) return this.highWatermark;
@@ -179,7 +185,7 @@ export class Replica {
     return logEndOffset(this.raft.lastPosition);
   }
 
-  /** How far the state machine has come. */
+  /** The position up to which the state machine has applied the log. */
   get applied(): Position | undefined {
     return this.applier?.applied;
   }
@@ -194,16 +200,17 @@ export class Replica {
     try {
       this.watchRoom();
       this.raft.step(input);
-      // A read may come before the effects run. Only a leader's table has all that its core has.
+      // A read may arrive before the effects run. Only on a leader does the table already have all
+      // of the core's entries.
       if (this.isLeader) this.producers?.settle(this.commitIndex);
     } catch (error) {
       return this.caught(error);
     }
-    // Most ticks of most partitions leave nothing to do, and there are many.
+    // Most ticks produce no effects, and there can be many partitions.
     if (input.kind !== 'tick' || this.raft.hasEffects) this.schedulePump();
   }
 
-  /** Before anything else, the core hears whether the disk is full, or too slow. */
+  /** Notifies the core, before any other input, whether the disk is full or too slow. */
   private watchRoom(): void {
     const hasRoom = hasRoomForEntries(this.log, this.raft, this.uncommitted);
     if (hasRoom !== this.raft.hasRoom) this.raft.step({ kind: 'room-changed', hasRoom });
@@ -217,12 +224,12 @@ export class Replica {
     if (this.isLeader) this.watchInSync();
   }
 
-  /** True if ticks would change nothing but timers (raft/rest.ts), and nobody waits here. */
+  /** True if ticks would only advance timers (raft/rest.ts) and no producer is waiting. */
   get isIdle(): boolean {
     return this.obstacle === undefined && this.acks.size === 0 && this.raft.isIdle;
   }
 
-  /** Call this before anything but a tick happens to the replica. */
+  /** Wakes a resting replica. Call this before any event other than a tick. */
   rouse(): void {
     this.endRest?.();
   }
@@ -256,7 +263,8 @@ export class Replica {
     this.step({ kind: 'proposed', offsetCount: request.offsetCount, bytes: request.bytes });
     if (this.fault !== undefined) throw storageError(this);
     const end = raft.lastPosition;
-    // The next batch of this turn is checked against this one, before the effect hands it to the log.
+    // The next batch in this turn must be checked against this one, even before the effect passes
+    // it to the log.
     this.producers?.appended(request.bytes);
     this.uncommitted.add(end, request.bytes.length);
     this.modules.observer.appended(request.bytes.length, request.offsetCount);
@@ -305,7 +313,10 @@ export class Replica {
     return confirmed;
   }
 
-  /** Resolves when this replica has stepped down in favour of `to`; the new leader may not be elected yet. */
+  /**
+   * Resolves when this replica has stepped down in favor of `to`. The new leader may not be elected
+   * yet.
+   */
   transferLeadership(to: NodeId): Promise<void> {
     refuseUnlessLeader(this);
     const ended = this.transfers.wait();
@@ -330,7 +341,10 @@ export class Replica {
     return this.isLeader ? countInSync(this.raft, this.options) : 0;
   }
 
-  /** Stops the replica and flushes its disk. Call it once. `isDoomed`: its files are deleted next. */
+  /**
+   * Stops the replica and flushes its log. Call it only once. `isDoomed` means that its files are
+   * about to be deleted.
+   */
   async stop({ isDoomed = false } = {}): Promise<void> {
     this.stopped = true;
     this.repairs.stop();
@@ -346,7 +360,7 @@ export class Replica {
     this.refuseWaiting(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
   }
 
-  /** A leader that is handing over still serves reads. */
+  /** A leader that is transferring leadership still serves reads. */
   refuseUnlessReadable(): void {
     if (this.fault !== undefined) throw storageError(this);
     if (this.stopped || !this.isLeader) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
@@ -363,7 +377,10 @@ export class Replica {
     this.applier?.reset(base);
   }
 
-  /** Effects run at the end of the turn: batches that arrive in one packet leave in one write and one frame. */
+  /**
+   * Effects run at the end of the turn, so that batches that arrive in one packet go out in one
+   * write and one frame.
+   */
   private schedulePump(): void {
     if (this.pumpScheduled) return;
     this.pumpScheduled = true;
@@ -446,7 +463,8 @@ export class Replica {
     this.uncommitted.committed(commitIndex);
     this.producers?.committed(commitIndex);
     this.applier?.committed(commitIndex);
-    // The term-start does not move the high watermark, but requests that wait for a new leader wait for it.
+    // The term-start entry does not move the high watermark, but it is what requests to a new
+    // leader are waiting for.
     if (this.isServing && !this.wasServing) {
       this.waiters.wakeAll();
       this.modules.stateMachine?.activeChanged?.();
@@ -480,7 +498,7 @@ export class Replica {
     this.modules.leadershipChanged(this);
   }
 
-  // These methods show the committed log to PendingAcks.
+  // These methods expose the committed log to PendingAcks.
   get base(): LogBase {
     return this.raft.base;
   }
@@ -502,16 +520,19 @@ export class Replica {
     else throw error;
   }
 
-  /** Another replica may be able to read what this one cannot. */
+  /** Hands over leadership, because another replica may be able to read what this one cannot. */
   private notRepaired(fault: unknown): void {
     const isGone = fault instanceof BrokerError && fault.errorName === 'OFFSET_OUT_OF_RANGE';
-    // The others have only a snapshot of what this state machine misses.
+    // The other replicas have only a snapshot of the entries that this state machine is missing.
     if (isGone && this.applier?.isStuck === true) return this.fail(fault.message, true);
     const to = this.isLeader ? successorOf(this) : undefined;
     if (to !== undefined) this.step({ kind: 'transfer-requested', to });
   }
 
-  /** The replica neither votes nor serves until the broker restarts, or, if its log is damaged, until it is renewed. */
+  /**
+   * The replica neither votes nor serves until the broker restarts, its failed log is reopened
+   * (host/reopening.ts), or its damaged log is replaced.
+   */
   fail(reason: string, hasDamagedLog = false): void {
     if (this.fault !== undefined || this.stopped) return;
     this.rouse();

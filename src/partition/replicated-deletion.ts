@@ -1,7 +1,8 @@
 /**
- * Deletes here what the leader has deleted on request. Each AppendEntries names it (raft/messages.ts), because a copy that is
- * made anew gets the whole segment in which the leader's log starts. A replica may hear of a deletion before it has the
- * records; then it waits until they are committed here.
+ * Applies on a follower the record deletions that the leader has executed on request. Every
+ * AppendEntries carries the deletion offset (raft/messages.ts), because a newly copied replica
+ * receives the whole segment in which the leader's log starts. A replica may learn of a deletion
+ * before it has the records, in which case it waits until they are committed locally.
  */
 import type { Offset } from '../model/ids.ts';
 import type { Position } from '../model/position.ts';
@@ -25,14 +26,15 @@ export class ReplicatedDeletion {
     if (before > Math.max(this.modules.logStart(), this.before ?? 0)) this.before = before;
   }
 
-  /** Call this when it may have become possible. */
+  /** Call this whenever the pending deletion may have become possible. */
   deleteIfCommitted(commitIndex: Position): void {
     const { before } = this;
     if (before === undefined || commitIndex.nextOffset < before || this.isUnderWay) return;
     this.isUnderWay = true;
     void this.modules
       .deleteBefore(before, commitIndex)
-      // A log that fails says so itself. After anything else, the next message or commit tries again.
+      // A failing log reports its own error. After any other error, the next message or commit
+      // retries.
       .catch(() => undefined)
       .finally(() => {
         this.isUnderWay = false;

@@ -4,9 +4,10 @@ import type { Log } from '../storage/log.ts';
 import type { Uncommitted } from './uncommitted.ts';
 
 /**
- * Whether a replica takes entries from its leader: its disk is neither too slow nor full. After a start it does not know what is
- * committed, and without that nothing can be deleted. So until then it takes entries on a full disk too, as far as the log
- * finds room (storage/disk/reserve.ts).
+ * Whether a replica accepts entries from its leader, which requires a disk that is neither too slow
+ * nor full. After a restart the replica does not know what is committed, and until it does, nothing
+ * can be deleted. So until then it accepts entries even on a full disk, as long as the log finds
+ * space (storage/disk/reserve.ts).
  */
 export function hasRoomForEntries(log: Log, raft: Raft, uncommitted: Uncommitted): boolean {
   if (uncommitted.isDiskBehind(raft.role === 'leader')) return false;

@@ -1,7 +1,7 @@
 /**
- * Drives a state machine from the committed log of its partition: applies each batch once, in order, and from time to
- * time covers the applied prefix by a snapshot, so that the log stays short. State and its position are stored in
- * one synced file by the log, never apart.
+ * Drives a state machine from its partition's committed log. Each batch is applied once, in order,
+ * and the applied prefix is periodically replaced by a snapshot to keep the log short. The log
+ * always stores the state and its position together, in one synced file.
  */
 import { invariant } from '../base/invariant.ts';
 import type { LogBase } from '../model/log-entry.ts';
@@ -10,22 +10,31 @@ import { baseOffsetAt, lastOffsetDeltaAt } from '../record/batch-header.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 
 export interface StateMachine {
-  /** One committed batch. Must not throw on what a proper leader wrote; an unknown record halts the partition. */
+  /**
+   * Applies one committed batch. Must not throw on anything that a correct leader wrote. An unknown
+   * record halts the partition.
+   */
   apply(batch: Uint8Array): void;
   snapshot(): Uint8Array;
   restore(state: Uint8Array): void;
-  /** The replica began to serve as leader, or lost or changed its office; called in the same turn. */
+  /**
+   * Called in the same turn in which the replica starts serving as leader, loses leadership or
+   * changes its role.
+   */
   activeChanged?(): void;
 }
 
 export interface ApplierModules {
   readonly log: Log;
   readonly stateMachine: StateMachine;
-  /** What the state machine has applied already: committed, so it is in any log that follows. */
+  /**
+   * The position that the state machine has already applied. It is committed, so every later log
+   * contains it.
+   */
   readonly before?: Position | undefined;
   readonly baseAt: (position: Position) => LogBase;
   readonly applied: (upTo: Position) => void;
-  /** It waits for `goOn` then. */
+  /** Reports unreadable entries. The applier then waits for `goOn`. */
   readonly damaged: (damage: LogDamage) => void;
   readonly failed: (reason: string) => void;
 }
@@ -59,7 +68,7 @@ export class Applier {
     return this.appliedPosition;
   }
 
-  /** The log was replaced by a snapshot of the leader. */
+  /** Called when the log was replaced by a snapshot from the leader. */
   reset(base: LogBase): void {
     const { baseState } = this.modules.log;
     this.modules.stateMachine.restore(baseState);
@@ -76,12 +85,15 @@ export class Applier {
     this.goOn();
   }
 
-  /** What is committed here is not applied, since it cannot be read. */
+  /** True if committed entries are not being applied because they cannot be read. */
   get isStuck(): boolean {
     return !this.running && isBefore(this.appliedPosition, this.target);
   }
 
-  /** The state machine may go on with another log, so what is still being read here comes too late. */
+  /**
+   * The state machine may continue with another log, so reads that are still in flight must be
+   * discarded.
+   */
   stop(): void {
     this.isStopped = true;
   }
@@ -107,14 +119,14 @@ export class Applier {
   private async applySome(target: Position): Promise<void> {
     const from = this.appliedPosition;
     const batches = await this.readUpTo(from, target);
-    // A reset may have come in between; then this read is of the old log.
+    // If the log was reset in the meantime, this read came from the old log.
     if (batches === undefined || this.appliedPosition !== from || this.isStopped) return;
     this.applyAll(batches, target);
     this.modules.applied(this.appliedPosition);
     this.compactIfDue();
   }
 
-  /** Undefined when the log was taken away meanwhile. */
+  /** Returns undefined if the entries were removed in the meantime. */
   private async readUpTo(
     from: Position,
     target: Position,
@@ -125,7 +137,8 @@ export class Applier {
       return await log.readBatches(from.nextOffset, target.nextOffset, APPLY_BYTES);
     } catch (error) {
       if (!(error instanceof LogDamage) || error.kind !== 'gone') throw error;
-      // A reset that is not durable yet: what there was to apply is in its snapshot, and `reset` follows.
+      // A reset is in progress but not yet durable. Its snapshot covers the remaining entries, and
+      // `reset` will be called next.
       if (isBefore(from, log.base.position)) this.target = this.appliedPosition;
       return undefined;
     }
@@ -149,8 +162,9 @@ export class Applier {
   }
 
   /**
-   * Not before the log has grown by as much as a snapshot takes: a large state is not written for every few changes of
-   * it, and all snapshots together cost no more than the log itself. Applying goes on meanwhile.
+   * Takes a snapshot only after the log has grown by at least the snapshot's size. A large state is
+   * then not rewritten for every few changes, and all snapshots together cost no more than the log
+   * itself. Entries continue to be applied in the meantime.
    */
   private compactIfDue(): void {
     const due = Math.max(this.snapshotEveryBytes, this.snapshotBytes);

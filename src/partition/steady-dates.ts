@@ -1,6 +1,6 @@
 /**
- * Dates that continue from the first reading of the wall clock and never jump. So setting the clock makes nothing look
- * older or newer.
+ * Returns a clock that continues from the first wall clock reading and never jumps, so that
+ * changing the system time makes nothing look older or newer.
  */
 import type { Clock } from '../platform/clock.ts';
 

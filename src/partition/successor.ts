@@ -1,9 +1,9 @@
-/** Which follower should lead in the place of this replica. */
+/** Chooses the follower that should take over leadership from this replica. */
 import type { NodeId } from '../model/ids.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 
-/** The one that is closest to the end of the log. Undefined if nobody can be reached. */
+/** Picks the follower that is closest to the log end. Returns undefined if none is reachable. */
 export function successorOf(
   { raft, options }: { readonly raft: Raft; readonly options: ReplicaOptions },
   isConnected: (broker: NodeId) => boolean = () => true,

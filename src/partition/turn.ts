@@ -1,6 +1,6 @@
 /**
- * What the replicas of a host leave for the end of the current turn. One frame or one write of the journal concerns many
- * partitions, and all of them share one promise.
+ * Collects the tasks that a host's replicas defer to the end of the current event loop turn. One
+ * frame or journal write affects many partitions, and they all share one promise.
  */
 export class Turn {
   private tasks: (() => void)[] = [];
@@ -17,7 +17,10 @@ export class Turn {
     void Promise.resolve().then(() => this.run());
   }
 
-  /** Tasks that come meanwhile wait for the promises that the others have settled. If one throws, the others still run. */
+  /**
+   * Tasks added during the run are deferred until after the promises that the current tasks settle.
+   * If one task throws, the others still run.
+   */
   private run(): void {
     const { tasks } = this;
     try {

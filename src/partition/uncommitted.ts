@@ -1,6 +1,7 @@
 /**
- * Measures what a leader has appended and a majority does not have yet: how much, and where each batch spends its time. What its
- * own disk does not have yet counts too, or a slow disk would fill the memory while the others commit.
+ * Tracks the batches that a leader has appended but a majority does not have yet: their size, and
+ * where each spends its time. Batches that the leader has not synced yet count too, or a slow disk
+ * would exhaust the memory while the other replicas commit.
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -9,13 +10,16 @@ import type { Clock } from '../platform/clock.ts';
 import type { Log } from '../storage/log.ts';
 import type { Backlog } from './backlog.ts';
 
-/** How a batch came from the append to the commit, in seconds. The phases follow each other and add up to `total`. */
+/**
+ * The time from a batch's append to its commit, in seconds. The phases are consecutive and add up
+ * to `total`.
+ */
 export interface CommitPhases {
-  /** It waited for its turn to be written. */
+  /** Waiting to be written. */
   readonly queue: number;
-  /** It was being written to the disk and synced. */
+  /** Being written to disk and synced. */
   readonly sync: number;
-  /** The leader had synced it and waited for other replicas. */
+  /** Synced on the leader and waiting for other replicas. */
   readonly replicate: number;
   readonly total: number;
 }
@@ -38,7 +42,9 @@ interface UncommittedModules {
 export class Uncommitted {
   private batches: UncommittedBatch[] = [];
   private total = 0;
-  /** How many of the batches, from the first on, are on their way to the disk, and synced. */
+  /**
+   * How many batches, counted from the first, have started being written, and how many are synced.
+   */
   private writingCount = 0;
   private syncedCount = 0;
   private readonly bytesMax: number;
@@ -53,14 +59,16 @@ export class Uncommitted {
     return { name: 'uncommitted bytes', length: this.total, lengthMax: this.bytesMax };
   }
 
-  /** Both are at the end of the log, so the larger one contains the other. */
+  /**
+   * Uncommitted and unsynced bytes are both suffixes of the log, so the larger contains the other.
+   */
   private get bytes(): number {
     return Math.max(this.total, this.modules.log.unsyncedBytes);
   }
 
   /**
-   * The disk of this broker does not keep up. A leader then lets another replica lead, and a follower takes no more for a
-   * while, as if the disk was full (raft/room.ts).
+   * True if this broker's disk is not keeping up. A leader then hands over leadership, and a
+   * follower temporarily stops accepting entries, as if its disk were full (raft/room.ts).
    */
   isDiskBehind(isLeader: boolean): boolean {
     const { log, backlog } = this.modules;
@@ -68,7 +76,7 @@ export class Uncommitted {
     return backlog !== undefined && backlog.bytes > backlog.bytesMax / 2;
   }
 
-  /** Throws if so many more bytes would exceed the limit. `name` is the partition's. */
+  /** Throws if this many more bytes would exceed the limit. `name` is the partition's name. */
   refuseBeyondBound(bytes: number, name: string): void {
     const { backlog } = this.modules;
     if (this.bytes + bytes > this.bytesMax) {
@@ -92,7 +100,7 @@ export class Uncommitted {
     this.total += bytes;
   }
 
-  /** Everything up to `end` is on its way to the disk. */
+  /** Called when everything up to `end` is being written to disk. */
   writing(end: Position): void {
     if (this.writingCount === this.batches.length) return;
     const nowMs = this.modules.clock.monotonic();
@@ -131,7 +139,7 @@ export class Uncommitted {
     this.syncedCount = Math.max(this.syncedCount - settled, 0);
   }
 
-  /** The leadership is lost: what becomes of them is another leader's affair. */
+  /** Called when leadership is lost. The next leader decides the outcome of these batches. */
   clear(): void {
     this.batches = [];
     this.total = 0;
@@ -140,7 +148,10 @@ export class Uncommitted {
   }
 }
 
-/** The followers may be faster than the disk here; then the commit ends the phase that the batch is in. */
+/**
+ * The followers may be faster than the local disk, in which case the commit ends the batch's
+ * current phase.
+ */
 function phasesOf(batch: UncommittedBatch, nowMs: number): CommitPhases {
   const writingMs = Math.min(batch.writingMs, nowMs);
   const syncedMs = Math.min(batch.syncedMs, nowMs);

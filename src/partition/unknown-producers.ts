@@ -1,10 +1,12 @@
 /**
- * Producers that wrote to an earlier topic with this name. They continue with the sequence numbers of that topic, so their
- * first batch in this log can have any number. But the first batch that arrives is not always the first that was sent: an
- * earlier one may have been lost with a leader, or refused a moment ago.
+ * Handles producers that wrote to an earlier topic with the same name. They continue with that
+ * topic's sequence numbers, so their first batch in this log can have any number. But the first
+ * batch to arrive is not always the first that was sent: an earlier one may have been lost in a
+ * leader change or rejected a moment ago.
  *
- * So the leader refuses such a batch once, with an error after which every client resends all open batches in order. If the same
- * batch arrives again and no earlier one arrived in between, it is the first. A new leader starts without this knowledge.
+ * So the leader rejects such a batch once, with an error that makes every client resend all its
+ * outstanding batches in order. If the same batch arrives again with no earlier one in between, it
+ * is the first. A new leader starts without this state.
  */
 import { BrokerError } from '../model/errors.ts';
 import { SEQUENCE_COUNT } from '../record/batch-header.ts';
@@ -16,9 +18,9 @@ interface Heard {
   readonly sequence: number;
 }
 
-/** The leader remembers this many producers. One that it has forgotten is refused once more. */
+/** The number of producers that the leader remembers. An evicted producer is rejected once more. */
 const HEARD_MAX = 1000;
-/** After this many records, no batch from before the first one can still be on its way. */
+/** After this many records, no batch that precedes the first one can still be in flight. */
 const RECORDS_OPEN_MAX = 2 ** 24;
 
 export class UnknownProducers {

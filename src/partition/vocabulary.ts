@@ -1,6 +1,6 @@
 /**
- * The one file that joins Raft's words and Kafka's. Both sides are exclusive ends, so
- * nothing is added or taken away here.
+ * The only file that translates between Raft's terms and Kafka's. Both sides use exclusive ends, so
+ * no conversion adds or subtracts one.
  */
 import type { Offset } from '../model/ids.ts';
 import type { Position } from '../model/position.ts';
@@ -15,7 +15,7 @@ export function logEndOffset(lastPosition: Position): Offset {
   return lastPosition.nextOffset;
 }
 
-/** A position as the doors show it. */
+/** A position in the form that the gateways expose. */
 export function positionPair(position: Position): readonly [number, number] {
   return [position.nextOffset, position.ordinal];
 }

@@ -1,4 +1,7 @@
-/** Long polls that wait until the high watermark of one partition passes an offset. Their number has a limit. */
+/**
+ * The long polls that are waiting for a partition's high watermark to pass an offset. Their number
+ * is limited.
+ */
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Offset } from '../model/ids.ts';
@@ -6,7 +9,7 @@ import type { Clock, Timer } from '../platform/clock.ts';
 
 export interface Waiter {
   readonly after: Offset;
-  /** It also wants to know when the log begins later. */
+  /** True if the waiter must also be woken when the log start offset advances. */
   readonly isReader: boolean;
   /** Called once: when the high watermark passed `after`, or the leadership or the start of the log changed. */
   wake(): void;
@@ -22,7 +25,7 @@ export class HighWatermarkWaiters {
   private readonly waiting = new Set<Waiter>();
   private readonly clock: Clock;
   private readonly waitersMax: number;
-  /** Set while waiters that are due wait for a later turn. */
+  /** Set while some due waiters are deferred to a later turn of the event loop. */
   private nextTurn: Timer | undefined;
 
   constructor(clock: Clock, waitersMax: number) {
@@ -53,7 +56,10 @@ export class HighWatermarkWaiters {
     });
   }
 
-  /** Returns false if too many wait already. There may be one for each partition of each reader, so they bring their own object. */
+  /**
+   * Returns false if there are too many waiters. Callers supply their own waiter object, because
+   * there may be one per partition per reader.
+   */
   enter(waiter: Waiter): boolean {
     if (this.waiting.size >= this.waitersMax) return false;
     this.waiting.add(waiter);

@@ -4,11 +4,20 @@
  * retried, because the kernel marks the lost pages as clean. After a failed sync, stop using the file.
  */
 export interface Disk {
-  /** Absent parents are made too; no fault when it exists. Durable after `syncDirectory` of each parent. */
+  /**
+   * Also creates missing parents, and succeeds if the directory exists. Durable after
+   * `syncDirectory` of each parent.
+   */
   makeDirectory(path: string): Promise<void>;
-  /** Sorted, names only; an absent directory is a DiskFault of kind not-found. */
+  /**
+   * Returns the entries sorted, with names rather than paths. A missing directory is a DiskFault of
+   * kind not-found.
+   */
   list(path: string): Promise<DirectoryEntry[]>;
-  /** To write creates the file when absent. A new file is durable after `syncDirectory`. */
+  /**
+   * Opening for writing creates the file if it is missing. A new file is durable after
+   * `syncDirectory`.
+   */
   open(path: string, mode: OpenMode): Promise<DiskFile>;
   /** Atomic; replaces the target. */
   rename(from: string, to: string): Promise<void>;
@@ -17,11 +26,15 @@ export interface Disk {
   /** Deletes an empty directory. If it is not empty, this is a DiskFault of kind io. */
   removeDirectory(path: string): Promise<void>;
   syncDirectory(path: string): Promise<void>;
-  /** What this process can still write to the file system of `path`. Undefined if the system does not say. */
+  /**
+   * The space available to this process on the file system of `path`. Undefined if the system does
+   * not report it.
+   */
   freeBytes(path: string): Promise<number | undefined>;
   /**
-   * Exclusive for as long as this process lives or until released; a DiskFault of kind locked otherwise.
-   * `path` names a directory that belongs to the lock alone and stays behind, also after a release.
+   * Takes an exclusive lock that is held until it is released or the process exits. Rejects with a
+   * DiskFault of kind locked if it is already held. `path` is a directory used only by the lock,
+   * and remains after the release.
    */
   lock(path: string): Promise<DiskLock>;
 }
@@ -43,7 +56,10 @@ export interface DiskFile {
   /** fdatasync. */
   sync(): Promise<void>;
   truncate(size: number): Promise<void>;
-  /** Waits for what is under way; safe to call twice. Every later operation is a DiskFault of kind io. */
+  /**
+   * Waits for pending operations. Safe to call twice. Every later operation is a DiskFault of kind
+   * io.
+   */
   close(): Promise<void>;
 }
 

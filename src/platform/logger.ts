@@ -1,4 +1,7 @@
-/** NDJSON underneath: `event` is a stable kebab-case name that people may alert on; `fields` are plain data. */
+/**
+ * Structured logging as NDJSON. `event` is a stable kebab-case name that operators may alert on,
+ * and `fields` are plain data.
+ */
 export interface Logger {
   debug(event: string, fields?: Record<string, unknown>): void;
   info(event: string, fields?: Record<string, unknown>): void;

@@ -1,10 +1,13 @@
 import { invariant } from '../base/invariant.ts';
 import type { Timer } from './clock.ts';
 
-/** setTimeout takes an int32 and fires at once for anything longer, so a longer wait goes in legs. */
+/**
+ * setTimeout takes an int32 and fires immediately for anything longer, so a longer delay is split
+ * into several timers.
+ */
 const DELAY_MS_MAX = 0x7fff_ffff;
 
-/** `start` makes a timer for at most DELAY_MS_MAX, and returns what cancels it. */
+/** `start` starts a timer of at most DELAY_MS_MAX and returns a function that cancels it. */
 export function startLongTimer(
   delayMs: number,
   fire: () => void,

@@ -1,9 +1,12 @@
-/** Numbers about the running broker. `node/` implements it with prom-client; the simulator with nothing. */
+/**
+ * The metrics of a running broker. `nodejs/` implements this with prom-client, and the simulator
+ * with no-ops.
+ */
 export interface Meter {
   /** Names end in the unit, `_total` for counters (`flotilla_fsync_duration_seconds`). */
   counter(name: string, help: string, labels?: readonly string[]): Counter;
   histogram(name: string, help: string, bucketsSeconds: readonly number[]): Histogram;
-  /** `read` is called at scrape time and gives one sample a label set. */
+  /** `read` is called at scrape time and returns one sample per label set. */
   gauge(
     name: string,
     help: string,
@@ -25,12 +28,12 @@ export interface Histogram {
   observe(seconds: number): void;
 }
 
-/** From a tenth of a millisecond, where a good disk is, to seconds, where something is wrong. */
+/** Ranges from 0.1 ms (a good disk) to several seconds (something is wrong). */
 export const LATENCY_BUCKETS_SECONDS: readonly number[] = [
   0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
 ];
 
-/** Measures how long answers take to leave, at every listener. */
+/** Measures how long responses take to be sent, on every listener. */
 export function answerHistogram(meter: Meter): Histogram {
   return meter.histogram(
     'flotilla_answer_duration_seconds',

@@ -1,6 +1,7 @@
 /**
- * Ordered frames over connections, with back-pressure: between brokers and, through the doors' sessions,
- * with clients. A frame arrives whole or not at all; frames of one connection arrive in order.
+ * Ordered frames over connections, with backpressure. Used between brokers and, through the gateway
+ * sessions, with clients. A frame arrives whole or not at all, and the frames of one connection
+ * arrive in order.
  */
 export interface Network {
   /** Rejects with a NetworkFault of kind address-in-use when the port is taken. Port 0 picks a free one. */
@@ -18,7 +19,9 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/** Begins the reason of `closed` when the other side was silent, instead of closing the connection. */
+/**
+ * The prefix of the `closed` reason when the peer went silent instead of closing the connection.
+ */
 export const NO_ANSWER = 'the peer does not answer any more';
 
 /** The handlers are set right after the connection is handed over, before anything else runs. */
@@ -26,34 +29,51 @@ export interface ConnectionHandlers {
   frame(frame: Uint8Array): void;
   /** Called once, whichever side ended the connection. No other handler is called after it. */
   closed(reason: string): void;
-  /** A frame is not taken, too large for instance; `closed` follows. */
+  /** A frame was rejected, for example because it is too large. `closed` follows. */
   refused?(why: Error): void;
-  /** `bufferedBytes` fell to the low mark after `send` had returned false. */
+  /** `bufferedBytes` fell to the low-water mark after `send` had returned false. */
   drained?(): void;
-  /** Bytes have left the buffer. For senders that keep less in it than the high mark. Called often. */
+  /** Bytes have left the buffer. For senders that stay below the high-water mark. Called often. */
   written?(): void;
-  /** The other side gave a sign of life that is not a frame, if the network has these. */
+  /** The peer showed activity other than a complete frame, if the transport can detect that. */
   alive?(): void;
 }
 
 export interface Connection {
   readonly remote: Address;
-  /** The user that the client's certificate names. Undefined if it showed none, or was not asked. */
+  /**
+   * The user named in the client's certificate. Undefined if no certificate was presented or
+   * requested.
+   */
   readonly certifiedName?: string | undefined;
-  /** Whether the certificate of the broker that has connected names this host. Undefined: its names do not matter. */
+  /**
+   * Whether the connecting broker's certificate names this host. Undefined if the names are not
+   * checked.
+   */
   readonly isFor?: ((host: string) => boolean) | undefined;
   readonly bufferedBytes: number;
-  /** Bytes that the network has taken so far, parts of frames included. Undefined: `bufferedBytes` shows it well enough. */
+  /**
+   * The bytes handed to the network so far, including partial frames. Undefined if `bufferedBytes`
+   * is precise enough.
+   */
   readonly takenBytes?: number | undefined;
-  /** Whether anything of a frame was seen to come in or to leave the buffer since the last call. Undefined: nobody knows. */
+  /**
+   * Whether any part of a frame has arrived or left the buffer since the last call. Undefined if
+   * the transport cannot tell.
+   */
   hasMoved?(): boolean;
-  /** Large frames come in without a sign before they are complete. */
+  /** True if the transport reports no progress on an incoming frame until it is complete. */
   readonly showsOnlyFrames?: boolean;
-  /** Sets the handlers. Later ones replace earlier ones and get everything that those have not heard. */
+  /**
+   * Sets the handlers. New handlers replace the old ones and receive all events not delivered yet.
+   */
   handle(handlers: ConnectionHandlers): void;
-  /** One frame made of all chunks. False: it is queued, but stop until `drained`. The chunks must not change afterwards. */
+  /**
+   * Sends the chunks as one frame. If this returns false, the frame is queued but the caller should
+   * wait for `drained`. The chunks must not change afterward.
+   */
   send(chunks: readonly Uint8Array[]): boolean;
-  /** For the frames that begin from now on; never more than the network allows. */
+  /** Limits the size of subsequent frames. Cannot exceed the transport's own limit. */
   limitFrames?(bytesMax: number): void;
   pause(): void;
   resume(): void;
@@ -65,7 +85,7 @@ export type NetworkFaultKind =
   | 'refused'
   | 'unreachable'
   | 'not-permitted'
-  /** Somebody answers, but not with TLS, or not with a certificate that is accepted on both sides. */
+  /** The peer responds, but not with TLS, or one side does not accept the other's certificate. */
   | 'not-secured';
 
 export class NetworkFault extends Error {

@@ -3,8 +3,9 @@ import type { Clock, Timer } from './clock.ts';
 const PARTS = 6;
 
 /**
- * For waiting on somebody else. If this process stands still for longer than the wait, the timer would fire before anyone reads
- * what came meanwhile. So the wait has several parts, and standing still uses up only one of them.
+ * A timeout for waiting on another process. If this process is paused for longer than the delay, a
+ * plain timer would fire before the data that arrived in the meantime is read. So the delay is
+ * split into several parts, and a pause uses up only one of them.
  */
 export function startPauseTolerantTimer(clock: Clock, delayMs: number, fire: () => void): Timer {
   let timer: Timer;

@@ -77,7 +77,7 @@ function answer(
   send(raft, to, raft.hasRoom ? response : { ...response, lacksRoom: true });
 }
 
-/** The durable end moved. Tell the leader if this raises the match position. */
+/** Called when the durable end has moved. Notifies the leader if this raises the match position. */
 export function acknowledgeDurable(raft: RaftState): void {
   const { role } = raft;
   if (role.kind !== 'follower' || role.leader === undefined) return;

@@ -1,4 +1,4 @@
-/** What a leader learns from an answer to AppendEntries (Raft 5.3). */
+/** How a leader handles a response to AppendEntries (Raft 5.3). */
 import type { NodeId } from '../model/ids.ts';
 import { isBefore, isSamePosition, later, showPosition, type Position } from '../model/position.ts';
 import { advanceCommitIndex } from './advance-commit-index.ts';

@@ -1,6 +1,6 @@
 /**
- * The leader's side of replication: decides what to send to each peer (Raft 5.3). It runs once per drain, so that all
- * entries proposed in one turn of the host travel together.
+ * The leader's side of replication: decides what to send to each peer (Raft 5.3). It runs once per
+ * drain, so that all entries proposed in one turn of the event loop are sent together.
  */
 import { isBefore, isSamePosition, later, earlier, type Position } from '../model/position.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -86,7 +86,7 @@ export function checkForLoss(raft: RaftState, peer: Peer): void {
   sendEmpty(raft, peer, progress.nextIndex, 0);
 }
 
-/** The peer needs entries from below our base, so only a snapshot helps it. */
+/** The peer needs entries from below our base, so it must be sent a snapshot. */
 export function becomeCatchUp(raft: RaftState, peer: Peer): void {
   peer.progress = { kind: 'catch-up', ticksSinceSent: 0 };
   raft.settings.trace?.({
@@ -96,12 +96,18 @@ export function becomeCatchUp(raft: RaftState, peer: Peer): void {
   sendSnapshot(raft, peer.nodeId);
 }
 
-/** Raft 7, InstallSnapshot. It needs no acknowledgement of its own: match reaching the base ends the catch-up. */
+/**
+ * Raft 7, InstallSnapshot. It needs no acknowledgment of its own: the catch-up ends when the match
+ * position reaches the base.
+ */
 export function sendSnapshot(raft: RaftState, to: NodeId): void {
   raft.outbox.emit({ kind: 'send-snapshot', to, term: raft.currentTerm });
 }
 
-/** Sends entries from the boundary `from` on. If there are none, or no room, sends an empty message and returns undefined. */
+/**
+ * Sends entries starting at the boundary `from`. If there are none or the byte budget is used up,
+ * sends an empty message and returns undefined.
+ */
 function sendStretch(
   raft: RaftState,
   peer: Peer,

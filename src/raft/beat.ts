@@ -1,10 +1,12 @@
 /**
- * Heartbeats of quiet Raft groups. A follower that has all entries, and knows that all of them are committed, needs only a
- * sign that its leader is still there in the same term: a beat. The host sends the beats of all Raft groups to a broker in
- * one message and gets one answer, so an idle Raft group costs almost nothing.
+ * Heartbeats of idle Raft groups. A follower that has all entries, and knows that they are all
+ * committed, only needs confirmation that its leader is still alive in the same term. That message
+ * is called a beat. The host sends the beats of all Raft groups to a broker in one message and gets
+ * one response, so an idle Raft group costs almost nothing.
  *
- * A beat says no more than an empty AppendEntries with prev = match. A follower that does not agree with all of it
- * rejects it, and the leader's next heartbeat is an AppendEntries. So only timers depend on beats.
+ * A beat says no more than an empty AppendEntries with prev = match. A follower that disagrees with
+ * any of it rejects it, and the leader's next heartbeat is an AppendEntries. So only timers depend
+ * on beats.
  */
 import type { NodeId, Term } from '../model/ids.ts';
 import { isBefore, isSamePosition, type Position } from '../model/position.ts';
@@ -13,8 +15,8 @@ import { hardStateOf, isResetting, type Leader, type RaftState } from './state.t
 import { covers } from './outbox.ts';
 
 /**
- * True if everything is replicated, synced, committed and known, no read waits for this round, and the last beat was
- * accepted.
+ * True if everything is replicated, synced, committed and known to be committed, no read is
+ * waiting, and the last beat was accepted.
  */
 export function isQuiet(raft: RaftState, leader: Leader, peer: Peer): boolean {
   const { log, commitIndex } = raft;
@@ -32,7 +34,10 @@ export function isQuiet(raft: RaftState, leader: Leader, peer: Peer): boolean {
   );
 }
 
-/** The answer in which a follower says that it has room again may be lost. So one heartbeat in each election time-out asks. */
+/**
+ * The response in which a follower reports free disk space may be lost, so one heartbeat per
+ * election timeout asks again.
+ */
 function isAskedForRoom({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
   return (
     peer.lacksRoom && leader.ticksInOffice % settings.electionTicksMax < settings.heartbeatTicks
@@ -44,7 +49,10 @@ export function sendBeat(raft: RaftState, peer: Peer): void {
   raft.outbox.emit({ kind: 'send-beat', to: peer.nodeId, term, commitIndex });
 }
 
-/** Runs on the follower. Returns whether it agrees; if so, the leader counts as heard. */
+/**
+ * Runs on the follower. Returns whether it accepts the beat, which then counts as contact with the
+ * leader.
+ */
 export function hearBeat(
   raft: RaftState,
   from: NodeId,
@@ -54,16 +62,19 @@ export function hearBeat(
   const { role } = raft;
   if (role.kind !== 'follower' || role.leader !== from || raft.currentTerm !== term) return false;
   if (isResetting(raft) || isBefore(raft.commitIndex, commitIndex)) return false;
-  // Only an answer to an AppendEntries tells the leader of a full disk.
+  // Only an AppendEntries response can report a full disk to the leader.
   if (role.reportedRoom !== raft.hasRoom) return false;
-  // An answer must not leave before its term is durable. Here that means giving no answer yet.
+  // A response must not be sent before its term is durable, so the beat cannot be accepted yet.
   if (!covers(raft.persistedHardState, hardStateOf(raft))) return false;
   role.ticksSinceHeard = 0;
   raft.electionTicksElapsed = 0;
   return true;
 }
 
-/** Runs on the leader, with the follower's answer to a beat. An answer for another term is ignored. */
+/**
+ * Runs on the leader, with the follower's response to a beat. A response for another term is
+ * ignored.
+ */
 export function beatAnswered(raft: RaftState, from: NodeId, term: Term, hasAgreed: boolean): void {
   const { role } = raft;
   if (role.kind !== 'leader' || raft.currentTerm !== term) return;

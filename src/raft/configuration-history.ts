@@ -1,6 +1,6 @@
 /**
- * The configurations in a log, from the latest one known committed onward. The latest is in force from the moment it
- * is appended, and a truncation brings the one before it back (Raft 6).
+ * The configurations in a log, starting with the latest one known to be committed. The latest takes
+ * effect as soon as it is appended, and a truncation restores the previous one (Raft 6).
  */
 import { invariant } from '../base/invariant.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
@@ -14,9 +14,9 @@ export interface ConfigurationAt {
 }
 
 export class ConfigurationHistory {
-  /** Never empty. Only the first is known committed. */
+  /** Never empty. Only the first is known to be committed. */
   private items: ConfigurationAt[];
-  /** Fields, because every step of a leader asks for them. */
+  /** Cached in fields, because a leader reads them on every step. */
   private last: Configuration;
   private isSettled = true;
 
@@ -63,8 +63,9 @@ export class ConfigurationHistory {
   }
 
   /**
-   * A voter in ANY configuration from the latest committed one onward may campaign. If only the latest counted, a
-   * removed leader that alone has the new configuration would block the Raft group for ever.
+   * A voter in ANY configuration from the latest committed one onward may campaign. If only the
+   * latest counted, a removed leader that is the only one with the new configuration would block
+   * the Raft group forever.
    */
   mayCampaign(replica: ReplicaId): boolean {
     return this.items.some((item) => isVoter(item.configuration, replica));

@@ -1,18 +1,23 @@
 /**
- * How much a learner may be sent, when its copy has a rate limit. The core has no clock: the host allows some bytes again and
- * again. (!) New entries add to the allowance, so the limit counts the old log only. Otherwise a learner could never catch up
- * where more is written than the limit allows, and as a voter it gets the new entries anyway. Voters have no limit.
+ * Limits how many bytes may be sent to a learner whose copy is throttled. The core has no clock, so
+ * the host periodically grants an allowance. (!) New entries add to the allowance, so the limit
+ * applies only to the existing log. Otherwise a learner could never catch up on a partition whose
+ * write rate exceeds the limit, and as a voter it gets the new entries anyway. Voters are not
+ * throttled.
  */
 import type { NodeId } from '../model/ids.ts';
 import type { Peer } from './progress.ts';
 import type { RaftState } from './state.ts';
 
-/** Infinity: no limit. Zero or less: nothing now. */
+/**
+ * The bytes that may be sent now: Infinity if there is no limit, zero or less if nothing may be
+ * sent.
+ */
 export function copyRoom({ isVoter, allowance }: Peer): number {
   return isVoter || allowance === undefined ? Infinity : allowance;
 }
 
-/** A single entry larger than the room is sent whole, and the learner waits longer afterwards. */
+/** An entry larger than the allowance is sent whole, and the learner waits longer afterward. */
 export function noteCopied(peer: Peer, bytes: number): void {
   if (peer.allowance !== undefined) peer.allowance -= bytes;
 }
@@ -32,7 +37,7 @@ export function entryAppended(raft: RaftState, bytes: number): void {
   }
 }
 
-/** What a learner cannot take now does not pile up beyond a window. */
+/** Unused allowance accumulates only up to one in-flight window. */
 function add({ settings }: RaftState, peer: Peer, bytes: number): void {
   peer.allowance = Math.min((peer.allowance ?? 0) + bytes, settings.inflightBytesMax);
 }

@@ -21,9 +21,9 @@ export interface FollowerView {
   /** Undefined: no limit (copy-allowance.ts). */
   readonly allowance: number | undefined;
   readonly copiedBytes: number;
-  /** Its disk is full (room.ts). */
+  /** True if the follower's disk is full (room.ts). */
   readonly lacksRoom: boolean;
-  /** Infinity until the follower answers in this term. */
+  /** Infinity until the follower responds in this term. */
   readonly ticksSinceHeard: number;
   /**
    * Ticks since `match` last reached what was then the leader's log end. Infinity if it has not done so in this term.
@@ -42,7 +42,7 @@ export interface RaftDescription {
   readonly runs: readonly TermRun[];
   readonly lastPosition: Position;
   readonly lastTerm: Term;
-  /** From the latest one known committed onward; the last is in force. */
+  /** Starts with the latest configuration known to be committed. The last one is in effect. */
   readonly configurations: readonly ConfigurationAt[];
   readonly commitIndex: Position;
   readonly durable: Position;
@@ -64,12 +64,12 @@ export interface RaftDescription {
     | undefined;
 }
 
-/** What moves a server towards its next election. */
+/** A server's election timer and votes. */
 export interface ElectionView {
   readonly ticksElapsed: number;
-  /** It campaigns when so many have passed. A leader does not count them. */
+  /** The server campaigns after this many ticks. A leader does not count them. */
   readonly ticks: number;
-  /** The answers to its campaign so far, its own vote included. Empty unless it campaigns. */
+  /** The votes received so far, including the server's own. Empty unless it is campaigning. */
   readonly votes: ReadonlyMap<NodeId, boolean>;
 }
 

@@ -11,7 +11,7 @@ import type { AppendEntriesRequest, Message } from './messages.ts';
 export type Effect =
   /** Sync the hard state, then step 'hard-state-persisted'. A later hard state replaces an earlier one. */
   | { readonly kind: 'persist-hard-state'; readonly hardState: HardState }
-  /** Drop everything after `to`. Truncations and appends are carried out in order. */
+  /** Drop everything after `to`. Truncations and appends are executed in order. */
   | { readonly kind: 'truncate'; readonly to: Position }
   /**
    * Write the entries at the end of the log and sync them, then step 'persisted'. One 'persisted' may report several
@@ -37,8 +37,8 @@ export type Effect =
       readonly upTo: Position;
     }
   /**
-   * Send the heartbeat of a quiet Raft group, together with those of others. Its answer goes to `beatAnswered`
-   * (beat.ts).
+   * Send the heartbeat of an idle Raft group, batched with those of other groups. The response goes
+   * to `beatAnswered` (beat.ts).
    */
   | {
       readonly kind: 'send-beat';
@@ -77,7 +77,10 @@ export type Effect =
 
 export interface FormerLeader {
   readonly nodeId: NodeId;
-  /** A process that ends closes its connections. One that hangs, or lost its network, leaves them open. */
+  /**
+   * A process that exits closes its connections. One that hangs or has lost its network leaves them
+   * open.
+   */
   readonly connection: 'open' | 'closed';
 }
 

@@ -19,7 +19,7 @@ export type Input =
   | { readonly kind: 'hard-state-persisted'; readonly hardState: HardState }
   /** The log is synced up to `position`. `term` is the term of the entry that ends there, not the current term. */
   | { readonly kind: 'persisted'; readonly position: Position; readonly term: Term }
-  /** While the disk is full (room.ts). */
+  /** The disk became full, or has space again (room.ts). */
   | { readonly kind: 'room-changed'; readonly hasRoom: boolean }
   /** The effect `reset-log` is done: the empty log at this base is durable. */
   | { readonly kind: 'log-reset'; readonly base: LogBase }
@@ -27,19 +27,24 @@ export type Input =
    * Retention dropped entries from the start of the log. They were committed and durable, and the new base is stored.
    */
   | { readonly kind: 'base-moved'; readonly base: LogBase }
-  /** Only when `membershipBlocker()` is undefined. The rest of the change follows by itself, also under another leader. */
+  /**
+   * Allowed only when `membershipBlocker()` is undefined. The rest of the change follows
+   * automatically, even under another leader.
+   */
   | { readonly kind: 'membership-proposed'; readonly membership: Membership }
   /**
-   * The learner may be sent `bytes` more; before, it has no limit. Undefined: it has none again. What is appended adds to
-   * its allowance.
+   * Allows sending `bytes` more to the learner. It is unthrottled until the first such input, and
+   * again when `bytes` is undefined. Appended entries add to its allowance.
    */
   | { readonly kind: 'copy-allowed'; readonly to: NodeId; readonly bytes: number | undefined }
   | { readonly kind: 'transfer-requested'; readonly to: NodeId }
-  /** ReadIndex. The effect `read-confirmed` or `read-refused` with the same id is the answer. */
+  /**
+   * Starts a ReadIndex. The result is a `read-confirmed` or `read-refused` effect with the same id.
+   */
   | { readonly kind: 'read-requested'; readonly id: number }
   /**
-   * The connection to a broker closed. If that broker leads, this server campaigns sooner; PreVote decides whether it
-   * may.
+   * The connection to a broker closed. If that broker is the leader, this server campaigns sooner,
+   * subject to PreVote.
    */
   | { readonly kind: 'peer-disconnected'; readonly peer: NodeId }
   /** Start an election now, as the first replica of a new Raft group does. */

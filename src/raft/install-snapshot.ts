@@ -1,4 +1,4 @@
-/** Raft 7, InstallSnapshot: a log that begins anew at the leader's base. */
+/** Raft 7, InstallSnapshot: resets a follower's log to start at the leader's base. */
 import { invariant } from '../base/invariant.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { LogBase } from '../model/log-entry.ts';
@@ -59,7 +59,8 @@ export function logReset(raft: RaftState, base: LogBase): void {
 
 /** The storage dropped a prefix that was committed and durable. Peers that needed it must catch up. */
 export function baseMoved(raft: RaftState, base: LogBase): void {
-  // The storage moved the base before it heard of the reset. The reset comes next and sets another base.
+  // The storage moved the base before it learned of the reset. The reset comes next and sets
+  // another base.
   if (isResetting(raft)) return;
   invariant(isAtOrBefore(base.position, raft.commitIndex), 'only what is committed is dropped');
   invariant(isAtOrBefore(base.position, raft.durable), 'only what is durable is dropped');

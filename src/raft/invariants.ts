@@ -1,7 +1,8 @@
 /**
- * What must hold of one server at any time, and between two of its steps (in the manner of logcabin's
- * RaftConsensusInvariants). Tests and the simulator run both after every step; a broker may sample them. What must
- * hold between servers is checked where all of them can be seen: test/support/raft-properties.ts.
+ * The invariants of one server, at any time and between two of its steps (modeled on LogCabin's
+ * RaftConsensusInvariants). Tests and the simulator check both after every step, and a broker may
+ * sample them. Invariants across servers are checked in test/support/raft-properties.ts, which can
+ * see all of them.
  */
 import { invariant } from '../base/invariant.ts';
 import { isAtOrBefore, isBefore, isSamePosition, ORIGIN } from '../model/position.ts';
@@ -17,7 +18,7 @@ export function checkState(raft: { describe(): RaftDescription }): void {
   if (now.office !== undefined) checkLeaderState(now, now.office);
 }
 
-/** `before` and `after` are of one server, without a restart between them. */
+/** `before` and `after` describe the same server, with no restart in between. */
 export function checkStep(before: RaftDescription, after: RaftDescription): void {
   invariant(after.currentTerm >= before.currentTerm, 'currentTerm never decreases');
   invariant(isAtOrBefore(before.commitIndex, after.commitIndex), 'commitIndex never decreases');

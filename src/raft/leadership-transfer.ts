@@ -19,9 +19,10 @@ export function transferRequested(raft: RaftState, to: NodeId): void {
 }
 
 /**
- * For a leader whose disk is full. It takes no records, but still serves reads. So it leads on until another server can do more:
- * each of them that has room gets the offer in its turn. A server may not know yet that its disk is full as well,
- * because it has written nothing since. So most of them have to sync one more entry first.
+ * Hands over the leadership of a leader whose disk is full. Such a leader accepts no records but
+ * still serves reads, so it stays leader until another server can do better. Leadership is offered
+ * to the servers with free space in rotation. A server that has not written recently may not know
+ * that its disk is full too, so a majority must first sync one more entry.
  */
 export function offerLeadership(raft: RaftState, leader: Leader): void {
   if (raft.hasRoom || raft.transfer !== undefined || leader.isLeaving) return;
@@ -49,7 +50,10 @@ function haveSynced(raft: RaftState, leader: Leader, position: Position): boolea
   });
 }
 
-/** Otherwise a new leader could not commit the entry that opens its term, and would serve nothing at all. */
+/**
+ * Without a majority that has space, a new leader could not commit its term-start entry and would
+ * serve nothing at all.
+ */
 function mostHaveRoom(raft: RaftState, leader: Leader): boolean {
   return isQuorum(raft.log.configuration, (replica) => {
     if (isSameReplica(replica, raft.settings.self)) return raft.hasRoom;
@@ -73,7 +77,10 @@ export function handleTimeoutNowRequest(raft: RaftState, from: NodeId): void {
   timeoutForTransfer(raft);
 }
 
-/** After one election time-out the leader takes proposals again; the target may still win, which is safe. */
+/**
+ * After one election timeout the leader accepts proposals again. The target may still win, which is
+ * safe.
+ */
 export function tickTransfer(raft: RaftState): void {
   const { transfer } = raft;
   if (transfer === undefined) return;

@@ -9,9 +9,10 @@ export interface LogIndex {
   /** The greatest known boundary at or before `position`. It is never below the log's base. */
   boundaryAtOrBefore(position: Position): Position;
   /**
-   * Returns the end of the longest known stretch of whole entries that starts at `from` and has at most `bytesMax`
-   * bytes. The stretch has at least one entry, even a larger one. `from` is a boundary before the end of the log, or lies
-   * inside a gap: then the stretch begins with the rest of that.
+   * Returns the end of the longest known range of whole entries that starts at `from` and has at
+   * most `bytesMax` bytes. The range has at least one entry, even if that is larger. `from` is
+   * either a boundary before the end of the log, or inside a gap, in which case the range starts
+   * with the rest of the gap.
    */
   boundaryAfter(
     from: Position,

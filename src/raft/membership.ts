@@ -1,7 +1,8 @@
 /**
- * Cluster membership changes (Raft 6, dissertation 4). Learners come and go with one entry. Other voters need two: the
- * joint configuration, in which elections and commits need a majority of the old and of the new voters, and, once that
- * is committed, the new configuration alone. Whoever leads then appends it, also if another leader began the change.
+ * Cluster membership changes (Raft 6, dissertation 4). Adding or removing learners takes one entry.
+ * Changing the voters takes two: first the joint configuration, in which elections and commits need
+ * a majority of both the old and the new voters, and, once that is committed, the new configuration
+ * alone. The current leader appends the second entry even if another leader started the change.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Configuration, Membership, ReplicaId } from '../model/log-entry.ts';
@@ -14,16 +15,16 @@ import { isServing, send, type Leader, type RaftState } from './state.ts';
 
 export type MembershipBlocker =
   | 'not-leader'
-  /** The leader is handing over. */
+  /** The leader is transferring leadership. */
   | 'transferring'
   /** The leader does not know yet what is committed. */
   | 'term-not-committed'
   | 'change-in-progress'
   | 'no-voters'
-  /** A node appears twice, or a voter is or becomes another replica of its node. */
+  /** A node appears twice, or a voter would be swapped with another replica on the same node. */
   | 'repeated-node'
   | 'unchanged'
-  /** A new voter is not a learner that keeps up, or most of the new voters do not. */
+  /** A new voter is not a caught-up learner, or a majority of the new voters is not caught up. */
   | 'not-caught-up';
 
 export function membershipBlocker(
@@ -60,8 +61,9 @@ export function membershipProposed(raft: RaftState, membership: Membership): voi
 }
 
 /**
- * Raft 6: "Once C_old,new has been committed, [...] it is now safe for the leader to create a log entry describing C_new."
- * Called once per drain, because a commit, and the end of a transfer, may make it due.
+ * Raft 6: "Once C_old,new has been committed, [...] it is now safe for the leader to create a log
+ * entry describing C_new." Called once per drain, because either a commit or the end of a transfer
+ * can make it due.
  */
 export function concludeChange(raft: RaftState): void {
   const { role, log, settings } = raft;
@@ -78,8 +80,9 @@ export function concludeChange(raft: RaftState): void {
 }
 
 /**
- * Raft 6: "The leader steps down once it has committed the C_new log entry." (!) First it commits what it has accepted:
- * nobody will tell it the fate of those entries later. Then it asks a voter to campaign, so that no time-out passes.
+ * Raft 6: "The leader steps down once it has committed the C_new log entry." (!) It first commits
+ * the entries that it has accepted, because it would never learn their outcome later. Then it asks
+ * a voter to campaign, to avoid waiting for an election timeout.
  */
 function leave(raft: RaftState, leader: Leader): void {
   const { log } = raft;
@@ -108,15 +111,17 @@ export function appendConfiguration(
   const end = afterMarker(prev);
   appendEntry(raft, { kind: 'configuration', prev, end, term: raft.currentTerm, configuration });
   leader.peers = peersOf(raft, prev, leader.peers);
-  // What was one answer short of a majority of both halves may have its majority now, and no answer need come any more.
+  // An entry or read that lacked one response under the joint configuration may have its majority
+  // now, and no further response may arrive.
   advanceCommitIndex(raft);
   confirmReads(raft);
 }
 
 /**
- * Dissertation 4.2.1 and 4.2.2: a voter without the log would hold up commits. So each voter that joins must keep up
- * already, as a learner. (!) And so must a majority of the new voters together: a joint configuration that cannot be
- * committed blocks the Raft group until they return.
+ * Dissertation 4.2.1 and 4.2.2: a voter without the log would hold up commits, so each joining
+ * voter must already be caught up as a learner. (!) A majority of the new voters must be caught up
+ * too, because a joint configuration that cannot be committed blocks the Raft group until they
+ * return.
  */
 function canTakeOver(raft: RaftState, leader: Leader, voters: readonly ReplicaId[]): boolean {
   const { log, settings } = raft;
@@ -126,7 +131,10 @@ function canTakeOver(raft: RaftState, leader: Leader, voters: readonly ReplicaId
   return joining.every(isReady) && isQuorum({ voters, learners: [] }, isReady);
 }
 
-/** Its last round of replication took less than an election time-out, it is alive, and its disk has room. */
+/**
+ * True if the peer's last round of replication took less than an election timeout, it is alive, and
+ * its disk has space.
+ */
 function keepsUp(raft: RaftState, leader: Leader, nodeId: ReplicaId['nodeId']): boolean {
   const peer = leader.peers.get(nodeId);
   const { electionTicksMax } = raft.settings;

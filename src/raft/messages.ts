@@ -21,7 +21,10 @@ export interface RequestVoteRequest {
   readonly term: Term;
   readonly lastLogIndex: Position;
   readonly lastLogTerm: Term;
-  /** Set after TimeoutNow: voters then answer although they still hear the leader (dissertation 3.10). */
+  /**
+   * Set after TimeoutNow, so that voters respond even though they still hear from the leader
+   * (dissertation 3.10).
+   */
   readonly isLeadershipTransfer: boolean;
 }
 
@@ -41,7 +44,10 @@ export interface AppendEntriesRequest {
   /** Contiguous from prevLogIndex on; none in a heartbeat. */
   readonly entries: readonly LogEntry[];
   readonly leaderCommit: Position;
-  /** The response repeats it, and the leader counts it for ReadIndex (dissertation 6.4). 0 if no read waits. */
+  /**
+   * Echoed in the response, which the leader counts for ReadIndex (dissertation 6.4). 0 if no read
+   * is waiting.
+   */
   readonly readContext: number;
   /** The records before this offset were deleted on request. The replica adds it; the core does not look at it. */
   readonly deletedBefore?: Offset;
@@ -55,7 +61,9 @@ export interface AppendEntriesResponse {
   readonly lacksRoom?: true;
   readonly result:
     | { readonly kind: 'success'; readonly matchIndex: Position }
-    /** Names the refused request and the greatest own boundary at or below it. */
+    /**
+     * Identifies the rejected request, and gives the follower's greatest boundary at or below it.
+     */
     | {
         readonly kind: 'rejected';
         readonly prevLogIndex: Position;
@@ -65,16 +73,16 @@ export interface AppendEntriesResponse {
 }
 
 /**
- * The paper's InstallSnapshot, also used when the needed entries fell to retention. The follower's log starts over at
- * `base`. `state` is what the follower can no longer derive from the log: the snapshot of a state machine, or the
- * producers of a partition.
+ * The paper's InstallSnapshot, also used when retention has deleted the needed entries. The
+ * follower's log starts over at `base`. `state` is what the follower can no longer derive from the
+ * log: the snapshot of a state machine, or a partition's producer state.
  */
 export interface InstallSnapshotRequest {
   readonly kind: 'install-snapshot';
   readonly term: Term;
   readonly base: LogBase;
   readonly logStartOffset: number;
-  /** The core does not look into it. */
+  /** Opaque to the core. */
   readonly state: Uint8Array;
 }
 

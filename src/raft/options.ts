@@ -5,25 +5,33 @@ import type { ReplicaId } from '../model/log-entry.ts';
 export interface RaftOptions {
   readonly self: ReplicaId;
   /**
-   * Returns a random number from [electionTicksMin, electionTicksMax]. The host draws it, because the core has no
-   * randomness.
+   * Returns a random number from [electionTicksMin, electionTicksMax]. The host supplies it because
+   * the core has no source of randomness.
    */
   readonly drawElectionTicks: () => number;
-  /** A leader heard within this many ticks is alive (stickiness). Default 30. */
+  /** A leader heard from within this many ticks is considered alive (stickiness). Default 30. */
   readonly electionTicksMin?: number;
-  /** "The election time-out": CheckQuorum, a stalled disk, a transfer and a repeated snapshot use it. Default 60. */
+  /**
+   * "The election timeout", used for CheckQuorum, stalled disk detection, transfers and snapshot
+   * retries. Default 60.
+   */
   readonly electionTicksMax?: number;
   /** How often the host sets `isHeartbeatDue`. Default 5. */
   readonly heartbeatTicks?: number;
   /** Maximum size of one AppendEntries. A single larger entry is still sent. Default 1 MiB. */
   readonly appendBytesMax?: number;
-  /** Window of a follower: sent but not yet acknowledged. Default 8 MiB. */
+  /** A follower's window: the bytes sent but not yet acknowledged. Default 8 MiB. */
   readonly inflightBytesMax?: number;
   /** Default 256. */
   readonly inflightMessagesMax?: number;
-  /** The host carries beats, the heartbeats of quiet Raft groups (beat.ts). Default false. */
+  /**
+   * Whether the host supports beats, the heartbeats of idle Raft groups (beat.ts). Default false.
+   */
   readonly hasBeats?: boolean;
-  /** Followers hear of a commit at the next tick, and not only with the next entries or heartbeat. Default true. */
+  /**
+   * Notify followers of a commit at the next tick instead of with the next entries or heartbeat.
+   * Default true.
+   */
   readonly tellsCommitsSoon?: boolean;
   /** For golden traces and coverage marks. Without it, the events are not even built. */
   readonly trace?: (event: TraceEvent) => void;

@@ -1,8 +1,9 @@
 /**
- * Collects the results of a step: effects in order, and messages that may not leave yet. Every message waits until the
- * hard state from which it was written is durable. For votes, Raft 5.1 and 5.2 require this. For a RequestVote it
- * matters too: a candidate that crashes before its term is durable could campaign again in the same term with a shorter
- * log, and count votes that were given to the longer one.
+ * Collects the results of a step: effects in order, and messages that may not be sent yet. Every
+ * message is held until the hard state at the time of its creation is durable. For votes, Raft 5.1
+ * and 5.2 require this. It matters for RequestVote too: a candidate that crashes before its term is
+ * durable could campaign again in the same term with a shorter log, and count votes that were
+ * granted to the longer one.
  */
 import type { NodeId } from '../model/ids.ts';
 import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
@@ -33,7 +34,7 @@ export class Outbox {
   }
 
   emit(effect: Effect): void {
-    // Most drains have one effect, and a push to an empty array makes room for 17.
+    // Most drains have one effect, and a push to an empty array allocates 17 slots.
     if (this.effects === undefined) this.effects = [effect];
     else this.effects.push(effect);
   }
@@ -44,7 +45,7 @@ export class Outbox {
     this.emit({ kind: 'persist-hard-state', hardState });
   }
 
-  /** Entries of one drain travel in one effect, so that the log writes them together. */
+  /** The entries of one drain share one effect, so that the log writes them together. */
   append(entry: LogEntry): void {
     if (this.appending === undefined) {
       this.appending = [entry];
@@ -63,8 +64,8 @@ export class Outbox {
   }
 
   /**
-   * A newer message of a kind replaces the waiting one to the same peer, which bounds the queue: the older one may
-   * as well have been lost on the way.
+   * A newer message replaces a waiting one of the same kind to the same peer, which bounds the
+   * queue. That is safe because the network could have lost the older one anyway.
    */
   withhold(message: Withheld): void {
     this.waiting = this.waiting.filter(

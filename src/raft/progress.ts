@@ -1,9 +1,9 @@
 /**
- * How far a leader has come with one peer.
+ * A leader's replication progress for one peer.
  *
  *   probe ──success at or above next──> replicate        one AppendEntries at a time, to find where the logs agree
- *   replicate ──refused above match, or disconnected──> probe        pipelined within a window of bytes
- *   probe ──no own boundary can be its prev──> catch-up        InstallSnapshot, repeated per election time-out
+ *   replicate ──rejected above match, or disconnected──> probe        pipelined within a window of bytes
+ *   probe ──no own boundary can be its prev──> catch-up        InstallSnapshot, repeated per election timeout
  *   catch-up ──match reaches the base──> replicate
  */
 import { invariant } from '../base/invariant.ts';
@@ -17,9 +17,9 @@ export type Progress = Probe | Replicate | { readonly kind: 'catch-up'; ticksSin
 export interface Probe {
   readonly kind: 'probe';
   readonly nextIndex: Position;
-  /** At most one probe is on its way; heartbeats repeat it, without entries. */
+  /** At most one probe is in flight. Heartbeats repeat it without entries. */
   isOutstanding: boolean;
-  /** What the outstanding probe carries. */
+  /** The entries in the outstanding probe. */
   carried: Stretch | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface Replicate {
 
 export interface Peer {
   readonly nodeId: NodeId;
-  /** A fresh replica on the same broker is another peer. */
+  /** A fresh replica on the same broker counts as a different peer. */
   readonly directoryId: ReplicaId['directoryId'];
   /** False for a learner. */
   isVoter: boolean;
@@ -45,21 +45,27 @@ export interface Peer {
   commitSent: Position;
   /** Messages with entries since the last heartbeat was due. */
   sentSinceHeartbeat: number;
-  /** Infinity until it is heard in this term. */
+  /** Infinity until the peer responds in this term. */
   ticksSinceHeard: number;
   /** Ticks since matchIndex last reached what then was the log's end; Infinity before the first time. */
   ticksSinceCaughtUp: number;
-  /** Where the log ended some ticks ago; the peer has yet to reach it. */
+  /** The log end as of some ticks ago, which the peer has yet to reach. */
   readonly target: { position: Position; ticks: number };
-  /** The latest ReadIndex round that it confirmed. */
+  /** The latest ReadIndex round that the peer confirmed. */
   readContextAcked: number;
-  /** Learners only: bytes of entries that it may still be sent, negative after a large one. Undefined: no limit. */
+  /**
+   * For learners only: the entry bytes that may still be sent, negative after a large entry.
+   * Undefined means no limit.
+   */
   allowance: number | undefined;
-  /** Bytes of entries that it was sent and has acknowledged. */
+  /** The entry bytes that the peer has been sent and has acknowledged. */
   copiedBytes: number;
-  /** The peer rejected the last beat (beat.ts), so the next heartbeat is an AppendEntries. Its answer clears this. */
+  /**
+   * The peer rejected the last beat (beat.ts), so the next heartbeat is an AppendEntries. The
+   * response to that clears this flag.
+   */
   refusedBeat: boolean;
-  /** Its disk is full (room.ts). */
+  /** True if the peer's disk is full (room.ts). */
   lacksRoom: boolean;
 }
 
@@ -117,7 +123,7 @@ export function noteAcknowledged(progress: Replicate, matchIndex: Position): num
   return before - progress.inflightBytes;
 }
 
-/** nextIndex, for people to read. A peer that catches up has none, so `base` is shown. */
+/** nextIndex, for display. A peer in catch-up has none, so `base` is shown. */
 export function nextIndexOf(progress: Progress, base: Position): Position {
   return progress.kind === 'catch-up' ? base : progress.nextIndex;
 }

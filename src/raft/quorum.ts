@@ -51,7 +51,7 @@ export function isSameReplica(a: ReplicaId, b: ReplicaId): boolean {
   return a.nodeId === b.nodeId && a.directoryId === b.directoryId;
 }
 
-/** In the same order. */
+/** Order matters. */
 export function isSameList(some: readonly ReplicaId[], others: readonly ReplicaId[]): boolean {
   return some.length === others.length && some.every((one, at) => isSameReplica(one, others[at]!));
 }
@@ -89,7 +89,10 @@ function isMajority(voters: readonly ReplicaId[], has: (replica: ReplicaId) => b
   return count >= majorityOf(voters.length);
 }
 
-/** Sorts `matches` by insertion. This runs for every acknowledgement, and `sort` needs longer to begin than this to end. */
+/**
+ * Uses insertion sort, because this runs for every acknowledgment and finishes in less than the
+ * startup cost of `sort`.
+ */
 function majorityPosition(matches: Position[]): Position {
   invariant(matches.length > 0, 'a quorum is of somebody');
   for (let next = 1; next < matches.length; next += 1) {

@@ -31,7 +31,7 @@ export class RaftLog {
   terms: TermRuns;
   configurations: ConfigurationHistory;
   private readonly index: LogIndex;
-  /** Up to here the index knows the log, and the log has not been truncated since. */
+  /** The index knows the log up to this position, and that part has not been truncated since. */
   private handedOver: Position;
   /** The entries after `handedOver`, if there are any. */
   private recent: Stretch[] | undefined;
@@ -99,7 +99,7 @@ export class RaftLog {
     this.base = base;
   }
 
-  /** The host has taken the effects: its index knows everything from here on. */
+  /** Called when the host has taken the effects, so its index now knows the whole log. */
   handOver(): void {
     this.recent = undefined;
     if (this.handedOver !== this.lastPosition) this.handedOver = this.lastPosition;

@@ -142,7 +142,7 @@ export class Raft {
     return this.state.durable;
   }
 
-  /** False while the disk is full, as the host last said. */
+  /** False while the disk is full, as last reported by the host. */
   get hasRoom(): boolean {
     return this.state.hasRoom;
   }
@@ -156,7 +156,10 @@ export class Raft {
     return this.state.log.configuration;
   }
 
-  /** Of every configuration that can still be in force: the latest one known committed, and those after it. */
+  /**
+   * The members of every configuration that may still be in effect: the latest one known to be
+   * committed, and all later ones.
+   */
   get possibleMembers(): readonly ReplicaId[] {
     return this.state.log.configurations.toArray().flatMap((at) => membersOf(at.configuration));
   }
@@ -202,7 +205,7 @@ export class Raft {
     return synced;
   }
 
-  /** Like filtering `followers`, without making their views. */
+  /** Equivalent to filtering and counting `followers`, without allocating the views. */
   countFollowers(counts: (follower: Readonly<Peer>) => boolean): number {
     const { role } = this.state;
     let count = 0;
@@ -233,7 +236,7 @@ export class Raft {
     return isIdle(this.state);
   }
 
-  /** The rest is over; see rest.ts. */
+  /** Catches up on the ticks missed while resting; see rest.ts. */
   rested(ticks: number, ticksSinceBeat: (peer: NodeId) => number): void {
     rested(this.state, ticks, ticksSinceBeat);
   }
@@ -284,8 +287,8 @@ export class Raft {
   }
 
   /**
-   * Returns the effects of all steps since the last drain. Replication and ReadIndex rounds are planned here, so that
-   * everything that arrived in one turn of the host shares a message.
+   * Returns the effects of all steps since the last drain. Replication and ReadIndex rounds are
+   * planned here, so that everything that arrived in one turn of the event loop shares a message.
    */
   drain(): readonly Effect[] {
     concludeChange(this.state);

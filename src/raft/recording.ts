@@ -1,6 +1,6 @@
 /**
- * What the servers of one Raft group did for a while, as plain data that survives JSON: for people who look at it later.
- * Places in logs are offsets, and times are milliseconds of the recorded clock.
+ * A recording of the activity of one Raft group's servers, as JSON-serializable data for later
+ * inspection. Log positions are given as offsets, and times as milliseconds on the recorded clock.
  */
 import type { Position } from '../model/position.ts';
 import type { RoleName } from './effects.ts';
@@ -9,7 +9,7 @@ import type { AppendEntriesRequest, InstallSnapshotRequest, Message } from './me
 export interface GroupRecording {
   /** The topic and partition. */
   readonly name: string;
-  /** Where it comes from, in a sentence or two. */
+  /** A sentence or two about where the recording comes from. */
   readonly about: string;
   /** The events in the order in which they happened. */
   readonly events: readonly RecordedEvent[];
@@ -18,7 +18,7 @@ export interface GroupRecording {
 export type RecordedEvent =
   | RecordedState
   | RecordedMessage
-  /** Something that happened, in words. */
+  /** A free-text description of an event. */
   | { readonly kind: 'note'; readonly atMs: number; readonly text: string };
 
 /** The state of a server from this moment on. */
@@ -49,7 +49,7 @@ export interface RecordedState {
 export interface RecordedMessage {
   readonly kind: 'message';
   readonly atMs: number;
-  /** Null: it was lost. */
+  /** Null if the message was lost. */
   readonly arrivedMs: number | null;
   readonly from: number;
   readonly to: number;

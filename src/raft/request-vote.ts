@@ -155,7 +155,10 @@ function countElection(raft: RaftState): void {
   requestVote(raft);
 }
 
-/** The votes that this answer belongs to. Undefined if this server does not wait for the answer (any more). */
+/**
+ * Returns the vote tally that this response belongs to, or undefined if this server is not waiting
+ * for the response.
+ */
 function awaitedVotes(
   raft: RaftState,
   response: RequestVoteResponse,
@@ -178,7 +181,10 @@ function campaignBlocker(raft: RaftState): string | undefined {
   return undefined;
 }
 
-/** Why the vote is refused; undefined grants it. A pre-vote is for a term that this server has not reached. */
+/**
+ * Why the vote is rejected, or undefined to grant it. A pre-vote is for a term that this server has
+ * not reached.
+ */
 function refusalOf(raft: RaftState, from: NodeId, request: RequestVoteRequest): string | undefined {
   const { currentTerm, votedFor, log } = raft;
   if (request.isPreVote ? request.term <= currentTerm : request.term < currentTerm) {

@@ -1,7 +1,7 @@
 /**
- * An idle replica rests: its host does not tick it while beats (beat.ts) restart its timers. Before anything else happens
- * to the replica, the host says how many ticks it missed, and every timer is set to what ticks and beats would have made
- * of it.
+ * An idle replica rests: its host stops ticking it while beats (beat.ts) keep resetting its timers.
+ * Before any other event, the host reports how many ticks it missed, and every timer is set to the
+ * value that it would have had with those ticks and beats.
  */
 import type { NodeId } from '../model/ids.ts';
 import { isBefore, isSamePosition } from '../model/position.ts';
@@ -12,7 +12,7 @@ import { hardStateOf, isResetting, type Leader, type RaftState } from './state.t
 /** True if ticks and beats would change nothing but timers. */
 export function isIdle(raft: RaftState): boolean {
   const { role, log } = raft;
-  // It has to hear when there is room again.
+  // The server must stay awake to notice when space is available again.
   if (!raft.hasRoom) return false;
   if (raft.transfer !== undefined || isBefore(raft.durable, log.lastPosition)) return false;
   if (!covers(raft.persistedHardState, hardStateOf(raft))) return false;
@@ -20,7 +20,7 @@ export function isIdle(raft: RaftState): boolean {
   return role.kind === 'follower' && role.ticksSinceHeard === 0 && !isResetting(raft);
 }
 
-/** Every follower has everything and has answered the latest heartbeats. */
+/** True if every follower is caught up and has responded to the latest heartbeats. */
 function isIdleLeader(raft: RaftState, leader: Leader): boolean {
   const { reads, peers, isLeaving } = leader;
   if (isLeaving || reads.waiting.length > 0 || reads.rounds.length > 0) return false;

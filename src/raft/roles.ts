@@ -37,7 +37,10 @@ export function becomeFollower(raft: RaftState, leader: NodeId | undefined, reas
   announceRole(raft, reason);
 }
 
-/** A message of the current term's leader came: follow it and let the timer start again (Raft 5.2). */
+/**
+ * Called on a message from the current term's leader. Follows it and restarts the election timer
+ * (Raft 5.2).
+ */
 export function follow(raft: RaftState, leader: NodeId): void {
   const { role, settings } = raft;
   invariant(role.kind !== 'leader', 'a term has one leader');

@@ -1,7 +1,8 @@
 /**
- * A server whose disk is full, or far behind, takes no new entries, because they would pile up in memory. It still takes part in everything
- * that needs no room in the log: it hears its leader, confirms reads, learns the commit position and votes. So a
- * leader stays in office and serves reads even while all disks are full.
+ * A server whose disk is full or far behind accepts no new entries, because they would pile up in
+ * memory. It still takes part in everything that needs no log space: it receives heartbeats,
+ * confirms reads, learns the commit position and votes. So a leader keeps its leadership and serves
+ * reads even while all disks are full.
  */
 import { isMarker } from '../model/gap.ts';
 import type { AppendEntriesRequest } from './messages.ts';
@@ -11,7 +12,7 @@ export function roomChanged(raft: RaftState, hasRoom: boolean): void {
   raft.hasRoom = hasRoom;
   raft.ticksWithoutRoom = 0;
   if (raft.role.kind === 'leader') raft.role.proofOfRoom = undefined;
-  // The disk has answered.
+  // The report shows that the disk is responding.
   raft.ticksSinceDiskProgress = 0;
   raft.settings.trace?.({
     mark: hasRoom ? 'room/found' : 'room/lacking',
@@ -20,8 +21,9 @@ export function roomChanged(raft: RaftState, hasRoom: boolean): void {
 }
 
 /**
- * Markers are small, and without them a new leader could not commit the start of its term. Without any entries, an AppendEntries
- * is a heartbeat: it truncates nothing and verifies only its prevLogIndex.
+ * Without disk space, only the leading markers are accepted. They are small, and a new leader needs
+ * them to commit its term-start. An AppendEntries without any entries is a heartbeat: it truncates
+ * nothing and verifies only its prevLogIndex.
  */
 export function whatFits(raft: RaftState, request: AppendEntriesRequest): AppendEntriesRequest {
   if (raft.hasRoom) return request;
@@ -31,8 +33,9 @@ export function whatFits(raft: RaftState, request: AppendEntriesRequest): Append
 }
 
 /**
- * True if the leader knows what this server has, and sends what follows that. A rejection would only make it send the same entries
- * again. It learns that they are missing as soon as there is room.
+ * True if this server has skipped entries for lack of space and the leader knows how far its log
+ * goes. A rejection would only make the leader resend the same entries. The leader learns that they
+ * are missing as soon as there is space.
  */
 export function hasLeftOutEntries({ role, hasRoom }: RaftState): boolean {
   return !hasRoom && role.kind === 'follower' && role.reportedRoom === false;

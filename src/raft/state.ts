@@ -27,16 +27,18 @@ export interface RaftState {
   durable: Position;
   /** Up to here the log matches that of the current leader. Not stored; reset to the origin in a new term. */
   verified: Position;
-  /** Ticks since this server heard the leader, gave a vote or started an election. */
+  /** Ticks since this server heard from the leader, granted a vote or started an election. */
   electionTicksElapsed: number;
-  /** Drawn by the host; shorter than its lower bound only after the leader's connection closed. */
+  /**
+   * Chosen at random by the host. Below the minimum only after the connection to the leader closed.
+   */
   electionTicks: number;
   /** Counts only while a write of the log is outstanding. */
   ticksSinceDiskProgress: number;
   /** False while the disk is full (room.ts). */
   hasRoom: boolean;
   ticksWithoutRoom: number;
-  /** Stays after this server stopped leading, until it hears a leader. */
+  /** Kept after this server steps down, until it hears from a leader. */
   transfer: Transfer | undefined;
 }
 
@@ -63,9 +65,12 @@ export interface Follower {
   resetting: { readonly base: LogBase; readonly term: Term } | undefined;
   /** Infinity once the connection to the leader closed. */
   ticksSinceHeard: number;
-  /** The greatest match this leader was told. */
+  /** The greatest match position reported to this leader. */
   acknowledged: Position;
-  /** What the latest success reply said of `hasRoom`. Undefined before the first one to this leader. */
+  /**
+   * The value of `hasRoom` in the latest success response. Undefined before the first one to this
+   * leader.
+   */
   reportedRoom: boolean | undefined;
 }
 
@@ -76,9 +81,15 @@ export interface Leader {
   /** The end of the entry that opened the term. Nothing is served before it is committed. */
   readonly termStart: Position;
   ticksInOffice: number;
-  /** The committed configuration is without this server: it takes no proposals and steps down (membership.ts). */
+  /**
+   * The committed configuration excludes this server, so it accepts no proposals and steps down
+   * (membership.ts).
+   */
   isLeaving: boolean;
-  /** On a full disk: the end of an entry that others have to sync before one of them is asked to lead. */
+  /**
+   * On a full disk, the end of an entry that the other servers must sync before one of them is
+   * offered leadership.
+   */
   proofOfRoom: Position | undefined;
   readonly reads: Reads;
 }
@@ -160,20 +171,24 @@ export function isResetting(raft: RaftState): boolean {
   return raft.role.kind === 'follower' && raft.role.resetting !== undefined;
 }
 
-/** A server that has waited for its own disk for a whole election time-out can neither lead nor win an election. */
+/**
+ * A server whose disk has not responded for a whole election timeout can neither lead nor win an
+ * election.
+ */
 export function isDiskStalled(raft: RaftState): boolean {
   return raft.ticksSinceDiskProgress >= raft.settings.electionTicksMax;
 }
 
-/** A leader that is new in office counts everybody as heard. */
+/** A newly elected leader treats every peer as recently heard from. */
 export function isHeard(raft: RaftState, leader: Leader, peer: Peer | undefined): boolean {
   const ticksSinceHeard = peer?.ticksSinceHeard ?? Infinity;
   return Math.min(ticksSinceHeard, leader.ticksInOffice) < raft.settings.electionTicksMax;
 }
 
 /**
- * Stickiness: a server that hears a leader, or is the leader, ignores campaigns (dissertation 4.2.3). The exception is
- * a campaign by that leader itself: it no longer leads, and may have restarted within the time-out.
+ * Stickiness: a server that hears from a leader, or is the leader, ignores campaigns (dissertation
+ * 4.2.3). The exception is a campaign by that leader itself, which no longer leads and may have
+ * restarted within the timeout.
  */
 export function hasLiveLeader(raft: RaftState, candidate: NodeId): boolean {
   const { role, settings } = raft;

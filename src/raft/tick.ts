@@ -1,4 +1,4 @@
-/** What happens at each tick: time-outs, heartbeats and repeated messages. */
+/** What happens on each tick: timeouts, heartbeats and retransmissions. */
 import type { NodeId } from '../model/ids.ts';
 import { isBefore } from '../model/position.ts';
 import { checkForLoss, sendCommit, sendHeartbeat, sendSnapshot } from './append-entries.ts';
@@ -52,8 +52,9 @@ function heartbeat(raft: RaftState, leader: Leader, peer: Peer): void {
 }
 
 /**
- * Entries flow to the peer and it answers, so the next ones will tell it what a heartbeat would. If none follow, it hears of
- * the leader and the commit one heartbeat later, and the election time-out must leave room for that.
+ * True if entries are flowing to the peer and it is responding, so the next entries make a
+ * heartbeat redundant. If none follow, the peer hears from the leader and learns the commit
+ * position one heartbeat later, and the election timeout must allow for that.
  */
 function isBusy({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
   return (
@@ -77,9 +78,10 @@ function tickPeer(raft: RaftState, peer: Peer): void {
 }
 
 /**
- * CheckQuorum (dissertation 6.2): a leader that hears no majority for an election time-out cannot commit, and must not
- * keep clients or followers waiting. A leader whose own disk has stopped answering steps down too; one whose disk is full
- * still serves reads, and offers its office instead (leadership-transfer.ts).
+ * CheckQuorum (dissertation 6.2): a leader that has not heard from a majority for an election
+ * timeout cannot commit, and must not keep clients or followers waiting. A leader whose own disk
+ * has stopped responding steps down too. One whose disk is full still serves reads, and offers to
+ * transfer leadership instead (leadership-transfer.ts).
  */
 function reasonToStepDown(raft: RaftState, leader: Leader): string | undefined {
   const { log, settings } = raft;
@@ -100,9 +102,11 @@ function repeatSnapshot(raft: RaftState, peer: Peer): void {
 }
 
 /**
- * The connection to a peer closed. If it led, it probably died: it no longer counts as alive, and the election timer
- * is cut to less than half its lower bound, still spread so that the followers do not campaign together. PreVote makes
- * a mistake harmless. If we lead, what was in flight to the peer is lost; the next heartbeat probes it again.
+ * Handles a closed connection to a peer. If the peer was the leader, it has probably died: it no
+ * longer counts as alive, and the election timer is shortened to less than half its minimum, still
+ * staggered so that the followers do not campaign together. PreVote makes a wrong guess harmless.
+ * If this server is the leader, the messages in flight to the peer are lost, and the next heartbeat
+ * probes it again.
  */
 export function peerDisconnected(raft: RaftState, nodeId: NodeId): void {
   const { role } = raft;
@@ -123,10 +127,11 @@ export function peerDisconnected(raft: RaftState, nodeId: NodeId): void {
 }
 
 /**
- * All followers see the leader's connection close at the same moment. If they campaigned together, they would split the
- * vote. So each follower draws from its own slot within [1, electionTicksMin / 2]. The slots follow the order of the
- * voters after the leader, so partitions with differently rotated lists get different successors. There is a small gap
- * between the slots, so that votes can arrive.
+ * All followers see the leader's connection close at the same moment, and would split the vote if
+ * they campaigned together. So each follower picks a random time in its own slot within [1,
+ * electionTicksMin / 2]. The slots follow the order of the voters after the leader, so partitions
+ * with differently rotated lists get different successors. A small gap between the slots gives
+ * votes time to arrive.
  */
 function shortElectionTicks(raft: RaftState, leader: NodeId): number {
   const { electionTicksMin, electionTicksMax, drawElectionTicks, self } = raft.settings;

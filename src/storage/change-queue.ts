@@ -1,7 +1,8 @@
 /**
- * The changes that the log has taken and the disk has not begun: appends, cuts, a reset, and work on whole segments, in
- * the order of the calls. The queue also knows how far a write on its way to the disk still counts if a truncation came
- * after it. Its length has a bound, because the Raft core limits what is in flight.
+ * The changes that the log has accepted but not yet started writing, in call order: appends,
+ * truncations (cuts), a reset, and work on whole segments. The queue also knows how much of an
+ * in-flight write remains valid after a later truncation. Its length is bounded because the Raft
+ * core limits what is in flight.
  */
 import type { LogEntry } from '../model/log-entry.ts';
 import { cutEntries } from '../model/gap.ts';
@@ -66,8 +67,8 @@ export class ChangeQueue {
   }
 
   /**
-   * Forgets queued entries after `to`. Queues a cut of the files only if they have, or are about to have, something
-   * after `to`.
+   * Drops the queued entries after `to`. Queues a truncation of the files only if they have, or are
+   * about to have, data after `to`.
    */
   cut(to: Position, diskEnd: Position): void {
     for (let i = this.changes.length - 1; i >= 0; i -= 1) {
@@ -91,7 +92,10 @@ export class ChangeQueue {
     this.changes.push({ kind: 'work', work });
   }
 
-  /** Returns the work that can run while an append waits. Work behind a cut or a reset must wait too. */
+  /**
+   * Returns the work that can run while an append is waiting. Work queued after a cut or a reset
+   * must wait too.
+   */
   overtaking(): DirectoryWork[] {
     const end = this.changes.findIndex(({ kind }) => kind === 'cut' || kind === 'reset');
     return this.changes
@@ -117,7 +121,8 @@ export class ChangeQueue {
   }
 
   /**
-   * The lowest position at which a queued change cuts the log. What the disk has after it no longer belongs to the log.
+   * The lowest position at which a queued change truncates the log. Data on disk after it no longer
+   * belongs to the log.
    */
   cutAt(position: Position): Position {
     let lowest = position;

@@ -1,11 +1,14 @@
 /**
- * The format of a data directory: `version` in `meta.properties`. Every version of Flotilla refuses a newer one. A directory
- * gets the next format when no broker of the cluster can go back to a version that does not read it.
+ * The format of a data directory, stored as `version` in `meta.properties`. Every Flotilla version
+ * rejects a format newer than its own. A directory is upgraded to the next format once no broker in
+ * the cluster can be downgraded to a version that cannot read it. Each format locks out more old
+ * versions:
  *
- * Format 2: no version has been at work since that leaves some files stale. So a file that names others, or says that there
- * are none, can be trusted. Format 3: nor one that does not know compacted topics, and would delete their records by age.
- * Format 4: nor one that does not know transactions.
- * Format 5: nor one that knows only classic groups.
+ * - Format 2 ("exact"): versions that leave some files stale. A file that lists other files, or
+ * says that there are none, can be trusted.
+ * - Format 3: versions without compacted topics, which would delete their records by age.
+ * - Format 4: versions without transactions.
+ * - Format 5: versions that support only classic groups.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
@@ -53,12 +56,15 @@ export class DirectoryFormat {
     );
   }
 
-  /** No version has been at work here, or will be, that leaves some files stale. */
+  /** True if versions that leave some files stale can no longer use this directory. */
   get isExact(): boolean {
     return this.meta.formatVersion >= EXACT_FORMAT;
   }
 
-  /** Nor any that does not know the gaps of compacted logs. */
+  /**
+   * True if versions that do not support the gaps in compacted logs can no longer use this
+   * directory.
+   */
   get hasGaps(): boolean {
     return this.meta.formatVersion >= GAPS_FORMAT;
   }
@@ -68,7 +74,10 @@ export class DirectoryFormat {
     return this.meta.journals ?? [];
   }
 
-  /** Durable when it resolves. Only before `raise` or after `close`, because that writes the same file. */
+  /**
+   * Durable when it resolves. Call it only before `raise` or after `close`, because `raise` writes
+   * the same file.
+   */
   async nameJournals(journals: readonly string[]): Promise<void> {
     if (journals.join() === this.journals.join()) return;
     const meta = { ...this.meta, journals };
@@ -76,18 +85,26 @@ export class DirectoryFormat {
     this.meta = meta;
   }
 
-  /** Calls back once, as soon as `isExact` is true: now, or when the format was raised. */
+  /**
+   * Calls back once, as soon as `isExact` is true: immediately, or when the format has been raised.
+   */
   whenExact(then: () => void): void {
     if (this.isExact) then();
     else this.waiting.push(then);
   }
 
-  /** What has to be true in a directory that is exact. Done before each try to make it so: a rest of one does no harm. */
+  /**
+   * Sets the step that prepares the directory for the exact format. It runs before each upgrade
+   * attempt, so a partial run must be harmless.
+   */
   prepare(step: () => Promise<void>): void {
     this.preparation = step;
   }
 
-  /** No broker of this cluster goes back to a version that does not read this format. Tries until the directory says so. */
+  /**
+   * Upgrades the format, retrying until it is stored. Call it once no broker in the cluster can be
+   * downgraded to a version that cannot read this format.
+   */
   raise(version: number): void {
     this.wanted = Math.max(this.wanted, version);
     if (this.isRaised || this.isClosed || this.retry !== undefined) return;

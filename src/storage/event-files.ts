@@ -1,8 +1,10 @@
 /**
- * Keeps texts about what has happened, for people who ask later. Nothing depends on them: they are written in batches
- * and never synced, a text that is damaged is skipped, and a disk that refuses them costs only the history.
+ * Stores a history of events as lines of text, for operators to query later. Nothing depends on it:
+ * lines are written in batches and never synced, damaged lines are skipped, and a failing disk only
+ * loses history.
  *
- * Two files take turns (docs/formats/files.md): when the current one is full, it becomes the old one.
+ * There are two rotating files (docs/formats/files.md). When the current one is full, it becomes
+ * the old one.
  */
 import { crc32c } from '../base/crc32c.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
@@ -34,7 +36,7 @@ interface OpenFile {
 const FILE_BYTES_MAX = 8 * 1024 * 1024;
 const TEXT_LENGTH_MAX = 8 * 1024;
 const BATCH_MS = 1000;
-/** When thousands of partitions elect leaders, the broker has better things to do in between. */
+/** Small enough to let other work run in between when thousands of partitions elect leaders. */
 const TEXTS_AT_ONCE = 500;
 const READ_BYTES = 256 * 1024;
 const NO_CHECKSUM = '00000000 ';
@@ -47,10 +49,13 @@ export class EventFiles {
   private waiting: string[] = [];
   private waitingLength = 0;
   private timer: Timer | undefined;
-  /** Writes and reads follow each other. */
+  /** Serializes writes and reads. */
   private work: Promise<unknown> = Promise.resolve();
   private current: OpenFile | undefined;
-  /** What the next file begins with, so that the latest text about everything is always there. */
+  /**
+   * The latest text for each subject. Each new file starts with these, so that rotation never loses
+   * them.
+   */
   private readonly latest = new Map<string, string>();
   private hasFailed = false;
   private isClosed = false;
@@ -76,7 +81,7 @@ export class EventFiles {
     this.latest.delete(subject);
   }
 
-  /** Calls `take` with every text that is wanted, the oldest first. Some may come twice. */
+  /** Calls `take` with every matching text, oldest first. There may be duplicates. */
   async read(isWanted: (text: string) => boolean, take: (text: string) => void): Promise<void> {
     await this.write();
     await this.inTurn(async () => {
@@ -90,7 +95,7 @@ export class EventFiles {
     });
   }
 
-  /** Writes what waits. */
+  /** Writes the pending texts first. */
   async close(): Promise<void> {
     this.isClosed = true;
     await this.write();
@@ -165,13 +170,13 @@ async function writeAtEnd(current: OpenFile, lines: Uint8Array): Promise<void> {
   current.size += lines.length;
 }
 
-/** Whether a file of this name holds such texts. */
+/** Whether this is the name of an event file. */
 export function holdsEvents(name: string): boolean {
   const current = name.endsWith(OLD_SUFFIX) ? name.slice(0, -OLD_SUFFIX.length) : name;
   return current === HISTORY || current === GROUP_HISTORY;
 }
 
-/** The empty line before a batch ends a line that a crash has cut off. */
+/** The line feed before each batch terminates any line that was cut off by a crash. */
 export function encodeLines(texts: readonly string[]): Uint8Array {
   const lines = texts.map((text) => `${NO_CHECKSUM}${text}\n`);
   const bytes = new TextEncoder().encode(`\n${lines.join('')}`);
@@ -208,7 +213,7 @@ async function readLines(disk: Disk, path: string, take: (line: string) => void)
       const lines = `${rest}${decoder.decode(bytes, { stream: true })}`.split('\n');
       rest = lines.pop()!;
       for (const line of lines) take(line);
-      // No line is longer, so this is damage.
+      // No valid line is this long, so the data is damaged.
       if (rest.length > 2 * TEXT_LENGTH_MAX) rest = '';
       if (bytes.length < READ_BYTES) break;
     }

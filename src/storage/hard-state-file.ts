@@ -1,9 +1,10 @@
 /**
- * Encodes and decodes the hard-state file (byte table in docs/formats/files.md): a header, the voucher, blocks, and
- * zeros up to the size in the header. Each block was written with one sync. After the sync, the voucher is rewritten to
- * say that the block is durable; this write has no sync of its own. So a damaged block can be told from a torn write,
- * even if its whole page is gone, because the voucher is on another page. The file has a fixed size, so a file that was
- * cut short is noticed too.
+ * Encodes and decodes the hard-state file (byte table in docs/formats/files.md): a header, the
+ * voucher, blocks, and zeros up to the size in the header. Each block is written with one sync. The
+ * voucher records how far the blocks are durable. It is rewritten after each sync, without a sync
+ * of its own. Because the voucher is on another page, a damaged block can be distinguished from a
+ * torn write even if its whole page is lost. The file has a fixed size, so truncation is detected
+ * too.
  */
 import { ByteReader } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -25,7 +26,7 @@ export const HEADER_BYTES = 16;
  */
 export const VOUCHER_AT = 4096;
 const VOUCHER_BYTES = 12;
-/** Between the header and this place there is only the voucher. */
+/** Only the voucher lies between the header and this position. */
 export const BLOCKS_AT = 8192;
 const BLOCK_HEAD_BYTES = 12;
 const ROW_BYTES = 29;
@@ -106,7 +107,10 @@ export function decodeHardStateFile(bytes: Uint8Array, path: string): DecodedHar
   return { states, tornBytes: end - at };
 }
 
-/** Returns the places of the valid blocks in order, for the simulator, which damages some of them. */
+/**
+ * Returns the byte ranges of the valid blocks in order, for the simulator, which damages some of
+ * them.
+ */
 export function blockPlaces(bytes: Uint8Array): { readonly at: number; readonly end: number }[] {
   const places: { at: number; end: number }[] = [];
   for (let at = BLOCKS_AT; ;) {

@@ -1,8 +1,9 @@
 /**
- * Keeps term and vote of all partitions in one file (contract in hard-state.ts, bytes in hard-state-file.ts). One write
- * and one sync run at a time, and the next write contains everything that came in the meantime. A full file is replaced
- * by a new one. So is the file at each start: if an earlier process had a failed sync, another sync of the same pages
- * would report success without writing them.
+ * Stores the term and vote of all partitions in one file (contract in hard-state.ts, bytes in
+ * hard-state-file.ts). One write and one sync run at a time, and the next write includes everything
+ * that arrived in the meantime. The file is replaced when it is full, and also at each start: if an
+ * earlier process had a failed sync, another sync of the same pages would report success without
+ * writing them.
  */
 import { invariant } from '../base/invariant.ts';
 import type { HardState } from '../model/log-entry.ts';

@@ -2,7 +2,8 @@ import type { HardState } from '../model/log-entry.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
 
 /**
- * Stores term and vote of all partitions of a broker. Writes that come during a sync go out together with the next one.
+ * Stores the term and vote of all partitions of a broker. Writes that arrive during a sync are
+ * batched into the next one.
  */
 export interface HardStateStore {
   read(id: PartitionKey): HardState | undefined;
@@ -10,9 +11,9 @@ export interface HardStateStore {
   write(id: PartitionKey, hardState: HardState): Promise<void>;
   /** For a partition that was deleted. */
   forget(id: PartitionKey): Promise<void>;
-  /** Says why nothing can be stored any more. Undefined while the store works. */
+  /** Why nothing can be stored anymore. Undefined while the store is working. */
   readonly fault: string | undefined;
-  /** Says why writes have to wait: the disk is full. Undefined when they do not. */
+  /** Set while writes are waiting because the disk is full. */
   readonly obstacle: string | undefined;
   close(): Promise<void>;
 }

@@ -1,6 +1,6 @@
 /**
- * Brings a state that changes again and again to disk as a whole. Changes during a write go into the next one, and after
- * a failure the next call tries again.
+ * Persists a frequently changing state as a whole. Changes made during a write are included in the
+ * next one, and after a failure the next call retries.
  */
 export class LatestState {
   private readonly write: () => Promise<void>;
@@ -8,7 +8,7 @@ export class LatestState {
   private changesStored = 0;
   private storing: Promise<void> | undefined;
 
-  /** `write` stores the state of the moment at which it is called. */
+  /** `write` must store the state as of the moment it is called. */
   constructor(write: () => Promise<void>) {
     this.write = write;
   }

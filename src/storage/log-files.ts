@@ -1,13 +1,14 @@
 /**
- * The small files of a partition directory besides segments and indexes (byte tables in docs/formats/files.md):
+ * The small files of a partition directory besides segments and indexes (byte tables in
+ * docs/formats/files.md):
  *
- * `log-start`   the checkpoint: base, logStartOffset, state at the base
- * `reset`       the intent to start over, in the form of the checkpoint that it becomes
- * `rewrite`     a tail of a segment on its way to its place; see `SegmentFiles.rewriteTail`
- * `swap`        the intent to replace segments by a new one; see segment-swap.ts
- * `clean-stop`  the mark of a clean stop: everything up to here is synced, indexes are complete
- * `compacted`   how far compaction has come; without it, it begins anew
- * `producer-state`  what partition/ derived from the log up to some offset; a cache of the log above the base
+ *   `log-start`       the checkpoint: base, logStartOffset, state at the base
+ *   `reset`           the intent to start over, in the form of the checkpoint that it becomes
+ *   `rewrite`         a segment tail that is about to be rewritten; see `finishRewrite`
+ *   `swap`            the intent to replace segments by a new one; see segment-swap.ts
+ *   `clean-stop`      marks a clean shutdown: the log is synced and the indexes are complete
+ *   `compacted`       the progress of compaction, which starts over without it
+ *   `producer-state`  a cache of what partition/ derived from the log up to some offset
  */
 import { ByteWriter } from '../base/byte-writer.ts';
 import { MalformedBytes, type ByteReader } from '../base/byte-reader.ts';

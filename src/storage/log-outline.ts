@@ -33,7 +33,7 @@ export class LogOutline {
     return this.terms.lastTerm;
   }
 
-  /** `(from, to]` each, without gaps. */
+  /** Each run covers `(from, to]`, with no gaps between them. */
   get runs(): readonly TermRun[] {
     return this.terms.toArray();
   }
@@ -49,7 +49,7 @@ export class LogOutline {
     }
   }
 
-  /** Adds what follows at the end, from the summary of a segment. */
+  /** Appends the runs and configurations from a segment's summary. */
   extend(runs: readonly TermRun[], configurations: readonly PlacedConfiguration[]): void {
     for (const { term, to } of runs) this.terms.append(to, term);
     this.placed.push(...configurations);

@@ -1,7 +1,8 @@
 /**
- * Makes the entries of one log durable. Without a journal, each write goes to the log's own files and is synced there. With
- * one, small writes go to the journal, and `settle` brings them to the files later, many at once. What is not in the files yet is
- * in `journal.entries`, and the log keeps it in memory.
+ * Makes the entries of one log durable. Without a journal, each write goes to the log's own files
+ * and is synced there. With one, small writes go to the journal, and `settle` later moves them to
+ * the files in bulk. Entries that are not in the files yet are listed in `journal.entries`, and the
+ * log keeps them in memory.
  */
 import type { Term } from '../model/ids.ts';
 import { isMarker } from '../model/gap.ts';
@@ -15,11 +16,16 @@ import type { LogSettings } from './log.ts';
 import type { Room } from './disk/room.ts';
 import type { SegmentFiles } from './segments/segment-files.ts';
 
-/** The most that one write and its sync may contain. The rest of the queue waits for the next write. */
+/** The maximum size of one synced write. The rest of the queue waits for the next write. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;
-/** A larger write is worth a sync of its own, and would only be written twice. */
+/**
+ * A larger write is worth its own sync, and going through the journal would only write it twice.
+ */
 const JOURNAL_WRITE_BYTES_MAX = 32 * 1024;
-/** While a log writes its own files, small writes go on. With so many times `settleBytes` in the journal they wait. */
+/**
+ * Small writes continue while a log is settling, until it has this multiple of `settleBytes` in the
+ * journal.
+ */
 const SETTLE_LAG_MAX = 4;
 
 export interface LogWriterModules {
@@ -30,15 +36,20 @@ export interface LogWriterModules {
   readonly journal: JournalMember | undefined;
   readonly settings: () => LogSettings;
   readonly termAt: (position: Position) => Term;
-  /** Begins to make everything up to `end` durable. */
+  /** Called when the write of everything up to `end` starts. */
   readonly writing: (end: Position) => void;
-  /** Everything up to `end` is durable, except what a change in the queue cuts off. */
+  /**
+   * Called when everything up to `end` is durable, except for entries that a queued change
+   * truncates.
+   */
   readonly persisted: (end: Position) => void;
-  /** The files have more of what the log keeps in memory. */
+  /** Called when more of the log's in-memory entries have reached its files. */
   readonly filed: () => void;
-  /** A write that `enlist` began is over. `rest` has to run before the next change. */
+  /**
+   * Called when a write started by `enlist` has finished. `rest` must run before the next change.
+   */
   readonly journaled: (rest?: () => Promise<void>) => void;
-  /** Called while a write waits for room, with retention that may free some. */
+  /** Runs retention work that may free space while a write is waiting for space. */
   readonly execute: (work: DirectoryWork) => Promise<void>;
 }
 
@@ -47,14 +58,20 @@ export class LogWriter {
   end: Position;
   /** Counts the resets, which invalidate all writes in progress. */
   resets = 0;
-  /** What the journal has is on its way to the files, while small writes go on. Rejects when that failed. */
+  /**
+   * Set while the journaled entries are being moved to the files in the background. Rejects if that
+   * fails.
+   */
   private settling: Promise<void> | undefined;
 
-  /** The append for which the reserve of a full disk has lent room, and how much. */
+  /** The append that may use part of the reserve on a full disk, and how many bytes it may use. */
   private lent: { readonly entries: readonly LogEntry[]; readonly bytes: number } | undefined;
-  /** The resets when the journal last took entries. */
+  /** The value of `resets` when the journal last took entries. */
   private resetsAtTake = 0;
-  /** Asks the journal to make the append at the front of the queue durable, if `isForJournal`. `journaled` follows. */
+  /**
+   * Asks the journal to make the append at the front of the queue durable, if `isForJournal`.
+   * `journaled` is called afterward.
+   */
   readonly enlist: () => void;
 
   private readonly modules: LogWriterModules;
@@ -78,19 +95,20 @@ export class LogWriter {
     return first?.kind === 'append' && this.journalBytesMax > 0 && isSmall(first.entries);
   }
 
-  /** How much of the append at the front of the queue the journal may take now. 0 if nothing. */
+  /** How many bytes of the append at the front of the queue the journal may take now, or 0. */
   private get journalBytesMax(): number {
     const { journal, queue, room } = this.modules;
     const { first } = queue;
     if (first?.kind !== 'append' || journal?.takesMore !== true) return 0;
     if (!room.isForRemedies) return JOURNAL_WRITE_BYTES_MAX;
     const { entries } = first;
-    // Batches may have joined since `enlist`. Markers in front of them must not wait for room with them.
+    // Batches may have been added since `enlist`. The markers in front of them must not wait for
+    // disk space along with them.
     const bytes = this.lent?.entries === entries ? this.lent.bytes : bytesOfFirstMarkers(entries);
     return Math.min(bytes, JOURNAL_WRITE_BYTES_MAX);
   }
 
-  /** `queued` is the append at the front of the queue. It may stay there, for the journal. */
+  /** `queued` is the append at the front of the queue. It may be left there for the journal. */
   async write(queued: readonly LogEntry[]): Promise<void> {
     const { journal, files, queue, settings, room } = this.modules;
     if (room.isForRemedies && !areMarkers(queued)) {
@@ -99,7 +117,7 @@ export class LogWriter {
     }
     if (!isFirst(queue, queued) || this.isForJournal) return;
     this.lent = undefined;
-    // Then the queue may have something else in front.
+    // Return after waiting, because the front of the queue may have changed by then.
     if (this.settling !== undefined) return this.settling;
     if (journal !== undefined && journal.entries.length > 0) return this.writeWithJournal(journal);
     const bytesMax = await files.prepareWrite(entryBytesOf(queued[0]!), settings());
@@ -110,19 +128,22 @@ export class LogWriter {
     this.report(resets);
   }
 
-  /** Writes what only the journal has to the files of this log. */
+  /** Writes the entries that only the journal has to this log's files. */
   async settle(): Promise<void> {
     await this.settling;
     await this.settleNow();
   }
 
-  /** Unless that could wait for the room that this work frees. */
+  /**
+   * Settles before directory work, unless settling could wait for the space that the work would
+   * free.
+   */
   async settleBefore({ mayOvertake }: DirectoryWork): Promise<void> {
     const isUrgent = mayOvertake && this.modules.room.isForRemedies;
     if (!isUrgent || this.settling !== undefined) await this.settle();
   }
 
-  /** Resolves when nothing is written behind the back of the log any more, whatever came of it. */
+  /** Resolves when the background settle has finished, whether or not it succeeded. */
   async rest(): Promise<void> {
     await this.settling?.catch(() => undefined);
   }
@@ -131,11 +152,11 @@ export class LogWriter {
     this.settling ??= this.settleNow().then(() => {
       this.settling = undefined;
     });
-    // Whoever needs the files next hears of it.
+    // The next operation that needs the files sees the error.
     this.settling.catch(() => undefined);
   }
 
-  /** Not what comes meanwhile, or it would go on for ever in small writes. */
+  /** Skips entries that arrive in the meantime, or it would continue forever in small writes. */
   private async settleNow(): Promise<void> {
     const { resets } = this;
     const { journal, files, settings } = this.modules;
@@ -145,7 +166,7 @@ export class LogWriter {
       const room = await files.prepareWrite(entryBytesOf(journal.entries[0]!), settings());
       const entries = firstOf(journal.entries, Math.min(room, WRITE_BYTES_MAX));
       await this.writeToFiles(entries, resets, journal.syncedTo);
-      // Also after a reset: until that is carried out, nothing may be written twice.
+      // Do this even after a reset, so that nothing is written twice before the reset is executed.
       journal.settledTo(files.end);
       this.modules.filed();
     }
@@ -184,7 +205,7 @@ export class LogWriter {
     return this.take(journalBytesMax);
   }
 
-  /** Returns what is left to do. */
+  /** Returns the remaining work, if any. */
   private afterJournal(isDurable: boolean): (() => Promise<void>) | undefined {
     const { resets } = this;
     if (resets !== this.resetsAtTake) return undefined;
@@ -201,7 +222,7 @@ export class LogWriter {
     return undefined;
   }
 
-  /** One write to the files takes along what only the journal has. */
+  /** Writes the queued entries to the files together with those that only the journal has. */
   private async writeWithJournal(journal: JournalMember): Promise<void> {
     const { resets } = this;
     journal.addUnwritten(this.take(WRITE_BYTES_MAX));
@@ -215,7 +236,10 @@ export class LogWriter {
     filed();
   }
 
-  /** Waits for room if the disk is full. Writes nothing if a reset came since there were so many `resets`. */
+  /**
+   * Waits for space if the disk is full. Writes nothing if the log has been reset since `resets`
+   * was read.
+   */
   private async writeToFiles(
     entries: readonly LogEntry[],
     resets: number,
@@ -237,7 +261,10 @@ export class LogWriter {
     });
   }
 
-  /** Retention only needs entries that are synced. But after a reset, the files are those of the log before it. */
+  /**
+   * Retention only needs synced entries, so it can run during the write. After a reset it must not,
+   * because the files belong to the old log.
+   */
   private async freeRoom(resets: number): Promise<void> {
     const { queue, execute } = this.modules;
     for (const work of queue.overtaking()) {
@@ -246,7 +273,10 @@ export class LogWriter {
   }
 }
 
-/** A new leader has to commit the one that opens its term, or nobody would know what retention may delete. */
+/**
+ * Markers may use the reserve, because a new leader must commit its term-start before any replica
+ * knows what retention may delete.
+ */
 function areMarkers(entries: readonly LogEntry[]): boolean {
   return entries.every(isMarker);
 }

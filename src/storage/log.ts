@@ -1,18 +1,19 @@
 /**
- * The log of one partition, for the floor above. There are two implementations, `SegmentedLog` on a disk and
- * `MemoryLog`. Both pass the same tests (test/contract/log.cases.ts).
+ * The log of one partition, as the layer above sees it. There are two implementations,
+ * `SegmentedLog` on disk and `MemoryLog`. Both pass the same tests (test/contract/log.cases.ts).
  *
- * Changes (`append`, `truncate`, `reset`) take effect in memory at once, so synchronous calls see the new log. They
- * reach the disk in the order of the calls: one write is in flight, and the next one contains everything queued in the
- * meantime. After each sync, one call of `persisted` covers all of it. After a failed write or sync the log has
- * *failed* for good: it reports this once and drops every later change.
+ * Changes (`append`, `truncate`, `reset`) take effect in memory immediately, so synchronous calls
+ * see the new log. They reach the disk in call order: one write is in flight, and the next contains
+ * everything queued in the meantime. After each sync, one call of `persisted` covers all of it.
+ * After a failed write or sync the log has *failed* permanently: it reports this once and drops all
+ * later changes.
  */
 import { offset, type Offset, type Term } from '../model/ids.ts';
 import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
 import type { Position } from '../model/position.ts';
 
 export interface LogListener {
-  /** Begins to make everything up to `end` durable. Not called by a log without files. */
+  /** Called when the write of everything up to `end` starts. Not called by a log without files. */
   writing?(end: Position): void;
   /**
    * Everything up to `position` is durable. `term` is the term of the entry that ends there. Never called for entries
@@ -24,12 +25,12 @@ export interface LogListener {
   /** Retention moved the base, and the new checkpoint is durable. */
   baseMoved(base: LogBase, logStartOffset: Offset): void;
   failed(reason: string, isDamaged: boolean): void;
-  /** The disk is full, and the log has something to write; see `obstacle`. It tries again and again. */
+  /** The log has data to write but the disk is full; see `obstacle`. It keeps retrying. */
   lacksRoom?(): void;
 }
 
 export interface Log {
-  /** What `open` found. */
+  /** The state that `open` recovered. */
   readonly recovered: RecoveredLog;
   readonly base: LogBase;
   readonly lastPosition: Position;
@@ -42,9 +43,12 @@ export interface Log {
   readonly sizeBytes: number;
   /** The size of entries that are not durable yet and are kept in memory. */
   readonly unsyncedBytes: number;
-  /** Says why the log takes no records at the moment: the disk is full. Undefined when it does. */
+  /**
+   * Why the log is temporarily not accepting records (the disk is full). Undefined if it accepts
+   * them.
+   */
   readonly obstacle: string | undefined;
-  /** It has something to write, and finds no room for it. */
+  /** True if a write is waiting for disk space. */
   readonly isWaiting: boolean;
   readonly repairer: Repairer;
   readonly rewriter: Rewriter;
@@ -64,14 +68,18 @@ export interface Log {
   ): { readonly end: Position; readonly bytes: number };
 
   /**
-   * The entries of `(from, upTo]`; both are boundaries or lie inside a gap, of which only the part between them is
-   * returned. Returns the entries directly if all are in memory. Otherwise reads the disk and verifies every checksum; rejects with LogDamage if one is wrong or the entries are gone by now.
+   * Returns the entries of `(from, upTo]`. Each bound is an entry boundary or lies inside a gap, in
+   * which case only the part of the gap within the range is returned. Returns synchronously if all
+   * entries are in memory. Otherwise it reads from disk and verifies every checksum, and rejects
+   * with LogDamage if one is wrong or the entries have been removed.
    */
   readEntries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]>;
   /**
-   * The whole batches with offsets in `[from, before)`, without markers. The first batch is returned whatever its size,
-   * the others while all together fit into `bytesMax`, or fewer where more would cost another read of the disk. The first one
-   * may begin after `from`, behind a gap; if there is none, the whole range is a gap. `from` is in [logStartOffset, before].
+   * Returns the whole batches with offsets in `[from, before)`, without markers. The first batch is
+   * returned regardless of its size. Further batches are added while the total fits in `bytesMax`,
+   * but may be omitted if they would cost another disk read. The first batch may start after `from`
+   * because of a gap. If there is no batch, the whole range is a gap. `from` must be in
+   * [logStartOffset, before].
    */
   readBatches(
     from: Offset,
@@ -94,9 +102,10 @@ export interface Log {
   endOfEpoch(epoch: Term): { readonly epoch: Term; readonly endOffset: Offset };
 
   /**
-   * Deletes whole old segments as the settings say, but nothing after `committed`. Before a segment is deleted, a
-   * checkpoint with the new base and `stateAtBase()` is synced: the state that can no longer be derived from the log
-   * then. `skippedSince` says how much of the time since a date does not count for an age.
+   * Deletes whole old segments according to the settings, but nothing after `committed`. Before a
+   * segment is deleted, a checkpoint is synced with the new base and `stateAtBase()`, the state
+   * that can then no longer be derived from the log. `skippedSince` says how much of the time since
+   * a date is excluded when computing ages.
    */
   enforceRetention(
     nowMs: number,
@@ -120,11 +129,17 @@ export interface Log {
    * synced file, moves the base to `base` and deletes the segments below it.
    */
   compactTo(base: LogBase, state: Uint8Array): Promise<void>;
-  /** The configuration in force at `position`, which lies in the log: a later one may still be truncated. */
+  /**
+   * The configuration in effect at `position`, which must be in the log. A later configuration may
+   * still be truncated.
+   */
   configurationAt(position: Position): Configuration;
   /** The settings apply from the next append or retention run on. */
   configure(settings: LogSettings): void;
-  /** Writes what is queued, then marks a clean stop, unless the files are deleted next: `isDoomed`. */
+  /**
+   * Writes the queued changes, then records a clean shutdown unless the files are about to be
+   * deleted (`isDoomed`).
+   */
   close(options?: { readonly isDoomed?: boolean }): Promise<void>;
 }
 
@@ -142,31 +157,38 @@ export const NOT_COMPACTED: Compacted = {
   horizonMs: 0,
 };
 
-/** For parts of a log that are synced and cannot be read any more. */
+/** Repairs synced ranges of a log that can no longer be read. */
 export interface Repairer {
-  /** The first of them that makes a read from `from` on fail. Undefined if it does not fail any more. */
+  /**
+   * Finds the first unreadable range that makes a read starting at `from` fail. Undefined if such a
+   * read no longer fails.
+   */
   firstUnreadable(from: Position): Promise<Stretch | undefined>;
-  /** Reads a part and leaves out damaged entries. */
+  /** Reads a range, skipping damaged entries. */
   readableOf(stretch: Stretch): Promise<readonly LogEntry[]>;
   /**
-   * Writes such a part again. `entries` are all of its entries, as this or other replicas have them. If their length differs,
-   * the whole segment is rewritten, and `fetch` supplies its other unreadable parts. Rejects with LogDamage if the entries are
-   * not what this log had, and with a DiskFault if the disk does not take them there.
+   * Rewrites an unreadable range. `entries` are all of its entries, collected from this or other
+   * replicas. If their length differs, the whole segment is rewritten, and `fetch` supplies its
+   * other unreadable ranges. Rejects with LogDamage if the entries do not match this log, and with
+   * a DiskFault if the write fails.
    */
   repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void>;
 }
 
-/** Returns all entries of a part of the log, as this or other replicas have them. */
+/** Returns all entries of a log range, collected from this or other replicas. */
 export type FetchEntries = (stretch: Stretch) => Promise<readonly LogEntry[]>;
 
-/** Returns what compaction leaves of a batch: the same bytes, fewer records in its place, or nothing. */
+/**
+ * Returns the compacted form of a batch: the same bytes, a batch with fewer records, or undefined
+ * to remove it.
+ */
 export type KeptOf = (
   batch: Uint8Array,
 ) => Uint8Array | undefined | Promise<Uint8Array | undefined>;
 
 /**
- * Called with the bytes that were read and written since the last call. Resolves when the copy may go on, with false if it is
- * to end. The log waits for that when it closes.
+ * Called with the bytes read and written since the last call. Resolves when the copy may continue,
+ * or with false if it must stop. Closing the log waits for this.
  */
 export type CopyPace = (bytes: number) => Promise<boolean>;
 
@@ -178,37 +200,40 @@ export interface SegmentView extends Stretch {
   readonly maxTimestampMs: number;
 }
 
-/** How far a log is compacted. A new log, and one that has lost this, has `NOT_COMPACTED`. */
+/**
+ * The compaction progress of a log. A new log, or one that has lost its progress, has
+ * `NOT_COMPACTED`.
+ */
 export interface Compacted {
-  /** Passes have been over everything below it. */
+  /** Compaction passes have covered everything below this offset. */
   readonly passedTo: Offset;
-  /** Below it there is at most one record of each key. Not above `passedTo`. */
+  /** Below this offset there is at most one record per key. Never above `passedTo`. */
   readonly cleanEnd: Offset;
-  /** When the last pass ended. Wall clock; 0: never. */
+  /** The wall clock time at which the last pass ended, or 0 if there was none. */
   readonly lastPassMs: number;
-  /** The offset of the last tombstone that a pass has kept. -1: there is none. */
+  /** The offset of the last tombstone that a pass has kept, or -1 if there is none. */
   readonly lastDeletion: number;
   /** When the tombstones need another pass, to set their delete horizon or to remove them. */
   readonly horizonMs: number;
 }
 
 /**
- * Compacts segments that are no longer written. Removed batches leave gaps, which older versions take for damage. So ask only
- * when no older version can come to read the log, here or on another replica.
+ * Compacts closed segments. Removed batches leave gaps, which older versions treat as damage, so
+ * use this only when no older version can read the log, on this replica or any other.
  */
 export interface Rewriter {
   /** The closed segments from `from` on that are committed. Undefined if there is none. */
   next(from: Position, committed: Position): Stretch | undefined;
-  /** Those that are no longer written. */
+  /** The closed segments. */
   readonly closed: readonly SegmentView[];
-  /** The one that is written, unless it has no records. */
+  /** The active segment, unless it has no records. */
   readonly open: SegmentView | undefined;
-  /** Closes the segment that is written, with all that the log had by now. */
+  /** Closes the active segment after writing everything appended so far. */
   closeOpen(): Promise<void>;
   /** True while any log on the same disk is syncing appends. */
   readonly hasClientWrites: boolean;
   readonly compacted: Compacted;
-  /** Resolves when it is durable. */
+  /** Resolves when the progress is durable. */
   setCompacted(compacted: Compacted): Promise<void>;
   /**
    * Reads the next few batches of closed segments that have offsets from `from` on, at most up to `to`. Continue at `next`.
@@ -219,8 +244,9 @@ export interface Rewriter {
     to: Position,
   ): Promise<{ readonly batches: readonly Uint8Array[]; readonly next: Offset }>;
   /**
-   * Replaces the first segments of such a stretch by one with what `keptOf` leaves: as many as fit. Resolves with the end of
-   * the last of them, or with undefined if they changed meanwhile: then nothing has happened. Rejects with LogDamage if they
+   * Replaces the first segments of a range from `next`, as many as fit, with one segment that has
+   * what `keptOf` returns. Resolves with the end of the last replaced segment, or with undefined if
+   * the segments changed in the meantime and nothing was done. Rejects with LogDamage if they
    * cannot be read, and with a DiskFault if the disk has too little space.
    */
   rewrite(stretch: Stretch, keptOf: KeptOf, pace?: CopyPace): Promise<Position | undefined>;
@@ -235,14 +261,14 @@ export interface LogSettings {
 }
 
 /**
- * The disk did not return what was written to it. Such bytes are never served. Kind `gone` is no damage: a truncation,
- * retention or a reset removed the bytes while they were being read.
+ * The disk did not return what was written to it. Such bytes are never served. Kind `gone` is not
+ * damage: a truncation, retention or a reset removed the bytes while they were being read.
  */
 export class LogDamage extends Error {
   override readonly name = 'LogDamage';
 
   readonly kind: 'damaged' | 'gone';
-  /** How far a read of the log came. */
+  /** The position that the failed read had reached. */
   readonly at: Position | undefined;
 
   constructor(message: string, kind: 'damaged' | 'gone' = 'damaged', at?: Position) {

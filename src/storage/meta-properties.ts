@@ -1,7 +1,7 @@
 /**
- * `meta.properties` says which broker a data directory belongs to. It is written once, and again when all brokers have got
- * new addresses (new-addresses.ts), as text in the form of Kafka's
- * file with this name. The last line is a checksum of the lines before it.
+ * `meta.properties` says which broker a data directory belongs to. It is written once, and again
+ * when all brokers get new addresses (new-addresses.ts). It is a text file in the format of Kafka's
+ * file of the same name. The last line is a checksum of the lines before it.
  */
 import { isUuidText } from '../base/uuid.ts';
 import { NODE_ID_MAX, nodeId, uuid, type NodeId, type Uuid } from '../model/ids.ts';
@@ -14,9 +14,15 @@ import { StorageRefused } from './storage-refused.ts';
 
 export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
-/** What this version writes. It reads all before it, and allows the versions at work that read those (directory-format.ts). */
+/**
+ * The format that this version writes. It also reads all earlier formats, which remain usable by
+ * older versions (directory-format.ts).
+ */
 export const FORMAT_VERSION = 5;
-/** Added to the version while there are thread journals: a version that would overlook them refuses the directory. */
+/**
+ * Added to the version while there are thread journals, so that versions that would overlook them
+ * reject the directory.
+ */
 const WITH_JOURNALS = 1000;
 const PORT_MAX = 65_535;
 
@@ -25,13 +31,22 @@ export interface MetaProperties {
   readonly clusterId: Uuid;
   readonly nodeId: NodeId;
   readonly directoryId: Uuid;
-  /** Each format chooses a new one, so a wiped directory is not taken for the old one (host/peers/peer-identity.ts). */
+  /**
+   * Generated each time the directory is formatted, so that a wiped directory is not mistaken for
+   * the old one (host/peers/peer-identity.ts).
+   */
   readonly formatId: Uuid;
-  /** The first voters of the metadata partition; for a broker that joined later, the brokers that it asks first. */
+  /**
+   * The initial voters of the metadata partition. For a broker that joined later, the brokers that
+   * it contacts first.
+   */
   readonly voters: readonly MetaVoter[];
-  /** Where brokers are that are not among these. Older versions skip it. */
+  /** The addresses of brokers that are not in `voters`. Older versions ignore this field. */
   readonly others?: readonly MetaContact[];
-  /** What the brokers of this cluster understood when it was made (metadata/level.ts). Absent: 0. */
+  /**
+   * The metadata level that the brokers supported when the cluster was created (metadata/level.ts).
+   * Defaults to 0.
+   */
   readonly metadataLevel?: number;
   /** Thread journals of an earlier version, which may hold acknowledged records (host/files/thread-journals.ts). */
   readonly journals?: readonly string[];
@@ -83,8 +98,8 @@ export async function formatDirectory(
 }
 
 /**
- * Makes a formatted directory that of another broker, as long as none has started with it: then nobody was promised
- * anything. Otherwise it gives false and changes nothing.
+ * Reformats a directory for another broker if no broker has ever started with it, and so nothing
+ * has been promised. Otherwise returns false and changes nothing.
  */
 export async function formatUnused(
   disk: Disk,
@@ -230,7 +245,7 @@ function readNodeId(text: string | undefined, path: string): NodeId {
   return nodeId(Number(text));
 }
 
-/** Refuses an address that could not be read back. */
+/** Rejects an address that could not be parsed back. */
 export function checkVoter(voter: MetaContact): void {
   const isHost = /^[^\s,=@]+$/.test(voter.host);
   const isPort = Number.isInteger(voter.port) && voter.port >= 0 && voter.port <= PORT_MAX;

@@ -1,6 +1,6 @@
 /**
- * Writes into the directory of a stopped broker where the brokers of its cluster are now. When all of them have moved,
- * nobody is left from whom they could learn it.
+ * Writes the new addresses of a cluster's brokers into the directory of a stopped broker. This is
+ * needed when all brokers have moved, because none of them could learn the addresses from another.
  */
 import type { NodeId } from '../model/ids.ts';
 import type { Disk } from '../platform/disk.ts';
@@ -14,7 +14,7 @@ import {
   type MetaProperties,
 } from './meta-properties.ts';
 
-/** Brokers that are not among `places` stay where they were. */
+/** Brokers that are not in `places` keep their addresses. */
 export async function writeAddresses(
   disk: Disk,
   directory: string,

@@ -6,9 +6,12 @@ import type { Segment } from './segments/segment.ts';
 
 export interface RetentionQuestion {
   readonly nowMs: number;
-  /** How much of the time since a date does not count for an age. */
+  /** How much of the time since a date is excluded when computing ages. */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
-  /** Everything up to here is committed, and durable on this broker. Nothing after it may be deleted. */
+  /**
+   * Everything up to this position is committed and durable on this broker. Nothing after it may be
+   * deleted.
+   */
   readonly limit: Position;
   readonly settings: LogSettings;
 }
@@ -34,9 +37,9 @@ export function segmentsToDrop(segments: readonly Segment[], question: Retention
 }
 
 /**
- * How many of the oldest segments end before `startOffset`. A segment that ends exactly there stays until retention
- * takes it: while the log begins below `startOffset`, a restart can tell that the records between were deleted on
- * request and not by age.
+ * How many of the oldest segments end before `startOffset`. A segment that ends exactly at that
+ * offset is left for retention to delete: as long as the log's files start below `startOffset`, a
+ * restart can tell that the records in between were deleted on request and not by age.
  */
 export function segmentsBelow(
   segments: readonly Segment[],

@@ -28,19 +28,25 @@ export interface SegmentedLogOptions {
   /** The limit for all logs of a broker together. */
   readonly cacheBudget?: CacheBudget;
   readonly indexIntervalBytes?: number;
-  /** No older version has used the data directory or ever will, so the log may write what these would misread. */
+  /**
+   * True if older versions cannot use the data directory, so the log may write data that they would
+   * misread.
+   */
   readonly isClosedToOlder?: boolean;
   /** If set, the state machine decides what to delete, with `compactTo`. */
   readonly hasStateMachine?: boolean;
   /** Shared by all logs of a broker. Without it, each write goes to the log's own files. */
   readonly journal?: Journal;
-  /** Shared by all logs whose records wait while the disk is full. What frees room uses it. */
+  /**
+   * Shared by all logs whose records wait while the disk is full. Used by operations that free
+   * space.
+   */
   readonly reserve?: ReservedRoom;
   /** Shared by all logs of a broker. Without it, the log opens a few of its own. */
   readonly readHandles?: ReadHandles;
 }
 
-/** The disk for what frees room. */
+/** The Disk for operations that free space. */
 export function remediesOf({ disk, reserve }: SegmentedLogOptions): Disk {
   return reserve?.remedies ?? disk;
 }

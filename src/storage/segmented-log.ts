@@ -1,11 +1,12 @@
 /**
- * A log on a disk. Every change takes effect in memory at once, and a queue brings it to the files, with one synced write
- * at a time (log.ts). The newest entries are read from memory, older ones from the files.
+ * A log on disk. Every change takes effect in memory immediately, and a queue writes it to the
+ * files, one synced write at a time (log.ts). The newest entries are read from memory, older ones
+ * from the files.
  *
  *   [ base ........ cold: on the disk, synced ........ recent.start ... in memory ... lastPosition ]
  *
- * With a journal, small writes go there first, and are synced with those of other partitions. They stay in memory until
- * `settle` has written them to the files of this log.
+ * With a journal, small writes go to the journal first and are synced together with those of other
+ * partitions. They stay in memory until `settle` has written them to this log's files.
  */
 import { invariant } from '../base/invariant.ts';
 import { offset, type Offset, type Term } from '../model/ids.ts';
@@ -49,7 +50,10 @@ const TAIL_CACHE_BYTES = 4 * 1024 * 1024;
 export const INDEX_INTERVAL_BYTES = 4096;
 const OWN_READ_HANDLES = 4;
 const IN_ITS_TURN = { mayOvertake: false };
-/** Retention may run before a write that waits for room, because it can free some. Readers wait for what is mended. */
+/**
+ * Retention may overtake a write that is waiting for space, because it can free some. So may a
+ * repair, because readers are waiting for it.
+ */
 const BEFORE_OTHERS = { mayOvertake: true };
 
 export class SegmentedLog implements Log {
@@ -61,13 +65,13 @@ export class SegmentedLog implements Log {
   private start: LogStart;
   private last: Position;
   private synced: Position;
-  /** The bytes behind `synced`. A field, because every step of the replica asks for it. */
+  /** The bytes after `synced`. Cached in a field because the replica reads it on every step. */
   private unsynced = 0;
   private outline: LogOutline;
   private settings: LogSettings;
   private listener: LogListener | undefined;
   private failure: string | undefined;
-  /** A change is on its way to the disk, and the next one follows when it has ended. */
+  /** True while a change is being written. The next one starts when it has finished. */
   private isBusy = false;
   private onIdle: (() => void) | undefined;
   private closing: Promise<void> | undefined;
@@ -146,7 +150,7 @@ export class SegmentedLog implements Log {
       settings: () => this.settings,
       termAt: (position) => this.outline.termAt(position)!,
       writing: (end) => {
-        // What the journal had was reported before.
+        // Entries from the journal have already been reported.
         if (isBefore(this.synced, end)) this.listener?.writing?.(end);
       },
       persisted: (end) => this.reportPersisted(end),
@@ -167,7 +171,7 @@ export class SegmentedLog implements Log {
     return new SegmentedLog(options, recovered, journal);
   }
 
-  /** The entries that an earlier process had only in the journal. */
+  /** Loads the entries that an earlier process had written only to the journal. */
   private takeOver(): void {
     if (this.journal === undefined) return;
     const files = { end: this.last, term: this.outline.lastTerm };
@@ -175,7 +179,10 @@ export class SegmentedLog implements Log {
     for (const entry of entries) this.takeIn(entry);
   }
 
-  /** Work runs when everything before it is in the files. On a full disk it would only wait; the journal asks again. */
+  /**
+   * Queues empty work, which forces all earlier entries into the files. Skipped on a full disk,
+   * where it would only wait; the journal asks again later.
+   */
   private settleSoon(): void {
     if (!this.room.isForRemedies) this.work(() => Promise.resolve()).catch(() => undefined);
   }
@@ -408,7 +415,7 @@ export class SegmentedLog implements Log {
     }
   }
 
-  /** The start of the log without its first segments. */
+  /** The base that the log would have without its first `count` segments. */
   private baseBehind(count: number): LogBase {
     const { segments } = this.files;
     const position = segments[count]?.start ?? segments[count - 1]!.end;
@@ -448,7 +455,7 @@ export class SegmentedLog implements Log {
     else void this.drain();
   }
 
-  /** Carries out changes until there is none, or the journal can take the next one. */
+  /** Executes changes until the queue is empty or the journal can take the next one. */
   private async drain(first?: () => Promise<void>): Promise<void> {
     const { queue, writer } = this;
     try {
@@ -494,7 +501,7 @@ export class SegmentedLog implements Log {
     }
   }
 
-  /** Does not report anything after a truncation that the disk has not carried out yet. */
+  /** Reports nothing beyond a truncation that has not reached the disk yet. */
   private reportPersisted(diskEnd: Position): void {
     const position = this.queue.cutAt(diskEnd);
     if (isAtOrBefore(position, this.synced)) return;
@@ -505,7 +512,10 @@ export class SegmentedLog implements Log {
     this.listener?.persisted(position, term);
   }
 
-  /** A batch that stays a while costs more than its memory: only a collection of the whole heap frees it. */
+  /**
+   * Evicts unread entries early, because a batch that stays in memory for a while can only be freed
+   * by a full garbage collection.
+   */
   private filed(): void {
     if (!this.recent.hasReader(this.tailCacheBytes)) this.keepRecent(0);
     this.options.cacheBudget?.loosened(this.cached);
@@ -525,7 +535,7 @@ export class SegmentedLog implements Log {
     this.unsynced = isSamePosition(position, this.last) ? 0 : this.recent.bytesAfter(position);
   }
 
-  /** Up to here the files of this log have what the log has in memory. */
+  /** The position up to which this log's files match the log in memory. */
   private get readableEnd(): Position {
     return earlier(this.synced, this.files.end);
   }
@@ -554,7 +564,7 @@ export class SegmentedLog implements Log {
       if (this.failure === undefined && !isDoomed) {
         const step = (): Promise<void> =>
           this.writer.settle().then(() => this.files.lock.run(() => this.files.stopCleanly()));
-        // Everything is durable already, so a stop succeeds whatever the disk says.
+        // Everything is already durable, so disk errors do not fail the shutdown.
         await unless(isDiskFault, step, this.options, 'log-clean-stop-not-written');
       }
     } finally {

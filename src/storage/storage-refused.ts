@@ -1,4 +1,7 @@
-/** A data directory that may not be used. The message is one sentence for a person, with the next step. */
+/**
+ * A data directory that must not be used. The message is one sentence for the operator and includes
+ * the next step.
+ */
 export class StorageRefused extends Error {
   override readonly name = 'StorageRefused';
 }

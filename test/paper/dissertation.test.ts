@@ -1,5 +1,6 @@
-// Goal: the optional parts that we have: 3.10 leadership transfer, 4.2.3 stickiness, 6.2 CheckQuorum, 9.6 PreVote.
-// Method: one server whose peers the test plays; several servers where they must come to agree.
+// Goal: the optional features from the dissertation that Flotilla implements: 3.10 leadership
+// transfer, 4.2.3 stickiness, 6.2 CheckQuorum, 9.6 PreVote. Method: one server with scripted peers,
+// or several servers where they must converge.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import {
@@ -51,7 +52,7 @@ describe('3.10 leadership transfer', () => {
     ]);
   });
 
-  it('the flag passes the stickiness of those who hear the leader, and of the leader', () => {
+  it('the transfer flag overrides the stickiness of the followers and of the leader', () => {
     const flag = { isLeadershipTransfer: true };
     const follower = new LoneServer({ term: 1 });
     follower.receive(2, appendEntries({ term: 1 }));
@@ -75,7 +76,7 @@ describe('3.10 leadership transfer', () => {
     expect(server.effects('transfer-ended')).toMatchObject([{ to: 2, outcome: 'timed-out' }]);
   });
 
-  it('ends as done when the target is heard as leader, as refused when another one is', () => {
+  it('ends as done when the target becomes leader, and as rejected when another server does', () => {
     for (const [winner, outcome] of [
       [2, 'done'],
       [3, 'refused'],
@@ -87,7 +88,7 @@ describe('3.10 leadership transfer', () => {
     }
   });
 
-  it('is refused to a server that cannot lead, while another one runs, and by who does not lead', () => {
+  it('is rejected for an ineligible target, during another transfer, and on a server that is not the leader', () => {
     const server = leader();
     transfer(server, 4);
     transfer(server, 2);
@@ -103,14 +104,14 @@ describe('3.10 leadership transfer', () => {
     expect(follower.effects('transfer-ended')).toMatchObject([{ outcome: 'refused' }]);
   });
 
-  it('to oneself it is done at once', () => {
+  it('a transfer to the leader itself completes immediately', () => {
     const server = leader();
     transfer(server, 1);
     expect(server.effects('transfer-ended')).toMatchObject([{ to: 1, outcome: 'done' }]);
     expect(server.raft.canPropose()).toBe('yes');
   });
 
-  it('a whole transfer loses nothing and takes less than a heartbeat', () => {
+  it('a complete transfer loses no entries and takes less than a heartbeat interval', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     world.propose(1);
@@ -122,7 +123,7 @@ describe('3.10 leadership transfer', () => {
   });
 });
 
-describe('6.2 CheckQuorum, and the own disk', () => {
+describe('6.2 CheckQuorum and a stalled disk', () => {
   it('"a leader steps down if an election timeout elapses without a successful round of heartbeats to a majority of its cluster"', () => {
     const server = leader();
     server.tick(58);
@@ -132,7 +133,7 @@ describe('6.2 CheckQuorum, and the own disk', () => {
     expect(server.effects('role-changed').at(-1)).toMatchObject({ reason: 'quorum-lost' });
   });
 
-  it('one follower of two that answers is enough', () => {
+  it('responses from one of two followers are enough', () => {
     const server = leader();
     for (let i = 0; i < 10; i += 1) {
       server.tick(30);
@@ -141,7 +142,7 @@ describe('6.2 CheckQuorum, and the own disk', () => {
     expect(server.raft.role).toBe('leader');
   });
 
-  it('a leader whose own disk does not answer for an election time-out steps down, and does not campaign before it does', () => {
+  it('a leader whose disk stalls for an election timeout steps down and does not campaign until the disk responds', () => {
     const server = leader();
     server.world.hold(1);
     server.propose();
@@ -165,13 +166,13 @@ describe('4.2.3 stickiness', () => {
     expect(server.raft.currentTerm).toBe(1);
   });
 
-  it('a leader counts as alive for itself too', () => {
+  it('stickiness also applies to the leader itself', () => {
     const server = leader();
     expect(server.receive(3, requestVote(5, '(9,0)^4'))).toEqual([]);
     expect(server.raft).toMatchObject({ role: 'leader', currentTerm: 1 });
   });
 
-  it('a leader that campaigns itself, after a restart, no longer leads: it is answered', () => {
+  it('a former leader that campaigns after a restart gets a response', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     expect(server.receive(2, requestVote(2, '(0,0)^0', { isPreVote: true }))).toEqual([
@@ -179,7 +180,7 @@ describe('4.2.3 stickiness', () => {
     ]);
   });
 
-  it('a follower whose connection to its leader closed counts it as heard no longer, and campaigns soon', () => {
+  it('a follower whose connection to the leader closes stops treating it as alive and campaigns soon', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.world.step(1, { kind: 'peer-disconnected', peer: nodeId(3) });
@@ -191,7 +192,7 @@ describe('4.2.3 stickiness', () => {
     expect(server.tick(15)).toContain('3: PreVote term 2 log (0,0)^0');
   });
 
-  it('... but not when it hears the leader again before that', () => {
+  it('... unless it hears from the leader again first', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.world.step(1, { kind: 'peer-disconnected', peer: nodeId(2) });
@@ -214,7 +215,7 @@ describe('9.6 PreVote', () => {
     expect(server.raft).toMatchObject({ role: 'candidate', currentTerm: 5, votedFor: 1 });
   });
 
-  it('a pre-vote is no vote: a server may grant many, and its term and vote stay', () => {
+  it('a server may grant many pre-votes without changing its term or vote', () => {
     const server = new LoneServer({ term: 4 });
     for (const id of [2, 3, 2]) {
       expect(server.receive(id, requestVote(5, '(0,0)^0', { isPreVote: true }))).toEqual([
@@ -224,7 +225,7 @@ describe('9.6 PreVote', () => {
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 4, votedFor: undefined });
   });
 
-  it("a refused pre-vote changes nobody's term; a pre-candidate that sees a higher term in it adopts it", () => {
+  it('a rejected pre-vote changes no term, but a pre-candidate adopts a higher term from the rejection', () => {
     const voter = new LoneServer({ term: 6, log: '6' });
     expect(voter.receive(2, requestVote(5, '(9,0)^4', { isPreVote: true }))).toEqual([
       '2: PreVote refused, term 6',
@@ -235,14 +236,14 @@ describe('9.6 PreVote', () => {
     expect(asker.raft).toMatchObject({ role: 'follower', currentTerm: 6 });
   });
 
-  it('a pre-vote for a term that is reached already is refused', () => {
+  it('a pre-vote for a term that the server has already reached is rejected', () => {
     const server = new LoneServer({ term: 5 });
     expect(server.receive(2, requestVote(5, '(9,0)^4', { isPreVote: true }))).toEqual([
       '2: PreVote refused, term 5',
     ]);
   });
 
-  it('answers to an earlier round do not count for a later one', () => {
+  it('responses to an earlier round do not count for a later one', () => {
     const server = new LoneServer({ term: 4 });
     server.tick(35);
     server.receive(2, vote(4, true, true));
@@ -263,7 +264,7 @@ describe('9.6 PreVote', () => {
     expect(world.raft(3)).toMatchObject({ role: 'follower', currentTerm: 1, leader: 1 });
   });
 
-  it('a server that did reach a higher term is let back in: it refuses the leader with that term, and a new election follows', () => {
+  it('a server that did reach a higher term rejoins by rejecting the leader with that term, which triggers an election', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     world.boot(3, { term: 9 });
@@ -273,7 +274,7 @@ describe('9.6 PreVote', () => {
     for (const id of [1, 2, 3]) expect(world.raft(id).leader).toBe(leaderId);
   });
 
-  it('a partial partition elects a stable leader: the two that reach everybody agree, and the term does not climb', () => {
+  it('a partial partition yields a stable leader: the two fully connected servers agree, and the term stops increasing', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     // 1 and 3 cannot talk to each other; 2 can talk to both.

@@ -1,4 +1,5 @@
-// Goal: section 5.1 of the Raft paper, a test a sentence. Method: one server, whose peers the test plays.
+// Goal: section 5.1 of the Raft paper, one test per sentence. Method: one server with scripted
+// peers.
 import { describe, expect, it } from 'vitest';
 import {
   LoneServer,
@@ -56,13 +57,13 @@ describe('5.1 terms', () => {
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 9, leader: undefined });
   });
 
-  it('... and by a refused vote', () => {
+  it('... and by a rejected vote', () => {
     const server = candidate();
     server.receive(3, vote(9, false));
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 9 });
   });
 
-  it('"if a server receives a request with a stale term number, it rejects the request", and says its own term', () => {
+  it('"if a server receives a request with a stale term number, it rejects the request", and reports its own term', () => {
     const server = new LoneServer({ term: 5, log: '5' });
     expect(server.receive(2, appendEntries({ term: 4, entries: 's4' }))).toEqual([
       '2: rejected, term 5 prev (0,0)^0 hint (0,0)^0',
@@ -95,7 +96,7 @@ describe('5.1 terms', () => {
     ]);
   });
 
-  it('a term is an int32: nobody campaigns beyond it, and no message of a greater one is taken', () => {
+  it('a term is an int32: no server campaigns beyond the maximum, and messages with a greater term are ignored', () => {
     const server = new LoneServer({ term: 0x7fff_ffff });
     server.tick(100);
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 0x7fff_ffff });

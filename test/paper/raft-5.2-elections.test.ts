@@ -1,4 +1,5 @@
-// Goal: section 5.2 of the Raft paper, a test a sentence. Method: one server, whose peers the test plays.
+// Goal: section 5.2 of the Raft paper, one test per sentence. Method: one server with scripted
+// peers.
 import { describe, expect, it } from 'vitest';
 import { LoneServer, appendEntries, requestVote, vote } from '../support/raft-messages.ts';
 import { RaftWorld, voters } from '../support/raft-world.ts';
@@ -72,7 +73,7 @@ describe('5.2 leader election', () => {
     { refused: [2, 3], role: 'follower' },
     { refused: [2], role: 'candidate' },
   ])(
-    'a candidate that cannot win any more gives up ($refused of 3: $role)',
+    'a candidate that can no longer win gives up ($refused of 3: $role)',
     ({ refused, role }) => {
       const server = candidate();
       for (const id of refused) server.receive(id, vote(1, false));
@@ -80,14 +81,14 @@ describe('5.2 leader election', () => {
     },
   );
 
-  it('a vote that is said twice counts once', () => {
+  it('a duplicate vote counts once', () => {
     const server = candidate(5);
     server.receive(2, vote(1, true));
     server.receive(2, vote(1, true));
     expect(server.raft.role).toBe('candidate');
   });
 
-  it('a vote of somebody who is no voter does not count', () => {
+  it('a vote from a non-voter does not count', () => {
     const server = candidate(3);
     server.receive(4, vote(1, true));
     server.receive(5, vote(1, true));
@@ -107,7 +108,7 @@ describe('5.2 leader election', () => {
     ]);
   });
 
-  it('... also across a restart', () => {
+  it('... even across a restart', () => {
     const server = new LoneServer();
     server.receive(2, requestVote(1, '(0,0)^0'));
     server.world.crash(1);
@@ -152,7 +153,7 @@ describe('5.2 leader election', () => {
     expect(world.leader).toBeDefined();
   });
 
-  it('"Raft uses randomized election timeouts": the time-out is the one that the host drew, anew for each election', () => {
+  it('"Raft uses randomized election timeouts": the host picks a new timeout for each election', () => {
     const draws = [31, 47, 58];
     const world = new RaftWorld({
       servers: 3,
@@ -171,7 +172,7 @@ describe('5.2 leader election', () => {
     expect(world.take(1).length).toBe(before);
   });
 
-  it('granting a vote and hearing the leader restart the timer; refusing a vote does not (Figure 2)', () => {
+  it('granting a vote and hearing from the leader restart the timer; rejecting a vote does not (Figure 2)', () => {
     const server = new LoneServer({ term: 1, log: '1' });
     server.tick(30);
     server.receive(2, requestVote(2, '(0,0)^0'));

@@ -1,5 +1,5 @@
-// Goal: section 5.3 of the Raft paper and the AppendEntries rules of Figure 2, a test a sentence.
-// Method: one server whose peers the test plays; several servers where logs must come to agree.
+// Goal: section 5.3 of the Raft paper and the AppendEntries rules of Figure 2, one test per
+// sentence. Method: one server with scripted peers, or several servers where logs must converge.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/position.ts';
 import { LoneServer, appendEntries, rejected, success } from '../support/raft-messages.ts';
@@ -109,7 +109,7 @@ describe('5.3 log replication: the leader', () => {
     }
   });
 
-  it('"AppendEntries RPCs [are] idempotent": repeated or late answers change nothing', () => {
+  it('"AppendEntries RPCs [are] idempotent": duplicate or late responses change nothing', () => {
     const server = activeLeader();
     server.propose();
     server.receive(2, success(1, '(1,0)'));
@@ -120,7 +120,7 @@ describe('5.3 log replication: the leader', () => {
     expect(server.raft.describe()).toEqual(before);
   });
 
-  it('matchIndex beyond the own log is no answer to anything, and is ignored', () => {
+  it("a matchIndex beyond the end of the leader's log is ignored", () => {
     const server = activeLeader();
     server.receive(2, success(1, '(99,0)'));
     expect(showPosition(server.raft.followers()[0]!.match)).toBe('(0,1)');
@@ -182,13 +182,13 @@ describe('5.3 log replication: the follower', () => {
     },
   );
 
-  it('... the last entry of THIS message, never the end of the own log, which may hold what another leader left (!)', () => {
+  it("... the last entry of THIS message, never the end of the follower's log, which may hold another leader's entries (!)", () => {
     const server = new LoneServer({ term: 2, log: '1 2 2' });
     server.receive(2, appendEntries({ term: 3, prev: '(1,0)^1', commit: '(3,0)' }));
     expect(showPosition(server.raft.commitIndex)).toBe('(1,0)');
   });
 
-  it('a stale, shorter request truncates nothing, and takes no commit back', () => {
+  it('a stale, shorter request truncates nothing and does not lower the commit index', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1, entries: 's1 1 1', commit: '(1,0)' }));
     expect(server.receive(2, appendEntries({ term: 1, entries: 's1 1' }))).toEqual([
@@ -198,7 +198,7 @@ describe('5.3 log replication: the follower', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(1,0)');
   });
 
-  it('entries that arrive before those in front of them are refused, and fit afterwards', () => {
+  it('entries that arrive out of order are rejected, and accepted once the earlier ones are there', () => {
     const server = new LoneServer({ term: 1 });
     const first = appendEntries({ term: 1, entries: 's1 1' });
     const second = appendEntries({ term: 1, prev: '(1,0)^1', entries: '1' });
@@ -207,7 +207,7 @@ describe('5.3 log replication: the follower', () => {
     expect(server.receive(2, second)).toEqual(['2: success, term 1 match (2,0)']);
   });
 
-  it('a request whose entries do not line up, or are of a later term than its own, is dropped', () => {
+  it('a request is dropped if its entries are not contiguous or have a later term than the request', () => {
     const server = new LoneServer({ term: 1 });
     const gap = appendEntries({ term: 1, entries: 's1 1 1' });
     const broken = { ...gap, entries: [gap.entries[0]!, gap.entries[2]!] };
@@ -218,7 +218,7 @@ describe('5.3 log replication: the follower', () => {
   });
 });
 
-describe('5.3 log replication: the logs come to agree', () => {
+describe('5.3 log replication: the logs converge', () => {
   it.each([
     ['a', '1 1 1 4 4 5 5 6 6'],
     ['b', '1 1 1 4'],

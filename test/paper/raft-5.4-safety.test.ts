@@ -1,4 +1,5 @@
-// Goal: section 5.4 of the Raft paper, a test a sentence. Method: one server, whose peers the test plays.
+// Goal: section 5.4 of the Raft paper, one test per sentence. Method: one server with scripted
+// peers.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/position.ts';
 import { LoneServer, requestVote, success } from '../support/raft-messages.ts';
@@ -34,7 +35,7 @@ describe('5.4.1 election restriction', () => {
     },
   );
 
-  it('(!) markers and ordinals count: an equal offset and an equal last term are not yet an equal log', () => {
+  it('(!) markers and ordinals count: logs with the same offset and last term can still differ', () => {
     const server = new LoneServer({ term: 2, log: '1 s2 c2:1,2,3' });
     expect(server.receive(2, requestVote(3, '(1,1)^2'))).toEqual([
       '2: RequestVote refused, term 3',
@@ -71,7 +72,7 @@ describe('5.4.2 committing entries from previous terms', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(2,1)');
   });
 
-  it('a leader serves nobody before that: it does not know yet what is committed', () => {
+  it('a leader does not serve requests until then, because it does not know what is committed', () => {
     const server = new LoneServer({ term: 2, log: '1 2' });
     server.elect(2);
     expect(server.raft.isServing()).toBe(false);

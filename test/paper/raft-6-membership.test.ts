@@ -1,5 +1,5 @@
-// Goal: section 6 of the Raft paper, sentence by sentence.
-// Method: one server whose peers the test plays, with a log that holds configurations; or several servers in a world.
+// Goal: section 6 of the Raft paper, sentence by sentence. Method: one server with scripted peers
+// and a log that holds configurations, or several servers in a simulated group.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { showPosition } from '../../src/model/position.ts';
@@ -76,7 +76,7 @@ describe('6 joint consensus', () => {
     expect(server.raft.configuration).toEqual(configurationFrom('1,2,3+4'));
   });
 
-  it('... and reads it again after a truncation', () => {
+  it('... and reverts to the previous one after a truncation', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>3,4 c1:3,4' });
     expect(server.raft.configuration).toEqual(voters(3, 4));
     server.receive(2, appendEntries({ term: 2, prev: '(0,2)^1', entries: 's2' }));
@@ -85,7 +85,7 @@ describe('6 joint consensus', () => {
     expect(server.raft.configuration).toEqual(voters(1, 2, 3));
   });
 
-  it('... also a leader that appended it and was deposed', () => {
+  it('... even on a leader that appended it and was deposed', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '2,3,4');
     world.take();
@@ -148,7 +148,7 @@ describe('6 joint consensus', () => {
     expect(showPosition(server.raft.commitIndex)).toBe(isCommitted ? '(0,3)' : '(0,0)');
   });
 
-  it('CheckQuorum asks both majorities too', () => {
+  it('CheckQuorum requires both majorities too', () => {
     const server = leaderWith('s1 c1:1,2,3>3,4,5', 2, 3, 4);
     server.tick(59);
     for (const id of [2, 3]) server.receive(id, success(2, '(0,0)'));
@@ -206,7 +206,7 @@ describe('6 joint consensus', () => {
     expect(server.raft.configuration).toEqual(voters(1, 2, 4));
   });
 
-  it('... also a leader that did not begin the change', () => {
+  it('... even by a leader that did not start the change', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '2,3,4');
     world.stabilize(({ from, to }) => from === 1 && to === 2);
@@ -254,7 +254,7 @@ describe('6 new servers', () => {
     expect(world.raft(1).membershipBlocker(next)).toBeUndefined();
   });
 
-  it('(!) a learner votes when asked, and follows whoever leads: it may be a voter in a configuration that it lacks', () => {
+  it('(!) a learner votes when asked and follows any leader, since it may be a voter in a configuration that it lacks', () => {
     const learner = new LoneServer({ term: 1 }, configurationFrom('2,3+1'));
     expect(learner.receive(5, requestVote(2, '(0,0)^0'))).toEqual([
       '5: RequestVote granted, term 2',
@@ -271,7 +271,7 @@ describe('6 new servers', () => {
     expect(newcomer.tick(100)).toEqual([]);
   });
 
-  it('a voter is a node AND its directory: a wiped disk neither campaigns nor counts', () => {
+  it('a voter is identified by node AND directory: a wiped disk neither campaigns nor counts', () => {
     const world = new RaftWorld({ servers: 3 });
     const [one, ...others] = voters(1, 2, 3).voters;
     const earlier = { ...one!, directoryId: others[0]!.directoryId };
@@ -329,7 +329,7 @@ describe('6 removed servers', () => {
     expect(world.raft(1)).toMatchObject({ role: 'leader', currentTerm: 1 });
   });
 
-  it('whose removal is committed, as far as they know, do not even campaign', () => {
+  it('do not campaign once they know that their removal is committed', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>2,3 c1:2,3' });
     server.receive(2, appendEntries({ term: 1, prev: '(0,3)^1', commit: '(0,3)' }));
     expect(server.tick(200)).toEqual([]);

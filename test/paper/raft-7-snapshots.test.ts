@@ -1,5 +1,5 @@
-// Goal: section 7 of the Raft paper, InstallSnapshot, for a log that begins anew at a base.
-// Method: one server whose peers the test plays.
+// Goal: section 7 of the Raft paper, InstallSnapshot, for a log that is reset to a base. Method:
+// one server with scripted peers.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/position.ts';
 import {
@@ -44,7 +44,7 @@ describe('7 log compaction: the leader', () => {
     expect(server.effects('send-snapshot')).toEqual([{ kind: 'send-snapshot', to: 3, term: 3 }]);
   });
 
-  it('(!) ... also to one that ends at the very position of the base, but in another term', () => {
+  it('(!) ... including a follower whose log ends exactly at the base, but in another term', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(5,0)^1'));
     expect(progress(server, 3)).toBe('catch-up (0,0)');
@@ -57,7 +57,7 @@ describe('7 log compaction: the leader', () => {
     ]);
   });
 
-  it('repeats it per election time-out, and goes on with entries when match reaches the base', () => {
+  it('resends the snapshot every election timeout, and continues with entries when the match reaches the base', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(0,0)^0'));
     const sent = (): number => server.effects('send-snapshot').length;
@@ -74,13 +74,13 @@ describe('7 log compaction: the leader', () => {
     expect(progress(server, 3)).toBe('replicate (5,0)');
   });
 
-  it('goes on proving itself alive to a peer that catches up', () => {
+  it('keeps sending heartbeats to a peer that is catching up', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(0,0)^0'));
     expect(server.heartbeat()).toContain('3: AppendEntries term 3 prev (5,0)^2 [] commit (5,0)');
   });
 
-  it('"servers take snapshots independently": a base that moves above what a peer has turns it to catch-up', () => {
+  it("\"servers take snapshots independently\": moving the base past a peer's match puts that peer in catch-up", () => {
     const server = new LoneServer({ term: 2 });
     server.elect(2, 3);
     server.receive(2, success(3, '(0,1)'));
@@ -92,7 +92,7 @@ describe('7 log compaction: the leader', () => {
     expect(progress(server, 3)).toBe('catch-up (0,1)');
   });
 
-  it('only what is committed and durable may be dropped', () => {
+  it('only committed and durable entries may be dropped', () => {
     const server = new LoneServer({ term: 2 });
     server.elect(2, 3);
     server.propose(3);
@@ -101,7 +101,7 @@ describe('7 log compaction: the leader', () => {
 });
 
 describe('7 log compaction: the follower', () => {
-  it('"discard the entire log", begin anew at the base, and answer when that is durable', () => {
+  it('"discard the entire log", restart at the base, and respond when that is durable', () => {
     const server = resettingServer();
     expect(server.raft.describe().resettingTo?.position).toEqual(positionFrom('(9,0)'));
     server.world.release(1);
@@ -113,7 +113,7 @@ describe('7 log compaction: the follower', () => {
     expect(server.raft.configuration).toEqual(EVERYBODY);
   });
 
-  it('while it is being reset, a server gives no vote, does not campaign, and takes no entries', () => {
+  it('during a reset, a server does not vote, campaign or accept entries', () => {
     const server = resettingServer();
     expect(server.receive(2, appendEntries({ term: 4, prev: '(9,0)^4', entries: '4' }))).toEqual(
       [],
@@ -130,7 +130,7 @@ describe('7 log compaction: the follower', () => {
     ]);
   });
 
-  it('... `persisted` is void meanwhile: it speaks of the log that goes', () => {
+  it('... `persisted` is ignored during the reset, because it refers to the old log', () => {
     const server = new LoneServer({ term: 4, log: '1 2' });
     server.world.hold(1);
     server.receive(2, appendEntries({ term: 4, prev: '(2,0)^2', entries: '4' }));
@@ -140,7 +140,7 @@ describe('7 log compaction: the follower', () => {
     expect(showPosition(server.raft.durable)).toBe('(2,0)');
   });
 
-  it('... a new term makes the answer void, not the reset', () => {
+  it('... a new term cancels the response, but not the reset', () => {
     const server = resettingServer();
     server.receive(3, appendEntries({ term: 5 }));
     expect(server.raft.describe().resettingTo).toBeDefined();
@@ -168,7 +168,7 @@ describe('7 log compaction: the follower', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(2,0)');
   });
 
-  it('... and everything that is committed stays, whatever an old snapshot says', () => {
+  it('... and an old snapshot never removes committed entries', () => {
     const server = new LoneServer({ term: 4, base: '(9,0)^4' });
     expect(server.receive(2, installSnapshot(4, '(5,0)^3', EVERYBODY))).toEqual([
       '2: success, term 4 match (5,0)',
@@ -176,7 +176,7 @@ describe('7 log compaction: the follower', () => {
     expect(server.log).toBe('(9,0)^4');
   });
 
-  it('the match that it answers is durable', () => {
+  it('the match position in its response is durable', () => {
     const server = new LoneServer({ term: 4 });
     server.world.hold(1);
     server.receive(2, appendEntries({ term: 4, entries: '1 2 2' }));

@@ -1,5 +1,5 @@
-// Goal: section 8 of the Raft paper and 6.4 of the dissertation: reads that are current without an entry in the log.
-// Method: one server whose peers the test plays.
+// Goal: section 8 of the Raft paper and 6.4 of the dissertation: up-to-date reads without a log
+// entry. Method: one server with scripted peers.
 import { describe, expect, it } from 'vitest';
 import { LoneServer, appendEntries, rejected, success } from '../support/raft-messages.ts';
 import { positionFrom } from '../support/raft-logs.ts';
@@ -44,7 +44,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toHaveLength(1);
   });
 
-  it('the read index is the commit index of the moment when the round began', () => {
+  it('the read index is the commit index at the start of the round', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -54,7 +54,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ readIndex: positionFrom('(0,1)') }]);
   });
 
-  it('reads that come after a round began need the next one; a later round proves an earlier one', () => {
+  it('reads that arrive after a round started need the next one, and a later round confirms an earlier one', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -65,7 +65,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ ids: [1] }, { ids: [2, 3] }]);
   });
 
-  it('an answer to an earlier round proves nothing for a later one', () => {
+  it('a response to an earlier round does not confirm a later one', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -75,7 +75,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ ids: [1] }]);
   });
 
-  it('a leader that steps down refuses what waits, and a follower refuses at once', () => {
+  it('a leader that steps down rejects its pending reads, and a follower rejects reads immediately', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -101,7 +101,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(read(server, 1)).toMatchObject([{ kind: 'read-confirmed', ids: [1] }]);
   });
 
-  it('no more reads wait than the bound says', () => {
+  it('the number of waiting reads is limited', () => {
     const server = leader();
     for (let id = 1; id <= 10_001; id += 1) server.raft.step({ kind: 'read-requested', id });
     expect(read(server, 10_002)).toMatchObject([

@@ -1,4 +1,7 @@
-/** Makes the journal of a backup fit the partitions' own files, which were copied at other moments (drop-gaps.ts). */
+/**
+ * Reconciles the journal of a backup with the partitions' own files, which were copied at different
+ * times (drop-gaps.ts).
+ */
 import { term } from '../../model/ids.ts';
 import { ORIGIN } from '../../model/position.ts';
 import { partitionKey, type PartitionKey } from '../../model/topic-partition.ts';
@@ -39,7 +42,10 @@ export async function fitJournal(disk: Disk, data: string): Promise<void> {
   }
 }
 
-/** A file or two may be of another moment. If there is no journal at all, nobody copied it. */
+/**
+ * A few files may have been copied at a different time, but if the whole journal is missing, it was
+ * left out of the backup.
+ */
 async function requireJournal(disk: Disk, data: string): Promise<void> {
   const bounds = await readBounds(disk, data);
   const names = (await disk.list(data)).map(({ name }) => name);
@@ -73,7 +79,7 @@ async function endOf(
   identity: Uint8Array,
 ): Promise<FilesEnd | undefined> {
   const names = (await disk.list(directory)).map(({ name }) => name);
-  // A log that was beginning, or beginning anew, has nothing that the journal could go on from.
+  // A log that was being created or reset has no end that the journal entries could continue from.
   if (!names.includes(LOG_START) || names.includes(RESET)) return NOTHING;
   try {
     const { start, segments, outline } = await recoverDirectory({

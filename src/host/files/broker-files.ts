@@ -1,4 +1,4 @@
-/** The files that a broker has open: those of all partitions together, and those of each. */
+/** Opens a broker's files: those shared by all partitions and those of each partition. */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -48,7 +48,10 @@ export async function openBrokerFiles(
   }
 }
 
-/** A broker starts, votes and greets the others on a full disk too, or it would never hear what to delete. */
+/**
+ * A broker must be able to start, vote and complete handshakes on a full disk, or it would never
+ * learn what it can delete.
+ */
 async function openWith(
   reserve: Reserve,
   options: HostOptions,

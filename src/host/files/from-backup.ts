@@ -1,7 +1,8 @@
 /**
- * Prepares a data directory from a backup of the whole cluster. The directories were copied at different moments, so
- * some know of starts that others do not have, and would refuse these brokers. While the broker is stopped, this lets
- * its directory accept the others as they are.
+ * Prepares a data directory restored from a backup of the whole cluster. The directories were
+ * copied at different times, so some have recorded broker starts that are missing from the others,
+ * and would reject those brokers as outdated. This step runs while the broker is stopped and makes
+ * its directory accept the other brokers as they are.
  */
 import { TERM_MAX, term } from '../../model/ids.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -18,9 +19,9 @@ import { forgetOtherStarts } from './start-history.ts';
 const TERMS_BETWEEN_PARTS = 1000;
 
 /**
- * A directory lacks the votes that its broker gave after the copy. So a term could get a second leader, and two
- * different entries the same position and term. To prevent this, all partitions continue in terms that no broker has
- * seen.
+ * A restored directory lacks the votes that its broker cast after the copy. A term could therefore
+ * get a second leader, and two different entries could get the same position and term. To prevent
+ * this, all partitions continue in terms that no broker has seen.
  */
 export async function acceptBackup(disk: Disk, directory: string): Promise<void> {
   const path = `${directory}/${HARD_STATE}`;
@@ -36,13 +37,14 @@ export async function acceptBackup(disk: Disk, directory: string): Promise<void>
   });
   await replaceFile(disk, directory, HARD_STATE, encodeHardStateFile(raised).bytes);
   await forgetUnclaimed(disk, directory);
-  // This comes last, because it lets the broker take part.
+  // This step comes last, because it allows the broker to join the cluster.
   await forgetOtherStarts(disk, directory);
 }
 
 /**
- * The file may be newer than the segments. And if brokers with older directories lead, a replica gets other records in place of
- * those that it has compacted.
+ * Deletes the compaction progress files, which may be newer than the segments. Also, if a broker
+ * with an older directory becomes leader, a replica may get different records in place of those it
+ * has compacted.
  */
 async function forgetCompaction(disk: Disk, data: string): Promise<void> {
   for (const directory of (await partitionDirectories(disk, data)).values()) {

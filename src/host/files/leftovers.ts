@@ -1,11 +1,15 @@
 /**
- * Finds files of partitions that the metadata does not give to this broker: it was killed while it deleted them, or it was away
- * when the topic was deleted or the partition moved. Nobody opens such a partition again, so nobody closes it either.
+ * Finds the files of partitions that the metadata does not assign to this broker. They remain if
+ * the broker was killed while deleting them, or was down when the topic was deleted or the
+ * partition moved. Such a partition is never opened again, so it is never closed and cleaned up
+ * either.
  *
- * A false deletion would be the worst fault of all, and after a restore from backups the metadata can be older than the
- * files. So what the metadata does not know at the first look stays for ever, and the file `unclaimed` names it. That look comes
- * after a restore, and when a directory of an older version got the present format. From then on, this broker makes
- * only what the metadata names, so what it names no longer was given up.
+ * Deleting the wrong files would be the worst possible bug, and after a restore from backup the
+ * metadata can be older than the files. So partitions that are unknown to the metadata at the first
+ * check are kept forever and listed in the file `unclaimed`. The first check happens after a
+ * restore, and after a directory of an older version is upgraded to the current format. From then
+ * on the broker only creates partitions that are in the metadata, so any that are no longer there
+ * have been removed.
  */
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -21,22 +25,28 @@ export interface PartitionOnDisk {
 }
 
 export interface FoundPartitions {
-  /** The cluster has given them up. */
+  /** Partitions that the cluster has removed from this broker. */
   readonly left: readonly PartitionOnDisk[];
-  /** They stay. */
+  /** Partitions whose files are kept. */
   readonly spared: readonly PartitionOnDisk[];
 }
 
 interface FoundDirectory extends PartitionOnDisk {
   readonly directory: string;
-  /** The first release did not write down the topic, so a directory of it can be a copy that a person has made. */
+  /**
+   * The first release did not record the topic name, so one of its directories may be a copy made
+   * by an operator.
+   */
   readonly mayBeCopy: boolean;
 }
 
 export interface LeftoversModules {
   readonly disk: Disk;
   readonly logger: Logger;
-  /** Whether a replica of this broker has taken part in the partition. Else a person may have put the files there. */
+  /**
+   * Whether a replica on this broker has ever taken part in the partition. If not, an operator may
+   * have put the files there.
+   */
   readonly hasTakenPart: (key: PartitionKey) => boolean;
 }
 
@@ -49,7 +59,7 @@ const BY_ID = /^(?:~(.{22})-(\d+)|(.{22})-(\d+)\.stray)$/;
 export class Leftovers {
   private readonly data: string;
   private readonly modules: LeftoversModules;
-  /** Undefined before the first look. */
+  /** Undefined before the first check. */
   private unclaimed: ReadonlySet<string> | undefined;
 
   private constructor(
@@ -72,15 +82,18 @@ export class Leftovers {
     return leftovers;
   }
 
-  /** Whether the files of the partition stay, though the metadata does not know it. */
+  /**
+   * Whether the partition's files are kept even though the metadata does not know the partition.
+   */
   spares(id: PartitionId): boolean {
     return this.unclaimed?.has(nameOf(id)) === true;
   }
 
   /**
-   * The metadata is up to date. `isKnown`: it gives the partition to this broker. `namesInUse` saves later looks into the
-   * directories of such partitions. In the first, another topic of that name can be there: it is put aside when the wanted
-   * one opens, and the next start finds it.
+   * Requires up-to-date metadata. `isKnown` says whether the metadata assigns a partition to this
+   * broker. The directories in `namesInUse` belong to such partitions and are skipped, except in
+   * the first check. At that point one of them may hold another topic of the same name, which is
+   * moved aside when the assigned topic opens and is found at the next start.
    */
   async find(
     isKnown: (id: PartitionId) => boolean,
@@ -108,7 +121,10 @@ export class Leftovers {
     logger.warn('unknown-partitions-kept', { directories });
   }
 
-  /** Without records there is nothing to lose: the broker was killed before the replica took part. */
+  /**
+   * A directory without records is safe to delete: the broker was killed before the replica took
+   * part.
+   */
   private async isOwn({ id, directory }: FoundDirectory): Promise<boolean> {
     if (this.modules.hasTakenPart(partitionKey(id))) return true;
     const files = await this.modules.disk.list(`${this.data}/${directory}`);
@@ -141,13 +157,13 @@ export class Leftovers {
   }
 }
 
-/** The directory comes from a backup, so its metadata may know less than it did. */
+/** Called for a directory restored from a backup, whose metadata may be older than its files. */
 export async function forgetUnclaimed(disk: Disk, data: string): Promise<void> {
   await removeIfThere(disk, `${data}/${UNCLAIMED}`);
   await disk.syncDirectory(data);
 }
 
-/** Undefined also if the file is damaged: the next look writes it anew. */
+/** Also returns undefined if the file is damaged. The next check then rewrites it. */
 async function readUnclaimed(disk: Disk, data: string): Promise<ReadonlySet<string> | undefined> {
   const bytes = await readWholeFile(disk, `${data}/${UNCLAIMED}`);
   const [header, ...names] = (bytes && decodeCheckedText(bytes)) ?? [];

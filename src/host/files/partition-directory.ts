@@ -1,13 +1,15 @@
 /**
- * Chooses the directories of partitions: `<data>/<topic>-<partition>`, as in Kafka. The file `partition.metadata` names
- * the topic id, so that a new topic with an old name never opens the old log. A deleted directory is renamed first, so
- * that after a crash its rest cannot be taken for a partition.
+ * Manages partition directories: `<data>/<topic>-<partition>`, as in Kafka. The file
+ * `partition.metadata` holds the topic id, so that a new topic with an old name never opens the old
+ * log. A directory is renamed before it is deleted, so that its remains are not mistaken for a
+ * partition after a crash.
  *
- * A directory with another topic id is put aside until that id is wanted again. The reason: a broker that replays the
- * metadata may for a moment want the old topic of that name, while the directory has the log of the new one.
+ * A directory with a different topic id is moved aside until that id is needed again. This is
+ * because a broker that replays the metadata may briefly ask for the old topic of that name while
+ * the directory holds the log of the new one.
  *
- * macOS and Windows treat `Orders-0` and `orders-0` as one name. There the second topic gets a directory that is named
- * after its id.
+ * macOS and Windows treat `Orders-0` and `orders-0` as the same name. On those systems the second
+ * topic gets a directory named after its id.
  */
 import { isUuidText } from '../../base/uuid.ts';
 import { uuid, type Uuid } from '../../model/ids.ts';
@@ -18,7 +20,7 @@ import { LogDamage } from '../../storage/log.ts';
 
 const METADATA = 'partition.metadata';
 const DELETED = '.deleted';
-/** A person may have other directories that end so. */
+/** Matches the whole name, because an operator may have other directories with this suffix. */
 const DELETED_NAME = /^.{22}-\d+\.deleted$/;
 const STRAY = '.stray';
 
@@ -62,7 +64,7 @@ export class PartitionDirectories {
     return done;
   }
 
-  /** The generation of the replica of this partition here. Undefined if there is none. */
+  /** The generation of this broker's replica of the partition, or undefined if there is none. */
   async generationOf(topic: string, id: PartitionId): Promise<number | undefined> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
     for (const place of [wanted, apartFrom(wanted, id), besides(wanted, id, STRAY)]) {
@@ -75,7 +77,8 @@ export class PartitionDirectories {
   async delete(topic: string, id: PartitionId): Promise<void> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
     await deletePartitionDirectory(this.disk, wanted, id);
-    // A directory that was never finished names no owner. One that a successor is just making looks the same.
+    // An unfinished directory has no owner, but neither does one that a successor is still
+    // creating, so the two are serialized.
     await this.inTurn(wanted, async () => {
       if ((await readOwner(this.disk, wanted)) === undefined) await removeUnused(this.disk, wanted);
     });
@@ -83,9 +86,9 @@ export class PartitionDirectories {
 }
 
 /**
- * Creates or finds the directory of this partition. A directory of another topic is put aside, never deleted. The path
- * differs from the wanted one only if that belongs to a topic whose name differs in case. `generation`: of the replica
- * that a new directory is for.
+ * Creates or finds the partition's directory. A directory of another topic is moved aside, never
+ * deleted. The path differs from `wanted` only if that path belongs to a topic whose name differs
+ * in case. `generation` is the replica generation to record in a new directory.
  */
 export async function preparePartitionDirectory(
   disk: Disk,
@@ -128,8 +131,8 @@ export async function preparePartitionDirectory(
 }
 
 /**
- * For a partition in which this broker has taken part before. A missing log must not be taken for an empty one, or the
- * replica would vote and acknowledge as if it had promised nothing.
+ * Checks a partition in which this broker has taken part before. A missing log must not be treated
+ * as an empty one, or the replica would vote and acknowledge as if it had promised nothing.
  */
 export async function requireLog(disk: Disk, directory: string): Promise<void> {
   const names = await namesIn(disk, directory);
@@ -192,7 +195,7 @@ function besides(directory: string, id: PartitionId, ending: string): string {
   return `${parentOf(directory)}/${id.topicId}-${id.partition}${ending}`;
 }
 
-/** No topic name contains this character. */
+/** No topic name contains `~`. */
 function apartFrom(directory: string, id: PartitionId): string {
   return `${parentOf(directory)}/~${id.topicId}-${id.partition}`;
 }
@@ -205,7 +208,10 @@ interface Owner {
   readonly generation: number;
 }
 
-/** Whether the owner of the wanted directory has exactly this name, and not one that differs in case. */
+/**
+ * Whether the topic that owns the directory has exactly this name, rather than one that differs in
+ * case.
+ */
 async function isOfTopic(
   disk: Disk,
   { wanted, topic, owner }: { wanted: string; topic: string; owner: Owner },
@@ -220,7 +226,10 @@ async function move(disk: Disk, from: string, to: string): Promise<void> {
   await disk.syncDirectory(parentOf(from));
 }
 
-/** Reads the partition that a directory belongs to. Undefined also if the file has no valid id: the log contains the id too, with a checksum. */
+/**
+ * Reads which topic a directory belongs to. Also returns undefined if the file has no valid id: the
+ * log contains the id too, with a checksum.
+ */
 export async function readOwner(disk: Disk, directory: string): Promise<Owner | undefined> {
   try {
     const file = await disk.open(`${directory}/${METADATA}`, 'read');

@@ -1,4 +1,7 @@
-/** The files of all replicas of a broker: prepares their directories, and removes those of replicas that are gone for good. */
+/**
+ * Manages the files of all replicas on a broker: prepares their directories and deletes those of
+ * permanently removed replicas.
+ */
 import { generationOf, replicaOfGeneration } from '../../model/replica-generation.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -27,7 +30,10 @@ interface SharedFiles {
   readonly threadJournals: ThreadJournals | undefined;
   readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
-  /** Undefined if an older version can have been at work here, of which it could not know. */
+  /**
+   * Undefined if an older version may have written to this directory, because its changes would
+   * have gone untracked.
+   */
   readonly leftovers: Leftovers | undefined;
 }
 
@@ -73,12 +79,18 @@ export class ReplicaFiles {
     return new ReplicaFiles(options, modules, { logs, threadJournals, format, leftovers });
   }
 
-  /** No broker of this cluster goes back to a version that does not read the journal. */
+  /**
+   * Called once no broker in the cluster can be downgraded to a version that cannot read the
+   * journal.
+   */
   useJournal(): void {
     if (this.options.journalBytes > 0) this.logs.journal.allow();
   }
 
-  /** Nor to one that does not read this format of the directory. */
+  /**
+   * Called once no broker in the cluster can be downgraded to a version that cannot read this
+   * directory format.
+   */
   raiseFormat(version: number): void {
     this.format.raise(version);
   }
@@ -87,7 +99,7 @@ export class ReplicaFiles {
     return this.format.hasGaps;
   }
 
-  /** When all logs are closed. */
+  /** Call this after all logs are closed. */
   async close(): Promise<void> {
     await this.format.close();
     await this.logs.journal.close();
@@ -98,7 +110,10 @@ export class ReplicaFiles {
     this.logs.releaseIdleCaches();
   }
 
-  /** The partition was deleted, or this replica of it left or was replaced: it is not opened again. */
+  /**
+   * True if the partition was deleted, or this replica was removed or replaced. Such a replica is
+   * never opened again.
+   */
   isGone(spec: PartitionSpec): boolean {
     const key = partitionKey(spec.id);
     const generation = this.generationOf(spec);
@@ -107,7 +122,10 @@ export class ReplicaFiles {
     return this.tombstoned.has(key) || generation < mark.generation || hasLeft;
   }
 
-  /** Rejects with LogDamage when the log is damaged or lost. Undefined if a later replica lies here. */
+  /**
+   * Rejects with LogDamage if the log is damaged or lost. Returns undefined if the directory holds
+   * a later replica.
+   */
   async open(spec: PartitionSpec, logger: Logger): Promise<OpenedLog | undefined> {
     const place = await this.prepare(spec, logger);
     return place && this.logs.open(spec, place, { logger, mark: () => this.mark(spec) });
@@ -120,14 +138,16 @@ export class ReplicaFiles {
     const isGuide = guide !== undefined && partitionKey(guide) === key;
     const disk = isGuide ? reserve.remedies : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Before a successor comes, there is a mark of the replica that left. So a mark is lost if the directory is newer.
+    // A removed replica is marked before its successor is created. So if the directory is newer
+    // than the mark, a mark was lost.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);
       await this.markAgain(spec.id, lies, logger);
     }
     const isSuccessor = generation > marks.get(key).generation;
-    // What lies there is of the replica before, or a log of this one that never took part because of a crash.
+    // Any existing files belong to the previous replica, or to a log of this one that crashed
+    // before it took part.
     if (isSuccessor) await this.leaveNow(spec, marks.get(key).generation);
     const isNew = isSuccessor || hardState.read(key) === undefined;
     if (isNew && !isGuide && reserve.isFull)
@@ -143,7 +163,7 @@ export class ReplicaFiles {
     return place;
   }
 
-  /** A successor has its log. */
+  /** Records that a successor replica now has its log. */
   private mark(spec: ReplicaName): Promise<void> {
     return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
   }
@@ -154,7 +174,10 @@ export class ReplicaFiles {
     await this.modules.marks.set(id, { generation, isHere: true });
   }
 
-  /** Closes the replica of a deleted topic. `metadataEnd`: how far the metadata went when that was learned. */
+  /**
+   * Tombstones and deletes the replica of a deleted topic. `metadataEnd` is the end of the metadata
+   * log when the deletion was seen.
+   */
   async addTombstones({ topic, id }: ReplicaName, metadataEnd: number): Promise<void> {
     const key = partitionKey(id);
     await this.tombstoned.addTombstones(key);
@@ -163,7 +186,10 @@ export class ReplicaFiles {
     this.tombstoned.filesGone(key, metadataEnd);
   }
 
-  /** The partition goes on without this replica: its files go, its term and vote stay. */
+  /**
+   * Removes this replica from a partition that still exists. Its files are deleted, but its term
+   * and vote are kept.
+   */
   async leave(spec: ReplicaName): Promise<void> {
     const generation = this.generationOf(spec);
     if (generation >= this.modules.marks.get(partitionKey(spec.id)).generation) {
@@ -176,14 +202,17 @@ export class ReplicaFiles {
     await this.deleteLog(topic, id);
   }
 
-  /** The journal first, or a later log of this partition would go on with what it has. */
+  /** Clears the journal first, or a later log of this partition would pick up its old entries. */
   private async deleteLog(topic: string, id: PartitionId): Promise<void> {
     await this.logs.forget(id);
     await this.threadJournals?.forget(id);
     await this.directories.delete(topic, id);
   }
 
-  /** Replicas that are neither wanted nor open. The metadata here is as new as that of the others (leftovers.ts). */
+  /**
+   * Finds replicas that are neither assigned nor open. Requires the local metadata to be up to date
+   * (leftovers.ts).
+   */
   async findLeft(
     wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
     here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
@@ -192,7 +221,8 @@ export class ReplicaFiles {
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
       wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
-    // Where one is still to be opened, or could not be, the files of an earlier topic of that name can be.
+    // The directory of a partition that is not open yet, or failed to open, may hold the files of
+    // an earlier topic of that name.
     const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
     const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
     const { leftovers } = this;
@@ -213,7 +243,10 @@ export class ReplicaFiles {
     return generationOf(self.directoryId);
   }
 
-  /** Deleted partitions that replicas of this broker had left before: nothing of them is needed any more. */
+  /**
+   * Cleans up deleted partitions that this broker had already left, since none of their state is
+   * needed anymore.
+   */
   async tombstoneRemoved(
     isDeleted: (id: PartitionId) => boolean,
     metadataEnd: number,
@@ -225,7 +258,10 @@ export class ReplicaFiles {
     }
   }
 
-  /** The oldest metadata that this broker can start from begins there: nothing speaks of what was deleted before. */
+  /**
+   * `metadataStart` is the oldest metadata that this broker can start from. It does not mention
+   * partitions deleted earlier.
+   */
   forgetDeletedBefore(metadataStart: number): Promise<void> {
     return this.tombstoned.forgetBelow(metadataStart);
   }

@@ -1,13 +1,15 @@
 /**
- * Which replica of a partition this broker had last, and whether it is still here. It matters once partitions move:
+ * Records which replica generation of a partition this broker had last, and whether it still has
+ * it. This matters once partitions move:
  *
- * - A broker that replays older metadata for a moment wants a replica that it gave up since, or one that another has
- *   replaced. It must not open the files that lie there now as those of the earlier replica, nor delete them.
- * - The term and vote of a replica that left stay in the hard state. Its successor must not vote twice in a term, nor
- *   follow a leader that the first one had left behind.
+ * - A broker that replays older metadata briefly asks for a replica that has since been removed or
+ *   replaced. It must not open the current files as that earlier replica's, or delete them.
+ * - The term and vote of a removed replica stay in the hard state. Its successor must not vote
+ *   twice in a term, or follow a leader that the first replica already knew to be stale.
  *
- * A mark is an empty file whose name says everything, so writing one is atomic. A broker's first replica of a partition
- * has no mark while it is here. The directory of the partition names its replica too, in case a mark gets lost.
+ * A mark is an empty file whose name holds all the data, so writing one is atomic. A broker's first
+ * replica of a partition has no mark until it is removed. The partition directory also records the
+ * generation, in case a mark is lost.
  */
 import { isUuidText } from '../../base/uuid.ts';
 import { uuid } from '../../model/ids.ts';
@@ -47,7 +49,7 @@ export class ReplicaMarks {
       const other = marks.marks.get(key);
       const isNewer = other === undefined || isAfter(mark, other);
       if (isNewer) marks.marks.set(key, mark);
-      // A crash came between writing the newer one and removing the older one.
+      // The broker crashed between writing the newer mark and removing the older one.
       if (other !== undefined) await disk.remove(`${data}/${(isNewer ? other : mark).name}`);
     }
     return marks;
@@ -61,12 +63,12 @@ export class ReplicaMarks {
     return this.marks.has(key);
   }
 
-  /** Partitions whose replica has left and has no successor here. */
+  /** Partitions whose replica was removed from this broker and has no successor on it. */
   get left(): readonly PartitionId[] {
     return [...this.marks.values()].filter((mark) => !mark.isHere).map(({ id }) => id);
   }
 
-  /** Durable when it resolves. */
+  /** The mark is durable when this resolves. */
   async set(id: PartitionId, { generation, isHere }: ReplicaMark): Promise<void> {
     const key = partitionKey(id);
     const before = this.marks.get(key);
@@ -79,7 +81,7 @@ export class ReplicaMarks {
     if (before !== undefined) await this.disk.remove(`${this.data}/${before.name}`);
   }
 
-  /** The partition is deleted. */
+  /** Called when the partition is deleted. */
   async forget(key: PartitionKey): Promise<void> {
     const mark = this.marks.get(key);
     if (mark === undefined) return;

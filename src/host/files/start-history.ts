@@ -1,10 +1,11 @@
 /**
- * The file `starts` tells a data directory from an older copy of itself. Each start of a broker chooses an id, and a
- * broker that writes adds a mark from time to time. The other brokers remember its newest mark. A directory that does
- * not know that mark is an older copy, so votes and acknowledged records may be missing in it.
+ * The file `starts` distinguishes a data directory from an older copy of itself. Each broker start
+ * generates an id, and a broker that is writing adds a mark periodically. The other brokers
+ * remember its newest mark. A directory that does not know that mark is an older copy and may be
+ * missing votes and acknowledged records.
  *
- * A mark is stored before it is sent. So after a crash in between, the directory knows more than the others, never
- * less.
+ * A mark is stored before it is sent. After a crash in between, the directory is therefore ahead of
+ * the other brokers, never behind them.
  */
 import { isUuidText, uuidToText } from '../../base/uuid.ts';
 import { NODE_ID_MAX, nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
@@ -16,18 +17,18 @@ import { LatestState } from '../../storage/latest-state.ts';
 import { lacksRoom } from '../../storage/disk/room.ts';
 import { StorageRefused } from '../../storage/storage-refused.ts';
 
-/** A moment in the life of a data directory. */
+/** A point in the history of a data directory. */
 export interface StartMark {
-  /** Counts the starts of the broker. A copy counts up to the same number, so the id has to be the same too. */
+  /** Counts the broker's starts. A copy can reach the same count, so the id must match too. */
   readonly start: number;
   readonly startId: Uuid;
-  /** Counts up within one start. */
+  /** Increases within one start. */
   readonly mark: number;
 }
 
-/** The last mark that this broker has seen of another one. */
+/** The last mark that this broker has seen from another broker. */
 export interface SeenStart extends StartMark {
-  /** If the directory was formatted again since, peer-identity.ts refuses it. */
+  /** If the directory has been reformatted since, peer-identity.ts rejects it. */
   readonly formatId: Uuid;
 }
 
@@ -43,7 +44,10 @@ export interface StartsFile {
 export const STARTS = 'starts';
 const HEADER = 'flotilla-starts 1';
 const COUNT_MAX = 0xffff_ffff;
-/** Older starts are forgotten and count as known. Only a peer that was away for so many starts can ask for one. */
+/**
+ * Older starts are forgotten and treated as known. Only a peer that missed this many starts can ask
+ * about one.
+ */
 const STARTS_MAX = 256;
 
 export class StartHistory {
@@ -92,7 +96,7 @@ export class StartHistory {
     return this.enter({ start, startId, mark: Math.min(mark + 1, COUNT_MAX) });
   }
 
-  /** Whether this directory has ever been in this state. */
+  /** Whether this directory has ever been in the given state. */
   knows({ start, startId, mark }: StartMark): boolean {
     const oldest = this.own[0]?.start ?? 1;
     if (start < oldest) return true;
@@ -105,8 +109,9 @@ export class StartHistory {
   }
 
   /**
-   * Resolves when it is durable. On a full disk without a reserve it is known only until this process ends, unless a later
-   * change is stored: the check for old copies is weaker then, which is better than to talk to nobody.
+   * Resolves when the mark is durable. On a full disk without a reserve, the mark is kept only in
+   * memory unless a later change is stored. That weakens the check for old copies, but is better
+   * than not connecting to any broker.
    */
   async remember(peer: NodeId, { formatId, start, startId, mark }: SeenStart): Promise<void> {
     const before = this.seen.get(peer);
@@ -122,8 +127,8 @@ export class StartHistory {
   }
 
   /**
-   * The broker that has seen a newer state of this directory. This is kept, because that broker may be away at the next
-   * start.
+   * The broker that has seen a newer state of this directory. This is persisted because that broker
+   * may be down at the next start.
    */
   get outdatedFor(): NodeId | undefined {
     return this.newerSeenBy;
@@ -233,7 +238,10 @@ function damaged(path: string): StorageRefused {
   );
 }
 
-/** Used in answers about the broker. The message at its own start adds the path of the directory. */
+/**
+ * Used in responses about the broker. The broker's own startup error also includes the directory
+ * path.
+ */
 export function outdatedReason(broker: NodeId, seenBy: NodeId): string {
   return (
     `broker ${broker} has an older copy of its data directory than broker ${seenBy} has seen: votes and acknowledged records ` +

@@ -1,8 +1,10 @@
 /**
- * Empties the journals that an earlier version left in `threads/NofM` when it crashed with `threads` above 1. They can hold
- * acknowledged records, so each partition moves its entries into its own files before its log opens.
+ * Empties the journals that an earlier version left in `threads/NofM` when it crashed with
+ * `threads` above 1. They can hold acknowledged records, so each partition moves its entries into
+ * its own files before its log opens.
  *
- * `meta.properties` lists these journals until they are empty. Versions that would overlook them refuse the directory until then.
+ * `meta.properties` lists these journals until they are empty. Versions that would overlook them
+ * reject the directory until then.
  */
 import type { PartitionId } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';

@@ -1,7 +1,7 @@
 /**
- * Adds marks to the start history while a broker writes, and sends them to the others. So a copy of its directory that
- * was taken while it ran is known to be old as soon as the next mark follows. A broker that writes nothing adds no
- * marks.
+ * Adds marks to the start history while a broker is writing, and sends them to the other brokers. A
+ * copy of the directory taken while the broker was running is therefore detected as outdated once
+ * the next mark is added. A broker that writes nothing adds no marks.
  */
 import type { NodeId } from '../../model/ids.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -9,7 +9,10 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { StartHistory, StartMark } from './start-history.ts';
 
-/** The time between marks: within it, a copy cannot be told from the newest state. */
+/**
+ * The interval between marks. A copy taken within the last interval cannot be distinguished from
+ * the newest state.
+ */
 const MARK_MS = 10_000;
 
 export class TimeMarks {
@@ -44,7 +47,7 @@ export class TimeMarks {
     this.timer?.cancel();
   }
 
-  /** Another broker sent its mark. */
+  /** Handles a mark received from another broker. */
   heard(from: NodeId, mark: StartMark): void {
     const before = this.starts.seenOf(from);
     if (before === undefined) return;

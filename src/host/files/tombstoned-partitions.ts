@@ -1,8 +1,9 @@
 /**
- * Remembers the partitions of deleted topics. A broker that restarts replays the metadata from an older state, so for a
- * moment it wants partitions that were deleted since. Without their votes, these could elect a second leader in an old
- * term. So the hard state of a deleted partition stays, with a term above all others, and the partition is not opened
- * again. The entry goes when no metadata on this broker's disk mentions the partition any more.
+ * Remembers the partitions of deleted topics. A restarting broker replays the metadata from an
+ * older state, so it briefly asks for partitions that have since been deleted. Without their votes,
+ * those could elect a second leader in an old term. The hard state of a deleted partition is
+ * therefore kept, with the highest possible term, and the partition is never opened again. The
+ * entry is removed once no metadata on this broker's disk mentions the partition.
  */
 import { TERM_MAX, term } from '../../model/ids.ts';
 import type { HardState } from '../../model/log-entry.ts';
@@ -14,8 +15,8 @@ const TOMBSTONES: HardState = { currentTerm: term(TERM_MAX), votedFor: undefined
 export class TombstonedPartitions {
   private readonly hardState: HardStateStore;
   /**
-   * The end of the metadata log when the partition was deleted: at or after the record that did so. Has only the deletions
-   * since this broker started.
+   * The end of the metadata log when each partition was deleted, which is at or after the deletion
+   * record. Covers only deletions since this broker started.
    */
   private readonly deletedAt = new Map<PartitionKey, number>();
 
@@ -31,7 +32,10 @@ export class TombstonedPartitions {
     if (this.hardState.read(key) !== undefined) await this.hardState.write(key, TOMBSTONES);
   }
 
-  /** Until then, the entry shows that the files are those of a replica (leftovers.ts). */
+  /**
+   * Called once the files are deleted. Until then, the entry proves that they belong to a replica
+   * (leftovers.ts).
+   */
   filesGone(key: PartitionKey, metadataEnd: number): void {
     this.deletedAt.set(key, metadataEnd);
   }

@@ -1,17 +1,18 @@
 /**
- * Where each of the other brokers may be. No source is always right: a registered address may be one that only clients can
- * use, and that of `meta.properties` an old one. So each is tried in turn, and what works is kept.
+ * Holds the candidate addresses of each peer. No source is always right: a registered address may
+ * be reachable only by clients, and the one in `meta.properties` may be outdated. So the addresses
+ * are tried one after another, and the one that works is kept.
  */
 import type { NodeId } from '../../model/ids.ts';
 import type { Address } from '../../platform/network.ts';
 
-/** For one broker. Beyond that, the one that failed last is forgotten. */
+/** The limit per broker. Beyond it, the address that failed most recently is dropped. */
 const ADDRESSES_MAX = 8;
 
 export class AddressBook {
   private readonly places = new Map<NodeId, readonly Address[]>();
 
-  /** The next one to try comes first. */
+  /** The peer's addresses, in the order to try them. */
   of(peer: NodeId): readonly Address[] {
     return this.places.get(peer) ?? [];
   }
@@ -20,7 +21,7 @@ export class AddressBook {
     return [...this.places.values()].flat();
   }
 
-  /** There is news of this address, or it works: it is the next one to try. */
+  /** Moves an address that was just reported, or that works, to the front. */
   prefer(peer: NodeId, address: Address): void {
     const others = this.of(peer).filter((other) => !isSameAddress(other, address));
     this.places.set(peer, [address, ...others].slice(0, ADDRESSES_MAX));
@@ -30,7 +31,7 @@ export class AddressBook {
     this.places.delete(peer);
   }
 
-  /** The others come first now. */
+  /** Moves a failed address to the back. */
   failed(peer: NodeId, address: Address): void {
     const [first, ...others] = this.of(peer);
     if (first !== undefined && isSameAddress(first, address)) {

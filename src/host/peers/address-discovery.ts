@@ -1,10 +1,11 @@
 /**
- * Finds out where the other brokers are, and tells them what it has found out. The metadata says it too, but a broker may
- * be unable to reach the one that leads it, and an address that was registered may be wrong.
+ * Discovers the addresses of the other brokers and shares them. The metadata has addresses too, but
+ * a broker may be unable to reach the metadata leader, and a registered address may be wrong.
  *
- * When a connection opens, each side says where it is itself, and where it has reached the others. Only an address at
- * which a broker has answered is passed on. If nobody has called a broker at its registered address, this one tries it:
- * connections may hold for months that could not be made again.
+ * When a connection opens, each side sends its own addresses and those at which it has reached
+ * other brokers. Only addresses at which a broker has responded are passed on. If no broker has
+ * reached a peer at its registered address, this broker probes it, because a connection can stay up
+ * for months even though it could not be reestablished.
  */
 import { isAnyAddress, isLoopback } from '../../config/hosts.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -21,17 +22,17 @@ export interface BrokerPlace {
 export interface AddressDiscoveryModules {
   readonly clock: Clock;
   readonly random: Random;
-  /** The brokers with an open connection, and from which host they are connected. */
+  /** The brokers with an open connection, and the host that each is connected from. */
   readonly connected: () => ReadonlyMap<NodeId, string>;
   readonly send: (to: NodeId, places: readonly BrokerPlace[]) => void;
-  /** Whether this broker answers there. */
+  /** Resolves to true if the peer answers at this address. */
   readonly ask: (peer: NodeId, address: Address) => Promise<boolean>;
 }
 
 const CHECK_MS = 30_000;
-/** One failure may be a moment of the network. */
+/** A single failure may be a transient network problem, so it is not reported. */
 const FAILURES_SHOWN = 2;
-/** The others need the time of two checks to call this broker and to say so. */
+/** The other brokers need two check intervals to probe this broker and report the result. */
 const UNCALLED_SHOWN = 5;
 const HOSTS_OF_NEW_MAX = 100;
 
@@ -40,14 +41,14 @@ export class AddressDiscovery {
   private readonly modules: AddressDiscoveryModules;
   private readonly book = new AddressBook();
   private readonly registered = new Map<NodeId, Address>();
-  /** Where somebody has reached a broker since it is connected. */
+  /** The address at which some broker has reached each peer since it connected. */
   private readonly reached = new Map<NodeId, Address>();
-  /** What brokers say of themselves. Older versions say nothing. */
+  /** The addresses that brokers announce for themselves. Older versions announce none. */
   private readonly said = new Map<NodeId, readonly Address[]>();
-  /** How often nobody answered at the registered address. */
+  /** The number of failed probes of each registered address. */
   private readonly failures = new Map<NodeId, number>();
   private own: readonly Address[] = [];
-  /** The hosts of brokers that this one does not know yet, but others do. */
+  /** The hosts of brokers that other brokers know but this one does not yet. */
   private readonly hostsOfNew = new Set<string>();
   private timer: Timer | undefined;
   private stopped = false;
@@ -58,18 +59,21 @@ export class AddressDiscovery {
     this.checkLater();
   }
 
-  /** The next one to try comes first. */
+  /** The peer's addresses, in the order to try them. */
   addressesOf(peer: NodeId): readonly Address[] {
     return this.book.of(peer);
   }
 
-  /** All hosts at which there are brokers of this cluster, as far as this one has heard. */
+  /** All hosts known to run a broker of this cluster. */
   hosts(): ReadonlySet<string> {
     const addresses = [...this.own, ...this.registered.values(), ...this.book.all];
     return new Set([...addresses.map(({ host }) => host), ...this.hostsOfNew]);
   }
 
-  /** Registered addresses at which their brokers do not answer, although they are connected. This one may be among them. */
+  /**
+   * The registered addresses that do not respond even though their brokers are connected. May
+   * include this broker's own.
+   */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     const shown = [...this.failures].filter(
       ([peer, count]) => count >= (peer === this.self ? UNCALLED_SHOWN : FAILURES_SHOWN),
@@ -77,7 +81,7 @@ export class AddressDiscovery {
     return new Map(shown.map(([peer]) => [peer, this.registered.get(peer)!]));
   }
 
-  /** The cluster says that the broker is there. */
+  /** Records the address at which the broker is registered in the cluster. */
   register(peer: NodeId, address: Address): void {
     if (isSameAddress(this.registered.get(peer), address)) return;
     this.registered.set(peer, address);
@@ -92,18 +96,18 @@ export class AddressDiscovery {
     this.closed(peer);
   }
 
-  /** Somebody else says so. */
+  /** Adds an address suggested by another source. */
   suggest(peer: NodeId, address: Address): void {
     this.book.prefer(peer, address);
   }
 
-  /** This broker has called another one. */
+  /** Records the result of dialing a peer. */
   called(peer: NodeId, address: Address, isReached: boolean): void {
     if (isReached) this.found(peer, address);
     else this.book.failed(peer, address);
   }
 
-  /** This broker is at these addresses, as far as it knows. */
+  /** Sets this broker's own addresses and announces them to its peers. */
   announce(own: readonly Address[]): void {
     if (own.length === this.own.length && own.every((one, at) => isSameAddress(one, this.own[at])))
       return;
@@ -140,7 +144,7 @@ export class AddressDiscovery {
     if (host === undefined || own.length === 0) return;
     const said = own.map(({ address }) => seenFrom(host, address));
     this.said.set(from, said);
-    // The others may look for this broker. What the metadata says, they know already.
+    // Other brokers may be looking for this peer. They already know the address in the metadata.
     if (!isSameAddress(said[0], this.registered.get(from))) void this.lookFor(from, said);
   }
 
@@ -153,7 +157,10 @@ export class AddressDiscovery {
     return this.own.map((address) => ({ nodeId: this.self, address }));
   }
 
-  /** What means this machine here means another one there. */
+  /**
+   * Omits other brokers' loopback addresses for a remote peer, where they would refer to the wrong
+   * machine.
+   */
   private tell(to: NodeId, places: readonly BrokerPlace[]): void {
     const isNear = isLoopback(this.modules.connected().get(to) ?? '');
     const useful = places.filter(
@@ -170,7 +177,7 @@ export class AddressDiscovery {
     }
   }
 
-  /** False if nothing new is known by it. */
+  /** Returns false if the address adds no new information. */
   private note(peer: NodeId, address: Address): boolean {
     const registered = this.registered.get(peer);
     if (isSameAddress(registered, address)) this.failures.delete(peer);
@@ -190,7 +197,10 @@ export class AddressDiscovery {
     }
   }
 
-  /** Not at once and not together: most addresses are proved by the connections that the others make. */
+  /**
+   * Checks are delayed and jittered, because most addresses get verified by the connections that
+   * other brokers make.
+   */
   private checkLater(): void {
     if (this.stopped) return;
     const { clock, random } = this.modules;
@@ -221,7 +231,10 @@ export class AddressDiscovery {
   }
 }
 
-/** A broker that listens on every address, or on its own machine only, may not know how others call that machine. */
+/**
+ * A broker that listens on a wildcard or loopback address may not know the address that others use
+ * for its machine.
+ */
 function seenFrom(host: string, { host: said, port }: Address): Address {
   const isMeaningless = isAnyAddress(said) || (isLoopback(said) && !isLoopback(host));
   return isMeaningless ? { host, port } : { host: said, port };

@@ -1,14 +1,16 @@
 /**
- * The first three frames of a connection between brokers. They settle who the other is and whether it belongs to this
- * cluster.
+ * The first three frames of a connection between brokers. They establish the peer's identity and
+ * whether it belongs to this cluster.
  *
  *   dialer: hello -> listener: hello or refusal -> dialer: welcome or refusal
  *
- * Nothing else is read before both sides accept each other, and the identity is on disk before the first message
- * counts. The listener waits for the welcome, because a refusal must not be taken for a message.
+ * Nothing else is read until both sides accept each other, and the peer's identity is on disk
+ * before its first message is processed. The listener waits for the welcome so that a refusal is
+ * not mistaken for a message.
  *
- * Each hello says which start of the other broker its sender has seen last. If the receiver's directory does not know
- * that start, the directory is an older copy, and the receiver refuses (start-history.ts).
+ * Each hello includes the latest start of the receiver that the sender has seen. If the receiver's
+ * directory does not know that start, the directory is an older copy, and the receiver rejects the
+ * connection (start-history.ts).
  */
 import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -25,11 +27,11 @@ import {
 import { rejoinAdvice, type PeerIdentities } from './peer-identity.ts';
 import type { SeenStart, StartHistory } from '../files/start-history.ts';
 
-/** What a connection becomes once both sides know each other: a link, or a tunnel. */
+/** The link or tunnel that takes over the connection after the handshake. */
 export interface HandshakeTarget {
-  /** The greeting is over: the connection and its handlers belong to this one. */
+  /** The handshake succeeded. The target now owns the connection and its handlers. */
   attach(connection: Connection, hello: Hello, isDialedHere: boolean): void;
-  /** The greeting failed, so `attach` will not be called. */
+  /** The handshake failed, so `attach` will not be called. */
   disconnected(connection: Connection, reason: string): void;
 }
 
@@ -39,13 +41,16 @@ export interface HandshakeModules {
   readonly starts: StartHistory;
   /** The hello of this broker, without its start. */
   readonly self: Hello;
-  /** The directory that the metadata names for a broker, if it names one. */
+  /** The directory id that the metadata has for a broker, if any. */
   readonly expectedDirectory: (peer: NodeId) => Uuid | undefined;
-  /** It was a broker of this cluster, and may not come back. */
+  /** True if the broker was removed from this cluster and may not rejoin. */
   readonly isRemoved: (peer: NodeId) => boolean;
-  /** Where this broker knows brokers of the cluster. The certificate of one that calls names one of them. */
+  /**
+   * The known hosts of the cluster's brokers. A connecting broker's certificate must name one of
+   * them.
+   */
   readonly hosts: () => Iterable<string>;
-  /** Undefined if the metadata here does not name the peer. */
+  /** Undefined if the peer is not in the local metadata. */
   readonly linkOf: (peer: NodeId) => HandshakeTarget | undefined;
   /** For peers without a link (unknown-peers.ts). */
   readonly unknownPeers: {
@@ -54,11 +59,14 @@ export interface HandshakeModules {
   };
   /** Accepts a tunnel from a broker of this cluster. Throws HandshakeRejected if there are too many. */
   readonly acceptTunnel: (peer: NodeId, client: PassedClient) => HandshakeTarget;
-  /** Returns a refusal if another process already works under this identity. */
+  /** Returns a rejection if another process is already running under this identity. */
   readonly otherAtWork: (hello: Hello) => Promise<Refusal | undefined>;
-  /** Called when a broker has lost its data, with a sentence that says what helps. */
+  /** Called when a broker has lost its data. `reason` includes advice for the operator. */
   readonly lostDisk: (peer: NodeId, reason: string) => void;
-  /** Called when `peer` knows a newer state of this broker's directory. The broker takes no part from then on. */
+  /**
+   * Called when `peer` has seen a newer state of this broker's directory. This broker then stops
+   * taking part in the cluster.
+   */
   readonly outdated: (peer: NodeId) => Promise<Refusal>;
 }
 
@@ -71,7 +79,7 @@ const HANDSHAKE_MS_MAX = 3000;
 
 export class HandshakeRejected extends Error {
   override readonly name = 'HandshakeRejected';
-  /** The other broker's reason, if the other broker refused. */
+  /** The peer's reason, if it was the peer that rejected the handshake. */
   readonly theirs: (Refusal & { readonly from: NodeId | undefined }) | undefined;
 
   constructor(message: string, theirs?: HandshakeRejected['theirs']) {
@@ -80,7 +88,7 @@ export class HandshakeRejected extends Error {
   }
 }
 
-/** For the dialing side. Resolves when the link has the connection. */
+/** Runs the handshake on the dialing side. Resolves when the link has taken over the connection. */
 export function handshakeAsDialer(
   modules: HandshakeModules,
   connection: Connection,
@@ -89,7 +97,10 @@ export function handshakeAsDialer(
   return runHandshake(modules, connection, { peer, as: () => modules.linkOf(peer)! });
 }
 
-/** Greets from the dialing side too. Resolves when the tunnel has the connection. */
+/**
+ * Runs the handshake on the dialing side of a tunnel. Resolves when the tunnel has taken over the
+ * connection.
+ */
 export function handshakeForTunnel(
   modules: HandshakeModules,
   connection: Connection,
@@ -98,7 +109,10 @@ export function handshakeForTunnel(
   return runHandshake(modules, connection, { peer, client, as: () => tunnel });
 }
 
-/** For the listening side. A failure ends the connection, and the caller logs it. */
+/**
+ * Runs the handshake on the listening side. A failure closes the connection, and the caller logs
+ * it.
+ */
 export function handshakeAsListener(
   modules: HandshakeModules,
   connection: Connection,
@@ -106,7 +120,7 @@ export function handshakeAsListener(
   return runHandshake(modules, connection, undefined);
 }
 
-/** The broker that the dialer called, and the purpose of the connection. */
+/** The broker being dialed, and the purpose of the connection. */
 interface Called {
   readonly peer: NodeId;
   readonly client?: PassedClient;
@@ -230,12 +244,13 @@ async function helloTo({ self, starts }: HandshakeModules, peer: NodeId): Promis
 }
 
 /**
- * Runs only when both sides have accepted each other. Otherwise an older copy that was refused could be remembered as
- * the newest.
+ * Runs only after both sides have accepted each other. Otherwise a rejected older copy could be
+ * recorded as the newest.
  */
 async function rememberStart({ starts, linkOf }: HandshakeModules, hello: Hello): Promise<void> {
   const { nodeId, formatId, start } = hello;
-  // Nothing of a guest goes to the disk: it may be a stranger under an id that another broker is still to get.
+  // Nothing is persisted for an unknown peer: it may be using an id that will later be assigned to
+  // another broker.
   if (start !== undefined && linkOf(nodeId) !== undefined)
     await starts.remember(nodeId, { formatId, ...start });
 }
@@ -278,7 +293,8 @@ async function refusalFor(
   if (uncertified !== undefined) return { reason: uncertified };
   const fault = faultOf(modules, hello, expected);
   if (fault !== undefined) {
-    // It is no broker that has lost its disk if that one works: then somebody has given its id to another one.
+    // If the known broker is still running, it has not lost its disk. Its id has been given to a
+    // second broker instead.
     if (!hasOtherDisk(modules, hello)) return { reason: fault };
     const other = await modules.otherAtWork(hello);
     if (other === undefined) modules.lostDisk(hello.nodeId, fault);
@@ -296,7 +312,10 @@ export function removedFrom(clusterId: Uuid, peer: NodeId): Refusal {
   return { reason, cause: 'removed' };
 }
 
-/** Checks the names in a certificate: otherwise any server of the same authority could pass as a broker. */
+/**
+ * Checks the names in the certificate. Otherwise any server with a certificate from the same CA
+ * could pass as a broker.
+ */
 function certificateFault(
   { hosts }: HandshakeModules,
   { nodeId }: Hello,
@@ -331,7 +350,7 @@ function isOtherDirectory({ expectedDirectory }: HandshakeModules, hello: Hello)
   return directory !== undefined && directory !== hello.directoryId;
 }
 
-/** Also one that was formatted again with the same directory id. */
+/** Also detects a disk that was reformatted with the same directory id. */
 function hasOtherDisk(modules: HandshakeModules, hello: Hello): boolean {
   return isOtherDirectory(modules, hello) || modules.identities.faultOf(hello) !== undefined;
 }

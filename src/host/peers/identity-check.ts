@@ -1,8 +1,9 @@
 /**
- * Before a broker takes part, it asks the others what they know of it. It also asks at its own address, where another
- * process may listen. It learns whether its directory is an older copy (start-history.ts) and whether another process
- * already runs under its identity. If so, it ends before it has voted. It does not wait for brokers that do not answer,
- * because the greeting asks them again later.
+ * The startup identity check. Before a broker joins the cluster, it asks the other brokers what
+ * they know about it. It also probes its own address, where another process may be listening. This
+ * reveals whether its directory is an older copy (start-history.ts) or another process is already
+ * running under its identity. In either case it exits before it has voted. It does not wait for
+ * brokers that do not respond, because the handshake repeats the check later.
  */
 import type { NodeId } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -28,9 +29,9 @@ export interface IdentityCheckModules {
   readonly network: Network;
 }
 
-/** A machine without power does not answer at all. */
+/** A machine without power never responds, so connecting needs a timeout. */
 const CONNECT_MS_MAX = 1000;
-/** The other broker may first have to find out whether this one runs elsewhere. */
+/** The peer may first have to check whether this broker is already running elsewhere. */
 const ANSWER_MS_MAX = 3000;
 
 /** Rejects with StorageRefused if this broker must not take part. */
@@ -66,7 +67,7 @@ export async function checkIdentity(
   }
 }
 
-/** The error with which the broker ends. */
+/** Builds the error with which the broker exits. */
 export function exclusion({ reason, cause }: Refusal, directory: string): StorageRefused {
   const sentence = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}`;
   if (cause !== 'outdated') return new StorageRefused(`${sentence}.`);
@@ -76,13 +77,13 @@ export function exclusion({ reason, cause }: Refusal, directory: string): Storag
 }
 
 export interface IdentityResponse {
-  /** Open: who asked closes it. */
+  /** Still open. The caller must close it. */
   readonly connection: Connection;
-  /** Undefined if what came is no valid answer. */
+  /** Undefined if there was no valid response. */
   readonly opening: Opening | undefined;
 }
 
-/** Undefined if nobody takes the connection. */
+/** Returns undefined if the connection cannot be established. */
 export async function askAt(
   address: Address,
   self: Hello,
@@ -117,7 +118,7 @@ function connectTo(
   });
 }
 
-/** Undefined if there is no valid answer. */
+/** Returns undefined if there is no valid response. */
 function ask(connection: Connection, self: Hello, clock: Clock): Promise<Opening | undefined> {
   return new Promise((resolve) => {
     const end = (opening?: Opening): void => {

@@ -1,10 +1,10 @@
 /**
- * Finds out whether the broker behind an open connection still runs. A connection to a machine without power looks open
- * for a long time.
+ * Checks whether the broker at the other end of an open connection is still running. A connection
+ * to a machine that has lost power appears open for a long time.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 
-/** Something that arrives sooner may have been on its way when the other broker died. */
+/** Data that arrives sooner than this may already have been in flight when the peer died. */
 const ON_ITS_WAY_MS_MAX = 250;
 
 export class LivenessCheck {
@@ -15,12 +15,12 @@ export class LivenessCheck {
     this.clock = clock;
   }
 
-  /** Something arrived over the connection. */
+  /** Called when data arrives on the connection. */
   beat(): void {
     if (this.waiting.size > 0) this.tell(true);
   }
 
-  /** The connection ended. */
+  /** Called when the connection closes. */
   stop(): void {
     this.tell(false);
   }

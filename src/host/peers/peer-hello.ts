@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the frames of the greeting (handshake.ts has their order): magic, version, kind, then fields.
- * Everything is checked, because anyone can connect.
+ * Encodes and decodes the handshake frames (see handshake.ts for their order): magic, version,
+ * kind, then fields. Everything is validated, because anyone can connect.
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -10,11 +10,14 @@ import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/ids.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import type { SeenStart, StartMark } from '../files/start-history.ts';
 
-/** A client whose connection one broker passes on to another (tunnel.ts). */
+/** A client whose connection is tunneled from one broker to another (tunnel.ts). */
 export interface PassedClient extends Address {
-  /** The user that its certificate names. */
+  /** The user named in the client's certificate. */
   readonly certifiedName?: string;
-  /** Set if its listener wants a login: then the other broker asks for it, by the rules of that listener. */
+  /**
+   * Set if the client's listener requires a login. The receiving broker then authenticates it by
+   * that listener's rules.
+   */
   readonly login?: { readonly listener: string; readonly isEncrypted: boolean };
 }
 
@@ -22,15 +25,15 @@ export interface Hello extends PeerIdentity {
   readonly clusterId: Uuid;
   /** Set if the dialer wants a tunnel and not a link. */
   readonly client?: PassedClient;
-  // The first release does not know this field and the next ones.
+  // The first release does not know this field or the ones below.
   readonly start?: StartMark;
   /** When the process started, on its own clock. */
   readonly sinceMs?: number;
   /** The newest start of the receiver that the sender knows. */
   readonly seen?: SeenStart;
-  /** The sender only wants to know the answer (identity-check.ts). */
+  /** The sender is only probing and wants nothing but the response (identity-check.ts). */
   readonly isQuestion?: true;
-  /** The sender understands frames in pieces (pieces.ts). */
+  /** The sender supports frames split into pieces (pieces.ts). */
   readonly takesPieces?: true;
 }
 
@@ -42,19 +45,25 @@ export type RefusalCause = 'outdated' | 'runs-already' | 'removed';
 
 export type Opening =
   | { readonly kind: 'hello'; readonly hello: Hello }
-  /** The dialer's answer to the listener's hello. */
+  /** The dialer's response to the listener's hello. */
   | { readonly kind: 'welcome' }
   | { readonly kind: 'refusal'; readonly reason: string; readonly cause?: RefusalCause };
 
 /** "FLPR" */
 const MAGIC = 0x464c5052;
-/** The version of the whole peer protocol. Another version is refused with a message that names it. */
+/**
+ * The version of the whole peer protocol. Any other version is rejected with a message that names
+ * it.
+ */
 const VERSION = 1;
 const KIND_HELLO = 1;
 const KIND_REFUSAL = 2;
 const KIND_WELCOME = 3;
 const KIND_TUNNEL_HELLO = 4;
-/** Brokers that do not know how to ask for a login refuse it. They would let everybody do everything. */
+/**
+ * A separate kind, so that brokers without login support reject the tunnel instead of giving the
+ * client full access.
+ */
 const KIND_LOGIN_TUNNEL_HELLO = 5;
 /** After the fields that every release knows come optional ones: tag, length, value. Unknown tags are skipped. */
 const TAG_START = 1;
@@ -62,10 +71,13 @@ const TAG_SINCE = 2;
 const TAG_SEEN = 3;
 const TAG_QUESTION = 4;
 const TAG_CAUSE = 5;
-/** The client's name from its certificate. Brokers that do not know this field have no rules for users either. */
+/**
+ * The client's name from its certificate. Brokers that do not know this field have no user
+ * permissions either.
+ */
 const TAG_CERTIFIED_NAME = 6;
 const TAG_PIECES = 7;
-/** The last moment that a Date can hold. */
+/** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
 const MARK_BYTES = ID_BYTES + 8;

@@ -1,7 +1,7 @@
 /**
- * Remembers on disk which data directory belongs to each node id. Each format of a directory chooses a new format id.
- * So a broker whose disk was wiped and formatted again is noticed, even if it has the same ids. It is refused, because
- * it could vote twice: it has forgotten its votes.
+ * Persists which data directory belongs to each node id. Formatting a directory generates a new
+ * format id, so a broker whose disk was wiped and reformatted is detected even if its other ids are
+ * the same. It is rejected because it has lost its votes and could vote twice.
  */
 import { isUuidText } from '../../base/uuid.ts';
 import { nodeId, NODE_ID_MAX, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
@@ -22,7 +22,10 @@ const HEADER = 'flotilla-peers 2';
 const OLD_HEADER = 'flotilla-peers 1';
 const CHECKSUM = 'crc32c=';
 
-/** What a broker does that has lost its data: what it acknowledged and voted for is gone, so it cannot be itself again. */
+/**
+ * Advice for a broker that has lost its data. Its acknowledgments and votes are gone, so it cannot
+ * rejoin under its old identity.
+ */
 export function rejoinAdvice(id: NodeId): string {
   return `Empty its data directory, start it with "npx flotilla broker join", then give it the place of the old one: npx flotilla broker replace ${id} NEW-ID`;
 }
@@ -46,7 +49,7 @@ export class PeerIdentities {
     return identities;
   }
 
-  /** Returns why the peer is refused. Undefined if its identity has not changed. */
+  /** Returns why the peer is rejected, or undefined if its identity has not changed. */
   faultOf(identity: PeerIdentity): string | undefined {
     const known = this.known.get(identity.nodeId);
     if (known === undefined) return undefined;
@@ -58,7 +61,9 @@ export class PeerIdentities {
     );
   }
 
-  /** Resolves when the identity is on disk. The peer's messages may only count after that. */
+  /**
+   * Resolves when the identity is on disk. The peer's messages must not be processed before that.
+   */
   remember(identity: PeerIdentity): Promise<void> {
     if (!this.known.has(identity.nodeId)) {
       this.known.set(identity.nodeId, identity);
@@ -105,7 +110,7 @@ async function readIdentities(
 function linesOfOldFile(bytes: Uint8Array): string[] | undefined {
   const text = new TextDecoder().decode(bytes);
   if (!text.startsWith(`${OLD_HEADER}\n`) || text.includes(CHECKSUM)) return undefined;
-  // Without a line feed at the end, the file was cut short, so it counts as damaged.
+  // A file without a final line feed was truncated, so it counts as damaged.
   return text.endsWith('\n') ? text.split('\n').slice(0, -1) : [OLD_HEADER, ''];
 }
 

@@ -1,12 +1,12 @@
 /**
- * The one connection between this broker and another, for the messages of all partitions. Everything sent in one turn
- * of the event loop goes out as one frame. If the connection is closed or its buffer is full, Raft messages are
- * dropped, because Raft sends them again. Requests fail at once.
+ * The single connection between this broker and a peer, shared by all partitions. Everything sent
+ * in one turn of the event loop goes out as one frame. If the connection is closed or its buffer is
+ * full, Raft messages are dropped, because Raft resends them, and requests fail immediately.
  *
- *   idle -> connecting -> greeting -> open -> idle (after a close, with a growing pause before the next attempt)
+ *   idle -> connecting -> handshake -> open -> idle (after a close, with backoff)
  *
- * The broker with the lower node id dials. The other one waits, but not for ever: it may have a new address that the
- * others do not know yet.
+ * The broker with the lower node id dials. The other one waits, but eventually dials too, because
+ * it may have a new address that its peers do not know yet.
  */
 import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -29,14 +29,14 @@ export interface PeerLinkOptions {
   readonly isDialer: boolean;
   /** The current address of the peer. Undefined while unknown. */
   readonly address: () => Address | undefined;
-  /** The peer was called there, and answered or not. */
+  /** Reports whether dialing the peer at this address succeeded. */
   readonly called?: (address: Address, isReached: boolean) => void;
   readonly reconnectMsMin: number;
   readonly reconnectMsMax: number;
   readonly bufferedBytesMax: number;
-  /** What is joined to one frame, and the size of a piece of a longer one. */
+  /** The maximum payload combined into one frame, and the piece size for longer frames. */
   readonly frameBytesMax: number;
-  /** The peer refuses longer frames. Default: none. */
+  /** The peer rejects frames longer than this. Default: no limit. */
   readonly wholeBytesMax?: number;
 }
 
@@ -45,7 +45,7 @@ export interface PeerLinkModules {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Greets the peer. Resolves when both sides have accepted each other. */
+  /** Resolves when both sides have accepted each other. */
   readonly runHandshake: (connection: Connection, peer: NodeId) => Promise<void>;
   readonly encode: (items: readonly PeerItem[]) => readonly Uint8Array[];
   readonly received: (peer: NodeId, frame: Uint8Array) => void;
@@ -55,19 +55,28 @@ export interface PeerLinkModules {
 
 /** How long a broker with the higher id waits for the other before it dials itself. */
 const UNCALLED_MS = 1000;
-/** For one loss of the connection. Each address of the peer may fail in its own way. */
+/**
+ * The maximum number of distinct failures logged per disconnect. Each of the peer's addresses may
+ * fail differently.
+ */
 const FAILURES_SHOWN_MAX = 16;
-/** Messages that are sent only once may use twice the limit, so that they still fit when Raft has filled the buffer. */
+/**
+ * Messages that are never resent may use twice the buffer limit, so that they still fit when Raft
+ * has filled the buffer.
+ */
 const RESERVE = 2;
-/** On a slow line, each frame that is complete is progress that a lost connection does not take away. */
+/** Keeps frames small, because on a slow link only completed frames survive a lost connection. */
 const JOINED_BYTES_MAX = 1 << 20;
-/** The pieces of a long frame that wait in the buffer at once, so that other messages can go between. */
+/**
+ * How many pieces of a long frame are buffered at once. Kept low so that other messages can be
+ * interleaved.
+ */
 const PIECES_AHEAD = 2;
 const NO_PIECE: Piece = { kind: 'piece', bytes: new Uint8Array(0), isLast: true };
 
 /**
- * Whether nobody sends this again: without an answer a request waits for its time-out, and a new leadership is
- * announced only once.
+ * True for items that are never resent. A lost response leaves its request waiting for a timeout,
+ * and a new leader is announced only once.
  */
 function isSaidOnce({ kind }: PeerItem): boolean {
   return kind === 'response' || kind === 'leadership';
@@ -76,19 +85,19 @@ function isSaidOnce({ kind }: PeerItem): boolean {
 export class PeerLink {
   readonly peer: NodeId;
   readonly liveness: LivenessCheck;
-  /** What the peer has sent of a longer frame. */
+  /** The pieces of a long frame received so far. */
   readonly pieces = new Pieces();
   private readonly options: PeerLinkOptions;
   private readonly modules: PeerLinkModules;
   private connection: Connection | undefined;
   private greeted: Hello | undefined;
-  /** The broker with the lower id has dialed this connection. */
+  /** True if the broker with the lower id dialed this connection. */
   private isRegular = false;
   private outbox: PeerItem[] = [];
   private outboxBytes = 0;
   private largestItemBytes = 0;
   private flushScheduled = false;
-  /** The rest of a longer frame that is being sent. */
+  /** The remaining pieces of a long frame that is being sent. */
   private unsentPieces: Iterator<Piece> | undefined;
   private retry: Timer | undefined;
   private pauseMs: number;
@@ -114,17 +123,17 @@ export class PeerLink {
     return this.connection !== undefined;
   }
 
-  /** The hello of the peer on the present connection. */
+  /** The peer's hello on the current connection. */
   get openTo(): Hello | undefined {
     return this.connection === undefined ? undefined : this.greeted;
   }
 
-  /** Each connection has another number. */
+  /** Changes with each new connection. */
   get connectionNumber(): number {
     return this.connectionsSoFar;
   }
 
-  /** Where the peer is, as seen from here. Undefined without a connection. */
+  /** The peer's host as seen by this broker. Undefined without a connection. */
   get remoteHost(): string | undefined {
     return this.connection?.remote.host.replace(/^::ffff:/, '');
   }
@@ -157,8 +166,8 @@ export class PeerLink {
     const bytesMax = this.options.bufferedBytesMax * (isSaidOnce(item) ? RESERVE : 1);
     if (connection === undefined || this.waitingBytes > bytesMax) {
       this.dropped += 1;
-      // Close the connection instead. Then its requests fail at once, and the next connection begins with all
-      // leaderships.
+      // Close the connection rather than lose the item silently. Its requests then fail
+      // immediately, and the next connection starts by announcing all leaders.
       if (connection !== undefined && isSaidOnce(item)) this.hangUp('the peer reads nothing');
       return false;
     }
@@ -175,22 +184,23 @@ export class PeerLink {
   }
 
   /**
-   * Takes over the connection after the greeting. A newer connection replaces an older one. But if both brokers have
-   * dialed, both keep the connection of the lower id, whichever came first.
+   * Takes over the connection after the handshake. A newer connection replaces an older one, but if
+   * both brokers have dialed, both keep the one dialed by the lower id, regardless of which came
+   * first.
    */
   attach(connection: Connection, greeted: Hello, isDialedHere: boolean): void {
     if (this.stopped) return connection.close('this broker is stopping');
     const isRegular = isDialedHere === this.options.isDialer;
     if (this.isOpen && this.isRegular && !isRegular) return connection.close('connected already');
     this.isRegular = isRegular;
-    // Requests in flight on the old connection are lost, and those who wait for answers must hear of it.
+    // Requests in flight on the old connection are lost, and their callers must be notified.
     this.hangUp('replaced by a newer connection');
     this.connection = connection;
     connection.handle({
       frame: (frame) => this.received(connection, frame),
       closed: (reason) => this.disconnected(connection, reason),
       alive: () => {
-        // Part of a frame, which may take long on a slow line.
+        // Part of a frame arrived. The whole frame may take a long time on a slow link.
         if (connection === this.connection) this.silentBeats = 0;
       },
       written: () => this.sendPieces(),
@@ -211,9 +221,10 @@ export class PeerLink {
   }
 
   /**
-   * Called once per heartbeat. If the other machine loses power or the cable is cut, the connection looks open until
-   * TCP gives up, which takes minutes. So a connection that brings nothing for that many heartbeats is closed. An idle
-   * one is not affected, because each side sends something at every heartbeat.
+   * Called once per heartbeat. If the peer loses power or the cable is cut, the connection appears
+   * open until TCP gives up, which takes minutes. So a connection that receives nothing for
+   * `silentBeatsMax` heartbeats is closed. Idle connections are not affected, because each side
+   * sends something on every heartbeat.
    */
   beat(silentBeatsMax: number): void {
     const { connection } = this;
@@ -235,7 +246,7 @@ export class PeerLink {
     this.dialLater();
   }
 
-  /** Closes the connection. The next attempt follows. */
+  /** Closes the connection and schedules a reconnect. */
   hangUp(reason: string): void {
     const { connection } = this;
     if (connection === undefined) return;
@@ -279,7 +290,10 @@ export class PeerLink {
     return Math.min(this.options.frameBytesMax, JOINED_BYTES_MAX);
   }
 
-  /** Only one item alone can be too long. The peer would end the connection, and get the same on the next one. */
+  /**
+   * Drops a frame that is too long, which can only happen for a single item. The peer would close
+   * the connection and then receive the same frame on the next one.
+   */
   private sendFrame(connection: Connection, items: readonly PeerItem[]): void {
     const chunks = this.modules.encode(items);
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -291,7 +305,7 @@ export class PeerLink {
     connection.send(chunks);
   }
 
-  /** An older version gets it whole, if it can be sent. */
+  /** A peer running an older version gets the snapshot in one frame, if it fits. */
   private isForPieces(item: PeerItem): boolean {
     return (
       item.kind === 'raft' &&
@@ -301,7 +315,10 @@ export class PeerLink {
     );
   }
 
-  /** One at a time: Raft repeats it, and the one on its way may be the same. */
+  /**
+   * Sends one snapshot at a time. Raft resends dropped ones, and the one in flight may be the same
+   * snapshot.
+   */
   private sendInPieces(item: PeerItem): boolean {
     if (this.unsentPieces !== undefined) {
       this.dropped += 1;
@@ -332,12 +349,12 @@ export class PeerLink {
     this.outboxBytes = 0;
   }
 
-  /** Why the last call failed. */
+  /** Why the last connection attempt failed. */
   get obstacle(): string | undefined {
     return this.lastFailure;
   }
 
-  /** Why the other broker, which answers, is not one to talk to: something is wrong with TLS. */
+  /** The TLS error, if the peer is reachable but the connection cannot be secured. */
   get insecurity(): string | undefined {
     return this.notSecured?.reason;
   }
@@ -363,7 +380,10 @@ export class PeerLink {
       });
   }
 
-  /** Calls go to each known address in turn, and those where nobody is say nothing about the others. */
+  /**
+   * Addresses are tried in rotation, so a failure at one address must not clear the TLS error of
+   * another.
+   */
   private noteSecurity(error: unknown, at: string): void {
     if (error instanceof NetworkFault && error.kind === 'not-secured')
       this.notSecured = { at, reason: error.message };

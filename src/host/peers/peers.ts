@@ -1,4 +1,7 @@
-/** The other brokers of the cluster: a link to each, their identities, and the requests that were forwarded to them. */
+/**
+ * Manages this broker's peers: a link to each, their identities, and the requests forwarded to
+ * them.
+ */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { InvariantViolation } from '../../base/invariant.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
@@ -43,7 +46,7 @@ export interface Answer {
   readonly payloads: readonly Uint8Array[];
 }
 
-/** Answers a request that another broker forwarded. Must not reject. */
+/** Handles a request that another broker forwarded. Must not reject. */
 export type RequestHandler = (from: NodeId, request: PeerRequest) => Promise<Answer>;
 
 export interface PeersOptions {
@@ -70,14 +73,17 @@ export interface PeersModules {
   readonly closed: (peer: NodeId) => void;
   /** See unknown-peers.ts. */
   readonly guide: () => Guide | undefined;
-  /** Called when this broker may no longer take part. It has stopped talking to the others. */
+  /**
+   * Called when this broker must no longer take part in the cluster. It has already stopped talking
+   * to its peers.
+   */
   readonly excluded: (refusal: Refusal) => void;
 }
 
 const SHOWN_REFUSALS_MAX = 100;
 /**
- * A broker counts as running elsewhere only if it says something within this time. It is shorter than the limit for a
- * greeting.
+ * A broker counts as already running only if it sends something within this time. Shorter than the
+ * handshake timeout.
  */
 const SILENT_MS_MAX = 2000;
 
@@ -86,13 +92,13 @@ export class Peers {
   private readonly modules: PeersModules;
   private readonly handshake: HandshakeModules;
   private readonly links = new Map<NodeId, PeerLink>();
-  /** Brokers that have called this one and that it does not know yet. */
+  /** Brokers that have connected to this one but are not in its metadata yet. */
   private readonly unknownPeers: UnknownPeers;
   private readonly directories = new Map<NodeId, Uuid>();
   private readonly discovery: AddressDiscovery;
   private readonly removed = new Set<NodeId>();
   private readonly forwarded: ForwardedRequests;
-  /** Connections of clients that this broker passes on, or that are passed on to it. */
+  /** Client connections that this broker tunnels to a peer, or that a peer tunnels to it. */
   readonly tunnels: Tunnels;
   private handleRequest: RequestHandler | undefined;
   private readonly openedListeners: ((peer: NodeId) => void)[] = [];
@@ -145,12 +151,12 @@ export class Peers {
     });
   }
 
-  /** Says why other brokers refuse this one. Undefined if most of them accept it. */
+  /** Why other brokers reject this one. Undefined if most of them accept it. */
   get refusal(): string | undefined {
     return this.connected().size * 2 > this.links.size ? undefined : this.theirReason;
   }
 
-  /** Why this broker reaches none of the others. Undefined if it reaches one, or has none. */
+  /** Why this broker cannot reach any peer. Undefined if it can reach one, or has no peers. */
   get isolation(): string | undefined {
     if (this.connected().size > 0) return undefined;
     for (const [peer, { obstacle }] of this.links) {
@@ -159,12 +165,12 @@ export class Peers {
     return undefined;
   }
 
-  /** A sentence if a broker is there, but TLS between the two fails. */
+  /** The error message if the peer is reachable but TLS fails. */
   insecurityOf(peer: NodeId): string | undefined {
     return this.links.get(peer)?.insecurity;
   }
 
-  /** Brokers that take no part, with their reasons. */
+  /** Brokers that cannot take part in the cluster, with the reason. */
   get absences(): ReadonlyMap<NodeId, string> {
     return this.absent;
   }
@@ -182,17 +188,17 @@ export class Peers {
     this.openedListeners.push(listener);
   }
 
-  /** The addresses at which the others may reach this broker. */
+  /** Announces the addresses at which peers may reach this broker. */
   announce(...addresses: readonly Address[]): void {
     this.discovery.announce(addresses);
   }
 
-  /** A broker may be there, too. */
+  /** Adds a candidate address for a peer. */
   suggest(peer: NodeId, address: Address): void {
     this.discovery.suggest(peer, address);
   }
 
-  /** Registered addresses at which nobody reaches their brokers, although these are connected. */
+  /** The registered addresses that are unreachable even though their brokers are connected. */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     return this.discovery.unanswered;
   }
@@ -214,7 +220,10 @@ export class Peers {
     }
   }
 
-  /** Brokers that left the cluster for good. If this one is among them, it takes no part any more. */
+  /**
+   * Removes brokers that have left the cluster permanently. If this broker is one of them, it stops
+   * taking part.
+   */
   remove(peers: readonly NodeId[]): void {
     for (const peer of peers) {
       if (this.removed.has(peer)) continue;
@@ -228,13 +237,13 @@ export class Peers {
     }
   }
 
-  /** Tells a removed broker, if it is still there. */
+  /** Notifies a removed broker, if it is still running. */
   async sendRemovalNotice(leaver: Leaver): Promise<void> {
     if (this.removed.has(leaver.nodeId))
       await sendRemovalNotice(leaver, this.options.self, this.modules);
   }
 
-  /** Whether this is a broker of the cluster. This one counts too. */
+  /** Whether the id belongs to a broker of the cluster, including this one. */
   isKnown(peer: NodeId): boolean {
     return peer === this.options.self.nodeId || this.links.has(peer);
   }
@@ -243,7 +252,7 @@ export class Peers {
     return peer === this.options.self.nodeId || this.links.get(peer)?.isOpen === true;
   }
 
-  /** Since the link to a peer last closed. Undefined if it never did. */
+  /** The time since the link to the peer last closed. Undefined if it never has. */
   lostMsAgo(peer: NodeId): number | undefined {
     const atMs = this.lostAtMs.get(peer);
     return atMs === undefined ? undefined : this.modules.clock.monotonic() - atMs;
@@ -274,7 +283,7 @@ export class Peers {
     this.unknownPeers.beat(silentBeatsMax);
   }
 
-  /** Forwards a request to the broker that leads. Requests to one peer stay in order. */
+  /** Forwards a request to the leader. Requests to one peer stay in order. */
   async forward(
     to: NodeId,
     request: Pick<PeerRequest, 'body' | 'payloads'>,
@@ -302,7 +311,10 @@ export class Peers {
     return new Map(hosts.filter((one): one is [NodeId, string] => one[1] !== undefined));
   }
 
-  /** With its start, so that it is not taken for another process under its identity. */
+  /**
+   * The probe includes this broker's start, so that the peer does not mistake it for a second
+   * process with the same identity.
+   */
   private async answersAt(peer: NodeId, address: Address): Promise<boolean> {
     const start = await this.modules.starts.now().catch(() => undefined);
     if (start === undefined) return false;
@@ -320,7 +332,7 @@ export class Peers {
         return await handshakeForTunnel(this.handshake, connection, { peer, client, tunnel });
       } catch (error) {
         failure = error;
-        // Who refuses is there.
+        // A rejection means that the address is right, so there is no point in trying the others.
         if (error instanceof HandshakeRejected && error.theirs !== undefined) break;
         this.discovery.called(peer, address, false);
       }
@@ -428,8 +440,8 @@ export class Peers {
   }
 
   /**
-   * Two brokers with the same identity would replace each other's connections again and again. So the one that is
-   * already at work stays.
+   * Two brokers with the same identity would keep replacing each other's connections, so the one
+   * that is already running wins.
    */
   private async otherAtWork(hello: Hello): Promise<Refusal | undefined> {
     const { self } = this.options;
@@ -441,7 +453,7 @@ export class Peers {
     const link = this.links.get(hello.nodeId);
     const known = link?.openTo;
     if (link === undefined || known === undefined) return undefined;
-    // Before it takes part, a process asks without a start.
+    // A process sends its startup identity check without a start.
     const isNew = hello.isQuestion === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;
@@ -470,12 +482,13 @@ export class Peers {
     if (frame !== undefined) this.receivedFrame(from, frame);
   }
 
-  /** Whoever sends what is malformed is disconnected. */
+  /** Disconnects a peer that sends a malformed frame. */
   private understood<T>(from: NodeId, read: () => T): T | undefined {
     try {
       return read();
     } catch (error) {
-      // Impossible numbers violate invariants of the model. They too mean that the frame is malformed.
+      // Out-of-range numbers violate invariants of the model, which also means that the frame is
+      // malformed.
       if (!(error instanceof MalformedBytes || error instanceof InvariantViolation)) throw error;
       this.modules.logger.error('peer-frame-malformed', { peer: from, reason: error.message });
       (this.links.get(from) ?? this.unknownPeers.get(from))?.hangUp(
@@ -486,8 +499,8 @@ export class Peers {
   }
 
   /**
-   * The answer must go over the connection that brought the request. On a later connection, the id may belong to
-   * another request, because a restarted peer counts from 1 again.
+   * The response must use the connection on which the request arrived. On a later connection the id
+   * may belong to another request, because a restarted peer counts from 1 again.
    */
   private receivedRequest(from: NodeId, request: PeerRequest): void {
     const link = this.links.get(from);

@@ -1,6 +1,7 @@
 /**
- * Tells a broker that was removed while it was away. It may know none of the brokers that are there now, and they have no
- * link to it any more. At its last address another broker can be by now, so it is told only if it says who it is.
+ * Notifies a broker that was removed from the cluster while it was down. It may not know any of the
+ * current brokers, and they no longer have a link to it. Another broker may be using its last
+ * address by now, so the notice is sent only after its identity is confirmed.
  */
 import type { Address } from '../../platform/network.ts';
 import { removedFrom } from './handshake.ts';

@@ -1,5 +1,6 @@
 /**
- * The requests that this broker has forwarded. Each waits for its answer, its deadline or the end of the connection.
+ * Tracks the requests that this broker has forwarded. Each is pending until it gets a response,
+ * times out or loses its connection.
  */
 import type { QueueLength } from '../../base/queue-length.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -33,7 +34,9 @@ export class ForwardedRequests {
     };
   }
 
-  /** `send` returns false if the request was not sent. Then it certainly was not carried out. */
+  /**
+   * `send` returns false if the request was not sent, in which case it was definitely not executed.
+   */
   forward(
     to: NodeId,
     request: Pick<PeerRequest, 'body' | 'payloads'>,
@@ -56,7 +59,10 @@ export class ForwardedRequests {
     return answer;
   }
 
-  /** On its own, so that nothing that waits refers to the request: it may hold a large batch. */
+  /**
+   * A separate method, so that the pending closures do not retain the request, which may hold a
+   * large batch.
+   */
   private answerOf(id: number, to: NodeId, timeoutMs: number): Promise<PeerResponse> {
     return new Promise((resolve, reject) => {
       const timer = this.clock.setTimer(timeoutMs, () => {
@@ -75,7 +81,7 @@ export class ForwardedRequests {
     this.take(response.id)?.resolve(response);
   }
 
-  /** Requests that were sent to this peer may or may not have been carried out. */
+  /** Requests that were sent to this peer may or may not have been executed. */
   disconnected(peer: NodeId): void {
     for (const [id, forwarded] of this.pending) {
       if (forwarded.to !== peer) continue;

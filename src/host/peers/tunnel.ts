@@ -1,8 +1,9 @@
 /**
- * A client's connection that one broker passes on to another. The bytes are not interpreted, and have a connection of
- * their own between the two brokers. The tunnel also says why it ends, and when no more requests should be read.
+ * A client connection that one broker relays to another. The bytes are not interpreted and use a
+ * dedicated connection between the two brokers. The tunnel also signals why it closes, and when to
+ * stop reading requests.
  *
- *   opening --greeted--> open --drain--> draining
+ *   opening --handshake--> open --drain--> draining
  *   any of them --close, their close, lost--> ended
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
@@ -14,7 +15,7 @@ import type { PassedClient } from './peer-hello.ts';
 export interface TunnelListener {
   /** Both sides have accepted each other. The handlers must be set by now. */
   readonly opened: () => void;
-  /** The other side asks this one to answer the requests in flight and then to end. */
+  /** The other side asks this one to finish the requests in flight and then close. */
   readonly draining: () => void;
   /** Called once, whichever side ended the tunnel. */
   readonly ended: () => void;
@@ -26,7 +27,7 @@ const KIND_CLOSE = 1;
 const KIND_DRAIN = 2;
 
 export class Tunnel implements Connection, HandshakeTarget {
-  /** The client, on both ends. */
+  /** Identifies the client, on both ends of the tunnel. */
   readonly remote: PassedClient;
   private readonly listener: TunnelListener;
   private connection: Connection | undefined;
@@ -57,7 +58,10 @@ export class Tunnel implements Connection, HandshakeTarget {
     this.handlers = handlers;
   }
 
-  /** Chunks sent before the tunnel is open wait here. The result then tells the sender to wait too. */
+  /**
+   * Chunks sent before the tunnel is open are buffered, and the result is false to signal
+   * backpressure.
+   */
   send(chunks: readonly Uint8Array[]): boolean {
     if (this.state === 'ended') return true;
     if (this.connection !== undefined) return this.connection.send([BYTES, ...chunks]);
@@ -80,7 +84,7 @@ export class Tunnel implements Connection, HandshakeTarget {
     this.end(reason);
   }
 
-  /** Asks the other side to answer its requests and then to end. */
+  /** Asks the other side to finish its requests and then close. */
   drain(): void {
     if (this.state === 'open') this.connection!.send([Uint8Array.of(KIND_DRAIN)]);
   }

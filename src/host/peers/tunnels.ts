@@ -1,17 +1,20 @@
-/** The tunnels that this broker opened or accepted. They end with the link to the other broker. */
+/**
+ * The tunnels that this broker opened or accepted. They close when the link to the other broker
+ * does.
+ */
 import type { NodeId } from '../../model/ids.ts';
 import { HandshakeRejected } from './handshake.ts';
 import type { PassedClient } from './peer-hello.ts';
 import { Tunnel } from './tunnel.ts';
 
-/** Takes a tunnel that another broker opened. */
+/** Accepts a tunnel that another broker opened. */
 export type AcceptTunnel = (tunnel: Tunnel) => TunnelClient;
 
 export interface TunnelClient {
   drain(): void;
 }
 
-/** Connects to the peer and greets it. Rejects with a reason. */
+/** Connects to the peer and runs the handshake. Rejects with the reason on failure. */
 export type OpenTunnel = (peer: NodeId, tunnel: Tunnel) => Promise<void>;
 
 export class Tunnels {

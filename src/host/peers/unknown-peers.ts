@@ -1,10 +1,12 @@
 /**
- * A broker that was away, or has just joined, may not know the brokers that lead its cluster now. But they know it, and
- * call it. It accepts them as guests, so that their metadata reaches it and names them. Then the guest's connection ends,
- * and an ordinary link follows.
+ * Handles connections from brokers that are not in this broker's metadata. A broker that was down,
+ * or has just joined, may not know the brokers that currently lead its cluster, but they know it
+ * and connect to it. It accepts them temporarily so that it can receive the metadata that lists
+ * them. The temporary connection is then replaced by a regular link.
  *
- * In Raft, a server follows a leader and grants a vote whatever its own configuration says. But the answers of a guest
- * never count: it could be anybody with the id of the cluster. And whoever hears a leader needs no guest.
+ * In Raft, a server follows a leader and grants votes regardless of its own configuration. But
+ * responses from an unknown peer never count, because it could be anyone who knows the cluster id.
+ * A broker that already follows a leader accepts no other unknown peers.
  */
 import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -13,7 +15,10 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { PeerItem } from '../wire/peer-item.ts';
 import type { PeerLink } from './peer-link.ts';
 
-/** The partition that names the brokers of the cluster, and whom this broker follows there. */
+/**
+ * The metadata partition, which lists the cluster's brokers, and the leader that this broker
+ * follows in it.
+ */
 export interface Guide {
   readonly id: PartitionId;
   readonly leader: NodeId | undefined;
@@ -22,12 +27,15 @@ export interface Guide {
 export interface UnknownPeersModules {
   readonly clock: Clock;
   readonly makeLink: (unknownPeer: NodeId) => PeerLink;
-  /** Undefined while this broker has no replica of that partition. */
+  /** Undefined while this broker has no replica of the metadata partition. */
   readonly guide: () => Guide | undefined;
 }
 
 const UNKNOWN_PEERS_MAX = 8;
-/** Enough for an election. A guest that leads may stay until this broker knows it. */
+/**
+ * Long enough for an election. An unknown peer that is the leader may stay connected until it
+ * appears in the metadata.
+ */
 const STAY_MS_MAX = 10_000;
 
 export class UnknownPeers {
@@ -50,7 +58,7 @@ export class UnknownPeers {
     return this.links.get(unknownPeer);
   }
 
-  /** The link for a guest that may come. */
+  /** Returns the link for an unknown peer that `mayCome` has allowed. */
   welcome(unknownPeer: NodeId): PeerLink {
     const known = this.links.get(unknownPeer);
     if (known !== undefined) return known;
@@ -79,11 +87,11 @@ export class UnknownPeers {
     return [...this.links.values()].map((link) => link.queueLength);
   }
 
-  /** Whether a guest may say this. */
+  /** Whether this item is accepted from an unknown peer. */
   mayBring(item: PeerItem): boolean {
-    // A beat counts only from the leader that a replica follows already.
+    // A replica only accepts beats from the leader that it already follows.
     if (item.kind === 'beats') return true;
-    // What they are pieces of is asked about again.
+    // The reassembled frame is checked again.
     if (item.kind === 'piece') return true;
     const guide = this.modules.guide();
     if (item.kind !== 'raft' || guide === undefined) return false;

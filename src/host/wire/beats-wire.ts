@@ -1,4 +1,4 @@
-/** Packs beats and reads them. The format is `Beats` in peer.proto. */
+/** Encodes and decodes beats. The format is `Beats` in peer.proto. */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { TERM_MAX } from '../../model/ids.ts';
@@ -9,7 +9,7 @@ import { bytesOfUuid, decodeTerm, decodeUuid } from './raft-wire.ts';
 export const BEAT_BYTES = 36;
 const TERM_AT = 20;
 const OFFSET_AT = 24;
-/** The upper half of the largest safe integer. */
+/** The upper 32 bits of the largest safe integer. */
 const SAFE_HIGH_MAX = 0x1f_ffff;
 
 export function encodeBeat({ id, term, commitIndex }: Beat): Uint8Array {
@@ -22,7 +22,7 @@ export function encodeBeat({ id, term, commitIndex }: Beat): Uint8Array {
     .finish();
 }
 
-/** Reads a beat from bytes that `checkBeats` has passed. */
+/** Decodes one beat from bytes that `checkBeats` has validated. */
 export function decodeBeat(beats: Uint8Array, place: number): Beat {
   const at = place * BEAT_BYTES;
   const reader = new ByteReader(beats.subarray(at, at + BEAT_BYTES));
@@ -42,7 +42,7 @@ export function checkBeats(beats: Uint8Array): void {
   }
 }
 
-/** The list has the same beat at this place as the one before it. */
+/** Whether both lists have the same beat in this slot. */
 export function isSameBeat(before: DataView, now: DataView, place: number): boolean {
   const start = place * BEAT_BYTES;
   for (let at = start; at < start + BEAT_BYTES; at += 4) {
@@ -51,7 +51,7 @@ export function isSameBeat(before: DataView, now: DataView, place: number): bool
   return true;
 }
 
-/** No partition has a topic id of zeros; such a place is free. */
+/** An all-zero topic id marks a free slot, since no partition has that id. */
 export function isEmptyBeat(beats: DataView, place: number): boolean {
   const at = place * BEAT_BYTES;
   return [0, 4, 8, 12].every((offset) => beats.getUint32(at + offset) === 0);

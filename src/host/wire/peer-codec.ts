@@ -102,7 +102,7 @@ export function decodePeerFrame(frame: Uint8Array): readonly PeerItem[] {
   return decodeItems(rest, new ByteReader(payload.subarray(payloadBytes)), items);
 }
 
-/** Adds them to `items`. */
+/** Appends the decoded items to `items`. */
 function decodeItems(
   wire: flotilla.peer.v1.PeerFrame,
   payloads: ByteReader,

@@ -12,7 +12,7 @@ import type { BrokerPlace } from '../peers/address-discovery.ts';
 export type PeerItem =
   | RaftItem
   | { readonly kind: 'leadership'; readonly rows: readonly Leadership[] }
-  /** Packed as beats-wire.ts does it. */
+  /** Encoded by beats-wire.ts. */
   | { readonly kind: 'beats'; readonly sequence: number; readonly beats: Uint8Array }
   /** `refused` has indexes into the beats with that sequence number. */
   | { readonly kind: 'beat-answer'; readonly sequence: number; readonly refused: readonly number[] }
@@ -28,7 +28,7 @@ export interface RaftItem {
   readonly kind: 'raft';
   readonly id: PartitionId;
   readonly message: Message;
-  /** The generation of the replica that says it (model/replica-generation.ts). Absent: 0. */
+  /** The generation of the sending replica (model/replica-generation.ts). Defaults to 0. */
   readonly generation?: number;
 }
 
@@ -38,20 +38,23 @@ export function raftItem(id: PartitionId, message: Message, generation: number):
     : { kind: 'raft', id, message, generation };
 }
 
-/** What the links do not deal with themselves. */
+/** The items that the links pass up instead of handling themselves. */
 export type PartitionItem = Exclude<
   PeerItem,
   PeerRequest | PeerResponse | Piece | { kind: 'places' }
 >;
 
-/** The heartbeat of a quiet partition (raft/beat.ts). */
+/** The heartbeat of an idle partition (raft/beat.ts). */
 export interface Beat {
   readonly id: PartitionId;
   readonly term: Term;
   readonly commitIndex: Position;
 }
 
-/** A request that was forwarded because the receiver leads. The body is decoded on the broker floor. */
+/**
+ * A request that was forwarded because the receiver is the leader. The body is decoded in the
+ * broker layer.
+ */
 export interface PeerRequest {
   readonly kind: 'request';
   readonly id: number;
@@ -70,7 +73,7 @@ export interface PeerResponse {
 const ITEM_BYTES = 400;
 const ELEMENT_BYTES = 64;
 
-/** An estimate of the encoded size, too large rather than too small. */
+/** Estimates the encoded size, erring on the high side. */
 export function itemBytes(item: PeerItem): number {
   return ITEM_BYTES + ELEMENT_BYTES * elementsOf(item) + payloadBytes(item);
 }

@@ -1,6 +1,6 @@
 /**
- * A snapshot may be longer than a frame can be. So it travels in pieces, and other messages go between them. Whoever takes
- * pieces says so in its greeting.
+ * A snapshot may exceed the maximum frame size, so it is sent in pieces, interleaved with other
+ * messages. A broker announces support for pieces in its handshake.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 
@@ -10,10 +10,10 @@ export interface Piece {
   readonly isLast: boolean;
 }
 
-/** More than the metadata of a cluster can be, and less than one array can hold. */
+/** Larger than any cluster's metadata, and smaller than the maximum array size. */
 const WHOLE_BYTES_MAX = 1 << 30;
 
-/** Cuts a frame. The pieces are views of it. */
+/** Splits a frame into pieces, which are views of it. */
 export function* cutIntoPieces(
   chunks: readonly Uint8Array[],
   pieceBytes: number,
@@ -28,12 +28,14 @@ export function* cutIntoPieces(
   }
 }
 
-/** Puts the frames of one connection together again. */
+/** Reassembles the split frames of one connection. */
 export class Pieces {
   private collected: Uint8Array[] = [];
   private length = 0;
 
-  /** Gives the frame with its last piece. Throws MalformedBytes if it is too long. */
+  /**
+   * Returns the whole frame when its last piece is added. Throws MalformedBytes if it is too long.
+   */
   add({ bytes, isLast }: Piece): Uint8Array | undefined {
     this.length += bytes.length;
     if (this.length > WHOLE_BYTES_MAX) throw new MalformedBytes('a frame in pieces is too long');

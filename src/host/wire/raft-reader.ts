@@ -1,7 +1,7 @@
 /**
- * Reads the entries and acknowledgements at the start of a frame, as raft-writer.ts writes them. These come with every
- * batch, and the generated code takes several times as long. It reads the rest, from the first item on that is not in its
- * usual form.
+ * A fast path that decodes the entries and acknowledgments at the start of a frame, as
+ * raft-writer.ts writes them. They accompany every batch, and the generated code is several times
+ * slower. The generated code takes over at the first item that is not in the usual form.
  */
 import { ByteReader } from '../../base/byte-reader.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
@@ -17,12 +17,15 @@ const UINT32_MAX = 0xffff_ffff;
 /** Seven bytes hold 49 bits, which is enough for the offset of a log. */
 const SCALE_MAX = 2 ** 49;
 
-/** Thrown when the generated code has to read an item. There is only one, because a stack trace takes long. */
+/**
+ * Thrown to fall back to the generated code. A single instance is reused because capturing a stack
+ * trace is slow.
+ */
 const UNUSUAL = new Error('an unusual item');
 
 export interface UsualItems {
   readonly items: RaftItem[];
-  /** What they take of the header and of the payload. */
+  /** How many bytes of the header and of the payload the items occupy. */
   readonly headerBytes: number;
   readonly payloadBytes: number;
 }
@@ -83,7 +86,7 @@ function readRequest(fields: Fields, payloads: ByteReader): Message {
   return deletedBefore === 0 ? request : { ...request, deletedBefore: offset(deletedBefore) };
 }
 
-/** A marker has its kind as the first field, and is unusual. */
+/** A marker has its kind as the first field, so it falls back to the generated code. */
 function readBatch(fields: Fields, prev: Position, payloads: ByteReader): LogEntry {
   const outer = fields.enter(TAGS.request.entries);
   const end = readPosition(fields, TAGS.entry.end);
@@ -111,7 +114,7 @@ function readPosition(fields: Fields, tag: number): Position {
   return position(nextOffset, ordinal);
 }
 
-/** The fields of nested messages, each in its place or absent. */
+/** Reads the fields of nested messages. Each field must be in the expected order or absent. */
 class Fields {
   private readonly bytes: Uint8Array;
   private at = 0;
@@ -131,7 +134,7 @@ class Fields {
     return this.at < this.end && this.bytes[this.at] === tag;
   }
 
-  /** Returns what `leave` wants to know. */
+  /** Returns the end of the outer message, to be passed to `leave`. */
   enter(tag: number): number {
     if (!this.isAt(tag)) throw UNUSUAL;
     this.at += 1;
@@ -147,7 +150,7 @@ class Fields {
     this.end = outer;
   }
 
-  /** Absent: 0. */
+  /** Returns 0 if the field is absent. */
   uint(tag: number): number {
     if (!this.isAt(tag)) return 0;
     this.at += 1;

@@ -1,4 +1,7 @@
-/** The tags in peer.proto of what travels with every batch: raft-writer.ts and raft-reader.ts do without generated code. */
+/**
+ * The peer.proto tags of the messages sent with every batch. raft-writer.ts and raft-reader.ts use
+ * them instead of generated code.
+ */
 const [VARINT, BYTES] = [0, 2];
 /** Field numbers and wire types. */
 export const TAGS = {

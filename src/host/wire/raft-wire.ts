@@ -54,7 +54,7 @@ const TERM_START = 1;
 const CONFIGURATION = 2;
 const GAP = 3;
 
-/** Keeps the bytes of ids, since the same few are sent again and again. */
+/** Caches the encoded form of ids, since the same few are sent repeatedly. */
 const uuidBytes = new Map<Uuid, Uint8Array>();
 const UUIDS_CACHED_MAX = 10_000;
 
@@ -257,7 +257,7 @@ function decodeEntry(
   throw new MalformedBytes('an entry is of no known kind');
 }
 
-/** The next batch of the payloads, which is that of the entry. Throws MalformedBytes. */
+/** Reads the entry's batch, which is the next one in the payloads. Throws MalformedBytes. */
 export function takeBatch(
   payloads: ByteReader,
   size: number,
@@ -269,7 +269,10 @@ export function takeBatch(
   return { kind: 'batch', prev, end, term: entryTerm, bytes };
 }
 
-/** The checksum of a batch covers the bytes from 21 on. The bytes before are compared with the header of the entry. */
+/**
+ * A batch's checksum covers only the bytes from position 21 on, so the earlier bytes are checked
+ * against the entry header.
+ */
 function checkBatch(bytes: Uint8Array, entry: { prev: Position; end: Position; term: Term }): void {
   if (bytes.length < BATCH_HEADER_BYTES || batchSizeAt(bytes) !== bytes.length) {
     throw new MalformedBytes('the size of a batch is not what its header says');
@@ -368,7 +371,10 @@ export function decodeTerm(value: number | null | undefined): Term {
   return term(found);
 }
 
-/** Keeps the texts of ids, since the same few arrive thousands of times a second. The key is made of the first four bytes; all bytes are compared. */
+/**
+ * Caches the text form of ids, since the same few arrive thousands of times per second. The key is
+ * derived from the first four bytes, but all bytes are compared.
+ */
 const uuidTexts = new Map<number, { readonly bytes: Uint8Array; readonly text: Uuid }>();
 
 export function decodeUuid(bytes: Uint8Array): Uuid {
@@ -376,7 +382,7 @@ export function decodeUuid(bytes: Uint8Array): Uuid {
   return uuidAt(bytes, 0);
 }
 
-/** The 16 bytes are there. */
+/** The caller guarantees that there are 16 bytes at `at`. */
 export function uuidAt(bytes: Uint8Array, at: number): Uuid {
   const start =
     (bytes[at]! << 22) ^ (bytes[at + 1]! << 16) ^ (bytes[at + 2]! << 8) ^ bytes[at + 3]!;

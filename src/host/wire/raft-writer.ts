@@ -1,6 +1,6 @@
 /**
- * Writes Raft's messages into a peer frame (peer.proto). Entries and their acknowledgements travel with every batch, so
- * they are written by hand; the generated code writes the others.
+ * Writes Raft messages into a peer frame (peer.proto). Entries and their acknowledgments are sent
+ * for every batch, so they are encoded by hand. The generated code encodes the other messages.
  */
 import type { LogEntry } from '../../model/log-entry.ts';
 import type { Position } from '../../model/position.ts';
@@ -19,7 +19,7 @@ const KINDS = { batch: 0, 'term-start': 1, configuration: 2, gap: 3 } as const;
 /** A message, or its bytes if the generated code has written it. */
 export type WrittenMessage = RaftItem | Uint8Array;
 
-/** Appends to `payloads` what travels behind the header. */
+/** Appends the data that follows the frame header to `payloads`. */
 export function prepareMessage(item: RaftItem, payloads: Uint8Array[]): WrittenMessage {
   const { id, message, generation = 0 } = item;
   if (!isWrittenByHand(message)) {

@@ -1,10 +1,10 @@
-/** Decides whether the log of a replica is to be compacted, and how urgently. */
+/** Decides whether a replica's log needs compaction, and how urgently. */
 import type { Offset } from '../../model/ids.ts';
 import { isAtOrBefore, type Position } from '../../model/position.ts';
 import type { Rewriter, SegmentView } from '../../storage/log.ts';
 import type { CompactionStatus } from '../compaction-progress.ts';
 
-/** What counts for a topic: Kafka's settings. */
+/** The topic's compaction settings, as in Kafka. */
 export interface CompactionSettings {
   readonly minCleanableDirtyRatio: number;
   readonly minCompactionLagMs: number;
@@ -17,25 +17,28 @@ export interface CompactionSettings {
 export interface NeedQuestion {
   readonly nowMs: number;
   readonly committed: Position;
-  /** Where the earliest open transaction begins. Nobody knows yet which records from there on count. */
+  /**
+   * The start of the earliest open transaction. The outcome of the records from this offset on is
+   * not known yet.
+   */
   readonly firstOpenOffset?: number | undefined;
   readonly cleanEverywhere: Offset;
-  /** For how long nothing was written. */
+  /** The time since the last write. */
   readonly idleMs: number;
 }
 
 export interface CompactionNeed {
   readonly status: Omit<CompactionStatus, 'obstacle'>;
-  /** What a pass would go over: closed, committed and old enough. */
+  /** The segments that a pass would cover: closed, committed and old enough. */
   readonly segments: readonly SegmentView[];
   readonly isDue: boolean;
-  /** The share of bytes that no pass has been over. */
+  /** The fraction of bytes that no pass has covered. */
   readonly dirtyRatio: number;
-  /** The segment that is written has to be closed before. */
+  /** True if the active segment must be closed first. */
   readonly needsOpen: boolean;
 }
 
-/** A segment that nobody has written to for so long may be closed before its time. */
+/** An active segment that has been idle for this long may be closed early. */
 const IDLE_MS = 5 * 60_000;
 
 export function needOf(
@@ -60,7 +63,7 @@ export function needOf(
   const dirtyRatio = bytes === 0 ? 0 : dirtyBytes / bytes;
   const oldestMs = dirty[0]?.createdMs;
   const isTooOld = oldestMs !== undefined && nowMs - oldestMs > settings.maxCompactionLagMs;
-  // One pass for all deletions that are left, when nothing else is a reason for one.
+  // If nothing else triggers a pass, a single pass removes all remaining tombstones.
   const areDeletionsOver =
     lastDeletion >= 0 &&
     lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&
@@ -87,7 +90,7 @@ export function needOf(
   };
 }
 
-/** Kafka closes a segment only with the next write, so an idle topic would never be compacted. */
+/** Kafka closes a segment only on the next write, so an idle topic would never be compacted. */
 function isLeft(
   open: SegmentView,
   { segmentMs, maxCompactionLagMs }: CompactionSettings,
@@ -97,7 +100,7 @@ function isLeft(
   return idleMs >= IDLE_MS || ageMs >= segmentMs || ageMs > maxCompactionLagMs;
 }
 
-/** A pass can end within a segment. */
+/** The previous pass may have ended in the middle of the segment. */
 function dirtyBytesOf({ from, to, bytes }: SegmentView, passedTo: Offset): number {
   const whole = to.nextOffset - from.nextOffset;
   const dirty = Math.min(to.nextOffset - passedTo, whole);

@@ -1,7 +1,8 @@
 /**
- * One pass over the log of a replica: finds the newest offset of each key above the last pass, then copies all closed segments
- * without what is older. The copies take the place of the segments one by one, so a pass that ends early has changed
- * nothing that another one would not change too. Only a whole pass moves the clean end.
+ * One compaction pass over a replica's log. It finds the newest offset of each key written since
+ * the last pass, then copies all closed segments without the superseded records. The copies replace
+ * the segments one by one, so an interrupted pass has only made changes that another pass would
+ * make too. Only a complete pass advances the clean end.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 import { offset } from '../../model/ids.ts';
@@ -20,7 +21,7 @@ import type { CopyRate } from './copy-rate.ts';
 import { keysIn, NewestOffsets } from './newest-offsets.ts';
 
 export interface PassOptions {
-  /** For the map of keys. */
+  /** The memory for the key map. */
   readonly memoryBytes: number;
   readonly deleteRetentionMs: number;
   readonly batchBytesMax: number;
@@ -30,9 +31,9 @@ export interface PassModules {
   readonly clock: Clock;
   readonly hash: KeyedHash;
   readonly rate: CopyRate;
-  /** How much of the time since a date does not count for an age. */
+  /** How much of the time since a date is excluded when computing ages. */
   readonly skippedSince?: (dateMs: number) => number;
-  /** False when the pass is to end. */
+  /** Returns false when the pass must stop. */
   readonly shouldContinue: () => boolean;
 }
 
@@ -41,7 +42,10 @@ export interface PassModules {
  * of their own. Otherwise every pass over a busy log would be followed by another.
  */
 const HORIZON_DELAY = 0.1;
-/** Some 20 MB. A pass that finds more ends there, as when its map is full. */
+/**
+ * About 20 MB. A pass that finds more aborted batches stops there, as it does when its key map is
+ * full.
+ */
 const ABORTED_BATCHES_MAX = 500_000;
 
 export class CompactionPass {
@@ -49,11 +53,17 @@ export class CompactionPass {
   private readonly options: PassOptions;
   private readonly modules: PassModules;
   private readonly before: Compacted;
-  /** More of them mean that the log has begun anew, or gets old records again. */
+  /**
+   * The setback count when the pass started. An increase means that the log was reset or is getting
+   * old records back.
+   */
   private readonly setbacks: number;
-  /** The base offsets of the batches of aborted transactions, as far as the map goes. */
+  /** The base offsets of the aborted batches in the range that the key map covers. */
   private readonly aborted = new Set<number>();
-  /** Batches that begin below it lie before the log start. Their outcome is not looked up, so they must not count. */
+  /**
+   * Batches that start below this offset are before the log start. Their transaction outcome is not
+   * looked up, so they must be ignored.
+   */
   private deletedBefore = 0;
 
   constructor(replica: Replica, options: PassOptions, modules: PassModules) {
@@ -65,8 +75,9 @@ export class CompactionPass {
   }
 
   /**
-   * `segments` are closed and stable, from the first one on. Resolves with false if the pass ended early. Rejects with LogDamage
-   * or a DiskFault; the log goes on.
+   * `segments` must be closed and stable, and start with the log's first segment. Resolves with
+   * false if the pass ended early. Rejects with LogDamage or a DiskFault, after which the log
+   * remains usable.
    */
   async run(segments: readonly SegmentView[]): Promise<boolean> {
     const { log } = this.replica;
@@ -75,14 +86,16 @@ export class CompactionPass {
     if (end === undefined || remembered === undefined) return false;
     const { passedTo, cleanEnd } = this.before;
     const keysMax = keysIn(this.options.memoryBytes);
-    // Where a batch with older records had to stay, another try needs the keys of all that comes after it.
+    // If a batch with superseded records had to be kept, retrying it needs the keys of all later
+    // records.
     const isFromCleanEnd = end.nextOffset - cleanEnd <= keysMax;
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
-    // These two belong together, and may change while the checkpoint is stored.
+    // Read these two together, because they must match and may change while the checkpoint is being
+    // stored.
     const { cleanEverywhere, openInBases } = this.replica.compaction;
     const isMarkerNeeded = await this.replica.producers!.neededMarkers(
       this.replica.commitIndex,
@@ -122,7 +135,10 @@ export class CompactionPass {
     return this.replica.compaction.setbacks === this.setbacks && this.modules.shouldContinue();
   }
 
-  /** Returns where the map ends: behind all, or where it was full. Undefined if the pass is to end. */
+  /**
+   * Returns the offset up to which the map is filled: the end of the range, or where the map became
+   * full. Returns undefined if the pass must stop.
+   */
   private async findNewest(
     newest: NewestOffsets,
     from: number,
@@ -188,7 +204,8 @@ export class CompactionPass {
         from = await rewriter.rewrite(stretch, keptOf, (bytes) => this.pause(bytes));
       } catch (error) {
         if (!lacksRoom(error)) throw error;
-        // Less may remain of later segments, and the space that they free helps the next pass.
+        // Continue, because later segments may shrink more, and the space that they free helps the
+        // next pass.
         noRoom = error;
         from = rewriter.closed.find(({ to }) => isBefore(stretch.from, to))?.to;
       }
@@ -209,9 +226,9 @@ export class CompactionPass {
   }
 }
 
-/** What the copies still have. */
+/** A summary of what remains in the rewritten segments. */
 interface Left {
-  /** Of the first batch that has older records. */
+  /** The base offset of the first batch that still has superseded records. */
   uncleanFrom: number;
   lastDeletion: number;
   horizonMs: number;

@@ -1,20 +1,22 @@
 /**
- * Throttles compaction. It shares its thread with client requests, so it processes records in short slices, and for at most a
- * quarter of the time. Waiting for the disk counts as rest. It also reads and writes no more bytes per second than it may.
+ * Throttles compaction. Compaction shares its thread with client requests, so it processes records
+ * in short slices and for at most a quarter of the time. Waiting for the disk counts as a pause.
+ * The bytes read and written per second are limited too.
  *
- * A synced append needs up to ten turns of the event loop, and could wait for a slice in each. So compaction takes its rests
- * early, while appends are in flight, and works in the gaps between them.
+ * A synced append needs up to ten turns of the event loop and could wait for a slice in each. So
+ * compaction takes its pauses early, while appends are in flight, and works in the gaps between
+ * them.
  */
 import type { Clock } from '../../platform/clock.ts';
 
 /** A request needs several turns of the event loop, and can wait for one slice in each. */
 const SLICE_MS = 0.5;
 const REST_PER_WORK = 3;
-/** A timer takes at least this long. */
+/** The shortest delay of a timer. */
 const REST_MS_MIN = 1;
-/** A pass that is cancelled notices it within this time. */
+/** A canceled pass notices the cancellation within this time. */
 const REST_MS_MAX = 100;
-/** Rests that were taken early, and timers that fired late, shorten later rests by up to this much. */
+/** Pauses taken early and timers that fired late shorten later pauses by up to this much. */
 const CREDIT_MS_MAX = 20;
 /** A longer gap between two pieces of work means that the event loop has had a turn. */
 const TURN_MS = 0.1;
@@ -29,7 +31,7 @@ export class CopyRate {
   private owedRestMs = 0;
   /** How long compaction may still wait for appends. Only work refills it, so constant appends cannot starve compaction. */
   private yieldMs = 0;
-  /** When the bytes so far may have been copied. */
+  /** The time at which the rate limit allows the bytes copied so far. */
   private dueMs = 0;
 
   constructor(bytesPerSecond: number, clock: Clock) {
@@ -38,7 +40,9 @@ export class CopyRate {
     this.countedToMs = clock.monotonic();
   }
 
-  /** Counts the time of `task` as work, except for the rests that it takes by calling `spent`. */
+  /**
+   * Counts the duration of `task` as work, except for the pauses that it takes by calling `spent`.
+   */
   async work<T>(task: () => Promise<T>): Promise<T> {
     this.count(this.isWorking);
     this.isWorking = true;
@@ -50,7 +54,7 @@ export class CopyRate {
     }
   }
 
-  /** Resolves when the work may go on, or when `shouldContinue` says that it is to end. */
+  /** Resolves when the work may continue, or when `shouldContinue` returns false. */
   async spent(
     bytes: number,
     shouldContinue: () => boolean,
@@ -69,14 +73,14 @@ export class CopyRate {
     }
   }
 
-  /** Returns how long the rest really took. */
+  /** Returns how long the pause actually took. */
   private async rest(delayMs: number): Promise<number> {
     const fromMs = this.countedToMs;
     await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
     return this.count(false) - fromMs;
   }
 
-  /** Books the time since the last call, and returns the current time. */
+  /** Accounts for the time since the last call and returns the current time. */
   private count(isWork: boolean): number {
     const nowMs = this.clock.monotonic();
     const ms = nowMs - this.countedToMs;

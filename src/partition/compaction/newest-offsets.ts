@@ -1,14 +1,15 @@
 /**
- * The newest offset of each key, in 24 bytes a key whatever its length: 16 of a keyed hash and 8 of the offset. One block of
- * memory, in which a key lies at the first free place from that of its hash on.
+ * Maps each key to its newest offset, using 24 bytes per key regardless of its length: 16 for a
+ * keyed hash and 8 for the offset. It is an open-addressing hash table with linear probing, in one
+ * block of memory.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 
 export const KEY_BYTES = 24;
-/** Beyond this, a search passes too many other keys. */
+/** The maximum load factor. Above it, probe sequences get too long. */
 const FILLED_MAX = 0.9;
 
-/** How many keys fit into so much memory. */
+/** The number of keys that fit into this much memory. */
 export function keysIn(bytes: number): number {
   return Math.max(1, Math.floor((bytes / KEY_BYTES) * FILLED_MAX));
 }
@@ -17,7 +18,7 @@ export class NewestOffsets {
   private readonly hash: KeyedHash;
   private readonly places: number;
   private readonly words: Uint32Array;
-  /** The offset plus one, so that 0 means free. */
+  /** The offset plus one, so that 0 marks a free slot. */
   private readonly offsets: Float64Array;
   private readonly keysMax: number;
   private count = 0;
@@ -31,7 +32,10 @@ export class NewestOffsets {
     this.offsets = new Float64Array(memory);
   }
 
-  /** Offsets rise. Returns false, and remembers nothing, if there is no room for another key. */
+  /**
+   * Offsets must be increasing. Returns false and stores nothing if the key is new and the table is
+   * full.
+   */
   set(bytes: Uint8Array, keyStart: number, keyEnd: number, offset: number): boolean {
     const place = this.find(bytes, keyStart, keyEnd);
     if (this.offsets[3 * place + 2] === 0) {
@@ -43,14 +47,14 @@ export class NewestOffsets {
     return true;
   }
 
-  /** Undefined for a key that it does not have. */
+  /** Returns undefined for an unknown key. */
   get(bytes: Uint8Array, keyStart: number, keyEnd: number): number | undefined {
     if (this.count === 0) return undefined;
     const found = this.offsets[3 * this.find(bytes, keyStart, keyEnd) + 2]!;
     return found === 0 ? undefined : found - 1;
   }
 
-  /** The place of the key, or the free one where it belongs. */
+  /** Returns the key's slot, or the free slot where it belongs. */
   private find(bytes: Uint8Array, keyStart: number, keyEnd: number): number {
     const { words, offsets, places } = this;
     this.hash.of(bytes, keyStart, keyEnd);

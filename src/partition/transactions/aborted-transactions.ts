@@ -1,7 +1,8 @@
 /**
- * The aborted transactions of a partition. The list has a bound, because it lives in memory and in checkpoints. Beyond the
- * bound it forgets old transactions, the shortest first, and remembers how long the longest of those was. A reader that meets
- * such a transaction finds its marker within that many offsets (outcomes.ts).
+ * The aborted transactions of a partition. The list is bounded because it is kept in memory and in
+ * checkpoints. When it is full, old transactions are evicted, shortest first, and the span of the
+ * longest evicted one is recorded. A reader that encounters an evicted transaction finds its marker
+ * within that many offsets (outcomes.ts).
  */
 
 export interface AbortedTransaction {
@@ -10,7 +11,10 @@ export interface AbortedTransaction {
   readonly markerOffset: number;
 }
 
-/** Aborted transactions may be missing if their marker lies below `before`, and at most `spanMax` behind their first offset. */
+/**
+ * An aborted transaction may be missing from the list if its marker is below `before` and at most
+ * `spanMax` after its first offset.
+ */
 export interface ForgottenAborts {
   readonly before: number;
   readonly spanMax: number;
@@ -21,9 +25,9 @@ export const NOTHING_FORGOTTEN: ForgottenAborts = { before: 0, spanMax: 0 };
 export class AbortedTransactions {
   forgotten: ForgottenAborts;
   private readonly countMax: number;
-  /** In the order of their markers. */
+  /** Sorted by marker offset. */
   private list: AbortedTransaction[] = [];
-  /** In the same order. The transactions of one producer never overlap. */
+  /** Sorted by marker offset. The transactions of one producer never overlap. */
   private readonly byProducer = new Map<number, AbortedTransaction[]>();
 
   constructor(countMax: number, forgotten = NOTHING_FORGOTTEN) {
@@ -53,7 +57,10 @@ export class AbortedTransactions {
     return low < own.length && own[low]!.firstOffset <= offset;
   }
 
-  /** Any aborted transaction that ended before this offset may be missing. Returns false if that was known. */
+  /**
+   * Records that any aborted transaction that ended before this offset may be missing. Returns
+   * false if that was already recorded.
+   */
   distrustBefore(offset: number): boolean {
     const { before, spanMax } = this.forgotten;
     if (before >= offset && spanMax >= offset) return false;
@@ -61,14 +68,14 @@ export class AbortedTransactions {
     return true;
   }
 
-  /** Nobody reads below this offset any more. */
+  /** Drops the transactions that ended before this offset, which can no longer be read. */
   dropBefore(offset: number): void {
     if (this.forgotten.before <= offset) this.forgotten = NOTHING_FORGOTTEN;
     if (this.list.length === 0 || this.list[0]!.markerOffset >= offset) return;
     this.keep(this.list.filter(({ markerOffset }) => markerOffset >= offset));
   }
 
-  /** The newest quarter stays whole: most readers are near the end of the log. */
+  /** Never evicts from the newest quarter, because most readers are near the end of the log. */
   private forgetShortest(): void {
     const quarter = Math.ceil(this.list.length / 4);
     const older = this.list.slice(0, -quarter).toSorted((a, b) => spanOf(a) - spanOf(b));

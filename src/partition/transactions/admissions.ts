@@ -1,7 +1,8 @@
 /**
- * Which producers may write to this partition within a transaction. The leader asks the coordinator before the first batch of
- * each transaction. Otherwise a batch that arrives after its marker would open a transaction that nobody ever ends.
- * Only the leader has admissions, and the next leader asks again.
+ * Tracks which producers may write to this partition within a transaction. The leader checks with
+ * the coordinator before the first batch of each transaction. Otherwise a batch that arrives after
+ * its marker would open a transaction that never ends. Only the leader has admissions, so a new
+ * leader checks again.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { ProducerIdentity } from '../../model/transactions.ts';
@@ -11,7 +12,7 @@ export interface Writer extends ProducerIdentity {
   readonly transactionalId: string;
 }
 
-/** Each is an open transaction, which no bound of the producer table may forget. */
+/** Each admission is an open transaction, which the producer table can never evict. */
 const ADMITTED_MAX = 10_000;
 
 export class Admissions {
@@ -29,7 +30,10 @@ export class Admissions {
     );
   }
 
-  /** The coordinator has this partition in that transaction. Has no effect if the marker overtook this answer. */
+  /**
+   * Called when the coordinator confirms that this partition is part of the transaction. Has no
+   * effect if the marker arrived before that response.
+   */
   admit(writer: Writer, transactionNumber: number): void {
     const ended = this.table().markerOf(writer.producerId)?.transactionNumber ?? 0;
     if (transactionNumber <= ended) return;
@@ -42,7 +46,7 @@ export class Admissions {
     this.admitted.set(writer.producerId, writer);
   }
 
-  /** The log has a marker of this producer. */
+  /** Called when a marker of this producer is appended to the log. */
   ended(producerId: number): void {
     this.admitted.delete(producerId);
   }

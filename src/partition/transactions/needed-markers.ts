@@ -1,20 +1,21 @@
 /**
- * The markers that compaction must keep. A replica starts from a stored table and reads the log behind it. A transaction that is
- * open in that table would stay open for ever if no marker of its producer followed. Any later marker will do: the batches
- * before a removed marker are plain on every replica.
+ * Determines which markers compaction must keep. A replica starts from a stored table and replays
+ * the log after it. A transaction that is open in that table would stay open forever if no marker
+ * of its producer followed. Any later marker is enough, because the batches before a removed marker
+ * are non-transactional on every replica.
  *
- * A new replica can get its table from one leader and its log from another. So each replica keeps the markers that the base of
- * any replica needs (host/clean-ends.ts).
+ * A new replica can get its table from one leader and its log from another, so each replica keeps
+ * the markers that any replica's base needs (host/clean-ends.ts).
  */
 import type { ProducerTable } from '../producer-table.ts';
 import type { TransactionTable } from './transaction-table.ts';
 
 export type IsMarkerNeeded = (producerId: number, markerOffset: number) => boolean;
 
-/** A transaction that is open in the table of a base. */
+/** A transaction that is open in the table stored with a log's base. */
 export interface OpenInBase {
   readonly producerId: number;
-  /** The table covers the log up to here, so the marker is at this offset or later. */
+  /** The table covers the log up to this offset, so the marker is at this offset or later. */
   readonly tableEnd: number;
 }
 
@@ -25,7 +26,7 @@ export function openIn({ transactions, committedTo }: ProducerTable): OpenInBase
   }));
 }
 
-/** Ask in log order. */
+/** The returned function must be called in log order. */
 export function neededMarkers(
   current: TransactionTable,
   openInBases: readonly OpenInBase[],

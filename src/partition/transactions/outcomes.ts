@@ -13,12 +13,13 @@ import type { Replica } from '../replica.ts';
 const LOOK_AHEAD_BYTES = 256 * 1024;
 const NONE_ABORTED: ReadonlySet<Uint8Array> = new Set();
 
-/** Batches whose outcome only their marker tells, by their producer. */
+/** Batches whose outcome can only be determined from their marker, by producer id. */
 type Undecided = Map<number, Uint8Array[]>;
 
 /**
- * `batches` follow each other in the log, and were read when the replica's clean end was `cleanEnd`. Returns at once unless
- * the list of aborted transactions has forgotten some there. Then it rejects as a read of the log does.
+ * `batches` must be consecutive in the log, and `cleanEnd` is the replica's clean end when they
+ * were read. Returns synchronously unless aborted transactions in that range have been evicted from
+ * the list. In that case it reads the log, and can reject like any read.
  */
 export function abortedAmong(
   replica: Replica,
@@ -27,7 +28,7 @@ export function abortedAmong(
 ): ReadonlySet<Uint8Array> | Promise<ReadonlySet<Uint8Array>> {
   const list = replica.producers?.transactions.aborted;
   if (list === undefined || !batches.some(isInTransaction)) return NONE_ABORTED;
-  // The list drops what lies below the log start.
+  // The list drops transactions below the log start.
   if (endOffsetOf(batches[0]!) <= replica.log.logStartOffset) throw gone();
   const { before, spanMax } = list.forgotten;
   const aborted = new Set<Uint8Array>();
@@ -47,7 +48,10 @@ export function abortedAmong(
   return lookAhead(replica, range, undecided, aborted);
 }
 
-/** A transaction without a marker in this range is longer than all that were forgotten, and not in the list: it committed. */
+/**
+ * A transaction with no marker in this range is longer than any evicted one. Since it is not in the
+ * list either, it committed.
+ */
 async function lookAhead(
   { log, compaction }: Replica,
   range: { readonly from: number; readonly before: number; readonly cleanEnd: number },
@@ -66,7 +70,8 @@ async function lookAhead(
       if (baseOffsetAt(batch) < range.before) decide(batch, undecided, aborted);
     at = endOffsetOf(batches.at(-1)!);
   }
-  // Markers go only when a whole pass has been over their batches, and that may have happened meanwhile.
+  // A marker is removed only after a full pass has covered its batches, which may have happened
+  // during the read.
   if (undecided.size > 0 && compaction.cleanEnd !== range.cleanEnd) throw gone();
   return aborted;
 }

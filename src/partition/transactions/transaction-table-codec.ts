@@ -1,4 +1,7 @@
-/** The committed part of a transaction table as bytes: the end of a producer state of version 2 (docs/formats/files.md). */
+/**
+ * Serializes the committed part of a transaction table, which is the last section of a version 2
+ * producer state (docs/formats/files.md).
+ */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import type { ByteWriter } from '../../base/byte-writer.ts';
 import { offset, term, TERM_MAX } from '../../model/ids.ts';

@@ -18,15 +18,18 @@ import { AbortedTransactions } from './aborted-transactions.ts';
 export interface LastMarker {
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
-  /** The highest of all its markers. 0: none had a number. */
+  /** The highest number among the producer's markers, or 0 if none had a number. */
   readonly transactionNumber: number;
   readonly offset: Offset;
   readonly leaderEpoch: Term;
-  /** By the clock of this replica. */
+  /** According to this replica's clock. */
   readonly seenMs: number;
 }
 
-/** What a batch has changed. It has the whole state of its producer afterwards, so a truncation only has to remove it. */
+/**
+ * The effect of one batch. It holds the producer's complete state after the batch, so a truncation
+ * only has to remove it.
+ */
 interface Change {
   readonly producerId: number;
   readonly offset: number;
@@ -37,20 +40,23 @@ interface Change {
 
 /** The uncommitted changes of one producer. */
 interface Changes {
-  /** In log order. It also has committed ones, until they are half of it: removing the first moves all the others. */
+  /**
+   * In log order. Committed changes are removed only once they make up half of the array, because
+   * each removal shifts all the others.
+   */
   readonly all: Change[];
   left: number;
 }
 
 /** About 240 KB in a checkpoint. */
 export const ABORTED_MAX = 10_000;
-/** Only a request that is still under way needs a marker, so the oldest can go. */
+/** A marker is only needed for requests that are still in flight, so the oldest can be evicted. */
 const MARKERS_MAX = 20_000;
 
 export class TransactionTable {
-  /** By committed batches, in the order of their first offsets. */
+  /** The open transactions according to the committed batches, sorted by first offset. */
   readonly open = new Map<number, OpenTransaction>();
-  /** Committed ones, the oldest first. */
+  /** The committed markers, oldest first. */
   readonly markers = new Map<number, LastMarker>();
   readonly aborted: AbortedTransactions;
   /** In log order. */
@@ -61,7 +67,7 @@ export class TransactionTable {
     this.aborted = aborted;
   }
 
-  /** Nothing committed is worth storing. */
+  /** True if there is no committed state to store. */
   get isEmpty(): boolean {
     const { open, markers, aborted } = this;
     return open.size + markers.size + aborted.all.length + aborted.forgotten.before === 0;
@@ -73,13 +79,13 @@ export class TransactionTable {
     return this.open.values().next().value!.firstOffset;
   }
 
-  /** At the end of the log, committed or not. */
+  /** The producer's open transaction as of the log end, including uncommitted batches. */
   openOf(producerId: number): OpenTransaction | undefined {
     const change = this.uncommittedOf.get(producerId)?.all.at(-1);
     return change === undefined ? this.open.get(producerId) : change.open;
   }
 
-  /** At the end of the log, committed or not. */
+  /** The producer's last marker as of the log end, including uncommitted batches. */
   markerOf(producerId: number): LastMarker | undefined {
     const change = this.uncommittedOf.get(producerId)?.all.at(-1);
     return change === undefined ? this.markers.get(producerId) : change.marker;

@@ -11,7 +11,10 @@ interface Times {
   readonly deadlineMs: number;
 }
 
-/** Resolves when a marker of this transaction is committed. Coordinators repeat markers, and each is written once. */
+/**
+ * Resolves when a marker for this transaction is committed. Coordinators retry markers, but each is
+ * written only once.
+ */
 export async function writeMarker(
   replica: Replica,
   marker: TransactionMarker,
@@ -26,14 +29,17 @@ export async function writeMarker(
   if (marker.transactionNumber === undefined) {
     if (!endsOpenTransaction(table, marker)) return void (await replica.confirmLeadership());
   } else if (last !== undefined && marker.transactionNumber <= last.transactionNumber) {
-    // What is open now belongs to a later transaction.
+    // A duplicate must not be written, because any open transaction is a later one.
     return replica.awaitWritten({ ...last, baseOffset: last.offset, count: 1 }, wait);
   }
   const bytes = encodeTransactionMarker(marker, nowMs);
   return replica.append({ bytes, offsetCount: 1, wait }).committed;
 }
 
-/** For the marker of an operator, which has no number. Throws Kafka's errors if it is about an earlier transaction. */
+/**
+ * Validates a marker sent by an operator, which has no transaction number. Throws Kafka's errors if
+ * it refers to an earlier transaction.
+ */
 function endsOpenTransaction(table: TransactionTable, marker: TransactionMarker): boolean {
   const { producerId, producerEpoch, coordinatorEpoch } = marker;
   const open = table.openOf(producerId);

@@ -1,4 +1,7 @@
-/** Text files that people can read, with a checksum in the last line: `meta.properties`, `peers` and `starts`. */
+/**
+ * Human-readable text files with a checksum in the last line: `meta.properties`, `peers` and
+ * `starts`.
+ */
 import { crc32c } from '../../base/crc32c.ts';
 
 const LAST_LINE = /^([^]*\n)crc32c=([0-9a-f]{8})\n$/;

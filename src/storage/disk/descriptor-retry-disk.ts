@@ -1,6 +1,7 @@
 /**
- * Waits when the process, or its machine, has no file descriptor to spare. That happens when many clients connect at once. Nothing
- * was done when a file could not be opened, so each such step is safe to repeat. Reads and writes of open files go on.
+ * A Disk that waits and retries when the process or the machine has run out of file descriptors,
+ * which happens when many clients connect at once. An operation that could not open its file has
+ * had no effect, so it is safe to retry. Reads and writes of open files are unaffected.
  */
 import type { Clock } from '../../platform/clock.ts';
 import {
@@ -32,12 +33,12 @@ export class DescriptorRetryDisk implements Disk {
     this.modules = modules;
   }
 
-  /** Says why files wait to be opened. Undefined when none does. */
+  /** Why file opens are waiting. Undefined if none is. */
   get obstacle(): string | undefined {
     return this.lack;
   }
 
-  /** From now on, what cannot be opened fails. For a broker that stops. */
+  /** Stops retrying, so that opens fail from now on. Used during shutdown. */
   giveUp(): void {
     this.isGivenUp = true;
     for (const wake of this.waiting) wake();

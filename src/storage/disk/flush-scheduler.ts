@@ -5,13 +5,13 @@
 import { invariant } from '../../base/invariant.ts';
 import type { Clock } from '../../platform/clock.ts';
 
-/** Hears how long each sync took, without its time in the queue. */
+/** Receives the duration of each sync, excluding its time in the queue. */
 export interface FlushObserver {
   readonly clock: Clock;
   observe(durationMs: number): void;
 }
 
-/** Background work still makes progress while producers keep the queue full. */
+/** Ensures that background work makes progress even while producers keep the queue full. */
 const OVERTAKES_MAX = 16;
 
 export class FlushScheduler {
@@ -39,12 +39,15 @@ export class FlushScheduler {
     return this.withPlace(this.waiting, () => this.runAtOnce(task));
   }
 
-  /** For syncs that no client waits for. They let the others go first, and the observer does not hear of them. */
+  /**
+   * For syncs that no client is waiting for. They have lower priority and are not reported to the
+   * observer.
+   */
   runInBackground<T>(task: () => Promise<T>): Promise<T> {
     return this.withPlace(this.waitingInBackground, task);
   }
 
-  /** Without a place in the queue: for the one file that all partitions wait for. */
+  /** Bypasses the queue. For the one file that all partitions wait for. */
   async runAtOnce<T>(task: () => Promise<T>): Promise<T> {
     const startedMs = this.observer?.clock.monotonic() ?? 0;
     this.clientWrites += 1;
@@ -60,7 +63,7 @@ export class FlushScheduler {
 
   private async withPlace<T>(queue: (() => void)[], task: () => Promise<T>): Promise<T> {
     if (this.running >= this.concurrencyMax) {
-      // The task that ends hands over its place, so `running` does not change.
+      // The finishing task hands over its slot, so `running` does not change.
       await new Promise<void>((resolve) => queue.push(resolve));
     } else {
       this.running += 1;

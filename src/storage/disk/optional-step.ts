@@ -1,6 +1,8 @@
 import type { Logger } from '../../platform/logger.ts';
 
-/** Runs a step that is not needed, but saves work later: an expected fault is only logged, as `event`. */
+/**
+ * Runs an optional step that only saves work later. An expected error is just logged, as `event`.
+ */
 export async function unless(
   isExpected: (error: unknown) => boolean,
   step: () => Promise<void>,

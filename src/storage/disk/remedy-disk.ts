@@ -1,4 +1,7 @@
-/** A disk for what frees room, or has to go on without it: where there is none, the reserve is given up (reserve.ts). */
+/**
+ * A Disk for "remedies": operations that free space or must work on a full disk. If one runs out of
+ * space, the reserve is released (reserve.ts).
+ */
 import type { DirectoryEntry, Disk, DiskFile, DiskLock, OpenMode } from '../../platform/disk.ts';
 import { lacksRoom, type RoomForRemedies } from './room.ts';
 
@@ -71,7 +74,10 @@ class RemedyFile implements DiskFile {
     return this.reserve.spend(() => this.file.write(position, chunks));
   }
 
-  /** Not repeated, because the kernel would not write the pages of a failed sync. Whoever writes them again has room. */
+  /**
+   * Not retried, because the kernel would not rewrite the pages of a failed sync. The reserve is
+   * released so that the caller has space to write them again.
+   */
   async sync(): Promise<void> {
     try {
       await this.file.sync();

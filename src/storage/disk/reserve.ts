@@ -1,13 +1,15 @@
 /**
- * Whatever frees room on a full disk needs a little room itself: retention stores where the log begins, a deletion is written
- * down before the files go, and the broker has to hear of both. So each data directory has a file that exists only to be
- * given up. As soon as somebody finds no room, it is emptied, and what it took is for these remedies alone. Records wait
- * until the file could be made again, with as much again to spare.
+ * Freeing space on a full disk takes a little space itself: retention stores the new log start, a
+ * deletion is recorded before the files are removed, and the broker has to learn about both. Such
+ * operations are called remedies. Each data directory has a reserve file that exists only to be
+ * released for them. As soon as any write runs out of space, the file is emptied, and the freed
+ * space is reserved for remedies. Records wait until the file can be recreated with the same amount
+ * of space to spare.
  *
- *   roomy -- somebody finds no room: the file is emptied --> full -- the file is made again --> roomy
+ *   normal -- out of space: the file is emptied --> full -- the file is recreated --> normal
  *
- * One byte that is left says to the next process that the disk was full. Where there is no file yet, it comes bit by bit; a power
- * cut may leave any part of it, and that says nothing.
+ * A file of exactly one byte tells the next process that the disk was full. A new reserve file
+ * grows gradually, so a power failure may leave it at any other size, which has no meaning.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { DiskFault, type Disk } from '../../platform/disk.ts';
@@ -27,22 +29,27 @@ export interface ReserveOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly directory: string;
-  /** The size of the file. With 0 there is none, and everybody takes the room that is left. */
+  /**
+   * The size of the file. 0 disables the reserve, and all writes compete for the remaining space.
+   */
   readonly bytes: number;
 }
 
 export class Reserve implements RoomForRemedies {
-  /** For remedies: what finds no room there is done again in the room of the reserve. */
+  /**
+   * The Disk for remedies. An operation that runs out of space is retried after the reserve is
+   * released.
+   */
   readonly remedies: Disk;
 
   private readonly options: ReserveOptions;
   private readonly path: string;
   private heldBytes: number;
   private full: boolean;
-  /** Counts how often it was given up. */
+  /** Counts how often the reserve has been released. */
   private timesGiven = 0;
   private timer: Timer | undefined;
-  /** One change of the file at a time. */
+  /** Serializes the changes to the file. */
   private work: Promise<unknown> = Promise.resolve();
   private isClosed = false;
   private readonly listeners: (() => void)[] = [];
@@ -67,31 +74,35 @@ export class Reserve implements RoomForRemedies {
     return new Reserve(options, Math.min(size, bytes));
   }
 
-  /** While it is true, the room that is left is for remedies. */
+  /** While true, the remaining space is reserved for remedies. */
   get isFull(): boolean {
     return this.full;
   }
 
-  /** Says why records have to wait, and what to do about it. Undefined when they need not. */
+  /** Why records have to wait, and what to do about it. Undefined if the disk is not full. */
   get obstacle(): string | undefined {
     if (!this.full) return undefined;
     const { directory } = this.options;
     return `the disk of ${directory} is full; delete topics, shorten their retention.ms, or free some room there, and it goes on by itself`;
   }
 
-  /** Calls back each time the disk turns out to be full. */
+  /** Calls the listener each time the disk is found to be full. */
   onFull(listener: () => void): void {
     this.listeners.push(listener);
   }
 
-  /** What others than remedies end in while the disk is full, without a try. */
+  /**
+   * The error with which operations other than remedies fail, without being attempted, while the
+   * disk is full.
+   */
   refusal(path: string): DiskFault {
     return new DiskFault('no-space', path, 'the room that is left is for what frees some');
   }
 
   /**
-   * Whether others may take so much: half of the room has to stay for remedies. After a start on full disks, replicas need the
-   * last records of each other to learn what is committed, and retention deletes nothing before.
+   * Whether an operation other than a remedy may use this many bytes. Half of the reserve must
+   * remain for remedies. After a restart on full disks, replicas need each other's last records to
+   * learn what is committed, and retention cannot delete anything until then.
    */
   async lends(bytes: number): Promise<boolean> {
     if (!this.full) return true;
@@ -100,7 +111,10 @@ export class Reserve implements RoomForRemedies {
     return free !== undefined && free - bytes >= this.options.bytes / 2;
   }
 
-  /** Does a step that is safe to repeat, once more if it found no room and the reserve could be given up. */
+  /**
+   * Runs a step that is safe to repeat. If it runs out of space and the reserve can be released, it
+   * is retried once.
+   */
   async spend<T>(step: () => Promise<T>): Promise<T> {
     const { timesGiven } = this;
     try {
@@ -108,18 +122,18 @@ export class Reserve implements RoomForRemedies {
     } catch (error) {
       if (!lacksRoom(error)) throw error;
       await this.giveUp();
-      // Also when somebody else has given it up meanwhile.
+      // Also retry if another operation has released the reserve in the meantime.
       if (timesGiven === this.timesGiven) throw error;
       return step();
     }
   }
 
-  /** Somebody found no room. */
+  /** Releases the reserve because a write ran out of space. */
   async giveUp(): Promise<void> {
     if (this.options.bytes === 0 || this.isClosed) return;
     this.noteFull();
     await this.inTurn(() => {
-      // It may just have been made again.
+      // The file may have just been recreated.
       this.noteFull();
       return this.empty();
     });
@@ -149,7 +163,7 @@ export class Reserve implements RoomForRemedies {
     if (this.heldBytes === 0) return;
     const { disk, logger } = this.options;
     try {
-      // Where even that needs room, or a descriptor, a deletion may not.
+      // If truncating needs space or a file descriptor, deleting may still work.
       await resize(disk, this.path, GIVEN_UP_BYTES).catch(() => removeIfThere(disk, this.path));
       this.heldBytes = 0;
       this.timesGiven += 1;
@@ -168,7 +182,10 @@ export class Reserve implements RoomForRemedies {
     });
   }
 
-  /** A full disk has to have room for all of it, and as much again. Otherwise a bit more each time makes no start slower. */
+  /**
+   * Grows the file. A full disk must have space for twice the whole reserve. Otherwise the file
+   * grows a little on each check, so that startup is not slowed down.
+   */
   private async look(): Promise<void> {
     const { disk, directory, bytes, logger } = this.options;
     const lacking = bytes - this.heldBytes;
@@ -193,7 +210,7 @@ export class Reserve implements RoomForRemedies {
     const file = await this.options.disk.open(this.path, 'write');
     try {
       const at = this.heldBytes;
-      // Part of it may be there if it fails.
+      // Count it first, because a failed write may leave part of the data.
       this.heldBytes += bytes;
       await file.write(at, [incompressible(bytes)]);
     } finally {
@@ -223,7 +240,7 @@ async function sizeOf(disk: Disk, path: string): Promise<number> {
   }
 }
 
-/** Synced, because some file systems give the blocks back only then. */
+/** Syncs, because some file systems only free the blocks then. */
 async function resize(disk: Disk, path: string, bytes: number): Promise<void> {
   const file = await disk.open(path, 'write');
   try {
@@ -234,7 +251,9 @@ async function resize(disk: Disk, path: string, bytes: number): Promise<void> {
   }
 }
 
-/** A file system that compresses or leaves out zeros would keep no room for the others. */
+/**
+ * Zeros would not reserve any space on a file system that compresses data or creates sparse files.
+ */
 function incompressible(bytes: number): Uint8Array {
   const words = new Uint32Array(Math.ceil(bytes / 4));
   let word = 0x9e37_79b9;

@@ -1,6 +1,7 @@
 /**
- * Waits while the disk is full: repeats a step every second until there is room for it, or until the caller gives up. The step
- * must be safe to repeat, and must write its bytes again each time, because the kernel drops pages whose sync failed.
+ * Waits for space on a full disk by retrying a step every second until it succeeds or the caller
+ * gives up. The step must be safe to repeat, and must rewrite its bytes each time, because the
+ * kernel drops pages whose sync failed.
  */
 import type { Clock } from '../../platform/clock.ts';
 import { DiskFault, type Disk } from '../../platform/disk.ts';
@@ -16,9 +17,9 @@ export function lacksRoom(error: unknown): boolean {
   return error instanceof DiskFault && error.kind === 'no-space';
 }
 
-/** Room that is kept for what frees some (reserve.ts). */
+/** Space reserved for remedies, the operations that free space (reserve.ts). */
 export interface RoomForRemedies {
-  /** While it is true, others leave alone what room there is. */
+  /** While true, only remedies may use the remaining space. */
   readonly isFull: boolean;
   readonly obstacle: string | undefined;
   refusal(path: string): DiskFault;
@@ -28,22 +29,25 @@ export interface RoomForRemedies {
 }
 
 export interface ReservedRoom extends RoomForRemedies {
-  /** For remedies: what finds no room there is done again in the room of the reserve. */
+  /**
+   * The Disk for remedies. An operation that runs out of space is retried after the reserve is
+   * released.
+   */
   readonly remedies: Disk;
 }
 
 interface RoomModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called after each attempt that found no room. */
+  /** Called after each attempt that ran out of space. */
   readonly lacking?: () => void;
-  /** Without one, everybody takes what room there is. */
+  /** Without a reserve, all writes compete for the remaining space. */
   readonly reserve?: RoomForRemedies | undefined;
 }
 
 interface FindOptions {
   readonly isRemedy?: boolean;
-  /** How much room a step takes that is no remedy. */
+  /** The space that the step needs, if it is not a remedy. */
   readonly bytes?: number;
   readonly meanwhile?: () => Promise<void>;
 }
@@ -68,29 +72,30 @@ export class Room {
     this.reserve = reserve;
   }
 
-  /** The room that is left is for remedies, so a step of another kind would wait. */
+  /** True if the remaining space is reserved for remedies, so any other step would wait. */
   get isForRemedies(): boolean {
     return this.reserve?.isFull === true;
   }
 
-  /** A step has found no room, and waits. */
+  /** True if a step has run out of space and is waiting. */
   get isLacking(): boolean {
     return this.lack !== undefined;
   }
 
-  /** Whether a step that is no remedy may take so much. */
+  /** Whether a step that is not a remedy may use this many bytes. */
   async lends(bytes: number): Promise<boolean> {
     return this.reserve === undefined || this.reserve.lends(bytes);
   }
 
-  /** Says why a step waits, or would wait, and what to do about it. Undefined when there is room. */
+  /** Why a step is waiting or would wait, and what to do about it. Undefined if there is space. */
   get obstacle(): string | undefined {
     return this.reserve?.obstacle ?? this.lack;
   }
 
   /**
-   * Runs `meanwhile` after each attempt that found no room. Rejects on any other fault, and after `giveUp`. A step that is no
-   * remedy is not tried while the room is kept for remedies, unless these can spare `bytes`.
+   * Retries `step` until there is space, running `meanwhile` after each failed attempt. Rejects on
+   * any other error, and after `giveUp`. While the space is reserved for remedies, other steps are
+   * attempted only if the reserve can spare `bytes`.
    */
   async find<T>(
     step: () => Promise<T>,
@@ -110,7 +115,7 @@ export class Room {
     }
   }
 
-  /** Rejects at once while another step waits for room. */
+  /** Rejects immediately if another step is waiting for space. */
   async unlessLacking(step: () => Promise<void>): Promise<void> {
     if (this.isLacking) throw new DiskFault('no-space', this.path, 'a write waits for room');
     await step();
@@ -131,7 +136,7 @@ export class Room {
     }
   }
 
-  /** Lets a waiting step try once more. If there is still no room, the step fails. */
+  /** Lets a waiting step try once more. If there is still no space, the step fails. */
   giveUp(): void {
     this.isGivenUp = true;
     for (const wake of this.sleepers) wake();

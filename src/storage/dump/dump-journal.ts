@@ -1,4 +1,4 @@
-/** Shows a file of the journal, write by write. */
+/** Dumps a journal file, write by write. */
 import { showPosition } from '../../model/position.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { DumpSheet, dumpEntry, dumpRecords } from './dump-lines.ts';

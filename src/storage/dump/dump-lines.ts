@@ -1,5 +1,6 @@
 /**
- * The lines of `flotilla log dump`. Each has a text for people and the same facts as plain data for `--format json`.
+ * The output lines of `flotilla log dump`. Each has human-readable text, and the same facts as
+ * plain data for `--format json`.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { Configuration, LogEntry } from '../../model/log-entry.ts';
@@ -25,7 +26,6 @@ export interface DumpLine {
   /** One of a fixed set of words: 'file', 'seal', 'batch', 'marker', 'record', 'index', 'state', 'fault'. */
   readonly kind: string;
   readonly file: string;
-  /** The line that people read. */
   readonly text: string;
   readonly isFault: boolean;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -33,7 +33,7 @@ export interface DumpLine {
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Passes on the lines of one file and counts its faults. */
+/** Emits the lines of one file and counts its faults. */
 export class DumpSheet {
   faults = 0;
 
@@ -103,7 +103,7 @@ function dumpBatch(
   else sheet.fault(`${text.trim()} crc bad`, fields);
 }
 
-/** Undefined also for one that cannot be read: the dump then shows its bytes. */
+/** Also returns undefined for an unreadable marker, whose raw bytes are dumped instead. */
 function markerIn(batch: Uint8Array): TransactionMarker | undefined {
   try {
     return isTransactionMarker(batch) ? decodeTransactionMarker(batch) : undefined;
@@ -134,7 +134,10 @@ function dumpMarker(sheet: DumpSheet, entry: Exclude<LogEntry, { kind: 'batch' }
   }
 }
 
-/** Shows the records of an intact batch. If they cannot be read, that is a fault of the batch, and the dump goes on. */
+/**
+ * Dumps the records of an intact batch. If they cannot be read, a fault is reported and the dump
+ * continues.
+ */
 export function dumpRecords(sheet: DumpSheet, batch: Uint8Array): void {
   try {
     const marker = markerIn(batch);

@@ -21,7 +21,7 @@ export interface SegmentDumpOptions {
 
 /** The facts of a segment that its indexes must agree with. */
 export interface DumpedSegment {
-  /** The place of each valid run in the file, and its first offset. */
+  /** Maps the file position of each valid run to its first offset. */
   readonly runs: ReadonlyMap<number, number>;
   readonly bytes: number;
 }

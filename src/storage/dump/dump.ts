@@ -43,7 +43,10 @@ import { StorageRefused } from '../storage-refused.ts';
 
 export type { DumpLine } from './dump-lines.ts';
 
-/** Names the topic of a partition's directory. host/files/partition-directory.ts writes it, on a floor above this one. */
+/**
+ * Names the topic of a partition directory. It is written by host/files/partition-directory.ts, in
+ * a higher layer.
+ */
 const PARTITION_METADATA = 'partition.metadata';
 
 export interface DumpOptions {
@@ -223,7 +226,8 @@ function dumpCompacted(bytes: Uint8Array, sheet: DumpSheet): void {
 }
 
 /**
- * partition/producer-table-codec.ts writes this state, on a floor above this one. Only its first fields are shown here.
+ * This state is written by partition/producer-table-codec.ts, in a higher layer. Only its first
+ * fields are shown.
  */
 function dumpProducerState(bytes: Uint8Array, sheet: DumpSheet): void {
   const state = new ByteReader(decodeProducerState(identityIn(bytes), bytes));
@@ -251,7 +255,7 @@ function dumpHardState(bytes: Uint8Array, path: string, sheet: DumpSheet): void 
     sheet.line('state', `${tornBytes} bytes of an interrupted write`, { tornBytes });
 }
 
-/** A damaged line is no fault: the broker skips it. */
+/** A damaged line is not a fault, because the broker skips it. */
 function dumpHistory(bytes: Uint8Array, sheet: DumpSheet): void {
   for (const line of new TextDecoder().decode(bytes).split('\n')) {
     if (line === '') continue;

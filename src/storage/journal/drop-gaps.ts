@@ -1,6 +1,8 @@
 /**
- * For a stopped broker whose directory was copied while it ran. Each file is of another moment, so the journal can go on behind
- * the end of a partition's own files. What is missing between was written while the files were copied, and so was the rest.
+ * Fixes up the journal of a stopped broker whose directory was copied while it was running. Each
+ * file was copied at a different time, so the journal's entries may start after the end of a
+ * partition's own files. The missing entries were written during the copy, and so were all later
+ * ones, which are therefore dropped.
  */
 import type { Term } from '../../model/ids.ts';
 import { isBefore, isSamePosition, ORIGIN, type Position } from '../../model/position.ts';
@@ -10,15 +12,16 @@ import { BoundsFile } from './journal-bounds.ts';
 import { crcOfItems, encodeCut, encodeFrameHeader } from './journal-format.ts';
 import { readJournal, type FoundJournal, type JournaledPart } from './journal-reader.ts';
 
-/** Where the own files of a partition end, and the term there. */
+/** The end of a partition's own files, and the term at that position. */
 export interface FilesEnd {
   readonly end: Position;
   readonly term: Term;
 }
 
 /**
- * Resolves when it is durable. `directory` is that of the journal, in `data`. `endOf` gives undefined for a partition whose own
- * files cannot be read: what the journal has of it stays.
+ * Resolves when the change is durable. `directory` is the journal directory inside `data`. `endOf`
+ * returns undefined for a partition whose own files cannot be read, in which case its journal
+ * entries are kept.
  */
 export async function dropBehindGaps(
   disk: Disk,
@@ -48,7 +51,7 @@ function shouldContinue({ entries, prevTerm }: JournaledPart, files: FilesEnd): 
 
 async function append(disk: Disk, found: FoundJournal, cuts: readonly Uint8Array[]): Promise<void> {
   const { path, at, bytes } = found.lastFrame!;
-  // A file without a sound write would begin with the same number.
+  // A file without any valid write would start with the same sequence number as this write.
   if (found.rest?.from === 0) await disk.remove(found.rest.path);
   const header = encodeFrameHeader({
     sequence: found.nextSequence,

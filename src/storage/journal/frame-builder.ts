@@ -1,6 +1,7 @@
 /**
- * Puts one write of the journal together (journal-format.ts), in a buffer that serves the next write too. To copy a small
- * batch costs less than to hand it to the system by itself, and its seal needs no memory of its own.
+ * Assembles one journal write (journal-format.ts) in a buffer that is reused for the next write.
+ * Copying a small batch is cheaper than passing it to the system as a separate chunk, and its seal
+ * needs no allocation.
  */
 import { crc32cOfFew } from '../../base/crc32c.ts';
 import type { Term } from '../../model/ids.ts';
@@ -16,9 +17,9 @@ import {
 } from './journal-format.ts';
 
 const FIRST_BYTES = 4096;
-/** Larger batches stay where they are. */
+/** Larger batches are not copied. */
 const COPIED_BYTES_MAX = 4096;
-/** A larger buffer serves one write. */
+/** A larger buffer is not reused. */
 const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 
 export interface RunAuthor {
@@ -30,18 +31,18 @@ export interface RunAuthor {
 export class FrameBuilder {
   private buffer = new Uint8Array(FIRST_BYTES);
   private end = FRAME_HEADER_BYTES;
-  /** What was not copied, and where in the buffer it belongs. */
+  /** The batches that were not copied, and their positions in the buffer. */
   private apart: { readonly at: number; readonly bytes: Uint8Array }[] = [];
   private apartBytes = 0;
   private itemsCrc = 0;
   private writtenMs = 0;
 
-  /** Without the header. */
+  /** Excludes the header. */
   get bytes(): number {
     return this.end - FRAME_HEADER_BYTES + this.apartBytes;
   }
 
-  /** The write before this one has ended. */
+  /** Starts a new frame. The previous write must have finished. */
   begin(wallMs: number): void {
     if (this.buffer.length > KEPT_BYTES_MAX) this.buffer = new Uint8Array(FIRST_BYTES);
     this.end = FRAME_HEADER_BYTES;
@@ -51,7 +52,10 @@ export class FrameBuilder {
     this.writtenMs = Math.floor(wallMs);
   }
 
-  /** The entries become one run, so there is one, or they are within `RUN_BYTES_MAX`. */
+  /**
+   * The entries become one run, so there must be a single entry, or they must fit in
+   * `RUN_BYTES_MAX`.
+   */
   addRun(entries: readonly LogEntry[], prevTerm: Term, { identity, replica }: RunAuthor): void {
     const sealAt = this.reserve(SEAL_BYTES);
     const before = this.bytes;
@@ -77,7 +81,7 @@ export class FrameBuilder {
     this.vouchFor(sealAt + SEAL_BYTES);
   }
 
-  /** Cuts, or runs as `encodeRuns` returns them. */
+  /** Adds cuts, or runs as returned by `encodeRuns`. */
   addItems(chunks: readonly Uint8Array[]): void {
     for (const chunk of chunks) {
       this.add(chunk);
@@ -85,7 +89,7 @@ export class FrameBuilder {
     }
   }
 
-  /** Call it once. The chunks stay as they are until the next `begin`. */
+  /** Call this once per frame. The chunks remain valid until the next `begin`. */
   finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array[] {
     const { bytes, itemsCrc } = this;
     this.buffer.set(encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc }));
@@ -100,7 +104,9 @@ export class FrameBuilder {
     return chunks;
   }
 
-  /** A seal or a cut ends there, with its checksum (`crcOfItems`). */
+  /**
+   * Adds the checksum of the seal or cut that ends at `end` to the frame's checksum (`crcOfItems`).
+   */
   private vouchFor(end: number): void {
     this.itemsCrc = crc32cOfFew(this.buffer, end - CRC_BYTES, end, this.itemsCrc);
   }
@@ -115,7 +121,7 @@ export class FrameBuilder {
     this.buffer.set(bytes, at);
   }
 
-  /** Returns where the bytes begin. */
+  /** Returns the start position of the reserved bytes. */
   private reserve(count: number): number {
     const at = this.end;
     if (at + count > this.buffer.length) {

@@ -1,9 +1,11 @@
 /**
- * `journal-files` stands beside the directory of the journal and says which of its writes must be there, or a start would not
- * miss files that are gone. Only what no older version works with has it (directory-format.ts): that would leave it as it was.
+ * The file `journal-files`, next to the journal directory, records which journal writes must exist.
+ * Without it, a restart would not notice missing files. It is only used in directories that older
+ * versions cannot open (directory-format.ts), because they would not update it.
  *
- * Each step comes when it is true and before anybody counts on it: a new file is named when its first write is durable and not
- * reported yet, and what is removed is given up before.
+ * Each update is made once it is true and before anything relies on it: a new file is recorded
+ * after its first write is durable and before that write is acknowledged, and a file is unlisted
+ * before it is removed.
  */
 import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../disk/checked-text.ts';
@@ -15,7 +17,10 @@ const HEADER = 'flotilla-journal 1';
 const LINE = /^from (\d{16}) to (\d{16})$/;
 const DIGITS = 16;
 
-/** Numbers of writes. All from `from` on may be needed. `to` is the first one of the newest file; if it is lower, none is. */
+/**
+ * Write sequence numbers. All writes from `from` on may be needed. `to` is the first write of the
+ * newest file. If it is lower than `from`, no write is needed.
+ */
 export interface JournalBounds {
   readonly from: number;
   readonly to: number;
@@ -24,20 +29,23 @@ export interface JournalBounds {
 /** The bounds of a journal without files. */
 export const NO_WRITES: JournalBounds = { from: 1, to: 0 };
 
-/** Always of the same size: it is written in its place, so that a full disk does not keep files of the journal. */
+/**
+ * Always the same size, so that it can be overwritten in place and a full disk does not prevent the
+ * removal of journal files.
+ */
 export function encodeBounds({ from, to }: JournalBounds): Uint8Array {
   const [first, last] = [from, to].map((write) => String(write).padStart(DIGITS, '0'));
   return encodeCheckedText([HEADER, `from ${first} to ${last}`]);
 }
 
-/** Undefined if it is damaged. */
+/** Returns undefined if the content is damaged. */
 export function decodeBounds(bytes: Uint8Array): JournalBounds | undefined {
   const [header, line = ''] = decodeCheckedText(bytes) ?? [];
   const [, from, to] = LINE.exec(line) ?? [];
   return header === HEADER && to !== undefined ? { from: Number(from), to: Number(to) } : undefined;
 }
 
-/** `missing`: there is no such file. `damaged`: it says nothing any more. */
+/** Returns `missing` if there is no such file, and `damaged` if it cannot be decoded. */
 export async function readBounds(
   disk: Disk,
   data: string,
@@ -46,7 +54,10 @@ export async function readBounds(
   return bytes === undefined ? 'missing' : (decodeBounds(bytes) ?? 'damaged');
 }
 
-/** Keeps the file up to date. A torn write of its one sector counts as damage, and then it says nothing. */
+/**
+ * Keeps the file up to date. A torn write of its single sector counts as damage, and the file is
+ * then ignored.
+ */
 export class BoundsFile {
   private readonly disk: Disk;
   private readonly data: string;

@@ -1,6 +1,7 @@
 /**
- * The files of the journal. One write at a time; each is durable before the next begins. Files are deleted oldest first,
- * and each deletion is durable before the next: so a cut outlives everything that it cuts.
+ * Manages the journal's files. Writes run one at a time, and each is durable before the next
+ * starts. Files are deleted oldest first, and each deletion is durable before the next, so a cut (a
+ * truncation record) always outlives the entries that it removes.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
@@ -14,7 +15,7 @@ import { BoundsFile } from './journal-bounds.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
 import { NeededWrites } from './needed-writes.ts';
 
-/** `write` is its number: writes are counted through all files. */
+/** `write` is the write's sequence number, which continues across files. */
 export interface WriteObserver {
   readonly started: (write: number) => void;
   readonly taken: (write: number) => void;
@@ -32,17 +33,18 @@ export interface JournalFilesOptions {
 }
 
 /**
- * A file that nobody needs any more waits under this name to become the next one: its blocks are there, and so are its pages
- * in the cache. To get new ones from the kernel can cost many times what the write does.
+ * A file that is no longer needed is kept under this name and reused as the next file, because its
+ * blocks are already allocated and its pages cached. Getting new ones from the kernel can cost many
+ * times as much as the write.
  */
 export const SPARE = 'spare';
 
 /**
- * A write that makes the file longer also costs the file system a write of its own, which takes as long again. So the file
- * grows by as many zeros at a time.
+ * A write that extends the file costs an extra file system write, which doubles its latency. So the
+ * file is extended by this many zeros at a time.
  */
 const ZEROS = new Uint8Array(256 * 1024);
-/** Small files get fewer. */
+/** Small files are extended by only this fraction of their size. */
 const ZEROS_SHARE = 0.25;
 const NO_ZEROS = new Uint8Array(0);
 
@@ -50,37 +52,43 @@ interface OpenFile {
   readonly file: DiskFile;
   /** The end of the last write. */
   bytes: number;
-  /** From there on the file has zeros, or what it had under an earlier name, up to here. */
+  /**
+   * The file size. Between `bytes` and this, the file holds zeros or data from its previous use.
+   */
   size: number;
 }
 
 interface JournalFile extends JournalFileName {
-  /** Known when this process has written it to its end. */
+  /** Known only if this process has finished writing the file. */
   bytes?: number;
-  /** A write failed and could not be taken back, so nobody knows what follows the one before it. */
+  /**
+   * A write failed and could not be rolled back, so the content after the previous write is
+   * unknown.
+   */
   isSpoiled?: boolean;
 }
 
-/** A file that could not be removed is tried again after so long. */
+/** The delay before retrying a failed file removal. */
 const REMOVE_RETRY_MS = 10_000;
 
 export class JournalFiles {
   /** Oldest first. */
   private files: JournalFile[];
   private nextSequence: number;
-  /** The last file, while it is written. */
+  /** The last file, while it is open for writing. */
   private open: OpenFile | undefined;
   private bounds: BoundsFile | undefined;
   private readonly needed = new NeededWrites();
-  /** The oldest write that was needed when the last one was written. */
+  /** The oldest write that was still needed at the time of the last write. */
   private lastNeeded = 0;
   private retry: Timer | undefined;
   private removing: Promise<void> | undefined;
   /** The size of the spare file; 0 if there is none. */
   private spareBytes = 0;
   /**
-   * The next file, from the first try to open it until it is open. A try that fails may leave the file behind, and a second
-   * file with the same number would be damage: so the next try takes the same name.
+   * The name of the next file, from the first attempt to open it until one succeeds. A failed
+   * attempt may leave the file behind, and two files with the same number would count as damage, so
+   * retries use the same name.
    */
   private next: JournalFileName | undefined;
   private isClosing = false;
@@ -97,7 +105,7 @@ export class JournalFiles {
     return this.files.length;
   }
 
-  /** The first write of the file that is written now, or was last. */
+  /** The first write of the newest file. */
   get newest(): number | undefined {
     return this.files.at(-1)?.first;
   }
@@ -107,20 +115,20 @@ export class JournalFiles {
     return this.files[0]?.first ?? this.nextSequence;
   }
 
-  /** While the journal has a spoiled file, the logs write their own files. */
+  /** While the journal has a spoiled file, the logs write directly to their own files. */
   get hasSpoiledFile(): boolean {
     return this.files.some(({ isSpoiled }) => isSpoiled === true);
   }
 
-  /** Nobody needs any write, and the last one does not say so. */
+  /** True if no write is needed anymore, but the last write does not record that. */
   get isAtRestUntold(): boolean {
     const isAtRest = this.open !== undefined && this.needed.oldest === undefined;
     return isAtRest && this.lastNeeded < this.nextSequence - 1;
   }
 
   /**
-   * Calls `started` just before the write. Calls `taken` when it is durable, and before anything could remove the file. If it
-   * rejects, another write may follow.
+   * Calls `started` just before the write. Calls `taken` when it is durable, and before anything
+   * could remove the file. Another write may follow even if this one rejects.
    */
   async write(frame: FrameBuilder, { started, taken }: WriteObserver): Promise<void> {
     const { disk, directory, flush, fileBytes } = this.options;
@@ -152,13 +160,14 @@ export class JournalFiles {
     this.lastNeeded = needed;
     await this.bounds?.set({ to: first });
     taken(sequence);
-    // It is synced, so a fault of the close loses nothing and must not count as one of the write.
+    // The write is synced, so an error on close loses nothing and must not fail the write.
     if (open.bytes >= fileBytes) await this.closeFile().catch(() => undefined);
   }
 
   /**
-   * Gives back what a failed write took, or the rest of a long one could lie behind a shorter one. The kernel does not write
-   * the pages of a failed sync again. So the next write begins another file, except after a full disk, which lost none.
+   * Rolls back a failed write, or the remains of a long write could end up after a shorter one. The
+   * kernel does not rewrite the pages of a failed sync, so the next write starts a new file. A full
+   * disk is the exception, because it loses no pages.
    */
   private async takeBack(open: OpenFile, error: unknown): Promise<void> {
     await open.file.truncate(open.bytes);
@@ -168,7 +177,10 @@ export class JournalFiles {
     await this.closeFile();
   }
 
-  /** The next write begins another file, and has the same number as the one that may be here. */
+  /**
+   * Abandons the file. The next write starts a new file and reuses the number of the failed write,
+   * which may still be in this one.
+   */
   private giveUp({ file }: OpenFile): void {
     this.open = undefined;
     this.files.at(-1)!.isSpoiled = true;
@@ -184,19 +196,25 @@ export class JournalFiles {
     this.removeUnused();
   }
 
-  /** From now on no older version works here, and a start may rely on `journal-files`. */
+  /**
+   * Starts maintaining `journal-files`. From now on no older version can use this directory, so a
+   * restart can rely on that file.
+   */
   async keepBounds(): Promise<void> {
     const { disk, directory } = this.options;
     const data = directory.slice(0, directory.lastIndexOf('/'));
     const hasWrite = ({ first }: JournalFile): boolean => first < this.nextSequence;
     const to = this.files.findLast(hasWrite)?.first ?? 0;
-    // That file may be on its way out, or gone already.
+    // An unused oldest file may be in the process of being removed, or already gone.
     const from = this.unused === undefined ? this.oldest : this.secondFirst;
     this.bounds ??= new BoundsFile(disk, data, { from, to });
     await this.bounds.set();
   }
 
-  /** Everything is in the files of the logs, or it all stays for the next start. */
+  /**
+   * Removes the files if the logs have all their entries. Otherwise the files are kept for the next
+   * start.
+   */
   async close(): Promise<void> {
     this.isClosing = true;
     this.retry?.cancel();
@@ -211,12 +229,13 @@ export class JournalFiles {
   private async begin(): Promise<OpenFile> {
     const { disk, drawSalt } = this.options;
     const last = this.files.at(-1);
-    // Its first write failed. Of two files with the same number, a start could read the wrong one.
+    // The last file's first write failed. With two files of the same number, a restart could read
+    // the wrong one.
     if (last?.first === this.nextSequence) await this.remove(last);
     this.next ??= { first: this.nextSequence, salt: drawSalt() };
     const path = this.pathOf(journalFileName(this.next));
     const size = this.spareBytes;
-    // Before that has ended, no other file may take the name of the spare one.
+    // No other file may become the spare until the rename has finished.
     if (size > 0) await disk.rename(this.pathOf(SPARE), path).finally(() => (this.spareBytes = 0));
     const file = await disk.open(path, 'write-through');
     this.files.push({ ...this.next });
@@ -229,7 +248,10 @@ export class JournalFiles {
     return `${this.options.directory}/${name}`;
   }
 
-  /** Earlier versions take what follows the last write for damage, except in the last file. */
+  /**
+   * Truncates the file, because earlier versions treat data after the last write as damage, except
+   * in the last file.
+   */
   private async closeFile(): Promise<void> {
     const { open } = this;
     this.open = undefined;
@@ -272,12 +294,12 @@ export class JournalFiles {
     this.retry = this.options.clock.setTimer(REMOVE_RETRY_MS, () => this.removeUnused());
   }
 
-  /** The first write that is in a file when the oldest one is gone. */
+  /** The first write that remains once the oldest file is removed. */
   private get secondFirst(): number {
     return this.files[1]?.first ?? this.nextSequence;
   }
 
-  /** The oldest file, if nobody needs it any more. */
+  /** The oldest file, if it is no longer needed. */
   private get unused(): JournalFile | undefined {
     const [oldest, second] = this.files;
     if (oldest === undefined || (second === undefined && this.open !== undefined)) return undefined;
@@ -285,12 +307,13 @@ export class JournalFiles {
     return (this.needed.oldest ?? end) >= end ? oldest : undefined;
   }
 
-  /** Gone as if it was removed, and of use once more. */
+  /** Takes the file out of the journal and keeps it as the spare. */
   private async retire(file: JournalFile): Promise<void> {
     const { bytes = 0 } = file;
     if (bytes === 0) return this.remove(file);
     const { disk, directory } = this.options;
-    // If one of these steps fails, the file may have either name: the next try removes it instead.
+    // If one of these steps fails, the file may have either name, so the next attempt removes it
+    // instead.
     file.bytes = 0;
     await disk.rename(this.pathOf(journalFileName(file)), this.pathOf(SPARE));
     await disk.syncDirectory(directory);

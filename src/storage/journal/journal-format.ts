@@ -1,7 +1,7 @@
 /**
- * The bytes of a journal file (byte tables in docs/formats/journal.md). A file is a chain of frames, one for each write.
- * A frame contains runs of entries, as segments have them, and cuts: what the journal has of a partition after that
- * position no longer counts.
+ * The format of a journal file (byte tables in docs/formats/journal.md). A file is a sequence of
+ * frames, one per write. A frame contains runs of entries, in the same format as in segments, and
+ * cuts. A cut invalidates the partition's journal entries after its position.
  */
 import { crc32c } from '../../base/crc32c.ts';
 import type { Term } from '../../model/ids.ts';
@@ -21,23 +21,26 @@ const CUT_MAGIC = 0x464c4a43;
 const VERSION = 1;
 const CUT_BYTES = 44;
 export const CRC_BYTES = 4;
-/** How many frames up to itself a header can call needed. */
+/** The maximum number of frames, including its own, that a header can mark as needed. */
 const NEEDED_MAX = 0xffff;
 const SEAL_IDENTITY_AT = 8;
 const CUT_IDENTITY_AT = 8;
 
-/** Drawn for each file. A record that looks like a frame cannot know it. */
+/** A random value per file, so that record content cannot be mistaken for a frame. */
 export type JournalSalt = number;
 
 export interface FrameHeader {
-  /** Frames are counted through all files. */
+  /** The frame number, which continues across files. */
   readonly sequence: number;
   readonly salt: JournalSalt;
-  /** The oldest frame that was needed when this one was written, at most its own number. Undefined: all may be. */
+  /**
+   * The oldest frame that was still needed when this one was written, at most its own number.
+   * Undefined means that all may be needed.
+   */
   readonly needed: number | undefined;
-  /** Without the header. */
+  /** Excludes the header. */
   readonly bytes: number;
-  /** See `crcOfItems`. 0: not known, from a version that did not write it. */
+  /** See `crcOfItems`. 0 in frames from a version that did not write it. */
   readonly itemsCrc: number;
 }
 
@@ -58,7 +61,10 @@ export function encodeFrameHeader(frame: FrameHeader): Uint8Array {
   return header;
 }
 
-/** Undefined if no whole header begins there. Throws StorageRefused if a newer version wrote it. */
+/**
+ * Returns undefined if no complete header starts at `at`. Throws StorageRefused if a newer version
+ * wrote it.
+ */
 export function decodeFrameHeader(file: Uint8Array, at: number): FrameHeader | undefined {
   if (file.length - at < FRAME_HEADER_BYTES) return undefined;
   const view = new DataView(file.buffer, file.byteOffset + at, FRAME_HEADER_BYTES);
@@ -82,9 +88,10 @@ export function decodeFrameHeader(file: Uint8Array, at: number): FrameHeader | u
 }
 
 /**
- * A checksum over those of all seals and cuts of a write. Each item has its own, and that is not enough: where a write over
- * an old file is torn, an old item can lie exactly where a new one should. The seals cover all the rest, so a checksum over
- * every byte would cost up to thirty times as much and find no more.
+ * A checksum over the checksums of all seals and cuts in a write. The per-item checksums are not
+ * enough: if a write over a reused file is torn, an old item can lie exactly where a new one should
+ * be. The seals cover everything else, so a checksum over every byte would cost up to thirty times
+ * as much and detect nothing more.
  */
 export function crcOfItems(chunks: readonly Uint8Array[]): number {
   const checksums = new Checksums(chunks.length);

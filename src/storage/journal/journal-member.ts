@@ -1,4 +1,4 @@
-/** What the journal has of one partition, and the log's way to put more there. */
+/** One partition's entries in the journal, and the interface through which its log adds more. */
 import { invariant } from '../../base/invariant.ts';
 import { term, type Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
@@ -20,17 +20,29 @@ import { encodeCut } from './journal-format.ts';
 import type { WriteObserver } from './journal-files.ts';
 import type { JournaledPart } from './journal-reader.ts';
 
-/** A part of a write of the journal. No promise stands between the steps: a write has one part for each of many partitions. */
+/**
+ * One partition's part of a journal write. It uses callbacks instead of promises, because a write
+ * can have parts for many partitions.
+ */
 export interface JournalWrite extends WriteObserver {
-  /** The write is put together. False: there is nothing to write after all, and no other call follows. */
+  /**
+   * Called while the write is assembled. Returns false if there is nothing to write after all, in
+   * which case no other call follows.
+   */
   addTo(frame: FrameBuilder): boolean;
-  /** It is durable, unless there is a failure. Must not throw. */
+  /** The write is durable unless `failure` is set. Must not throw. */
   ended(failure: { readonly error: unknown } | undefined): void;
 }
 
-/** A log that has entries for the journal. They are taken as late as possible, so that those that come meanwhile go along. */
+/**
+ * A log that has entries for the journal. They are taken as late as possible, so that entries that
+ * arrive in the meantime are included.
+ */
 export interface EntrySource {
-  /** One entry, or as many as make one run. Undefined: none after all, and no other call follows. */
+  /**
+   * Returns one entry, or as many as fit in one run. Returns undefined if there are none after all,
+   * in which case no other call follows.
+   */
   take(): readonly LogEntry[] | undefined;
   termAt(position: Position): Term;
   started(): void;
@@ -42,18 +54,24 @@ export interface EntrySource {
 export interface JournalPlace {
   readonly takesMore: boolean;
   readonly settleBytes: number;
-  /** Resolves when it is durable. */
+  /** Resolves when the chunks are durable. */
   put(chunks: readonly Uint8Array[], observer?: Partial<WriteObserver>): Promise<void>;
   enlist(write: JournalWrite): void;
-  /** One more member has its oldest entry in this write, so the file with it stays. */
+  /**
+   * Records that one more member has its oldest entry in this write, so the write's file must be
+   * kept.
+   */
   hold(write: number): void;
   release(write: number): void;
   now(): { readonly wallMs: number; readonly monotonicMs: number };
-  /** The log of this partition is open. A file that began meanwhile may have made the journal forget the member. */
+  /**
+   * Registers the member again when its log opens, because a switch to a new file may have made the
+   * journal drop it.
+   */
   opened(identity: Uint8Array, member: JournalMember): void;
 }
 
-/** What an earlier process left. */
+/** The entries that an earlier process left in the journal. */
 export interface FoundPart extends Pick<
   JournaledPart,
   'entries' | 'frames' | 'prevTerm' | 'replica'
@@ -70,18 +88,21 @@ export interface FilesEnd {
 const NO_ENTRIES: readonly LogEntry[] = [];
 
 export class JournalMember {
-  /** In the journal and not in the files of the log. Oldest first. */
+  /** The entries that are in the journal but not yet in the log's own files, oldest first. */
   entries: LogEntry[] = [];
   bytes = 0;
-  /** When the oldest of them came. */
+  /** When the oldest of these entries was added. */
   sinceMs = 0;
-  /** The number of the write that has the oldest. */
+  /** The number of the write that contains the oldest entry. */
   from: number | undefined;
-  /** For each entry, the number of the write that has it. Undefined if none has. */
+  /** For each entry, the number of the write that contains it, or undefined if none does. */
   private writes: (number | undefined)[] = [];
-  /** The last write that has something of this partition. */
+  /** The last write with any data of this partition. */
   private newest: number;
-  /** The journal has nothing of this partition after that. Undefined if it never had anything. */
+  /**
+   * The journal has no entries of this partition after this position. Undefined if it never had
+   * any.
+   */
   private end: Position | undefined;
   /** The term of the entry before the oldest. */
   private prevTerm: Term;
@@ -89,7 +110,10 @@ export class JournalMember {
   private replica: number;
   /** Asks the log to write the entries to its own files. Undefined while no log is open. */
   private settling: (() => void) | undefined;
-  /** Copies and cuts on their way to the disk. A copy behind a cut would bring back what was cut. */
+  /**
+   * The number of copies and cuts in flight. A copy written after a cut would bring back the
+   * truncated entries.
+   */
   private underWay = 0;
 
   readonly identity: Uint8Array;
@@ -108,14 +132,17 @@ export class JournalMember {
     this.end = found.entries.at(-1)!.end;
   }
 
-  /** Whether a write from `oldest` on may have something of this partition, also if it no longer counts. */
+  /**
+   * Whether any write from `oldest` on may have data of this partition, even if that data is
+   * obsolete.
+   */
   isIn(oldest: number): boolean {
     return this.newest >= oldest;
   }
 
   /**
-   * The log of this replica opens. What another one left was cut when that replica went. If the cut is lost, it does not count
-   * all the same, at this start and at later ones.
+   * Called when this replica's log opens. A previous replica's entries were cut when it was
+   * removed. Even if that cut was lost, they are ignored, at this start and all later ones.
    */
   belongTo(replica: number): void {
     if (this.replica !== 0 && this.replica !== replica && this.entries.length > 0) {
@@ -131,25 +158,25 @@ export class JournalMember {
     return this.settling !== undefined;
   }
 
-  /** False if the log has to write its own files. */
+  /** False if the log has to write directly to its own files. */
   get takesMore(): boolean {
     return this.place.takesMore;
   }
 
-  /** The journal has all that came before, synced. Of `entries`, it may lack the last ones. */
+  /** The position up to which the journal is synced. The last few `entries` may lie beyond it. */
   get syncedTo(): Position {
     const last = this.writes.findLastIndex((write) => write !== undefined);
     return this.entries[last]?.end ?? ORIGIN;
   }
 
-  /** With so much here, a log writes its own files. */
+  /** Once a log has this many bytes in the journal, it writes them to its own files. */
   get settleBytes(): number {
     return this.place.settleBytes;
   }
 
   /**
-   * A log opens whose files end at `end`, in this term. Returns the entries that only the journal has. Throws LogDamage if
-   * the log's files miss some before these.
+   * Attaches a log whose files end at `files`. Returns the entries that only the journal has.
+   * Throws LogDamage if there is a gap between the log's files and those entries.
    */
   attach(files: FilesEnd, settle: () => void): readonly LogEntry[] {
     invariant(!this.isAttached, 'a partition has one log at a time');
@@ -160,21 +187,27 @@ export class JournalMember {
     return this.entries;
   }
 
-  /** The log is closed, or has failed. What only the journal has of it stays there, and what nobody has is gone. */
+  /**
+   * Called when the log is closed or has failed. Entries that only the journal has stay in it, and
+   * entries that were never written are dropped.
+   */
   detach(): void {
     this.settling = undefined;
     const unwritten = this.entries[this.writes.indexOf(undefined)];
     if (unwritten !== undefined) this.dropBehind(unwritten.prev);
   }
 
-  /** Whether a log with these files can go on with entries from here, and have everything up to `upTo`. */
+  /** Whether the journal's entries continue these files and reach at least `upTo`. */
   continues(files: FilesEnd, upTo: Position): boolean {
     const next = this.entries.findIndex(({ prev }) => isSamePosition(prev, files.end));
     if (next === -1 || isBefore(this.entries.at(-1)!.end, upTo)) return false;
     return this.termBefore(next) === files.term;
   }
 
-  /** Throws LogDamage if the files of a log miss some entries before those that only the journal has. */
+  /**
+   * Throws LogDamage if there is a gap between a log's files and the entries that only the journal
+   * has.
+   */
   requireNext(files: FilesEnd): void {
     const next = this.entries.findIndex(({ end }) => isBefore(files.end, end));
     if (next !== -1) requireNext(this.entries[next]!, this.termBefore(next), files);
@@ -184,7 +217,10 @@ export class JournalMember {
     if (this.entries.length > 0) this.settling?.();
   }
 
-  /** Each call of the result asks for a place in the next write, which takes what `source` has by then. One at a time. */
+  /**
+   * Returns a function that enlists `source` in the next write, which takes whatever entries it has
+   * by then. Only one call may be outstanding at a time.
+   */
   writerFor(source: EntrySource): () => void {
     let entries = NO_ENTRIES;
     const part: JournalWrite = {
@@ -192,7 +228,7 @@ export class JournalMember {
         const taken = source.take();
         if (taken === undefined) return false;
         entries = taken;
-        // Also after a fault: some of it may be there.
+        // Set even if the write fails, because part of it may reach the disk.
         this.end = entries[entries.length - 1]!.end;
         const prevTerm = source.termAt(entries[0]!.prev);
         if (this.entries.length === 0) this.prevTerm = prevTerm;
@@ -213,19 +249,26 @@ export class JournalMember {
     return () => this.place.enlist(part);
   }
 
-  /** For entries that the log writes to its own files with the others, and that are not here. */
+  /**
+   * Adds entries that are not in the journal, so that the log writes them to its own files along
+   * with the others.
+   */
   addUnwritten(entries: readonly LogEntry[]): void {
     this.add(entries, undefined);
   }
 
-  /** The log is cut there. When this resolves, no later start takes what was behind it for a part of the log. */
+  /**
+   * Records a truncation of the log. Once this resolves, no restart treats the entries after `to`
+   * as part of the log.
+   */
   async cut(to: Position): Promise<void> {
     if (this.end === undefined || isAtOrBefore(this.end, to)) return;
     const cut = encodeCut(this.identity, to);
     this.underWay += 1;
     const put = (): Promise<void> => this.place.put([cut], { started: this.started });
     try {
-      // After a fault the next write goes to another file, and the log would fail without the cut.
+      // Retry once: after an error the next write goes to another file, and the log would fail
+      // without the cut.
       await put().catch((error: unknown) => (lacksRoom(error) ? Promise.reject(error) : put()));
     } finally {
       this.underWay -= 1;
@@ -234,12 +277,12 @@ export class JournalMember {
     this.dropBehind(to);
   }
 
-  /** For a log that begins anew. */
+  /** Discards all entries, for a log that starts over. */
   forget(): Promise<void> {
     return this.cut(ORIGIN);
   }
 
-  /** The log's own files have everything up to there, synced. */
+  /** Called when the log's own files are synced up to `position`. */
   settledTo(position: Position): void {
     let count = 0;
     while (count < this.entries.length && isAtOrBefore(this.entries[count]!.end, position)) {
@@ -260,7 +303,10 @@ export class JournalMember {
     this.holdOldest();
   }
 
-  /** Copies the entries to the newest file, so that older files can go. For a partition whose log is not open. */
+  /**
+   * Copies the entries to the newest file, so that older files can be removed. For a partition
+   * whose log is not open.
+   */
   async copy(): Promise<void> {
     const { from, entries } = this;
     if (from === undefined || this.isAttached || this.underWay > 0) return;

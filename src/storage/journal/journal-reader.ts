@@ -1,7 +1,8 @@
 /**
- * Reads the journal that an earlier process left. A write begins only when the one before it is synced, so only the last
- * frame can be torn. Anything else that cannot be read is damage, and nobody can tell any more which acknowledged
- * records were in it. That does no harm if a later frame says that nobody needed these any more.
+ * Reads the journal that an earlier process left. A write starts only after the previous one is
+ * synced, so only the last frame can be torn. Any other unreadable data is damage, and there is no
+ * way to tell which acknowledged records it held. That is harmless if a later frame says that the
+ * damaged frames were no longer needed.
  */
 import { term } from '../../model/ids.ts';
 import { cutEntries } from '../../model/gap.ts';
@@ -22,15 +23,15 @@ import {
   type JournalSalt,
 } from './journal-format.ts';
 
-/** What the journal has of one partition, as far as it still counts. */
+/** One partition's entries in the journal that are still valid. */
 export class JournaledPart {
   readonly identity: Uint8Array;
   entries: LogEntry[] = [];
-  /** For each of these, the number of the frame that has it. */
+  /** For each entry, the number of the frame that contains it. */
   frames: number[] = [];
-  /** The term of the entry before these. */
+  /** The term of the entry before the first one. */
   prevTerm = term(0);
-  /** The replica that wrote them, see `Seal`. */
+  /** The replica that wrote the entries; see `Seal`. */
   replica = 0;
 
   constructor(identity: Uint8Array) {
@@ -40,11 +41,11 @@ export class JournaledPart {
   take(item: JournalItem, frame: number): void {
     if (item.kind === 'cut') return this.cut(item.to);
     const { prev } = item.entries[0]!;
-    // A run that is there again, because it was copied to a later file, replaces itself.
+    // A run that appears again because it was copied to a later file replaces the earlier copy.
     this.cut(prev);
     const end = this.entries.at(-1)?.end;
     if (end === undefined || !isSamePosition(end, prev) || item.replica !== this.replica) {
-      // The entries between are in the partition's own files, and so are those before them.
+      // The skipped entries are in the partition's own files, and so are all earlier ones.
       this.entries = [];
       this.frames = [];
       this.prevTerm = item.prevTerm;
@@ -63,7 +64,7 @@ export class JournaledPart {
 }
 
 export interface JournalFileName {
-  /** The number of its first frame. */
+  /** The number of the file's first frame. */
   readonly first: number;
   readonly salt: JournalSalt;
 }
@@ -71,13 +72,13 @@ export interface JournalFileName {
 export interface FoundFrame {
   readonly path: string;
   readonly at: number;
-  /** With its header. */
+  /** Includes the header. */
   readonly bytes: Uint8Array;
 }
 
 export interface JournalRest {
   readonly path: string;
-  /** If that is 0, the file is not among the files that were found. */
+  /** If this is 0, the file is not included in `FoundJournal.files`. */
   readonly from: number;
 }
 
@@ -89,9 +90,9 @@ export interface FoundJournal {
   readonly nextSequence: number;
   /** The last write, whose sync may have failed. */
   readonly lastFrame: FoundFrame | undefined;
-  /** What follows the last whole write of the last file, if anything does. */
+  /** The data after the last complete write of the last file, if any. */
   readonly rest: JournalRest | undefined;
-  /** Where frames cannot be read that nobody needed. */
+  /** Describes the unreadable frames that were skipped because they were no longer needed. */
   readonly passedOver: string | undefined;
 }
 
@@ -121,7 +122,10 @@ export function keyOf(identity: Uint8Array): string {
   return key;
 }
 
-/** `names`: the files in the directory of the journal. `bounds`: what must be in them, if that is known. */
+/**
+ * `names` lists the files in the journal directory. `bounds` says which writes they must contain,
+ * if known.
+ */
 export async function readJournal(
   disk: Disk,
   directory: string,
@@ -151,18 +155,18 @@ export async function readJournal(
 
 interface Gap {
   readonly place: string;
-  /** The number of the first frame behind it. */
+  /** The number of the first frame after the gap. */
   readonly until: number;
 }
 
-/** The journal, as far as it was read. */
+/** The state of the journal as far as it has been read. */
 class Reading {
   parts = new Map<string, JournaledPart>();
   nextSequence: number;
   lastFrame: FoundFrame | undefined;
-  /** The last frames that cannot be read. */
+  /** The most recent range of unreadable frames. */
   gap: Gap | undefined;
-  /** Nobody needed any frame before this one. */
+  /** No frame before this one was still needed. */
   private needed: number;
   private readonly bounds: JournalBounds;
 
@@ -172,7 +176,7 @@ class Reading {
     this.nextSequence = Math.min(first ?? this.needed, this.needed);
   }
 
-  /** Returns where the last sound frame of the file ends. */
+  /** Returns the end of the file's last valid frame. */
   read(path: string, bytes: Uint8Array, file: FrameRange): number {
     this.skipTo(file.first, `writes before ${path} are missing`);
     let at = 0;
@@ -192,7 +196,7 @@ class Reading {
     }
   }
 
-  /** Throws if somebody may need what cannot be read. */
+  /** Throws if any unreadable frame may still be needed. */
   check(): void {
     const { from, to } = this.bounds;
     if (from <= to && this.nextSequence <= to)
@@ -201,7 +205,10 @@ class Reading {
     if (this.gap !== undefined && this.needed < this.gap.until) throw damaged(this.gap.place);
   }
 
-  /** What comes behind a gap counts without what was before it, or else nothing does (`check`). */
+  /**
+   * Discards everything before a gap. Either the frames after it are enough, or `check` rejects the
+   * journal.
+   */
   private skipTo(sequence: number, place: string): void {
     if (sequence === this.nextSequence) return;
     this.nextSequence = sequence;
@@ -217,11 +224,14 @@ class Reading {
   }
 }
 
-/** Some frames of a file. */
+/** A range of frames in a file. */
 export interface FrameRange extends JournalFileName {
-  /** Where the first of them begins. Default: with the file. */
+  /** The position of the first frame. Defaults to the start of the file. */
   readonly at?: number;
-  /** The first frame of the next file: a write that failed may have left one of that number here. */
+  /**
+   * The first frame of the next file. A failed write may have left a frame with that number in this
+   * file.
+   */
   readonly until?: number | undefined;
 }
 
@@ -232,7 +242,7 @@ type FrameVisitor = (
   header: FrameHeader,
 ) => void;
 
-/** Stops at the first frame that is not sound. */
+/** Stops at the first invalid frame. */
 export function readFrames(
   bytes: Uint8Array,
   { first, salt, at = 0, until = Number.POSITIVE_INFINITY }: FrameRange,
@@ -262,7 +272,10 @@ function itemsOf(header: FrameHeader, frame: Uint8Array): readonly JournalItem[]
   }
 }
 
-/** The next frame of the same file that begins behind `from`, if it has a later number than `sequence`. */
+/**
+ * Finds the next frame of the same file that starts after `from` and has a higher number than
+ * `sequence`.
+ */
 export function frameBehind(
   bytes: Uint8Array,
   from: number,
@@ -271,7 +284,7 @@ export function frameBehind(
 ): { readonly at: number; readonly header: FrameHeader } | undefined {
   const [first, second, third, fourth] = FRAME_MAGIC_BYTES;
   for (let at = bytes.indexOf(first, from + 1); at !== -1; at = bytes.indexOf(first, at + 1)) {
-    // Records may be full of the first byte.
+    // A cheap check first, because the first magic byte may be common in record data.
     if (bytes[at + 1] !== second || bytes[at + 2] !== third || bytes[at + 3] !== fourth) continue;
     const header = decodeFrameHeader(bytes, at);
     const isLater = header?.salt === salt && header.sequence > sequence;

@@ -1,7 +1,8 @@
 /**
- * A write-ahead log that all partitions of a broker share. Many partitions with small writes would need many syncs if each
- * had only files of its own; here one synced write makes what all of them have queued durable. Later each log
- * writes its entries to its own files, many at once, and then the file of the journal can go.
+ * A write-ahead log that all partitions of a broker share. With only their own files, many
+ * partitions with small writes would need many syncs. With the journal, one synced write makes the
+ * queued entries of all of them durable. Later each log "settles" its entries by writing them to
+ * its own files in bulk, after which the journal file can be removed.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -35,26 +36,37 @@ export interface JournalOptions {
   readonly logger: Logger;
   readonly flush: FlushScheduler;
   readonly directory: string;
-  /** No older version works here: `journal-files` beside the directory says what must be in it (journal-bounds.ts). */
+  /**
+   * True if no older version can use this data directory, so `journal-files` says which writes must
+   * exist (journal-bounds.ts).
+   */
   readonly hasBounds?: boolean;
-  /** A file of this size is complete. Then the logs write what it has to their own files. */
+  /** A file is complete at this size. The logs then write its entries to their own files. */
   readonly fileBytes: number;
 }
 
-/** With so much in one write, the rest waits for the next one. */
+/** Once a write reaches this size, the remaining entries wait for the next one. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;
-/** With more files than that, the logs write only their own until they have caught up. */
+/** With more files than this, the logs bypass the journal until they have caught up. */
 const FILES_MAX = 4;
-/** Entries that are here for so long move to the files of their log, so that memory and starts stay small. */
+/** Entries move to their log's own files after this long, to limit memory use and startup time. */
 const SETTLE_MS = 10_000;
-/** A share of the logs at a time, or their syncs would hold up everybody at once. */
+/**
+ * Only a fraction of the logs settle at a time, or their syncs would stall all partitions at once.
+ */
 const SETTLE_EVERY_MS = 1000;
 const SETTLE_SHARE = 0.1;
 const SETTLE_LOGS_MIN = 8;
-/** A log does not wait for its time with more than that, or a share of a small file. */
+/**
+ * A log settles early once it has this many bytes in the journal, or a fraction of the file size if
+ * that is less.
+ */
 const SETTLE_BYTES_MAX = 1024 * 1024;
 const SETTLE_FILE_SHARE = 0.25;
-/** More than that share of a file is not copied for partitions whose logs are not open. */
+/**
+ * The entries of partitions whose logs are not open are copied only if they fit in this fraction of
+ * a file.
+ */
 const COPY_FILE_SHARE = 0.5;
 
 export class Journal implements JournalPlace {
@@ -85,7 +97,7 @@ export class Journal implements JournalPlace {
     const bounds = options.hasBounds === true ? await requireBounds(options) : undefined;
     const found = await readJournal(disk, directory, { names, ...(bounds && { bounds }) });
     if (found.rest !== undefined) {
-      // A write that a crash cut short, or room for more.
+      // Either a write that was torn by a crash, or preallocated space.
       logger.info('journal-tail-cut', { ...found.rest });
       await cutRest(disk, directory, found.rest);
     }
@@ -100,12 +112,15 @@ export class Journal implements JournalPlace {
     return journal;
   }
 
-  /** Resolves when `journal-files` is true, and stays so. */
+  /** Resolves when `journal-files` is up to date. It is maintained from then on. */
   keepBounds(): Promise<void> {
     return this.files.keepBounds();
   }
 
-  /** Older versions do not read the journal. So nothing comes here before no broker can go back to one. */
+  /**
+   * Enables writes. Older versions cannot read the journal, so it stays unused until no broker can
+   * be downgraded to one.
+   */
   allow(): void {
     this.isAllowed = true;
   }
@@ -118,7 +133,7 @@ export class Journal implements JournalPlace {
     return Math.min(SETTLE_BYTES_MAX, this.options.fileBytes * SETTLE_FILE_SHARE);
   }
 
-  /** `generation`: of the replica whose log opens. */
+  /** `generation` identifies the replica whose log is opening. */
   member(identity: Uint8Array, generation = 0): JournalMember {
     const key = keyOf(identity);
     const member = this.members.get(key) ?? new JournalMember(identity, this);
@@ -127,12 +142,12 @@ export class Journal implements JournalPlace {
     return member;
   }
 
-  /** Whether it has entries that the partition's own files may lack. */
+  /** Whether the journal has entries that the partition's own files may lack. */
   has(identity: Uint8Array): boolean {
     return (this.members.get(keyOf(identity))?.entries.length ?? 0) > 0;
   }
 
-  /** The partitions that have entries here, and whose logs are not open. */
+  /** The partitions that have entries in the journal but whose logs are not open. */
   get unopened(): PartitionId[] {
     return [...this.members.values()]
       .filter(({ isAttached, from }) => !isAttached && from !== undefined)
@@ -152,8 +167,8 @@ export class Journal implements JournalPlace {
   }
 
   /**
-   * For partitions that are never opened again, because they were deleted or moved away while this broker was down. What is
-   * here of them would keep its files for ever.
+   * Forgets partitions that will never be opened again, because they were deleted or moved away
+   * while this broker was down. Their entries would otherwise pin journal files forever.
    */
   async forgetAllBut(isNeeded: (id: PartitionId) => boolean): Promise<void> {
     const unneeded = [...this.members.values()].filter(
@@ -198,7 +213,10 @@ export class Journal implements JournalPlace {
     return { wallMs: clock.now(), monotonicMs: clock.monotonic() };
   }
 
-  /** All logs are closed. Unless one of them needs it at the next start, nothing stays behind. */
+  /**
+   * Call this after all logs are closed. Leaves no files behind unless a log needs them at the next
+   * start.
+   */
   async close(): Promise<void> {
     this.timer?.cancel();
     await this.writing;
@@ -206,7 +224,7 @@ export class Journal implements JournalPlace {
   }
 
   private async writeAll(): Promise<void> {
-    // What other logs bring in this turn joins the first write.
+    // Let the other logs' entries from this turn join the first write.
     for (let hops = 0; hops < 4; hops += 1) await Promise.resolve();
     while (this.waiting.length > 0) {
       const { newest, hasSpoiledFile } = this.files;
@@ -218,7 +236,8 @@ export class Journal implements JournalPlace {
       } catch (error) {
         failure = { error };
       }
-      // A log that has more to write enlists again at once, and so it is in the next write.
+      // A log that has more to write enlists again immediately, so it is included in the next
+      // write.
       for (const write of writes) write.ended(failure);
       if (failure !== undefined) {
         if (!hasSpoiledFile && this.files.hasSpoiledFile) this.settleAll(failure.error);
@@ -229,7 +248,7 @@ export class Journal implements JournalPlace {
     this.writing = undefined;
   }
 
-  /** Moves those that wait to `writes`, and their bytes to the frame. */
+  /** Moves the waiting parts to `writes` and adds their bytes to the frame. */
   private gather(writes: JournalWrite[]): void {
     const { waiting, frame } = this;
     let count = 0;
@@ -260,14 +279,20 @@ export class Journal implements JournalPlace {
     this.options.logger.warn('journal-not-written', { reason: String(error) });
   }
 
-  /** A file is spoiled. Until the logs have what is in it, and it is gone, they write their own files. */
+  /**
+   * Called when a file is spoiled. The logs bypass the journal until they have settled that file's
+   * entries and it is removed.
+   */
   private settleAll(error: unknown): void {
     this.options.logger.error('journal-failed', { reason: String(error) });
     for (const member of this.members.values()) member.askToSettle();
     this.copyUnopened(Number.POSITIVE_INFINITY);
   }
 
-  /** A new file has begun, so that the older ones can go when the logs have what is in them. */
+  /**
+   * Called when a new file has been started. Asks the logs to settle the entries in the older
+   * files, so that those can be removed.
+   */
   private settleBefore(file: number | undefined): void {
     if (file === undefined) return;
     for (const [key, member] of this.members) {
@@ -281,8 +306,9 @@ export class Journal implements JournalPlace {
   }
 
   /**
-   * Copies to the newest file what belongs to partitions without a log, so that the older files can go. After a crash that is
-   * much until the logs open. Then it stays where it is: copies that fill a file would begin the next one, and so on.
+   * Copies the entries of partitions without an open log to the newest file, so that older files
+   * can be removed. After a crash there can be a lot of them until the logs open. In that case
+   * nothing is copied, because copies that fill a file would start the next one, and so on.
    */
   private copyUnopened(newest: number): void {
     const unopened = [...this.members.values()].filter(
@@ -302,10 +328,10 @@ export class Journal implements JournalPlace {
     const due = waiting.filter(({ isAttached, sinceMs }) => isAttached && sinceMs <= before);
     const atOnce = Math.max(SETTLE_LOGS_MIN, Math.ceil(waiting.length * SETTLE_SHARE));
     for (const member of due.slice(0, atOnce)) member.askToSettle();
-    // With so many files no other begins, which would have it done.
+    // With this many files no new file is started, and that is what normally triggers the copy.
     if (this.files.count > FILES_MAX) this.copyUnopened(this.files.newest!);
     if (waiting.length > 0) this.settleLater();
-    // Damage to what nobody needs would stop the next start.
+    // Record that no write is needed, or damage to obsolete writes would block the next start.
     else if (this.files.isAtRestUntold) this.put([]).catch(() => undefined);
   }
 
@@ -314,7 +340,10 @@ export class Journal implements JournalPlace {
   }
 }
 
-/** Undefined if the file is damaged: the journal vouches for itself, but for files that are gone. */
+/**
+ * Returns undefined if the file is damaged. The journal can still verify itself, except for missing
+ * files.
+ */
 async function requireBounds({
   disk,
   directory,
@@ -343,8 +372,8 @@ async function cutRest(disk: Disk, directory: string, { path, from }: JournalRes
 }
 
 /**
- * If the sync of these bytes had failed, the kernel would take their pages for clean: another sync would report success
- * without writing them. The same bytes in the same place can do no harm.
+ * If the sync of these bytes had failed, the kernel would consider their pages clean, and another
+ * sync would report success without writing them. Rewriting the same bytes in place is harmless.
  */
 function writeAgain(disk: Disk, { path, at, bytes }: FoundFrame): Promise<void> {
   return change(disk, path, (file) => file.write(at, [bytes]));

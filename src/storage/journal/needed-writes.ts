@@ -1,12 +1,12 @@
 /**
- * Counts the partitions that have their oldest entry in each write of the journal. What was written before the oldest of these
- * is in the partitions' own files, or no longer counts.
+ * Counts, for each journal write, the partitions whose oldest entry is in it. Everything before the
+ * oldest such write is already in the partitions' own files, or obsolete.
  */
 export class NeededWrites {
   private readonly counts = new Map<number, number>();
   private first: number | undefined;
 
-  /** Undefined if nobody needs anything. */
+  /** Undefined if no write is needed. */
   get oldest(): number | undefined {
     return this.first;
   }
@@ -24,7 +24,8 @@ export class NeededWrites {
     }
     this.counts.delete(write);
     if (this.counts.size === 0) this.first = undefined;
-    // The numbers only rise, so all steps together are no more than there were writes.
+    // The numbers only increase, so the total number of iterations is bounded by the number of
+    // writes.
     else while (!this.counts.has(this.first!)) this.first! += 1;
   }
 }

@@ -1,24 +1,31 @@
 /**
- * Limits how many bytes of synced entries all logs of a broker together keep in memory. Above the limit, the log that
- * was used longest ago gives up its entries: its followers have probably read them. So does a log that is not used for a
- * while. A log cannot give up what only the journal has, and that may be more than the limit. So it is asked again only when
- * its files have got more, or each write would ask all logs.
+ * Limits the total bytes of synced entries that a broker's logs keep in memory. Above the limit,
+ * the least recently used log releases its entries, since its followers have probably read them. So
+ * does a log that has been idle for a while. A log cannot release entries that only the journal
+ * has, and those may exceed the limit. It is therefore asked again only after more entries have
+ * reached its files, or every write would ask all logs.
  */
 import { invariant } from '../../base/invariant.ts';
 
 export interface CacheMember {
-  /** Gives up what it can and returns how many bytes it still holds. It can give up no more until it calls `loosened`. */
+  /**
+   * Releases as much as possible and returns the bytes still held. The member can release no more
+   * until it calls `loosened`.
+   */
   release(): number;
 }
 
-/** A link in a ring, in the order of use. To delete from a Map and set again for every write would rebuild it all the time. */
+/**
+ * A node in a circular LRU list. Deleting and reinserting a Map entry on every write would
+ * constantly rehash the Map.
+ */
 class Place {
   before: Place = this;
   after: Place = this;
   bytes = 0;
   /** Used since the last call of `releaseIdle`. */
   isUsed = false;
-  /** It has given up what it could, and is not in the ring. */
+  /** True if the member has released all it can and is not in the list. */
   isStuck = false;
   readonly member: CacheMember;
 
@@ -44,7 +51,7 @@ class Place {
 export class CacheBudget {
   private totalBytes = 0;
   private readonly places = new Map<CacheMember, Place>();
-  /** The member that was used longest ago is after it. */
+  /** The list's sentinel. The least recently used member comes right after it. */
   private readonly ring = new Place({ release: () => 0 });
 
   private readonly bytesMax: number;
@@ -58,7 +65,7 @@ export class CacheBudget {
     return this.totalBytes;
   }
 
-  /** The member was used and now holds `bytes`. */
+  /** Records that the member was used and now holds `bytes`. */
   update(member: CacheMember, bytes: number): void {
     let place = this.places.get(member);
     if (place === undefined) this.places.set(member, (place = new Place(member)));
@@ -68,7 +75,7 @@ export class CacheBudget {
     this.trim();
   }
 
-  /** The member may be able to give up more than at its last `release`. */
+  /** Signals that the member may be able to release more than at its last `release`. */
   loosened(member: CacheMember): void {
     const place = this.places.get(member);
     if (place?.isStuck !== true) return;
@@ -77,7 +84,7 @@ export class CacheBudget {
     this.trim();
   }
 
-  /** Called at intervals: members that were not used since the last call give up what they can. */
+  /** Called periodically. Members that were not used since the last call release what they can. */
   releaseIdle(): void {
     for (const place of this.places.values()) {
       if (!place.isUsed) this.release(place);

@@ -14,7 +14,7 @@ const SEARCH_BYTES = 1024 * 1024;
 
 export interface TimestampQuestion {
   readonly timestampMs: number;
-  /** The record is not before this offset. */
+  /** The search starts at this offset. */
   readonly from: Offset;
   readonly before: Offset;
 }
@@ -26,7 +26,8 @@ export type FoundTimestamp = {
 };
 
 /**
- * Timestamps need not rise. So this looks at every batch from `from` on, until one has a record that is late enough.
+ * Timestamps need not be monotonic, so this scans every batch starting at `from` until it finds a
+ * matching record.
  */
 export async function findTimestampIn(
   log: Pick<Log, 'readBatches'>,
@@ -58,8 +59,9 @@ function findInBatch(batch: Uint8Array, question: TimestampQuestion): FoundTimes
 }
 
 /**
- * Nothing has read the compressed records of the batch before. If they are damaged or too large to read, the batch
- * counts as one record. A client that reads from there misses no record, and finds out what is wrong with the batch.
+ * This is the first time that the batch's compressed records are read. If they are damaged or too
+ * large, the batch counts as one record. A client that reads from that offset misses no records,
+ * and discovers what is wrong with the batch.
  */
 function firstRecordOf(
   batch: Uint8Array,

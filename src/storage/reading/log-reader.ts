@@ -31,7 +31,9 @@ import type { Segment } from '../segments/segment.ts';
 
 /** Read in addition to the wanted bytes, because the run that the index names may begin before them. */
 const SLACK_BYTES = 64 * 1024;
-/** If less is left to fill, another read of the file would bring more than is wanted. */
+/**
+ * With less space than this left in the result, another file read would return more than is needed.
+ */
 const ROOM_BYTES_MIN = READ_BYTES;
 const ATTEMPTS = 3;
 
@@ -97,7 +99,7 @@ export class LogReader {
           const at = { nextOffset: next, ordinal: 0 };
           const from = segment.floor(at).filePosition;
           const wantedBytes = Math.min(Math.max(room, 0) + SLACK_BYTES, READ_BYTES);
-          // Whole runs, because a part of one is of no use.
+          // Read whole runs, because a partial run is useless.
           const firstReadBytes = segment.reach(at, from, wantedBytes).filePosition - from;
           await this.walk(segment, from, { firstReadBytes, isEnough }, (run) => {
             for (const entry of this.open(run)) {
@@ -148,8 +150,9 @@ export class LogReader {
   }
 
   /**
-   * A disk that lost a write may show what was there before: sound entries, but of an earlier log. The last one tells: two
-   * logs with the same term at one place are the same up to there.
+   * A disk that lost a write may return the previous content: valid entries, but from an earlier
+   * log. Checking the last entry is enough, because two logs with the same term at a position are
+   * identical up to that position.
    */
   private open(run: SealedRun): LogEntry[] {
     const entries = openRun(run);
@@ -180,7 +183,7 @@ export class LogReader {
     return `${this.files.pathOf(segment)} ends before ${showPosition(at)}`;
   }
 
-  /** Repeats a read if the files have changed in the meantime. `reached` says how far a read came. */
+  /** Retries a read if the files changed during it. `reached` returns how far the read got. */
   private async undisturbed<T>(read: () => Promise<T>, reached: () => Position): Promise<T> {
     const { gate } = this.files;
     for (let attempt = 1; ; attempt += 1) {
@@ -205,7 +208,7 @@ export class LogReader {
   }
 }
 
-/** A sector that cannot be read is damage like any other, and so is a file that is gone. */
+/** An unreadable sector or a missing file counts as damage. */
 function damageAt(at: Position, error: unknown): unknown {
   if (error instanceof LogDamage) return new LogDamage(error.message, error.kind, at);
   const isLost = error instanceof DiskFault && (error.kind === 'io' || error.kind === 'not-found');

@@ -27,7 +27,9 @@ export class LogView {
     this.shared = new SharedReads(files.gate, cacheBudget);
   }
 
-  /** May lie below the base; undefined if nothing that is known does not lie behind `position`. */
+  /**
+   * The result may be below the base. Undefined if no boundary at or before `position` is known.
+   */
   boundaryAtOrBefore(position: Position): Position | undefined {
     if (isAtOrBefore(this.recent.start, position)) return this.recent.boundaryAtOrBefore(position);
     const segment = this.files.segments.findLast((one) => isAtOrBefore(one.start, position));
@@ -50,7 +52,7 @@ export class LogView {
     };
   }
 
-  /** Both are boundaries of the log, or lie inside a gap. */
+  /** Each bound is an entry boundary or lies inside a gap. */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
     // A follower that keeps up gets its entries before the files have them, and needs no cache.
     if (isBefore(from, this.files.end)) this.recent.noteRead();
@@ -61,7 +63,9 @@ export class LogView {
     return recent.length === 0 ? cold : cold.then((entries) => entries.concat(recent));
   }
 
-  /** `resets` counts what makes the entries in memory those of another log. */
+  /**
+   * `resets` counts the log's resets, after which the entries in memory belong to a different log.
+   */
   batches(
     range: BatchRange,
     resets: () => number,
@@ -81,7 +85,8 @@ export class LogView {
     const batches = [...(await this.shared.read(cold, () => this.reader.batches(cold)))];
     const last = batches.at(-1);
     if (last === undefined) {
-      // The files have only gaps there. What follows may have left the memory meanwhile.
+      // The files have only gaps in that range. The entries after it may have been evicted from
+      // memory in the meantime.
       return coldEnd < before ? [...(await this.batches({ ...range, from: coldEnd }, resets))] : [];
     }
     const isReadToMemory = endOffsetOf(last) === coldEnd;

@@ -1,4 +1,7 @@
-/** Keeps the reads of a log's files apart from the changes that remove bytes from them. One change runs at a time. */
+/**
+ * Synchronizes reads of a log's files with the changes that remove bytes from them. One change runs
+ * at a time.
+ */
 
 export class ReadGate {
   /** Differs before and after a read if bytes may have been removed while it ran. */

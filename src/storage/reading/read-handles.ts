@@ -8,15 +8,15 @@ import type { Disk, DiskFile } from '../../platform/disk.ts';
 interface Handle {
   readonly file: Promise<DiskFile>;
   users: number;
-  /** The file was deleted or replaced: close it as soon as nobody uses it. */
+  /** The file was deleted or replaced, so it is closed as soon as it is unused. */
   isForgotten: boolean;
 }
 
 export class ReadHandles {
-  /** The file that was used longest ago is first. */
+  /** Ordered from least to most recently used. */
   private readonly handles = new Map<string, Handle>();
 
-  /** Files that are being closed because of the bound. */
+  /** Evicted files that are still being closed. */
   private readonly evicted = new Map<Promise<void>, string>();
 
   private readonly disk: Disk;

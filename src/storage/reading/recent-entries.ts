@@ -10,12 +10,16 @@ import { partOf } from '../../model/gap.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/position.ts';
 
-/** A reader that has missed so many times the size of the cache counts as gone. A slow follower misses less. */
+/**
+ * A reader that has fallen behind by this multiple of the cache size counts as gone. A slow
+ * follower lags less than that.
+ */
 const MISSED_CACHES_MAX = 16;
 
 export class RecentEntries {
   /**
-   * `entries[head]` is the oldest entry that is kept. The places before it are removed from time to time, many at once.
+   * `entries[head]` is the oldest entry that is kept. The slots before it are removed periodically,
+   * in bulk.
    */
   private entries: (LogEntry | undefined)[] = [];
   /** `totals[i]` is the number of bytes up to and including `entries[i]`. */
@@ -25,7 +29,7 @@ export class RecentEntries {
   private droppedBytes = 0;
   /** The last of `totals`, or `droppedBytes` if there is none. */
   private totalBytes = 0;
-  /** What was added since somebody last read the log, here or in its files. */
+  /** The bytes added since the log was last read, from memory or from its files. */
   private unreadBytes = 0;
   private wasRead = false;
 
@@ -57,7 +61,10 @@ export class RecentEntries {
     this.unreadBytes = 0;
   }
 
-  /** Whether somebody is likely to come for the newest `cacheBytes`. On a follower nobody does, nor on a leader without consumers. */
+  /**
+   * Whether the newest `cacheBytes` are likely to be read. They are not on a follower, or on a
+   * leader without consumers.
+   */
   hasReader(cacheBytes: number): boolean {
     return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);
   }
@@ -190,8 +197,8 @@ export class RecentEntries {
   }
 
   /**
-   * The index of the first entry that ends after `position`. The search begins at the end, in growing steps: most positions
-   * are near it, and older entries have left the processor's cache.
+   * The index of the first entry that ends after `position`. Uses an exponential search from the
+   * end, because most positions are near it and older entries are no longer in the CPU cache.
    */
   private indexAfter(position: Position): number {
     let low = this.head;

@@ -9,7 +9,10 @@ import type { CacheBudget, CacheMember } from './cache-budget.ts';
 import type { ReadGate } from './read-gate.ts';
 import type { BatchRange } from './recent-entries.ts';
 
-/** How many reads are remembered to detect a second consumer, and after how many reads without it caching stops. */
+/**
+ * How many reads are remembered to detect a second consumer, and after how many reads without one
+ * caching stops.
+ */
 const PLACES_MAX = 64;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -18,7 +21,7 @@ type Batches = readonly Uint8Array[];
 interface SharedRead {
   readonly range: BatchRange;
   readonly batches: Promise<Batches>;
-  /** The generation of the files that were read; undefined while the read is under way. */
+  /** The generation of the files that were read. Undefined while the read is in flight. */
   generation?: number;
   bytes: number;
 }
@@ -41,20 +44,20 @@ export class SharedReads {
     this.budget = budget;
   }
 
-  /** `readDisk` is called if nobody has read this place. */
+  /** Calls `readDisk` unless a usable read at this offset is cached or in flight. */
   async read(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
     const found = this.reads.get(range.from);
     if (found === undefined || !this.isOfUse(found, range)) return this.readFirst(range, readDisk);
     this.readsToKeep = PLACES_MAX;
     const batches = await found.batches;
-    // There was only a gap, up to where that consumer might read.
+    // The shared read found only a gap, but its range ended earlier than this one.
     if (batches.length === 0 && found.range.before < range.before) return readDisk();
     return partOf(batches, range);
   }
 
   private isOfUse({ generation, range }: SharedRead, wanted: BatchRange): boolean {
     const isCurrent = generation === undefined || generation === this.files.generation;
-    // What was read for a consumer with little room would slow down the others.
+    // Reusing a read with a much smaller size limit would slow this consumer down.
     return isCurrent && range.bytesMax * 2 >= wanted.bytesMax;
   }
 
@@ -112,7 +115,10 @@ export class SharedReads {
   }
 }
 
-/** What a read of this range would have given: at least the first batch, and the next ones that fit. */
+/**
+ * Returns what a read of this range would have returned: the first batch, plus the following ones
+ * that fit.
+ */
 function partOf(batches: Batches, { before, bytesMax }: BatchRange): Batches {
   let room = bytesMax;
   let count = 0;

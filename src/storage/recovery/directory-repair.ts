@@ -10,7 +10,10 @@ import { LogDamage } from '../log.ts';
 
 export const LOG_SUFFIX = '.log';
 export const INDEX_SUFFIX = '.index';
-/** After `.log`: a segment of which nothing could be read. Only people look at it. */
+/**
+ * Appended to the name of a completely unreadable segment, which is kept only for manual
+ * inspection.
+ */
 export const UNREADABLE_SUFFIX = '.unreadable';
 export const TIME_INDEX_SUFFIX = '.timeindex';
 
@@ -24,7 +27,10 @@ export async function removeIndexFiles(disk: Disk, directory: string, name: stri
   await removeIfThere(disk, `${directory}/${name}${TIME_INDEX_SUFFIX}`);
 }
 
-/** Matches segments, their indexes, the small files beside them, and what a crash left of writing one of these. */
+/**
+ * Matches segments, their indexes, the small files next to them, and the temporary files that a
+ * crash leaves of any of these.
+ */
 const OWN_FILE =
   /^(?:\d{20}\.(?:log|index|timeindex)|log-start|rewrite|swap|clean-stop|compacted|producer-state)(?:\.new)?$|^reset\.new$|^newest-\d{20}$|^\d{20}\.log\.unreadable$/;
 
@@ -34,7 +40,7 @@ const OWN_FILE =
  */
 export async function finishReset(disk: Disk, directory: string): Promise<void> {
   for (const entry of await disk.list(directory)) {
-    // A rewrite that ends now removes its own file (segment-rewriter.ts).
+    // A rewrite that is just finishing may remove its own file (segment-rewriter.ts).
     if (OWN_FILE.test(entry.name)) await removeIfThere(disk, `${directory}/${entry.name}`);
   }
   await disk.syncDirectory(directory);

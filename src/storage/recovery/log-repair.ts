@@ -1,7 +1,8 @@
 /**
- * Finds the parts of a log's files that cannot be read, and writes them again with entries that another replica has. The
- * smallest part is a *stretch*: from one place that the sparse index knows to the next. If its length does not change,
- * everything around it stays where it is. Otherwise, since compaction has removed other records there, its segment is replaced.
+ * Finds the unreadable parts of a log's files and rewrites them with entries from another replica.
+ * The unit of repair is a *stretch*: the range from one sparse index entry to the next. If its
+ * length stays the same, it is overwritten in place. If not, because compaction removed different
+ * records on the two replicas, the whole segment is replaced.
  */
 import type { LogEntry } from '../../model/log-entry.ts';
 import {
@@ -30,15 +31,18 @@ export interface RepairModules {
   readonly files: SegmentFiles;
   readonly handles: ReadHandles;
   readonly identity: Uint8Array;
-  /** Runs a step when nothing else changes the files. */
+  /** Runs a step with exclusive access to the files. */
   readonly inTurn: (step: () => Promise<void>) => Promise<void>;
   readonly reader: LogReader;
   readonly rewriter: Pick<SegmentRewriter, 'replace'>;
 }
 
-/** Compaction has left more of them here than on the other replica, or fewer. */
+/**
+ * The fetched entries have a different length, because the other replica has compacted them
+ * differently.
+ */
 const OTHER_LENGTH = Symbol('other length');
-/** A disk loses at least this much at a time. */
+/** The smallest unit of data that a disk loses. */
 const BLOCK_BYTES = 512;
 
 export class LogRepairer implements Repairer {
@@ -48,7 +52,10 @@ export class LogRepairer implements Repairer {
     this.modules = modules;
   }
 
-  /** A read that fails at `from` wanted at most the stretch there and READ_BYTES behind it. */
+  /**
+   * A read that failed at `from` covered at most the stretch at that position and READ_BYTES after
+   * it.
+   */
   async firstUnreadable(from: Position): Promise<Stretch | undefined> {
     let left = READ_BYTES;
     for (let at = from, isFirst = true; ; isFirst = false) {
@@ -68,7 +75,8 @@ export class LogRepairer implements Repairer {
       found.push(...soundEntries(bytes, this.modules.identity));
       place = this.stretchAt(place.to);
     }
-    // A lost write leaves sound entries of an earlier log there. With these it would look as if nothing was missing.
+    // A lost write leaves valid entries of an earlier log in place. Including them would hide that
+    // entries are missing.
     return found.filter(
       (entry) =>
         isAtOrBefore(from, entry.prev) && isAtOrBefore(entry.end, to) && this.isOurs(entry),
@@ -76,12 +84,12 @@ export class LogRepairer implements Repairer {
   }
 
   async repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void> {
-    // A fault of this step is none of the log, which only goes on without the part.
+    // An error in this step must not fail the log, which just continues without the stretch.
     let fault: unknown;
     const { files, inTurn, rewriter } = this.modules;
     await inTurn(async () => {
       fault = await this.write(entries);
-      // Only then is it closed, whichever segment it is.
+      // Only closed segments can be replaced, and this may be the active one.
       if (fault === OTHER_LENGTH) await files.roll();
     });
     if (fault === undefined) return;
@@ -128,7 +136,7 @@ export class LogRepairer implements Repairer {
     const { files } = this.modules;
     const start = entries[0]?.prev ?? ORIGIN;
     const place = this.stretchAt(start);
-    // A truncation or retention may have taken it away meanwhile.
+    // A truncation or retention may have removed the stretch in the meantime.
     if (place === undefined || !isSamePosition(place.from, start)) return undefined;
     if (this.hasJust(entries, place)) {
       const bytes = this.encode(entries, place);
@@ -137,7 +145,7 @@ export class LogRepairer implements Repairer {
     return otherEntries(place);
   }
 
-  /** A term and a position name one entry, on whatever replica. */
+  /** A term and a position identify the same entry on every replica. */
   private isOurs({ end, term }: LogEntry): boolean {
     return this.modules.files.termAt(end) === term;
   }
@@ -168,7 +176,7 @@ export class LogRepairer implements Repairer {
     };
   }
 
-  /** With zeros for the blocks that the disk does not give. */
+  /** Reads a stretch, filling unreadable blocks with zeros. */
   private async whatIsLeftOf({ segment, filePosition, bytes }: StretchPlace): Promise<Uint8Array> {
     const read = (at: number, length: number): Promise<Uint8Array | undefined> =>
       this.withFile(segment, (file) => file.read(filePosition + at, length)).catch(unreadable);
@@ -210,11 +218,15 @@ export class LogRepairer implements Repairer {
     return walk.fault === undefined && this.hasJust(found, { from, to });
   }
 
-  /** With as many runs as there were, or the length would change. Undefined if that cannot be. */
+  /**
+   * Encodes the entries with the original number of runs, so that the length stays the same.
+   * Returns undefined if that is impossible.
+   */
   private encode(entries: readonly LogEntry[], place: StretchPlace): Uint8Array | undefined {
     const sizes = entries.map((entry) => entryBytes(entry).length);
     const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
-    // Each replica compacts for itself, so the other one may have more or less of the same entries.
+    // Each replica compacts independently, so the same entries may be longer or shorter on the
+    // other one.
     if (!Number.isInteger(runs)) return undefined;
     const bytes = new Uint8Array(place.bytes);
     let at = 0;
@@ -222,7 +234,7 @@ export class LogRepairer implements Repairer {
     for (let runsLeft = runs; runsLeft > 0 && first < entries.length; runsLeft -= 1) {
       let next = first + 1;
       let size = sizes[first]!;
-      // Each run that follows needs an entry.
+      // Leave at least one entry for each remaining run.
       while (entries.length - next >= runsLeft && size + sizes[next]! <= RUN_BYTES_MAX) {
         size += sizes[next]!;
         next += 1;
@@ -232,7 +244,8 @@ export class LogRepairer implements Repairer {
         identity: this.modules.identity,
         filePosition: place.filePosition + at,
         prevTerm: this.modules.files.termAt(prev)!,
-        // As in a copy, each seal vouches for the runs before it, in case these are the last of the log.
+        // As in a segment copy, each seal marks the runs before it as durable, in case these are
+        // the last runs of the log.
         synced: prev,
         writtenMs: place.segment.createdMs,
       });
@@ -255,7 +268,10 @@ function unreadable(error: unknown): undefined {
   if (!(error instanceof DiskFault)) throw error;
 }
 
-/** The entries of all runs that are still there. After a fault, nothing says where the next run begins. */
+/**
+ * Returns the entries of all intact runs. After damage, the start of the next run is unknown and
+ * has to be searched for.
+ */
 function soundEntries(bytes: Uint8Array, identity: Uint8Array): LogEntry[] {
   const found: LogEntry[] = [];
   for (let at = 0; at + SEAL_BYTES <= bytes.length;) {

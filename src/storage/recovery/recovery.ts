@@ -1,13 +1,14 @@
 /**
- * Opens a partition's directory: finishes what a crash interrupted, tells a torn end from damage, and returns a log
- * that is synced as a whole (docs/formats/segment.md).
+ * Opens a partition's directory: finishes any change that a crash interrupted, distinguishes a torn
+ * tail from damage, and returns a fully synced log (docs/formats/segment.md).
  *
  *   intents finished -> checkpoint -> segments, oldest to newest -> torn tail cut -> tail rewritten and synced
  *
- * Bytes that cannot be read are torn if they lie above the durable mark and no later write follows them. Otherwise they
- * are damage, and recovery changes nothing. After a stop that was not clean, recovery writes the last write again, by
- * way of a new file. The reason: if the sync of that write had failed, the kernel would take its pages for clean, and
- * another sync would report success without writing them.
+ * Unreadable bytes are a torn write if they are above the durable mark and no later write follows
+ * them. Otherwise they are damage, and recovery changes nothing. After an unclean shutdown,
+ * recovery rewrites the last write by way of a new file. If the sync of that write had failed, the
+ * kernel would consider its pages clean, and another sync would report success without writing
+ * them.
  */
 import { position, type Position } from '../../model/position.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -47,7 +48,7 @@ import type { Segment } from '../segments/segment.ts';
 
 export interface RecoveredDirectory {
   readonly start: LogStart;
-  /** The state that the floor above stored. Undefined if it has to be derived from the log again. */
+  /** The state stored by the layer above. Undefined if it has to be derived from the log again. */
   readonly checkpoint: Uint8Array | undefined;
   readonly compacted: Compacted;
   readonly segments: Segment[];
@@ -101,7 +102,10 @@ function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Po
   return position(passedTo > logStartOffset ? passedTo : 0, 0);
 }
 
-/** An earlier version may have cut the log below it. The records that take those offsets are not compacted yet. */
+/**
+ * Discards progress that is beyond the log end, because an earlier version may have truncated the
+ * log. The records that reuse those offsets are not compacted yet.
+ */
 async function discardCompacted({ disk, directory, logger }: RecoveryOptions): Promise<Compacted> {
   const path = `${directory}/${COMPACTED}`;
   logger.warn('log-compacted-unreadable', { path, reason: 'it belongs to a longer log' });
@@ -110,7 +114,10 @@ async function discardCompacted({ disk, directory, logger }: RecoveryOptions): P
   return NOT_COMPACTED;
 }
 
-/** What cannot be read is kept for people: nothing vouches for it, but nothing proves that it was torn either. */
+/**
+ * An unreadable segment is kept for manual inspection: nothing shows that it was durable, but
+ * nothing proves that it was torn either.
+ */
 async function clearAway(
   { disk, directory, logger }: RecoveryOptions,
   { name, reason }: Leftover,
@@ -141,7 +148,7 @@ export async function finishIntents({
     await finishReset(disk, directory);
     return;
   }
-  // Before leftovers go: the new segment looks like one.
+  // Finish the swap before removing temporary files, because the new segment looks like one.
   if (names.includes(SWAP)) {
     const swap = await readSound(disk, `${directory}/${SWAP}`, (bytes) =>
       decodeSwap(identity, bytes),
@@ -231,7 +238,10 @@ async function loadCompacted(options: RecoveryOptions): Promise<Compacted> {
   }
 }
 
-/** From now on the last segment may be written, so its indexes and the mark of the clean stop must go. */
+/**
+ * The last segment may be written again from now on, so its indexes and the clean-stop mark must be
+ * removed.
+ */
 async function reopen(
   { disk, directory }: RecoveryOptions,
   names: readonly string[],

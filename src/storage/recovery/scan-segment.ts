@@ -32,7 +32,10 @@ export interface SegmentScan {
   readonly summary: SegmentSummary;
   /** The highest durable mark of its seals. */
   readonly mark: Position;
-  /** The place of the first run that may not be durable in this file. If all are, the end of the valid part. */
+  /**
+   * The file position of the first run that may not be durable in this file, or the end of the
+   * valid part if all are.
+   */
   readonly unmarkedFrom: number;
   readonly fault: { readonly filePosition: number; readonly reason: string } | undefined;
 }
@@ -43,7 +46,7 @@ export interface ScanOptions {
   readonly start: Position | undefined;
   /** Used in place of `start` and `prevTerm` if the file has no valid run. */
   readonly startIfEmpty: Position;
-  /** Everything up to there was synced, as other files say. */
+  /** The position up to which other files say that the log was synced. */
   readonly synced: Position;
   readonly prevTermIfEmpty: Term;
   readonly prevTerm: Term | undefined;
@@ -65,7 +68,10 @@ class Scanner {
   private prevTerm: Term;
   private outline: LogOutline | undefined;
   private mark: Position;
-  /** The synced end without what only the journal had: this file may have got that by a write that was not synced. */
+  /**
+   * The durable mark, excluding entries that only the journal had. Those may have reached this file
+   * in a write that was not synced.
+   */
   private fileMark: Position;
   private unmarked: { filePosition: number; end: Position }[] = [];
 
@@ -177,8 +183,8 @@ function maxTimestampOf(entries: readonly LogEntry[]): number {
 }
 
 /**
- * Calls `visit` for each valid seal of this partition from `from` on, until `visit` returns false. Looks at every byte,
- * because after a fault nothing says where the next run begins.
+ * Calls `visit` for each valid seal of this partition starting at `from`, until `visit` returns
+ * false. Scans every byte, because after damage the start of the next run is unknown.
  */
 export async function findSeals(
   source: RunSource,

@@ -1,6 +1,6 @@
 /**
- * Reads the segments of a log, oldest to newest, and tells a torn end from damage (docs/formats/segment.md). Each segment
- * must begin where the one before it ends.
+ * Reads the segments of a log from oldest to newest, and distinguishes a torn tail from damage
+ * (docs/formats/segment.md). Each segment must start where the previous one ends.
  */
 import {
   isAtOrBefore,
@@ -37,7 +37,7 @@ export interface RecoveryOptions {
   readonly indexIntervalBytes: number;
   /** See SegmentedLogOptions. */
   readonly isClosedToOlder?: boolean;
-  /** What the journal has of the log. It no longer counts when the log begins anew. */
+  /** The log's entries in the journal. They are discarded when the log is reset. */
   readonly journaled?: JournalMember | undefined;
 }
 
@@ -48,21 +48,22 @@ interface FoundDirectory {
   readonly cleanStop: CleanStop | undefined;
   /** A segment whose first write was durable. Later ones may follow. */
   readonly newest: string | undefined;
-  /** Compaction has been over everything before it, so that was durable. */
+  /** Compaction has covered everything before this position, so that part was durable. */
   readonly compactedTo: Position;
 }
 
 export interface Leftover {
   readonly name: string;
-  /** Why nothing in it can be read. */
+  /** Why the segment is unreadable, if it is. */
   readonly reason: string | undefined;
 }
 
 export class SegmentChain {
   readonly segments: Segment[] = [];
   /**
-   * Retention had stored the new base and was deleting the segments below it when a crash came. So segments may be
-   * missing before the first one that is still needed; that is not damage. Or the first write of a log was torn.
+   * Segments to remove. Either retention had stored the new base and crashed while deleting the
+   * segments below it, or the first write of a log was torn. Missing segments before the first
+   * needed one are therefore not damage.
    */
   readonly leftovers: Leftover[] = [];
   outline: LogOutline;
@@ -174,7 +175,10 @@ export class SegmentChain {
     this.leftovers.push({ name, reason: undefined });
   }
 
-  /** Throws unless the fault can only be a write that was cut short by a crash, or the journal has what is missing. */
+  /**
+   * Throws unless the fault can only be a write torn by a crash, or the journal has the missing
+   * entries.
+   */
   private async requireTorn(source: RunSource, scan: SegmentScan, isLast: boolean): Promise<void> {
     const { filePosition, reason } = scan.fault!;
     const soundEnd = scan.summary.segment.end;
@@ -193,7 +197,7 @@ export class SegmentChain {
     );
   }
 
-  /** Throws if the last segment lacks something that other files vouch for. */
+  /** Throws if the last segment lacks data that other files say was durable. */
   private requireWhole(name: string, { summary, fault }: SegmentScan): void {
     const { base } = this.start;
     const { segment } = summary;

@@ -1,8 +1,8 @@
 /**
- * The files `.index` and `.timeindex` beside a segment that is no longer written (byte tables in
- * docs/formats/files.md). They are caches: written when the segment is full or the log stops cleanly, and rebuilt from
- * the segment if they do not agree with it. The header of `.index` summarises the segment with its terms and
- * configurations, so a start after a clean stop reads no segment.
+ * The `.index` and `.timeindex` files of a closed segment (byte tables in docs/formats/files.md).
+ * They are caches, written when the segment is full or the log shuts down cleanly, and rebuilt if
+ * they do not match the segment. The header of `.index` summarizes the segment with its terms and
+ * configurations, so a start after a clean shutdown reads no segments.
  */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -118,7 +118,7 @@ function writePairs(body: ByteWriter, left: readonly number[], right: readonly n
   for (let i = 0; i < left.length; i += 1) body.int64(left[i]!).int64(right[i]!);
 }
 
-/** The numbers of each list must rise. */
+/** The numbers in each list must be increasing. */
 function readPairs(body: ByteReader, left: number[], right: number[]): void {
   for (let count = body.uint32(); count > 0; count -= 1) {
     const a = body.int64();

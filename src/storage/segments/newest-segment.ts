@@ -1,10 +1,12 @@
 /**
- * Names the newest segment of a log outside of it, or a start could not miss that file. The name is in the name of an
- * empty file, `newest-00000000000000000042`, so one rename replaces it.
+ * Records the name of a log's newest segment in a separate file, so that a restart notices if that
+ * segment is missing. The name is part of the name of an empty file, `newest-00000000000000000042`,
+ * so a single rename updates it.
  *
- * It stands for a segment whose first write is durable. So a segment is named after that write, and before anybody hears
- * of it; and another one is named, or none, before a segment is deleted. Whatever a crash leaves, the named segment is
- * there and has something. Older versions know nothing of this file: they would leave a wrong one behind.
+ * The file always refers to a segment whose first write is durable. A segment is recorded after
+ * that write and before the write is acknowledged, and the record is changed or removed before the
+ * segment is deleted. So after any crash, the recorded segment exists and is not empty. Older
+ * versions do not know this file and would leave a stale one behind.
  */
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -12,7 +14,7 @@ import { removeIfThere } from '../disk/framed-file.ts';
 
 const NAME = /^newest-(\d{20})$/;
 
-/** Undefined if the directory names none. */
+/** Undefined if the directory has no such file. */
 export function newestSegmentIn(names: readonly string[]): string | undefined {
   return stemsIn(names).sort().at(-1);
 }
@@ -20,7 +22,7 @@ export function newestSegmentIn(names: readonly string[]): string | undefined {
 export class NewestSegment {
   private readonly disk: Disk;
   private readonly directory: string;
-  /** All that may be there: after a failure, more than one. */
+  /** All names that may be on disk. After a failure there can be more than one. */
   private stems: readonly string[];
 
   constructor(disk: Disk, directory: string, names: readonly string[]) {
@@ -33,12 +35,18 @@ export class NewestSegment {
     return this.stems.length === 1 && this.stems[0] === stem;
   }
 
-  /** Whether the newest segment may have this name, also after a failure that left it open. */
+  /**
+   * Whether this segment may be recorded as the newest, including after a failure with an unknown
+   * outcome.
+   */
   mayName(stem: string): boolean {
     return this.stems.includes(stem);
   }
 
-  /** Durable when it resolves. The segment is no longer needed under its name: another one is the newest, or none. */
+  /**
+   * Records another segment as the newest, or none. Durable when it resolves, after which the
+   * previous one may be deleted.
+   */
   async replace(stem: string | undefined): Promise<void> {
     if (stem === undefined ? this.stems.length === 0 : this.isNamed(stem)) return;
     const before = this.stems;
@@ -69,7 +77,7 @@ export class NewestSegment {
     }
   }
 
-  /** Everything in the directory was deleted. */
+  /** Called after everything in the directory was deleted. */
   forget(): void {
     this.stems = [];
   }

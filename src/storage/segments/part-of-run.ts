@@ -1,4 +1,4 @@
-/** For a log that is cut inside a run. */
+/** Supports truncating a log in the middle of a run. */
 import { cutEntries } from '../../model/gap.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isSamePosition, showPosition, type Position } from '../../model/position.ts';
@@ -10,7 +10,10 @@ export interface PartOfRun {
   readonly kept: readonly LogEntry[];
 }
 
-/** The run that contains `to` or begins there, and those of its entries that stay. Looks from the place `from` on. */
+/**
+ * Finds the run that contains `to` or starts at it, and the entries of that run to keep. Searches
+ * from file position `from`.
+ */
 export async function partOfRun(
   path: string,
   source: RunSource,

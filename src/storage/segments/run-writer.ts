@@ -33,8 +33,8 @@ export interface RunContext {
   readonly prevTerm: Term;
   readonly synced: Position;
   /**
-   * The journal has everything up to there. So the seals can vouch for what comes before them in the same write, and the
-   * last entry gets a run of its own: its seal vouches for all others.
+   * The journal has everything up to this position, so each seal can mark the earlier runs of the
+   * same write as durable. The last entry gets a run of its own, whose seal covers all the others.
    */
   readonly journaledTo?: Position | undefined;
   readonly writtenMs: number;

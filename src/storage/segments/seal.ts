@@ -1,10 +1,11 @@
 /**
- * The seal is the header of every run in a segment file (byte table in docs/formats/segment.md). It is local to this
- * broker: it is not an entry, not replicated, and no client sees it. It has three uses. Its checksum covers what the
- * CRC of a batch leaves out: offset, length and term. It names the partition, so that bytes written to the wrong file
- * are noticed. And it has the *durable mark*: how far the log was synced when the write began. A write begins only when
- * the one before it is synced, so the mark is the place where the write starts. It is the place where the run starts if
- * the journal had everything before that.
+ * The seal is the header of every run in a segment file (byte table in docs/formats/segment.md). It
+ * is local to this broker: it is not an entry, is not replicated, and is never seen by clients. It
+ * has three purposes. Its checksum covers the fields that a batch's CRC leaves out: offset, length
+ * and term. It identifies the partition, so that bytes written to the wrong file are detected. And
+ * it holds the *durable mark*: how far the log was synced when the write started. A write starts
+ * only after the previous one is synced, so the mark is the position where the write starts, or
+ * where the run starts if the journal had everything before it.
  */
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/uuid.ts';
@@ -24,7 +25,7 @@ export const PARTITION_IDENTITY_BYTES = 20;
 const IDENTITY_AT = 8;
 const CRC_AT = SEAL_BYTES - 4;
 const MARK_OF_JOURNAL = 1;
-/** The bits above that flag. */
+/** The replica is stored in the bits above that flag. */
 const REPLICA_UNIT = 2;
 const REPLICAS = 0x7fff;
 
@@ -34,24 +35,32 @@ export interface Seal {
   readonly prevTerm: Term;
   /** The durable mark. */
   readonly synced: Position;
-  /** The journal had everything up to the mark. This file may have got some of it only with this write. */
+  /**
+   * True if the mark relies on the journal. Some entries before it may reach this file only with
+   * this write.
+   */
   readonly isMarkOfJournal?: boolean;
-  /** The wall clock at the write. That of the first seal tells the age of the segment. */
+  /** The wall clock time of the write. The first seal's time determines the age of the segment. */
   readonly writtenMs: number;
   readonly entryCount: number;
   readonly entriesBytes: number;
   /** Covers the first 21 bytes of each entry. */
   readonly headersCrc: number;
-  /** In the journal: which replica of the partition wrote it, see `sealedReplica`. 0 or absent: not known. */
+  /**
+   * In the journal, the replica that wrote the run (see `sealedReplica`). 0 or absent if unknown.
+   */
   readonly replica?: number;
 }
 
-/** A replica that comes back has a later generation (model/replica-generation.ts), and must get nothing of the one before. */
+/**
+ * A replica that returns to a broker has a later generation (model/replica-generation.ts), and must
+ * not inherit the previous one's entries.
+ */
 export function sealedReplica(generation: number): number {
   return 1 + (generation % REPLICAS);
 }
 
-/** Topic id and partition, as all files of a partition contain them. */
+/** Encodes the topic id and partition in the form that all of a partition's files contain. */
 export function encodePartitionIdentity(id: PartitionId): Uint8Array {
   const bytes = new Uint8Array(PARTITION_IDENTITY_BYTES);
   bytes.set(uuidToBytes(id.topicId));
@@ -69,7 +78,10 @@ export function isSameIdentity(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** Writes `SEAL_BYTES` from `at` on. It makes no view, because the journal needs a seal for each partition in each write. */
+/**
+ * Writes `SEAL_BYTES` starting at `at`. Avoids allocating a view, because each journal write needs
+ * a seal per partition.
+ */
 export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal, at = 0): void {
   const mark = seal.isMarkOfJournal === true ? MARK_OF_JOURNAL : 0;
   setUint32(target, at, SEAL_MAGIC);
@@ -87,7 +99,7 @@ export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal,
   setUint32(target, at + CRC_AT, crc32cOfFew(target, at, at + CRC_AT));
 }
 
-/** Takes the bytes of one more entry into the `headersCrc` of a run, which begins as 0. */
+/** Adds one more entry's header to a run's `headersCrc`, which starts at 0. */
 export function sealHeader(headersCrc: number, entry: Uint8Array): number {
   return crc32cOfFew(entry, 0, SEALED_HEADER_BYTES, headersCrc);
 }
@@ -103,7 +115,8 @@ export function decodeSeal(bytes: Uint8Array, at: number, identity: Uint8Array):
   if (view.getUint32(0) !== SEAL_MAGIC) return 'has no seal';
   const sealed = bytes.subarray(at, at + CRC_AT);
   if (view.getUint32(CRC_AT) !== crc32c(sealed)) return 'has a seal that fails its checksum';
-  // The checksum has the same place in every version. If it is correct, the seal is complete, so this is no torn write.
+  // The checksum is at the same position in every version. If it is correct, the seal is complete,
+  // so this is not a torn write.
   const version = view.getUint16(4);
   if (version !== SEAL_VERSION) {
     throw new LogDamage(

@@ -25,7 +25,7 @@ export const READ_BYTES = (1024 + 64) * 1024;
 
 export interface SealedRun {
   readonly seal: Seal;
-  /** The place of the seal in the file. */
+  /** The file position of the seal. */
   readonly filePosition: number;
   /** The entries, without the seal. */
   readonly bytes: Uint8Array;
@@ -36,7 +36,10 @@ type ParsedRun =
   | { readonly kind: 'longer'; readonly bytes: number }
   | { readonly kind: 'bad'; readonly reason: string };
 
-/** Does not verify the entries yet. `longer` means that the run needs so many bytes from `at` on. */
+/**
+ * Does not verify the entries yet. `longer` gives the number of bytes, starting at `at`, that the
+ * run needs.
+ */
 function parseRun(window: Uint8Array, at: number, identity: Uint8Array): ParsedRun {
   if (window.length - at < SEAL_BYTES) return { kind: 'longer', bytes: SEAL_BYTES };
   const seal = decodeSeal(window, at, identity);
@@ -48,12 +51,12 @@ function parseRun(window: Uint8Array, at: number, identity: Uint8Array): ParsedR
 
 export interface RunSource {
   readonly file: DiskFile;
-  /** Nothing from this place on is read. */
+  /** Nothing at or after this file position is read. */
   readonly fileBytes: number;
   readonly identity: Uint8Array;
   /** The size of the first read. Later ones read READ_BYTES. */
   readonly firstReadBytes?: number;
-  /** Asked before each read but the first. If it says yes, the walk ends there. */
+  /** Called before each read except the first. The walk ends if it returns true. */
   readonly isEnough?: () => boolean;
 }
 
@@ -112,8 +115,8 @@ export function openRun(run: SealedRun): LogEntry[] {
   const entries: LogEntry[] = [];
   let prev: Position = seal.prev;
   let prevTerm: Term = seal.prevTerm;
-  // The headers are collected, so that one call checks them all. A wrong count in the seal must not make this allocate
-  // more than the run has room for.
+  // Collect the headers so that one call checksums them all. A wrong count in the seal must not
+  // cause an allocation for more entries than the run can hold.
   const countMax = Math.min(seal.entryCount, Math.floor(bytes.length / BATCH_HEADER_BYTES));
   const headers = new Uint8Array(countMax * SEALED_HEADER_BYTES);
   for (let at = 0; at < bytes.length;) {
@@ -169,7 +172,7 @@ export function decodeEntry(bytes: Uint8Array, prev: Position): LogEntry {
   return { kind: 'batch', prev, end, term: term(leaderEpochAt(bytes)), bytes };
 }
 
-/** The part of a batch that its seal does not cover. */
+/** Verifies the part of a batch that its seal does not cover. */
 export function entryIsIntact(entry: LogEntry): boolean {
   return entry.kind !== 'batch' || crcIsTrue(entry.bytes);
 }

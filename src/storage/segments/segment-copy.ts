@@ -69,8 +69,9 @@ export class SegmentCopy {
   }
 
   /**
-   * Makes the file and its name durable. The last entry gets a run of its own, whose seal vouches for all the others. The copy
-   * may become the last segment of the log, where recovery would otherwise take damage in the last run for a torn write.
+   * Makes the file and its name durable. The last entry gets a run of its own, whose seal marks all
+   * the others as durable. The copy may become the last segment of the log, where recovery would
+   * otherwise mistake damage in the last run for a torn write.
    */
   async finish(sources: readonly SwapSource[]): Promise<NewSegment> {
     const { disk, directory, flush } = this.modules;
@@ -113,7 +114,10 @@ export class SegmentCopy {
     if (this.unsyncedBytes >= SYNC_BYTES) await this.sync();
   }
 
-  /** Each seal vouches for everything before its run, since the file joins the log only when all of it is durable. */
+  /**
+   * Each seal marks everything before its run as durable, since the file joins the log only when
+   * all of it is synced.
+   */
   private encode(entries: readonly LogEntry[]): readonly Uint8Array[] {
     const { segment } = this;
     const [first] = entries;

@@ -1,7 +1,8 @@
 /**
- * The segment files of one log, and all changes of them. This is the log as the *disk* has it, which is behind the log
- * in memory. Calls come one at a time, in the order of the log's changes (segmented-log.ts). Only compaction may run
- * beside an append, under `lock`. After a rejection, the files may differ from what this object says.
+ * The segment files of one log, and all changes to them. This is the log as it is on *disk*, which
+ * lags behind the log in memory. Calls are made one at a time, in the order of the log's changes
+ * (segmented-log.ts). Only compaction may run concurrently with an append, under `lock`. After a
+ * call rejects, the files may differ from this object's state.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Term } from '../../model/ids.ts';
@@ -61,14 +62,14 @@ import { LogOutline } from '../log-outline.ts';
 /** What a log needs besides its options. */
 export interface SegmentFilesModules {
   readonly disk: Disk;
-  /** For changes that free room (reserve.ts). */
+  /** For changes that free space (reserve.ts). */
   readonly remedies: Disk;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly handles: ReadHandles;
   readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
   readonly room: Room;
-  /** What the journal has of the log. It no longer counts when the log begins anew. */
+  /** The log's entries in the journal. They are discarded when the log is reset. */
   readonly journaled?: JournalMember | undefined;
 }
 
@@ -85,10 +86,13 @@ export interface StretchPlace extends Stretch {
 }
 
 export class SegmentFiles {
-  /** Oldest first. The last one is written, unless it was closed for good. */
+  /** Oldest first. The last one is the active segment, unless it has been rolled. */
   segments: Segment[];
   readonly gate = new ReadGate();
-  /** `cut` and `startOver` take it themselves. The callers of all other changes but appends must hold it. */
+  /**
+   * `cut` and `startOver` take the lock themselves. For all other changes except appends, the
+   * caller must hold it.
+   */
   readonly lock = new LayoutLock();
 
   /** Begins with the first segment, which may start below the base. */
@@ -124,7 +128,7 @@ export class SegmentFiles {
     this.modules = modules;
   }
 
-  /** Those that are no longer written. */
+  /** The segments that are no longer written to. */
   get closed(): readonly Segment[] {
     return this.isRolled ? this.segments : this.segments.slice(0, -1);
   }
@@ -136,7 +140,7 @@ export class SegmentFiles {
     return segment.reach(position, segment.floor(position).filePosition, bytesMax).position;
   }
 
-  /** The one that is written. */
+  /** The active segment. */
   get open(): Segment | undefined {
     return this.isRolled ? undefined : this.segments.at(-1);
   }
@@ -151,7 +155,7 @@ export class SegmentFiles {
     return this.segments.at(-1)?.end ?? this.base;
   }
 
-  /** No record before it has this timestamp or a later one. */
+  /** Returns an offset before which no record has this timestamp or a later one. */
   offsetBefore(timestampMs: number): number {
     const segment = this.segments.find((one) => one.maxTimestampMs >= timestampMs);
     const hint = segment?.index.offsetBefore(timestampMs) ?? segment?.start.nextOffset;
@@ -167,7 +171,10 @@ export class SegmentFiles {
     return logPath(this.options.directory, segment.name);
   }
 
-  /** Returns how many bytes the next write may add to its segment. Begins a new segment first if it is time. */
+  /**
+   * Returns how many bytes the next write may add to its segment. Rolls to a new segment first if
+   * that is due.
+   */
   async prepareWrite(firstEntryBytes: number, settings: LogSettings): Promise<number> {
     const last = this.segments.at(-1);
     if (last === undefined || this.isRolled) return settings.segmentBytes;
@@ -178,7 +185,10 @@ export class SegmentFiles {
     return settings.segmentBytes;
   }
 
-  /** Closes the last segment for good. It is synced already, and its indexes are only caches, so appends do not wait for them. */
+  /**
+   * Closes the active segment permanently. It is already synced and its indexes are only caches, so
+   * appends do not wait for them.
+   */
   async roll(): Promise<void> {
     const last = this.segments.at(-1);
     if (last === undefined || !last.spansAnOffset || this.isRolled) return;
@@ -194,8 +204,8 @@ export class SegmentFiles {
   }
 
   /**
-   * Adds one or more runs at the end, in one write. When it resolves, they are durable, with the name of the file. The
-   * journal has what comes before `journaledTo`.
+   * Appends one or more runs in a single write. When it resolves, the runs and the file's name are
+   * durable. The journal has everything before `journaledTo`.
    */
   async write(entries: readonly LogEntry[], journaledTo?: Position): Promise<void> {
     const segment = this.segmentToWrite();
@@ -224,16 +234,17 @@ export class SegmentFiles {
   }
 
   /**
-   * After a write that found no room. This frees the space that the write took, and drops its pages, which the kernel would
-   * not write again.
+   * Rolls back a write that ran out of space. This frees the space that it used and drops its
+   * pages, which the kernel would not write again.
    */
   async takeBack(): Promise<void> {
     await this.file?.truncate(this.segments.at(-1)?.bytes ?? 0);
   }
 
   /**
-   * When this resolves, the cut is durable. Whole segments are deleted first, the newest before the others, and each
-   * deletion is durable before the next one. So a crash leaves the start of the log, with everything up to `to`.
+   * Truncates the log. Durable when it resolves. Whole segments are deleted first, newest first,
+   * and each deletion is durable before the next. So a crash leaves a prefix of the log that
+   * includes everything up to `to`.
    */
   cut(to: Position): Promise<void> {
     return this.lock.run(() => this.gate.interrupt(() => this.cutNow(to)));
@@ -249,7 +260,7 @@ export class SegmentFiles {
       }
       await this.removeSegment(last);
       await this.modules.disk.syncDirectory(this.options.directory);
-      // The segment before it has index files, so it is not written again unless it is cut.
+      // The previous segment has index files, so it is not written to again unless it is truncated.
       this.isRolled = this.segments.length > 0;
     }
     this.outline.truncate(to);
@@ -308,7 +319,8 @@ export class SegmentFiles {
     await room.find(() => replaceFile(disk, directory, RESET, intent), { isRemedy: true });
     if (journaled !== undefined) await room.find(() => journaled.forget(), { isRemedy: true });
     await finishReset(disk, directory);
-    // Not before: a read under way could open an old file again, and a new one may get its name.
+    // Only do this now, because an in-flight read could reopen an old file whose name a new file
+    // may reuse.
     await handles.forgetDirectory(directory);
     this.newest?.forget();
     this.segments = [];
@@ -327,7 +339,10 @@ export class SegmentFiles {
     );
   }
 
-  /** Everything is synced. The next start reads no segment, also none whose index a crash has cost. */
+  /**
+   * Requires everything to be synced. Also writes any indexes lost in a crash, so that the next
+   * start reads no segments.
+   */
   async stopCleanly(): Promise<void> {
     const { disk } = this.modules;
     const { directory, identity } = this.options;
@@ -342,8 +357,9 @@ export class SegmentFiles {
   }
 
   /**
-   * Writes a part in the middle again. A crash may leave it torn. So until it is done, the mark of a clean stop says what the
-   * log has, or the next start could take everything behind it for a torn write. Returns the fault if the disk does not take it.
+   * Overwrites a range in the middle of the log. A crash may leave it torn, so a clean-stop mark
+   * records the log's extent until the write is done. Otherwise the next start could mistake
+   * everything after the range for a torn write. Returns the error if the write fails.
    */
   async writeAgain({ segment, filePosition }: StretchPlace, bytes: Uint8Array): Promise<unknown> {
     const { disk, handles, room } = this.modules;
@@ -357,20 +373,27 @@ export class SegmentFiles {
         fault = error;
       }
       await handles.forgetFile(this.pathOf(segment));
-      // With the mark there, the next start would take later entries for damage. So the log waits until it is gone.
+      // With the mark in place, the next start would treat later entries as damage, so the log
+      // waits until it is removed.
       await room.find(() => this.withdrawCleanStop(), { isRemedy: true });
     });
     return fault;
   }
 
-  /** Whether an append may use one of these segments: it continues after the last one, and renames the marker of the newest. */
+  /**
+   * Whether an append may touch one of these segments: appends continue the last segment and rename
+   * the `newest-` file.
+   */
   concernsAppends(sources: readonly SwapSource[]): boolean {
     return sources.some(
       ({ segment }) => segment === this.segments.at(-1) || this.newest?.mayName(segment.name),
     );
   }
 
-  /** Returns false if other segments are there by now. If the disk is full, rejects and has changed nothing. */
+  /**
+   * Returns false if the source segments have changed. If the disk is full, rejects without
+   * changing anything.
+   */
   async swap({ segment, crc, sources }: NewSegment): Promise<boolean> {
     const { clock, disk, remedies, handles, room, flush } = this.modules;
     const { directory, identity } = this.options;
@@ -387,7 +410,7 @@ export class SegmentFiles {
     try {
       await replaceFile(disk, directory, SWAP, encodeSwap(identity, swap));
     } catch (error) {
-      // Its name may be there all the same.
+      // The intent file may exist despite the error.
       if (lacksRoom(error)) {
         await room.find(() => dropSwap(remedies, directory), { isRemedy: true });
       }
@@ -484,11 +507,11 @@ export class SegmentFiles {
     await handles.forgetFile(path);
   }
 
-  /** The segment is off the list already, so no new read finds it. */
+  /** The segment has already been removed from the list, so no new read finds it. */
   private async removeSegment(segment: Segment): Promise<void> {
     const { disk, handles } = this.modules;
     this.gate.generation += 1;
-    // The open file belongs to the last segment: to this one, if no later segment is left.
+    // The open file belongs to the last segment, which is this one if no later segment is left.
     if (this.segments.every((other) => isBefore(other.start, segment.start)))
       await this.closeFile();
     await handles.forgetFile(this.pathOf(segment));

@@ -6,8 +6,9 @@ import type { Segment } from './segment.ts';
 const AGE_SPREAD = 0.1;
 
 /**
- * Whether a copy that began with `first` and has `copyBytes` so far may take in `next`. Nobody knows yet how little of `next`
- * will remain, so a copy that is at most half full always has space. It can therefore reach 1.5 times `segment.bytes`.
+ * Whether a copy that started with `first` and has `copyBytes` so far may include `next`. It is not
+ * known yet how much of `next` will remain, so a copy that is at most half full always has space.
+ * It can therefore reach 1.5 times `segment.bytes`.
  */
 export function mayMerge(
   { first, next, copyBytes }: { first: Segment; next: Segment; copyBytes: number },
@@ -15,12 +16,16 @@ export function mayMerge(
 ): boolean {
   const fits = copyBytes + Math.min(next.bytes, segmentBytes / 2) <= segmentBytes;
   const isOversized = copyBytes + next.bytes > 1.5 * segmentBytes;
-  // Retention goes by the newest record of a segment, so merging with newer segments would keep old keys forever.
+  // Retention is based on a segment's newest record, so merging with newer segments would keep old
+  // keys forever.
   const hasSimilarAge = retentionMs < 0 || ageDifferenceMs(first, next) <= AGE_SPREAD * retentionMs;
   return fits && !isOversized && hasSimilarAge;
 }
 
-/** Each merge raises the newest timestamp of `first`. The time of its first write stays, but is recent on a new replica. */
+/**
+ * Uses two measures, because each merge raises the newest timestamp of `first`, while its creation
+ * time is stable but is recent on a new replica.
+ */
 function ageDifferenceMs(first: Segment, next: Segment): number {
   const byRecords = first.maxTimestampMs < 0 ? 0 : next.maxTimestampMs - first.maxTimestampMs;
   return Math.max(next.createdMs - first.createdMs, byRecords);

@@ -1,7 +1,7 @@
 /**
- * Rewrites closed segments without the batches that the caller does not want. Gaps take their place, and segments whose
- * remains fit together are merged. The copy is written beside the log, and then swapped in (segment-swap.ts). Appends
- * continue throughout.
+ * Rewrites closed segments without the batches that the caller removes. Gaps replace those batches,
+ * and segments whose remaining data fits together are merged. The copy is written next to the log
+ * and then swapped in (segment-swap.ts). Appends continue throughout.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Offset } from '../../model/ids.ts';
@@ -30,18 +30,21 @@ type Step = () => Promise<void>;
 
 export interface RewritingModules extends SegmentCopyModules {
   readonly reader: LogReader;
-  /** Then it has snapshots, and its log no gaps. */
+  /** A log with a state machine uses snapshots instead and has no gaps. */
   readonly hasStateMachine?: boolean;
   readonly settings: () => LogSettings;
-  /** Everything up to there is durable. */
+  /** The position up to which the log is durable. */
   readonly synced: () => Position;
-  /** Runs a step when nothing else changes the files. */
+  /** Runs a step with exclusive access to the files. */
   readonly inTurn: (step: Step) => Promise<void>;
-  /** Runs a step when nothing but appends changes the files. */
+  /** Runs a step while only appends may change the files. */
   readonly besideAppends: (step: Step) => Promise<void>;
-  /** Runs a step when everything before it is in the files. */
+  /** Runs a step after all earlier changes have reached the files. */
   readonly inOrder: (step: Step) => Promise<void>;
-  /** The files have lost entries up to there that the log may still have in memory. */
+  /**
+   * Called when entries up to `end` were replaced in the files, while the log may still have the
+   * old ones in memory.
+   */
   readonly swapped: (end: Position) => void;
   readonly compacted: Compacted;
 }
@@ -99,7 +102,8 @@ export class SegmentRewriter implements Rewriter {
     const before = this.progress;
     this.progress = compacted;
     try {
-      // The latest value, in case a reset or another call has come while this one waited.
+      // Store the latest value, in case a reset or another call happened while this one was
+      // waiting.
       await besideAppends(() => files.storeCompacted(this.progress));
     } catch (error) {
       if (this.progress === compacted) this.progress = before;
@@ -107,7 +111,7 @@ export class SegmentRewriter implements Rewriter {
     }
   }
 
-  /** The log begins anew, with what another replica had. */
+  /** Called when the log is reset and refilled from another replica. */
   reset(): void {
     this.progress = NOT_COMPACTED;
   }
@@ -159,7 +163,7 @@ export class SegmentRewriter implements Rewriter {
     });
   }
 
-  /** Resolves when nothing is written any more. */
+  /** Resolves when no rewrite is running anymore. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.running?.catch(() => undefined);

@@ -1,7 +1,7 @@
 /**
- * The intent `swap` (byte table in docs/formats/files.md): one new segment takes the place of several that follow each other.
- * The new file is durable beside them before the intent is. So after a crash at any point, recovery can finish the change;
- * the log takes the same steps.
+ * The `swap` intent (byte table in docs/formats/files.md), which replaces several consecutive
+ * segments with one new segment. The new file is durable before the intent is, so recovery can
+ * finish the change after a crash at any point. The running log takes the same steps.
  */
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -24,16 +24,16 @@ import type { Segment } from './segment.ts';
 
 const SWAP_FILE: FrameKind = { magic: 'FLSW', version: 1, name: 'the swap intent' };
 const READ_BYTES = 1 << 20;
-/** Compaction has to keep up on a slow disk too. */
+/** Keeps the pauses short, so that compaction keeps up on a slow disk too. */
 const REST_MS_MAX = 5;
 
 export interface SegmentSwap {
-  /** Of the new segment, and of the first one that it replaces. */
+  /** The name of the new segment, which is also that of the first segment it replaces. */
   readonly name: string;
   readonly bytes: number;
   /** CRC-32C of the whole new file. */
   readonly crc: number;
-  /** The others that go. */
+  /** The other segments that are replaced. */
   readonly others: readonly string[];
 }
 
@@ -81,8 +81,8 @@ function nameIn(text: string, before: string): string {
 }
 
 /**
- * Runs when the intent is durable; may run again. The intent goes last, and for good before anything else changes: an old one
- * that came back would delete later segments.
+ * Runs once the intent is durable, and is safe to repeat. The intent is removed last, and durably
+ * before anything else changes, because a stale intent that reappeared would delete later segments.
  */
 async function finishSwap(disk: Disk, directory: string, swap: SegmentSwap): Promise<void> {
   await installNewSegment(disk, directory, swap);
@@ -95,7 +95,7 @@ export async function installNewSegment(
   directory: string,
   { name }: SegmentSwap,
 ): Promise<void> {
-  // An old index must not be taken for one of a new file that happens to be as long.
+  // An old index must not be mistaken for that of a new file that happens to have the same length.
   await removeIndexFiles(disk, directory, name);
   await renameIfThere(disk, newSegmentPath(directory, name), logPath(directory, name));
 }
@@ -117,9 +117,9 @@ export async function removeReplacedSegments(
 }
 
 /**
- * Freeing the blocks of a file can stall the whole device, for example on a file system that is mounted with `discard`. So
- * each deletion is followed by a short rest, in which the syncs of producers have the device. The rest is extended a little
- * while such a sync is in flight.
+ * Freeing a file's blocks can stall the whole device, for example on a file system mounted with
+ * `discard`. So each deletion is followed by a short pause that leaves the device to producers'
+ * syncs. The pause is extended a little while such a sync is in flight.
  */
 export function restBetweenDeletions(clock: Clock, hasAppends: () => boolean): () => Promise<void> {
   const sleep = (ms: number): Promise<void> =>
@@ -134,7 +134,7 @@ export function restBetweenDeletions(clock: Clock, hasAppends: () => boolean): (
   };
 }
 
-/** It has its new name already if an earlier attempt came so far. */
+/** The file already has its new name if an earlier attempt got this far. */
 async function renameIfThere(disk: Disk, from: string, to: string): Promise<void> {
   try {
     await disk.rename(from, to);
@@ -150,8 +150,9 @@ export async function dropSwap(disk: Disk, directory: string): Promise<void> {
 }
 
 /**
- * After a crash or a fault. `names` are those in the directory. The old segments go only if the new one is whole, in its place
- * or beside it. After a fault, the log may have removed it.
+ * Recovers a swap after a crash or an error. `names` lists the files in the directory. The old
+ * segments are removed only if the new one is complete, under its final or its temporary name.
+ * After an error, the log may have removed it.
  */
 export async function recoverSwap(
   disk: Disk,

@@ -1,4 +1,6 @@
-/** What the log remembers of one segment file. The file has more only while a write is under way. */
+/**
+ * The in-memory state of one segment file. The file is ahead of it only while a write is in flight.
+ */
 import type { Offset } from '../../model/ids.ts';
 import { isAtOrBefore, type Position } from '../../model/position.ts';
 import type { RunPlace } from './run-writer.ts';
@@ -22,7 +24,7 @@ export class Segment {
   /** Exact, or an upper bound after a truncation. -1 if no batch has a timestamp. */
   maxTimestampMs = -1;
   index: SparseIndex;
-  /** It had its index files when it was last closed. */
+  /** True if the segment had its index files when it was last closed. */
   isIndexed = false;
 
   constructor(start: Position, indexIntervalBytes: number) {
@@ -32,7 +34,7 @@ export class Segment {
     this.index = new SparseIndex(indexIntervalBytes);
   }
 
-  /** Only then may the next segment begin, because it needs another name. */
+  /** The next segment can only start once this is true, because it needs a different name. */
   get spansAnOffset(): boolean {
     return this.start.nextOffset < this.end.nextOffset;
   }
@@ -48,7 +50,7 @@ export class Segment {
     this.bytes = bytes;
   }
 
-  /** Returns a known boundary at or before `position`, with the place of its run. */
+  /** Returns a known boundary at or before `position`, with the file position of its run. */
   floor(position: Position): KnownBoundary {
     const found = this.index.floor(position.nextOffset);
     if (found < 0) return { position: this.start, filePosition: 0 };
@@ -74,7 +76,10 @@ export class Segment {
     return { position: this.end, filePosition: this.bytes };
   }
 
-  /** The place in the file of the first known boundary at or after `position`. No entry before it extends beyond that. */
+  /**
+   * The file position of the first known boundary at or after `position`. No earlier entry extends
+   * beyond it.
+   */
   ceiling(position: Position): number {
     const found = this.index.floor(position.nextOffset);
     const isExact = found >= 0 && isAtOrBefore(position, this.known(found).position);

@@ -1,15 +1,18 @@
 /**
- * The sparse index of one segment, in memory. It has the first offset of some runs, their places in the file, and the
- * highest timestamp before them. It leaves out runs that do not begin at ordinal 0, so an offset is enough to name a
- * boundary. index-files.ts writes it to the disk.
+ * The in-memory sparse index of one segment. For some runs it holds the first offset, the file
+ * position, and the highest timestamp before the run. It skips runs that do not start at ordinal 0,
+ * so an offset is enough to identify a boundary. index-files.ts writes it to disk.
  */
 import type { Position } from '../../model/position.ts';
 
 export class SparseIndex {
-  /** These rise. `filePositions` has the place of each. */
+  /** In increasing order. `filePositions` has the file position of each. */
   readonly offsets: number[] = [];
   readonly filePositions: number[] = [];
-  /** Every record below `timeOffsets[i]` has a timestamp of at most `timestamps[i]`. Both lists rise. */
+  /**
+   * Every record below `timeOffsets[i]` has a timestamp of at most `timestamps[i]`. Both lists are
+   * increasing.
+   */
   readonly timestamps: number[] = [];
   readonly timeOffsets: number[] = [];
 
@@ -37,7 +40,7 @@ export class SparseIndex {
     return floorOf(this.offsets, offset);
   }
 
-  /** The index of the last entry whose place is at or below `filePosition`, or -1. */
+  /** The index of the last entry whose file position is at or below `filePosition`, or -1. */
   floorOfFilePosition(filePosition: number): number {
     return floorOf(this.filePositions, filePosition);
   }
@@ -58,7 +61,7 @@ export class SparseIndex {
   }
 }
 
-/** The index of the last number at or below `wanted` in a rising list, or -1. */
+/** The index of the last number at or below `wanted` in a sorted list, or -1. */
 function floorOf(rising: readonly number[], wanted: number): number {
   let low = 0;
   let high = rising.length;

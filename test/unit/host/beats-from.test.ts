@@ -1,5 +1,6 @@
-// Goal: a replica rests while the beats of its leader stay the same, whatever kind of bytes brings them. Method: lists that lie
-// in the middle of a Buffer which is then used for something else, as frames from a socket may.
+// Goal: a replica keeps resting while its leader's beats stay the same, whatever kind of buffer
+// they arrive in. Method: lists in the middle of a Buffer that is then reused, as can happen with
+// frames from a socket.
 import { expect, test } from 'vitest';
 import { BeatsFrom } from '../../../src/host/beats-from.ts';
 import { encodeBeat } from '../../../src/host/wire/beats-wire.ts';
@@ -15,7 +16,7 @@ const BEATS: readonly Beat[] = [0, 1, 2].map((partition) => ({
   commitIndex: position(offset(5), 1),
 }));
 
-test('beats that repeat the ones before are not heard again', () => {
+test('beats that repeat the previous list are not processed again', () => {
   const heard: number[] = [];
   const roused: string[] = [];
   const beatsFrom = new BeatsFrom({

@@ -1,5 +1,6 @@
-// Goal: what the replicas of a partition are said to have reached is true of all that can ever lead it, or too low.
-// Method: three hosts in a simulated world; the test says how far each replica is compacted.
+// Goal: the clean end reported for a partition is never higher than that of any replica that could
+// become leader. Method: three simulated hosts, with the test setting how far each replica is
+// compacted.
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/host/host.ts';
 import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
@@ -63,7 +64,7 @@ function listen({ peers }: Host): PeerItem[] {
   return said;
 }
 
-test('all replicas hear what the last of them has reached, and then nobody asks', async () => {
+test('all replicas learn the lowest clean end, and then the polling stops', async () => {
   await play(async ({ clock, hosts, clean, everywhere }) => {
     clean(40, 20, 30);
     await sleep(clock, SOON_MS);
@@ -77,7 +78,7 @@ test('all replicas hear what the last of them has reached, and then nobody asks'
   });
 });
 
-test('a replica that is away holds the others back, and is named', async () => {
+test('an offline replica holds up the others and is reported', async () => {
   await play(async ({ clock, hosts, at, clean }) => {
     clean(40, 40, 40);
     const awaySinceMs = clock.now();
@@ -90,7 +91,7 @@ test('a replica that is away holds the others back, and is named', async () => {
   });
 });
 
-test('what a replica loses before the others confirm it does not count', async () => {
+test('progress that a replica loses before it is confirmed does not count', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     const [third] = hosts[2]!.allReplicas();
@@ -107,7 +108,7 @@ test('what a replica loses before the others confirm it does not count', async (
   });
 });
 
-test('a learner holds the others back until it is compacted', async () => {
+test('a learner holds up the others until it is compacted', async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       clean(40, 40);
@@ -127,7 +128,7 @@ test('a learner holds the others back until it is compacted', async () => {
   );
 });
 
-test('so does a replica that only the metadata names, also if the leader had not heard of it', async () => {
+test('a replica that is only in the metadata holds up the others, even if the leader did not know about it', async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       let isHeard = false;
@@ -149,7 +150,7 @@ test('so does a replica that only the metadata names, also if the leader had not
   );
 });
 
-test('nothing is believed while nobody knows where the replicas should be', async () => {
+test('the clean end does not advance while the replica assignment is unknown', async () => {
   await play(async ({ clock, hosts, clean, everywhere }) => {
     hosts[0]!.placement = { replicasOf: () => [], caughtUp: () => Promise.reject(new Error()) };
     clean(40, 40, 40);
@@ -158,7 +159,7 @@ test('nothing is believed while nobody knows where the replicas should be', asyn
   });
 });
 
-test('the next leader goes on, and another life of a replica is asked anew', async () => {
+test('the next leader continues, and a new incarnation of a replica is polled again', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     await sleep(clock, SOON_MS);

@@ -1,4 +1,5 @@
-// Goal: a broker's second replica of a partition is never taken for its first one. Method: the same answers under both ids.
+// Goal: a broker's second replica of a partition is never mistaken for its first. Method: the same
+// responses under both ids.
 import { expect, test } from 'vitest';
 import { deliver } from '../../../src/host/deliver.ts';
 import { nodeId, term } from '../../../src/model/ids.ts';
@@ -36,7 +37,7 @@ function successor(id: number, generation: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: replicaOfGeneration(generation) };
 }
 
-test('an answer counts only for the replica that gives it', () => {
+test('a response counts only for the replica that sent it', () => {
   const first: Configuration = { voters: [1, 2, 3].map(replicaIdOf), learners: [] };
   const second: Configuration = { voters: [replicaIdOf(1)], learners: [successor(2, 5)] };
   const leaving: Configuration = {
@@ -56,7 +57,7 @@ test('an answer counts only for the replica that gives it', () => {
   expect(taken(first, REQUEST, 5)).toBe(true);
 });
 
-test('the generation of a replica is in its id, and a directory has none', () => {
+test('a replica id encodes its generation, and a plain directory id has none', () => {
   for (const generation of [0, 1, 255, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 48 - 1]) {
     expect(generationOf(replicaOfGeneration(generation))).toBe(generation);
   }

@@ -1,4 +1,5 @@
-// Goal: messages that come before their group does are not lost, and cost no more than their bound.
+// Goal: messages that arrive before their Raft group exists are not lost, and their buffer is
+// bounded.
 import { describe, expect, test } from 'vitest';
 import { EarlyMessages } from '../../../src/host/early-messages.ts';
 import type { RaftItem } from '../../../src/host/wire/peer-item.ts';
@@ -28,8 +29,8 @@ function appendOf(entries: Extract<Message, { kind: 'append-entries' }>['entries
   return { kind: 'append-entries', term: term(1), entries, ...head };
 }
 
-describe('messages that come before their group', () => {
-  test('are handed over once, in order, with who said them', () => {
+describe('messages that arrive before their group exists', () => {
+  test('are delivered once, in order, with their sender', () => {
     const early = new EarlyMessages();
     early.hold(keyOf(0), { from: FROM, item: itemOf(0, timeoutNow(1)) });
     early.hold(keyOf(1), { from: FROM, item: itemOf(1, timeoutNow(9)) });
@@ -42,7 +43,7 @@ describe('messages that come before their group', () => {
     expect(early.take(keyOf(1))).toHaveLength(1);
   });
 
-  test('of one group are the newest sixteen', () => {
+  test('are limited to the newest sixteen per group', () => {
     const early = new EarlyMessages();
     for (let n = 1; n <= 20; n += 1)
       early.hold(keyOf(0), { from: FROM, item: itemOf(0, timeoutNow(n)) });
@@ -50,7 +51,7 @@ describe('messages that come before their group', () => {
     expect(terms).toEqual(Array.from({ length: 16 }, (_, at) => at + 5));
   });
 
-  test('of the group that has waited longest go when there are too many groups', () => {
+  test('are dropped for the oldest group when there are too many groups', () => {
     const early = new EarlyMessages();
     for (let n = 0; n <= 4096; n += 1)
       early.hold(keyOf(n), { from: FROM, item: itemOf(n, timeoutNow(1)) });
@@ -59,7 +60,7 @@ describe('messages that come before their group', () => {
     expect(early.take(keyOf(4096))).toHaveLength(1);
   });
 
-  test('that carry records are not held, since they would keep whole frames alive; markers are', () => {
+  test('are not buffered if they carry records, which would pin whole frames, but are if they carry markers', () => {
     const early = new EarlyMessages();
     early.hold(keyOf(0), { from: FROM, item: itemOf(0, appendOf([new EntryMaker().batch()])) });
     expect(early.take(keyOf(0))).toEqual([]);

@@ -1,5 +1,6 @@
-// Goal: idle groups cost one message a broker pair and heartbeat, however many they are, and still know at once when their
-// leader is gone. Method: three hosts in a simulated world with many groups; what broker 1 says is written down.
+// Goal: any number of idle groups cost one message per broker pair and heartbeat, and still notice
+// immediately when their leader is gone. Method: three simulated hosts with many groups, recording
+// what broker 1 sends.
 import { expect, test } from 'vitest';
 import { BEAT_BYTES } from '../../../src/host/wire/beats-wire.ts';
 import { Heartbeats } from '../../../src/host/heartbeats.ts';
@@ -62,7 +63,7 @@ function play(script: (trio: Trio) => Promise<void>): Promise<void> {
   return simulation.run(work(), 60_000);
 }
 
-test('idle groups share one message to each broker and heartbeat, and nobody campaigns', async () => {
+test('idle groups share one message per broker and heartbeat, and no replica campaigns', async () => {
   await play(async ({ clock, hosts, said }) => {
     const beats = 30;
     await sleep(clock, beats * HEARTBEAT_MS);
@@ -79,7 +80,7 @@ test('idle groups share one message to each broker and heartbeat, and nobody cam
   });
 });
 
-test('nobody ticks an idle replica, and it knows the time when something happens to it', async () => {
+test('an idle replica is not ticked, and its timers are correct when it wakes up', async () => {
   await play(async ({ clock, hosts }) => {
     const ticked = new Set<string>();
     for (const [at, host] of hosts.entries()) {
@@ -109,7 +110,7 @@ test('nobody ticks an idle replica, and it knows the time when something happens
   });
 });
 
-test('an answer without news waits for our own heartbeat, but not for a second list', async () => {
+test('a response with no changes is delayed until our own heartbeat, unless a second list arrives', async () => {
   const sent: (readonly [number, PeerItem])[] = [];
   const heartbeats = new Heartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },
@@ -135,7 +136,7 @@ test('an answer without news waits for our own heartbeat, but not for a second l
   expect(sent).toEqual([answerTo(9)]);
 });
 
-test('a group that is written to speaks for itself until it is quiet again', async () => {
+test('a group that is written to sends its own messages until it is idle again', async () => {
   await play(async ({ clock, hosts, said }) => {
     const key = partitionKey(SPECS[0]!.id);
     const wait = { deadlineMs: Infinity, replicasMin: 3 };

@@ -16,7 +16,7 @@ function row(termNumber: number, leader?: number, inSync: readonly number[] = []
 }
 
 describe('the leadership table', () => {
-  test('the highest term wins, whoever says it and whenever it comes', () => {
+  test('the highest term wins, regardless of sender and arrival order', () => {
     const table = new LeadershipTable();
     expect(table.learn(row(3, 1, [1, 2]))).toBe(true);
     expect(table.learn(row(2, 2, [2]))).toBe(false);
@@ -25,7 +25,7 @@ describe('the leadership table', () => {
     expect(table.get(KEY)?.leader).toBe(3);
   });
 
-  test('a follower that knows the leader does not wipe out what the leader said of its in-sync set', () => {
+  test('a row from a follower does not erase the in-sync set that the leader announced', () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1, 2, 3]));
     expect(table.learn(row(3, 1))).toBe(false);
@@ -34,7 +34,7 @@ describe('the leadership table', () => {
     expect(table.get(KEY)?.inSync).toEqual([1, 2]);
   });
 
-  test('a term without a leader does not unseat the leader of the same term, but that of an earlier one', () => {
+  test('a row without a leader replaces the leader of an earlier term, but not of the same term', () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1]));
     expect(table.learn(row(3))).toBe(false);
@@ -42,7 +42,7 @@ describe('the leadership table', () => {
     expect(table.get(KEY)?.leader).toBeUndefined();
   });
 
-  test('a leader that cannot be reached is disowned, and believed again when it says so again', () => {
+  test('an unreachable leader is cleared, and accepted again when it announces itself again', () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1, 2]));
     table.disown(KEY, nodeId(2));
@@ -53,7 +53,7 @@ describe('the leadership table', () => {
     expect(table.get(KEY)?.leader).toBe(1);
   });
 
-  test('listeners hear news only, until they stop', () => {
+  test('listeners are notified only of changes, until they unsubscribe', () => {
     const table = new LeadershipTable();
     const heard: number[] = [];
     const stop = table.onNews((news) => heard.push(news.term));

@@ -1,4 +1,4 @@
-// Goal: Raft messages are kept only for those who look, and never too many.
+// Goal: Raft messages are captured only for watched partitions, and their number is bounded.
 import { expect, test } from 'vitest';
 import { MessageTap } from '../../../src/host/message-tap.ts';
 import { nodeId, term } from '../../../src/model/ids.ts';
@@ -9,7 +9,7 @@ import { simulatedWorld, sleep } from '../../support/worlds.ts';
 const KEY = 'AAAAAAAAAAAAAAAAAAAABA:0' as PartitionKey;
 const BEAT = { kind: 'beat', term: term(3), commitIndex: ORIGIN } as const;
 
-test('what was sent before the first look, or long after the last, is not kept', async () => {
+test('messages sent before the first poll, or long after the last, are not kept', async () => {
   const { clock, run } = simulatedWorld();
   const tap = new MessageTap(clock, nodeId(1));
   await run(async () => {
@@ -28,7 +28,7 @@ test('what was sent before the first look, or long after the last, is not kept',
   });
 });
 
-test('the latest messages of the partitions that were looked at last stay', () => {
+test('the latest messages of the most recently polled partitions are kept', () => {
   const tap = new MessageTap(simulatedWorld().clock, nodeId(1));
   const keys = Array.from({ length: 40 }, (_, at) => `${KEY}${at}` as PartitionKey);
   for (const key of keys) tap.look(key);

@@ -1,4 +1,5 @@
-// The hello that asks for a tunnel says what the client's listener wants, in a way that brokers without logins refuse.
+// The hello that requests a tunnel says whether the client's listener requires a login, in a way
+// that brokers without login support reject.
 import { expect, it } from 'vitest';
 import { decodeHello, encodeHello, type PassedClient } from '../../../src/host/peers/peer-hello.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';

@@ -1,5 +1,5 @@
-// Goal: a host at rest wakes up once a heartbeat, and nobody can tell it from one that counted every tick. Method: a simulated
-// clock; `isBusy` is set by hand.
+// Goal: an idle host wakes up once per heartbeat, and behaves exactly like one that counted every
+// tick. Method: a simulated clock, with `isBusy` set by hand.
 import { expect, test } from 'vitest';
 import { Ticker } from '../../../src/host/ticker.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -32,7 +32,7 @@ function play(script: (play: Play) => Promise<void>): Promise<void> {
   });
 }
 
-test('tells every tick while somebody needs them, and else only heartbeats', async () => {
+test('fires on every tick while busy, and otherwise only on heartbeats', async () => {
   await play(async ({ clock, state, told }) => {
     await sleep(clock, 130);
     state.isBusy = false;
@@ -41,7 +41,7 @@ test('tells every tick while somebody needs them, and else only heartbeats', asy
   });
 });
 
-test('counts the ticks for which nobody woke up', async () => {
+test('counts the ticks that it slept through', async () => {
   await play(async ({ clock, ticker, state, told }) => {
     state.isBusy = false;
     await sleep(clock, 110);
@@ -58,7 +58,7 @@ test('counts the ticks for which nobody woke up', async () => {
   });
 });
 
-test('tells nothing after its end', async () => {
+test('does not fire after it is stopped', async () => {
   await play(async ({ clock, ticker, told }) => {
     await sleep(clock, 50);
     ticker.stop();

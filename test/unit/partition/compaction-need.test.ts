@@ -1,4 +1,4 @@
-// Goal: a log is compacted when that is of use. Method: segments as a log shows them.
+// Goal: a log is compacted only when that is useful. Method: hand-built segment views.
 import { expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
@@ -20,7 +20,7 @@ function segment(from: number, to: number, maxTimestampMs: number): SegmentView 
   return { ...place, bytes: 1000, createdMs: maxTimestampMs, maxTimestampMs };
 }
 
-it('goes over a log for its deletions only if it comes as far as the last of them', () => {
+it('runs a pass for tombstones only if it can reach the last one', () => {
   const closed = [segment(0, 10, NOW_MS - 5000), segment(10, 20, NOW_MS - 2000)];
   const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
   const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };

@@ -1,5 +1,5 @@
-// Goal: a replica that gets old records again never says after a restart that it is compacted there.
-// Method: a log on a simulated disk that has no room for a moment.
+// Goal: a replica that gets old records back never reports that range as compacted after a restart.
+// Method: a log on a simulated disk that is temporarily full.
 import { expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { CompactionProgress } from '../../../src/partition/compaction-progress.ts';
@@ -14,7 +14,7 @@ const COMPACTED = {
   horizonMs: 0,
 };
 
-it('stores that the clean end went back, also when the disk was full at first', async () => {
+it('stores a lowered clean end, even if the disk was full at first', async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.append(rig.maker.batches(20, { records: 1 }));
   await rig.recorder.synced();
@@ -29,7 +29,7 @@ it('stores that the clean end went back, also when the disk was full at first', 
   expect(rig.log.rewriter.compacted).toMatchObject({ passedTo: 5, cleanEnd: 5 });
 });
 
-it('counts a pass only when that is stored', async () => {
+it('counts a pass only once its progress is stored', async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.disk.failNext('write', `${DIRECTORY}/compacted`, 'no-space');
   await expect(rig.log.rewriter.setCompacted(COMPACTED)).rejects.toThrow();

@@ -39,13 +39,13 @@ async function pass(
   return { totalMs: nowMs, longestSliceMs, stepsDuringAppends };
 }
 
-it('works for at most half a millisecond at once, and for a quarter of the time', async () => {
+it('works for at most half a millisecond at a time, and for a quarter of the time', async () => {
   const { totalMs, longestSliceMs } = await pass(0);
   expect(longestSliceMs).toBeLessThanOrEqual(0.5);
   expect(125 / totalMs).toBeCloseTo(0.25, 2);
 });
 
-it('counts the wait for a slow disk as rest', async () => {
+it('counts waiting for a slow disk as a pause', async () => {
   const { totalMs } = await pass(10);
   expect(totalMs).toBeLessThanOrEqual(125 + 250 * 11);
 });

@@ -1,5 +1,6 @@
-// Goal: a follower gets the messages of a leadership in the order of the core, whether their entries come from memory or
-// from the disk, and none of a leadership that is over. Method: a log whose reads the test finishes by hand.
+// Goal: a follower gets a term's messages in the core's order, whether their entries come from
+// memory or from disk, and none from a term that has ended. Method: a log whose reads the test
+// completes by hand.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term, type Term } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
@@ -78,7 +79,7 @@ function heartbeat(at: number): Message {
 }
 
 describe('entries in memory', () => {
-  test('leave at once, in one message up to where the core said', () => {
+  test('are sent immediately, in one message, up to the position that the core requested', () => {
     const { sent, sendEntries } = rig();
     sendEntries(0, 3);
     sendEntries(3, 10);
@@ -87,7 +88,7 @@ describe('entries in memory', () => {
 });
 
 describe('entries from the disk', () => {
-  test('hold back what comes behind them to the same follower, and nobody else', async () => {
+  test('delay later messages to the same follower, but not to others', async () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -104,7 +105,7 @@ describe('entries from the disk', () => {
     expect(sent.at(-1)).toBe('2 5+1');
   });
 
-  test('are read one after the other, never two at once for one follower', async () => {
+  test('are read sequentially for each follower', async () => {
     const { log, sent, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -119,7 +120,7 @@ describe('entries from the disk', () => {
     expect(sent).toEqual(['2 0+3', '2 3+2']);
   });
 
-  test('of a term that ended during the read are dropped, and so is what waited behind them', async () => {
+  test('are dropped if the term ended during the read, along with the messages queued behind them', async () => {
     const { log, sent, state, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -146,7 +147,7 @@ describe('entries from the disk', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('that no file can be opened for at the moment are no damage: the core sends them again', async () => {
+  test('are not reported as damage when file descriptors run out, because the core resends them', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -158,7 +159,7 @@ describe('entries from the disk', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('that fail their checksum are damage; any other failure of the read is one of the replica', async () => {
+  test('are reported as damage if they fail their checksum, while any other read error fails the replica', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -171,7 +172,7 @@ describe('entries from the disk', () => {
     expect(sent).toEqual([]);
   });
 
-  test('queue up to a bound; what is beyond it is left to the probes of the core', async () => {
+  test("are queued up to a limit, beyond which the core's probes resume replication", async () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);

@@ -1,5 +1,6 @@
-// Goal: a leader says where an epoch ends as Kafka does, also of epochs whose records retention has removed. Method: random
-// elections, appends and removals on a replica that is its own majority, beside a plain model of Kafka's list of epochs.
+// Goal: a leader reports the end of an epoch as Kafka does, including epochs whose records
+// retention has removed. Method: random elections, appends and removals on a single-voter replica,
+// compared with a simple model of Kafka's epoch list.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PartitionService } from '../../../src/broker/replicas/partition-service.ts';
@@ -51,7 +52,7 @@ class EpochList {
   }
 }
 
-/** Others were elected in between; this replica was in office before and is so again. */
+/** Reelects this replica after `others` terms with other leaders. */
 async function elect({ replica, sync }: LoneReplica, others: number): Promise<number> {
   const later = term(replica.raft.currentTerm + others);
   const message: Message = {
@@ -83,7 +84,7 @@ async function perform(step: Step, rig: LoneReplica, epochs: EpochList): Promise
 }
 
 describe('the end of an epoch', () => {
-  test('is what Kafka says, whatever was elected, written and removed', async () => {
+  test("matches Kafka's result after any elections, writes and removals", async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (some) => {
         const rig = await loneReplica();
@@ -102,11 +103,11 @@ describe('the end of an epoch', () => {
   });
 });
 
-describe('a reader that began at the end that a new leader named', () => {
+describe('a reader that started at the log end reported by a new leader', () => {
   const LIMITS = { fetchBytesMax: 1 << 20, waitMsMax: 0, timeoutMsMax: 0 };
   const READ = { topic: 'orders', partition: 0, bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-  test('reads on from there, although it has seen no record of that epoch', async () => {
+  test('continues from there even though it has seen no record of that epoch', async () => {
     const rig = await loneReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),
@@ -127,7 +128,7 @@ describe('a reader that began at the end that a new leader named', () => {
     expect(await readOn()).toEqual([3]);
   });
 
-  test('reads on although that leader never wrote a record', async () => {
+  test('continues even though that leader never wrote a record', async () => {
     const rig = await loneReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),

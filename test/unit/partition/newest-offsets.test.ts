@@ -1,4 +1,4 @@
-// Goal: the map of keys is a map: no key is lost, none is taken for another, and it says when it is full.
+// Goal: the key map never loses a key or confuses two keys, and reports when it is full.
 import { expect, it } from 'vitest';
 import { SipHash } from '../../../src/base/sip-hash.ts';
 import {
@@ -31,7 +31,7 @@ it('keeps the newest offset of each key until it is full', () => {
   }
 });
 
-it('has room for one key', () => {
+it('works with a capacity of one key', () => {
   const map = new NewestOffsets(keysIn(1), hash);
   const key = Uint8Array.of(1, 2, 3);
   expect([map.get(key, 0, 3), map.set(key, 0, 3, 0), map.set(key, 0, 2, 1)]).toEqual([

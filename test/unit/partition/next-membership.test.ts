@@ -1,4 +1,5 @@
-// Goal: from any members to any others, in steps that a leader may take, whoever leads. Method: carry the steps out.
+// Goal: any membership can be changed to any other, in steps that are legal for any leader. Method:
+// apply the steps.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -32,7 +33,7 @@ function shown(configurations: readonly Configuration[]): string[] {
   return configurations.map(({ voters, learners }) => `${nodes(voters)} + ${nodes(learners)}`);
 }
 
-describe('the way to other members', () => {
+describe('a membership change', () => {
   test('adds learners before it changes voters', () => {
     expect(shown(steps([1, 2, 3].map(replicaIdOf), [2, 4].map(replicaIdOf)))).toEqual([
       '1 2 3 + ',
@@ -41,7 +42,7 @@ describe('the way to other members', () => {
     ]);
   });
 
-  test('gives up a replica before its broker gets a fresh one', () => {
+  test('removes a replica before its broker gets a fresh one', () => {
     const fresh = { nodeId: nodeId(3), directoryId: replicaOfGeneration(1) };
     const target = [replicaIdOf(1), replicaIdOf(2), fresh];
     expect(shown(steps([1, 2, 3].map(replicaIdOf), target))).toEqual([
@@ -52,7 +53,7 @@ describe('the way to other members', () => {
     ]);
   });
 
-  test('replaces a lost replica, though another one waits for a dead broker', () => {
+  test('replaces a lost replica even while another is waiting for a dead broker', () => {
     const fresh = { nodeId: nodeId(2), directoryId: replicaOfGeneration(1) };
     const target = [replicaIdOf(1), fresh, replicaIdOf(4)];
     expect(shown(steps([1, 2, 3].map(replicaIdOf), target, [4]))).toEqual([
@@ -64,7 +65,7 @@ describe('the way to other members', () => {
     ]);
   });
 
-  test('waits for a dead broker where another voter would make the partition no safer', () => {
+  test('waits for a dead broker if another voter would not make the partition safer', () => {
     const from = [replicaIdOf(1)];
     expect(shown(steps(from, [1, 2, 3].map(replicaIdOf), [3]))).toEqual(['1 + ', '1 + 2 3']);
     expect(shown(steps([1, 2, 3].map(replicaIdOf), [4, 5, 6].map(replicaIdOf), [6]))).toEqual([
@@ -73,12 +74,12 @@ describe('the way to other members', () => {
     ]);
   });
 
-  test('waits while a change is under way', () => {
+  test('waits while another change is in progress', () => {
     const joint = { voters: [replicaIdOf(1)], learners: [], oldVoters: [replicaIdOf(2)] };
     expect(nextMembership(joint, [replicaIdOf(3)], () => true)).toBeUndefined();
   });
 
-  test('always arrives, promotes learners only, and names no broker twice', () => {
+  test('always reaches its target, promotes only learners, and never lists a broker twice', () => {
     const members = fc.uniqueArray(
       fc.record({
         node: fc.integer({ min: 1, max: 6 }),

@@ -1,5 +1,6 @@
-// Goal: a producer that waits learns the truth: committed, never written, or unknown, and nothing else.
-// Method: acknowledgements against committed logs that a change of leader may leave behind.
+// Goal: a waiting producer always gets the correct outcome: committed, never written, or unknown.
+// Method: pending acknowledgments checked against the committed logs that a leader change may leave
+// behind.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
@@ -59,20 +60,20 @@ describe('a producer that waits for its batch', () => {
     expect(acks.size).toBe(1);
   });
 
-  test('is told "committed" also when this replica no longer leads: the log has its entry', () => {
+  test('gets "committed" if the log has its entry, even when this replica is no longer the leader', () => {
     const { acks, outcomes } = waiting(END);
     acks.settle(logOf({ commitIndex: position(12, 0), ends: [[END, term(2)]], synced: undefined }));
     expect(outcomes).toEqual(['committed']);
     expect(acks.size).toBe(0);
   });
 
-  test('is told "not written" when another entry is committed at its place', () => {
+  test('gets "not written" when another entry is committed at its position', () => {
     const { acks, outcomes } = waiting(END);
     acks.settle(logOf({ commitIndex: position(12, 0), ends: [[END, term(3)]] }));
     expect(outcomes).toEqual(['NOT_LEADER_OR_FOLLOWER']);
   });
 
-  test('is told "not written" when a later term is committed before its place: its log cannot have both', () => {
+  test('gets "not written" when a later term is committed before its position', () => {
     const { acks, outcomes } = waiting(END);
     const termStart = position(9, 1);
     acks.settle(logOf({ commitIndex: position(9, 0), ends: [[position(9, 0), term(2)]] }));
@@ -82,13 +83,13 @@ describe('a producer that waits for its batch', () => {
     expect(acks.size).toBe(0);
   });
 
-  test('is told "unknown" when a snapshot replaced the log at its place', () => {
+  test('gets "unknown" when a snapshot replaced the log at its position', () => {
     const { acks, outcomes } = waiting(END);
     acks.settle(logOf({ commitIndex: position(50, 0), base: position(50, 0) }));
     expect(outcomes).toEqual(['REQUEST_TIMED_OUT']);
   });
 
-  test('is told "unknown" when its time is over, not a moment earlier', () => {
+  test('gets "unknown" exactly when it times out', () => {
     const { acks, outcomes } = waiting(END, { deadlineMs: 500 });
     acks.expire(499);
     expect(outcomes).toEqual([]);
@@ -97,7 +98,7 @@ describe('a producer that waits for its batch', () => {
   });
 
   test.each([true, false])(
-    'is told "unknown" when the replica hears of no commit for two election time-outs, if it may repeat (%s)',
+    'gets "unknown" when the replica sees no commit for two election timeouts, if it can retry safely (%s)',
     (mayRepeat) => {
       const { acks, outcomes } = waiting(END, { mayRepeat });
       const before = position(9, 0);
@@ -123,7 +124,7 @@ describe('a producer that waits for its batch', () => {
     expect(outcomes).toEqual(['committed']);
   });
 
-  test('is told "unknown" when the replica stops', () => {
+  test('gets "unknown" when the replica stops', () => {
     const { acks, outcomes } = waiting(END);
     acks.abandon();
     expect(outcomes).toEqual(['REQUEST_TIMED_OUT']);
@@ -132,7 +133,7 @@ describe('a producer that waits for its batch', () => {
   });
 });
 
-describe('many producers that wait', () => {
+describe('many waiting producers', () => {
   interface Batch {
     readonly end: number;
     readonly term: number;
@@ -156,7 +157,7 @@ describe('many producers that wait', () => {
     { maxLength: 6 },
   );
 
-  test('learn what each of them would learn alone, whatever order they came in', () => {
+  test('each get the same outcome as they would alone, regardless of arrival order', () => {
     fc.assert(
       fc.property(steps, (moves) => {
         const together = new PendingAcks(ELECTION_TICKS_MAX);

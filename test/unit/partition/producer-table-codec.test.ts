@@ -1,5 +1,6 @@
-// Goal: what a checkpoint says is read back whole, by this version and by the next, and nonsense is refused by name.
-// Method: golden bytes; round trips; every bit flipped and every cut made.
+// Goal: a checkpoint is read back completely, by this version and the next, and invalid data is
+// rejected with a typed error. Method: golden bytes, round trips, every bit flip and every
+// truncation.
 import { describe, expect, test } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { offset } from '../../../src/model/ids.ts';
@@ -35,12 +36,12 @@ function sampleTable(): ProducerTable {
   return table;
 }
 
-describe('a producer table as bytes', () => {
-  test('is the golden file', () => {
+describe('an encoded producer table', () => {
+  test('matches the golden file', () => {
     expect(encodeProducerTable(sampleTable())).toEqual(goldenBytes('../storage/producer-state'));
   });
 
-  test('is the same table again, without what is not committed', () => {
+  test('decodes to the same table, without the uncommitted batches', () => {
     const table = decodeProducerTable(goldenBytes('../storage/producer-state'), EXPIRATION_MS);
     expect(table.committedTo).toBe(6);
     expect(encodeProducerTable(table)).toEqual(goldenBytes('../storage/producer-state'));
@@ -62,12 +63,12 @@ describe('a producer table as bytes', () => {
     );
   });
 
-  test('of no bytes is the table of a log that has not begun', () => {
+  test('of zero bytes decodes to the table of an empty log', () => {
     const table = decodeProducerTable(new Uint8Array(), EXPIRATION_MS);
     expect([table.committedTo, table.size]).toEqual([0, 0]);
   });
 
-  test('that is cut or has a wrong bit gives a table or a typed error, and allocates nothing that it claims', () => {
+  test('that is truncated or has a flipped bit yields a table or a typed error, without allocating the sizes it claims', () => {
     const bytes = goldenBytes('../storage/producer-state');
     for (let length = 1; length < bytes.length; length += 1) {
       expect(() => decodeProducerTable(bytes.subarray(0, length), 0)).toThrow(MalformedBytes);
@@ -84,7 +85,7 @@ describe('a producer table as bytes', () => {
     }
   });
 
-  test('of a later version says so', () => {
+  test('from a later version is rejected with an error that says so', () => {
     const bytes = goldenBytes('../storage/producer-state');
     bytes[1] = 3;
     expect(() => decodeProducerTable(bytes, 0)).toThrow(

@@ -1,5 +1,6 @@
-// Goal: the table judges every batch as the log says, whatever was truncated, checkpointed or read again in between.
-// Method: Kafka's rules one by one; then random runs beside a model that searches the whole log.
+// Goal: the table's decision on every batch matches the log, regardless of truncations, checkpoints
+// and replays. Method: Kafka's rules one by one, then random runs compared with a model that
+// searches the whole log.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
@@ -57,7 +58,7 @@ class Rig {
 }
 
 describe('a batch of an idempotent producer', () => {
-  test('begins at sequence 0 and goes on without a gap', () => {
+  test('starts at sequence 0 and continues without gaps', () => {
     const rig = new Rig();
     expect(rig.judge({ sequence: 0 })).toBe('new');
     expect(rig.judge({ sequence: 1 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
@@ -66,7 +67,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 4 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
   });
 
-  test('that is one of the last five gets its first offset, an older one is a duplicate without', () => {
+  test('that repeats one of the last five gets its original offset, while an older one is a duplicate without an offset', () => {
     const rig = new Rig().appendEach(0, 7).commit();
     expect(rig.judge({ sequence: 2 })).toBe(2);
     expect(rig.judge({ sequence: 6 })).toBe(6);
@@ -74,7 +75,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 0, count: 2 })).toBe('DUPLICATE_SEQUENCE_NUMBER');
   });
 
-  test('is never called a duplicate before it is committed', () => {
+  test('is never reported as a duplicate before it is committed', () => {
     const rig = new Rig().appendEach(0, 3).commit().appendEach(3, 9);
     for (let sequence = 0; sequence < 12; sequence += 1) {
       expect(rig.judge({ sequence })).toBe(sequence);
@@ -84,13 +85,13 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 3 })).toBe(3);
   });
 
-  test('that cuts across what is written is out of order', () => {
+  test('that partly overlaps written batches is out of order', () => {
     const rig = new Rig().append({ sequence: 0, count: 4 }).commit();
     expect(rig.judge({ sequence: 0, count: 3 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect(rig.judge({ sequence: 2, count: 4 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
   });
 
-  test('from before the beginning of its producer was never written', () => {
+  test("from before its producer's first batch is treated as never written", () => {
     const rig = new Rig().append({ sequence: 0 }).commit();
     expect(rig.judge({ sequence: SEQUENCE_MAX })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
   });
@@ -112,7 +113,7 @@ describe('a batch of an idempotent producer', () => {
     expect(exact.judge({ sequence: 0 })).toBe('new');
   });
 
-  test('of a higher epoch begins at 0, of a lower one it is fenced', () => {
+  test('must start at 0 with a higher epoch, and is fenced with a lower one', () => {
     const rig = new Rig().append({ sequence: 0, epoch: 1 });
     expect(rig.judge({ sequence: 1, epoch: 2 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect(rig.judge({ sequence: 0, epoch: 2 })).toBe('new');
@@ -122,7 +123,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 0, epoch: 2 })).toBe(1);
   });
 
-  test('that was truncated may be written again, and an epoch goes back with it', () => {
+  test('may be written again after a truncation, which also rolls back the epoch', () => {
     const rig = new Rig().appendEach(0, 2).commit().append({ sequence: 2 });
     rig.append({ sequence: 0, epoch: 1 });
     rig.table.truncate(offset(2));
@@ -135,7 +136,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.table.uncommittedCount).toBe(0);
   });
 
-  test('may begin anew at 0 once its producer has expired, and goes on if it does not', () => {
+  test('may either restart at 0 or continue once its producer has expired', () => {
     const rig = new Rig().appendEach(0, 3).commit();
     rig.nowMs = EXPIRATION_MS - 1;
     expect(rig.judge({ sequence: 0 })).toBe(0);
@@ -149,7 +150,7 @@ describe('a batch of an idempotent producer', () => {
 });
 
 describe('the table', () => {
-  test('lets go of producers that expired, but for the newest thousand', () => {
+  test('evicts expired producers, except for the newest thousand', () => {
     const rig = new Rig();
     for (let id = 0; id < 1500; id += 1) {
       rig.nowMs = id;
@@ -164,7 +165,7 @@ describe('the table', () => {
     expect(rig.judge({ id: 500, sequence: 1 })).toBe('new');
   });
 
-  test('has a bound, at which the longest silent go first', () => {
+  test('is bounded, and evicts the longest-idle producers first', () => {
     const rig = new Rig();
     for (let id = 0; id < 20_001; id += 1) {
       rig.nowMs = id;
@@ -176,7 +177,7 @@ describe('the table', () => {
     expect(encodeProducerTable(rig.table).length).toBeLessThan(4 << 20);
   });
 
-  test('never lets go of a producer whose batch is not committed', () => {
+  test('never evicts a producer with an uncommitted batch', () => {
     const rig = new Rig();
     for (let id = 0; id < 20_001; id += 1) rig.append({ id, sequence: 0 });
     expect(rig.table.size).toBe(20_001);

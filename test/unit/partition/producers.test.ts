@@ -1,5 +1,6 @@
-// Goal: a replica that starts knows the producers of its log as well as before, and reads no more of it than it must.
-// Method: a log on a simulated disk with the producers beside it as a replica has them; stops, power cuts, damage.
+// Goal: a restarted replica recovers its full producer state while reading as little of the log as
+// possible. Method: a log on a simulated disk with its producer state, subjected to shutdowns,
+// power failures and damage.
 import { describe, expect, test, vi } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -107,7 +108,7 @@ function expectFilled(rig: Rig): void {
   for (const id of [0, 1, 2]) expect(rig.judge(24, id)).toBe('new');
 }
 
-test('a checkpoint is stored once for so many bytes, not with each commit', async () => {
+test('a checkpoint is stored once per byte interval, not on every commit', async () => {
   const rig = new Rig();
   rig.checkpointEveryBytes = 1000;
   await rig.open();
@@ -157,7 +158,7 @@ describe('without a stored checkpoint', () => {
 });
 
 describe('a start', () => {
-  test('after a stop reads the checkpoint and nothing of the log before it', async () => {
+  test('after a clean shutdown reads the checkpoint and none of the log before it', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.stop();
@@ -182,7 +183,7 @@ describe('a start', () => {
     expectFilled(rig);
   });
 
-  test('after a power cut has the checkpoint of before, and the log behind it', async () => {
+  test('after a power failure uses the previous checkpoint and the log after it', async () => {
     const rig = new Rig();
     rig.checkpointEveryBytes = 1000;
     await rig.open();
@@ -200,7 +201,7 @@ describe('a start', () => {
     ]);
   });
 
-  test('takes nothing for committed that it has not heard to be: it can still be truncated', async () => {
+  test('treats nothing as committed until it is known to be, so the log can still be truncated', async () => {
     const rig = await new Rig().open();
     rig.append({ sequence: 0 }).append({ sequence: 1 }).commit(1);
     await rig.stop(1);
@@ -211,7 +212,7 @@ describe('a start', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('with a checkpoint of a longer log, which cannot be, trusts the log', async () => {
+  test('trusts the log over a checkpoint that is impossibly far ahead of it', async () => {
     const rig = await new Rig().open();
     rig.append({ sequence: 0 }).append({ sequence: 1 }).commit();
     await rig.stop();
@@ -223,7 +224,7 @@ describe('a start', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('on a log without a checkpoint and with more batches than it can hold ready takes the older ones for committed', async () => {
+  test('without a checkpoint treats older batches as committed when there are too many to keep for rollback', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
@@ -238,7 +239,7 @@ describe('a start', () => {
     expect(() => rig.producers.truncated(position(2, 0))).toThrow(InvariantViolation);
   });
 
-  test('on a base whose state it cannot read is refused', async () => {
+  test('fails if the base state is unreadable', async () => {
     const rig = await new Rig().open();
     rig.log.reset(rig.log.base, offset(0), Uint8Array.of(0, 9));
     await rig.log.close();
@@ -247,7 +248,7 @@ describe('a start', () => {
 });
 
 describe('retention', () => {
-  test('leaves what is known of producers whose batches are gone, over a stop and a power cut', async () => {
+  test('keeps the state of producers whose batches are deleted, across a shutdown and a power failure', async () => {
     const rig = await new Rig().open(0);
     fill(rig).commit();
     await rig.recorder.synced();
@@ -260,7 +261,7 @@ describe('retention', () => {
     expect(rig.log.checkpoint).toBeUndefined();
   });
 
-  test('does nothing while this replica has not heard how far its log is committed', async () => {
+  test('does nothing until this replica knows how far its log is committed', async () => {
     const rig = await new Rig().open(0);
     fill(rig).commit();
     await rig.stop();
@@ -270,7 +271,7 @@ describe('retention', () => {
   });
 });
 
-describe('a log that begins anew', () => {
+describe('a log that is reset', () => {
   test('has the producers that the leader sent, which may be ahead of the log', async () => {
     const leader = await new Rig().open(0);
     fill(leader).commit();
@@ -296,7 +297,7 @@ describe('a log that begins anew', () => {
     expect(rig.judge(0, 0, 2)).toBe('DUPLICATE_SEQUENCE_NUMBER');
   });
 
-  test('with a state that cannot be read keeps what it has', async () => {
+  test('keeps its producer state if the new state is unreadable', async () => {
     const rig = await new Rig().open();
     rig.append({ sequence: 0 });
     expect(() => rig.producers.reset(Uint8Array.of(0, 9))).toThrow(MalformedBytes);

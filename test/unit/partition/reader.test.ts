@@ -1,5 +1,5 @@
-// Goal: a reader gets committed records and nothing else, as much as it asked for, and waits neither longer nor shorter
-// than it said. Method: a replica that is its own majority, whose syncs the test decides, in virtual time.
+// Goal: a reader gets only committed records, as many as it asked for, and waits exactly as long as
+// it asked to. Method: a single-voter replica whose syncs the test controls, in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { offset } from '../../../src/model/ids.ts';
@@ -36,7 +36,7 @@ function offsetsOf(result: ReadBatches | undefined): number[] {
 }
 
 describe('a read', () => {
-  test('gives whole committed batches, the first of which may begin before the offset', async () => {
+  test('returns whole committed batches, the first of which may start before the offset', async () => {
     const rig = await loneReplica();
     for (let n = 0; n < 4; n += 1) void rig.append(3);
     await rig.sync();
@@ -46,7 +46,7 @@ describe('a read', () => {
     expect(ended.result).toMatchObject({ highWatermark: 12, logStartOffset: 0, leaderEpoch: 1 });
   });
 
-  test('never gives what is written and not committed, and answers "nothing yet" there', async () => {
+  test('never returns uncommitted records, and returns an empty result at their offsets', async () => {
     const rig = await loneReplica();
     void rig.append(1);
     await rig.sync();
@@ -61,7 +61,7 @@ describe('a read', () => {
     expect(end.result).toMatchObject({ batches: [], highWatermark: 1 });
   });
 
-  test('has at most bytesMax beyond its first batch, which it gets however large it is', async () => {
+  test('respects bytesMax, but returns its first batch regardless of size', async () => {
     const rig = await loneReplica();
     for (let n = 0; n < 5; n += 1) void rig.append(2);
     await rig.sync();
@@ -82,7 +82,7 @@ describe('a read', () => {
   });
 
   test.each([-1, 3, 1.5, Number.NaN, 2 ** 53])(
-    'at offset %d, which is not there, is refused',
+    'at offset %d, which is not in the log, is rejected',
     async (at) => {
       const rig = await loneReplica();
       void rig.append(2);
@@ -95,7 +95,7 @@ describe('a read', () => {
 });
 
 describe('a long poll', () => {
-  test('ends when enough is committed, not when it is written', async () => {
+  test('completes when enough records are committed, not when they are written', async () => {
     const rig = await loneReplica();
     const ended = read(rig, { waitMs: 10_000 });
     await rig.simulation.runFor(100);
@@ -107,7 +107,7 @@ describe('a long poll', () => {
     expect(ended.afterMs).toBeCloseTo(200, 0);
   });
 
-  test('waits on until bytesMin are there', async () => {
+  test('keeps waiting until bytesMin are available', async () => {
     const rig = await loneReplica();
     const ended = read(rig, { bytesMin: 200, waitMs: 10_000 });
     for (let n = 0; n < 3; n += 1) {
@@ -118,7 +118,7 @@ describe('a long poll', () => {
     expect(ended.result!.batches.length).toBeGreaterThan(1);
   });
 
-  test('hears of records that are committed while it reads', async () => {
+  test('notices records that are committed while it reads', async () => {
     const rig = await loneReplica();
     void rig.append(1);
     await rig.sync();
@@ -149,7 +149,7 @@ describe('a long poll', () => {
     expect(ended.result!.batches).toHaveLength(1);
   });
 
-  test('ends with what there is when its time is over, not a moment earlier', async () => {
+  test('returns what is available exactly when it times out', async () => {
     const rig = await loneReplica();
     void rig.append(1);
     await rig.sync();
@@ -160,7 +160,7 @@ describe('a long poll', () => {
     expect(offsetsOf(ended.result)).toEqual([0]);
   });
 
-  test('ends as an error when the replica stops or fails, since nobody else will wake it', async () => {
+  test('fails when the replica stops or fails, since nothing else would wake it', async () => {
     const failing = await loneReplica();
     const ended = read(failing, { waitMs: 60_000 });
     await failing.simulation.runFor(0);
@@ -176,7 +176,7 @@ describe('a long poll', () => {
     expect(cut.error).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
-  test('beyond the bound of waiting readers is refused, and the others go on waiting', async () => {
+  test('is rejected above the limit of waiting readers, while the others keep waiting', async () => {
     const rig = await loneReplica();
     const waiting = Array.from({ length: 10 }, () => read(rig, { waitMs: 1000 }));
     await rig.simulation.runFor(0);
@@ -190,7 +190,7 @@ describe('a long poll', () => {
 });
 
 describe('a read that races with retention', () => {
-  test('of what is gone by then is out of range; of what fails its checksum a storage error', async () => {
+  test('gets an out-of-range error for deleted records, and a storage error for a checksum failure', async () => {
     const rig = await loneReplica();
     for (let n = 0; n < 4; n += 1) void rig.append(1);
     await rig.sync();

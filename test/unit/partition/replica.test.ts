@@ -1,4 +1,5 @@
-// Goal: whoever waits on a replica hears of its end. Method: a replica that is its own majority, whose syncs the test decides.
+// Goal: every caller that waits on a replica is notified of the outcome. Method: a single-voter
+// replica whose syncs the test controls.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -18,8 +19,8 @@ const JOURNAL = {
   restore: () => undefined,
 };
 
-describe('whoever waits', () => {
-  test('for a commit learns it when the batch is synced, not before', async () => {
+describe('a caller that waits', () => {
+  test('for a commit is notified when the batch is synced, not before', async () => {
     const rig = await loneReplica();
     const deadlineMs = rig.clock.monotonic() + 1000;
     let outcome = 'none yet';
@@ -30,7 +31,7 @@ describe('whoever waits', () => {
     expect(outcome).toBe('done');
   });
 
-  test('for a commit, or for the state machine, hears it when the replica fails', async () => {
+  test('for a commit or for the state machine is notified when the replica fails', async () => {
     const rig = await loneReplica({ stateMachine: JOURNAL });
     const deadlineMs = rig.clock.monotonic() + 1000;
     const acknowledged = nameOf(rig.append(1, { deadlineMs, replicasMin: 1 }));
@@ -42,7 +43,7 @@ describe('whoever waits', () => {
     expect(await nameOf(rig.replica.appliedUpTo(lastPosition))).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  test('for the state machine is let go when it has applied that much', async () => {
+  test('for the state machine is released when it has applied that position', async () => {
     const rig = await loneReplica({ stateMachine: JOURNAL });
     void rig.append(1);
     const { lastPosition } = rig.replica.raft;
@@ -54,7 +55,7 @@ describe('whoever waits', () => {
     expect(isApplied).toBe(true);
   });
 
-  test('to append beyond the bound of uncommitted bytes is refused before anything is written', async () => {
+  test('to append beyond the limit of uncommitted bytes is rejected before anything is written', async () => {
     const rig = await loneReplica();
     const append = (): void => void rig.append(100);
     expect(() => {
@@ -68,7 +69,7 @@ describe('whoever waits', () => {
   });
 });
 
-test('a snapshot has the configuration of its place, not a later one that may still be truncated', async () => {
+test('a snapshot has the configuration at its position, not a later one that may still be truncated', async () => {
   const rig = await loneReplica({ stateMachine: JOURNAL, snapshotEveryBytes: 1 });
   const bootstrap = configurationOf(1);
   const membership = { voters: bootstrap.voters, learners: configurationOf(2).voters };
@@ -82,7 +83,7 @@ test('a snapshot has the configuration of its place, not a later one that may st
   expect(rig.log.base.configuration).toEqual(bootstrap);
 });
 
-test('a learner that has everything is not in sync, and does not count for min.insync.replicas', async () => {
+test('a fully caught-up learner is not in sync and does not count toward min.insync.replicas', async () => {
   const rig = await loneReplica();
   const { voters } = configurationOf(1);
   const membership = { voters, learners: configurationOf(2).voters };

@@ -1,5 +1,6 @@
-// Goal: a state machine sees every committed batch once and in order, over snapshots, restarts and a log that is replaced.
-// Method: a state machine that remembers the offsets it saw, on a log in memory and on a log of files.
+// Goal: a state machine sees every committed batch once and in order, across snapshots, restarts
+// and log resets. Method: a state machine that records the offsets it saw, on an in-memory log and
+// on a segmented log.
 import { describe, expect, test } from 'vitest';
 import { offset, term } from '../../../src/model/ids.ts';
 import type { LogBase } from '../../../src/model/log-entry.ts';
@@ -78,8 +79,8 @@ function logWith(...entries: Parameters<MemoryLog['append']>[0]): MemoryLog {
   return log;
 }
 
-describe('what is committed', () => {
-  test('is applied once and in order, markers left out, and not a batch further', async () => {
+describe('committed data', () => {
+  test('is applied once and in order, without markers, and not beyond the commit index', async () => {
     const maker = new EntryMaker();
     const log = logWith(maker.termStart(), ...maker.batches(5, { records: 2 }), maker.termStart());
     const { applier, journal, positions } = applierOn(log);
@@ -98,7 +99,7 @@ describe('what is committed', () => {
     expect(positions.at(-1)).toEqual(position(10, 1));
   });
 
-  test('that makes the state machine throw fails the replica, and is not taken as applied', async () => {
+  test('that makes the state machine throw fails the replica and does not count as applied', async () => {
     const log = logWith(...new EntryMaker().batches(2));
     const { applier, journal, failures } = applierOn(log);
     journal.apply = () => {
@@ -112,7 +113,7 @@ describe('what is committed', () => {
 });
 
 describe('snapshots', () => {
-  test('cover what was applied, so that a restart begins there and applies only what is behind', async () => {
+  test('cover the applied entries, so that a restart applies only the later ones', async () => {
     const maker = new EntryMaker();
     const log = logWith(...maker.batches(20, { valueBytes: 100 }));
     await settle();
@@ -132,7 +133,7 @@ describe('snapshots', () => {
     expect(trimmed(second.journal)).toEqual(valuesOf(0, 22));
   });
 
-  test('wait until the log has grown by as much as the last one took', async () => {
+  test('wait until the log has grown by the size of the last one', async () => {
     const maker = new EntryMaker();
     const log = logWith(...maker.batches(100, { valueBytes: 100 }));
     const { applier, journal } = applierOn(log, 500);
@@ -150,7 +151,7 @@ describe('snapshots', () => {
     expect(third! - second!).toBeGreaterThan(25);
   });
 
-  test('hold up nothing that is committed meanwhile, and are taken one at a time', async () => {
+  test('do not delay entries committed in the meantime, and are taken one at a time', async () => {
     const log = logWith(...new EntryMaker().batches(30, { valueBytes: 100 }));
     const compacted: Position[] = [];
     let finish: () => void = () => undefined;
@@ -174,7 +175,7 @@ describe('snapshots', () => {
     expect(compacted).toEqual([position(10, 0), position(30, 0)]);
   });
 
-  test('of the leader replace state and position together', async () => {
+  test('from the leader replace the state and the position together', async () => {
     const log = logWith(...new EntryMaker().batches(3));
     const { applier, journal, positions } = applierOn(log);
     applier.committed(position(2, 0));
@@ -216,7 +217,7 @@ describe('a log that is replaced while it is read', () => {
     return open();
   }
 
-  test('costs the replica nothing, at whatever moment it happens', async () => {
+  test('does not harm the replica, whenever it happens', async () => {
     const random = new SimRandom(1, 'moments');
     for (let round = 0; round < 40; round += 1) {
       const log = await reopenedOnFiles();

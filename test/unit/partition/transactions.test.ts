@@ -1,5 +1,6 @@
-// Goal: a reader of committed records gets exactly those of committed transactions, however few aborted ones the partition
-// lists. Method: random logs of producers that overlap, compared with what their markers say.
+// Goal: a read-committed reader gets exactly the records of committed transactions, however few
+// aborted ones the partition lists. Method: random logs of interleaved producers, compared with
+// their markers.
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
@@ -82,7 +83,7 @@ test('a reader gets the records of committed transactions up to the first open o
   expect(forgetful).toBeGreaterThan(20);
 });
 
-test('the table is that of the log, whatever was truncated, and a checkpoint has all that is committed', () => {
+test('the table matches the log after any truncation, and a checkpoint has all committed state', () => {
   const clock = { now: () => 1000 };
   fc.assert(
     fc.property(ANY_LOG, ANY_LOG, fc.nat(60), fc.nat(60), (kept, lost, cutAt, checkpointAt) => {
@@ -133,7 +134,7 @@ test('a full list of aborted transactions keeps the long ones, so that readers n
   expect([list.all, list.forgotten.before]).toEqual([[], 0]);
 });
 
-test('the commit of a long log after a start does not move a list for each of its batches', () => {
+test('committing a long log after a restart does not shift a list for every batch', () => {
   const count = 2000;
   const steps = Array.from(
     { length: count },

@@ -1,11 +1,12 @@
-// Goal: each task of a turn runs once and in order, also when one throws or adds another. Method: tasks that note their names.
+// Goal: each task of a turn runs once and in order, even when one throws or adds another. Method:
+// tasks that record their names.
 import { afterEach, expect, it, vi } from 'vitest';
 import { Turn } from '../../../src/partition/turn.ts';
 import { settle } from '../../support/settle.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-it('runs a task that comes meanwhile after the promises that the others have settled', async () => {
+it('runs a task added during the turn after the promises that the other tasks settled', async () => {
   const turn = new Turn();
   const ran: string[] = [];
   turn.atEnd(() => {

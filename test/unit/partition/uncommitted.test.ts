@@ -1,4 +1,4 @@
-// Goal: the phases of a batch follow each other and add up, whichever replica is the slowest.
+// Goal: the phases of a batch are consecutive and add up, whichever replica is the slowest.
 import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
@@ -18,7 +18,7 @@ function measured() {
 
 const at = (nextOffset: number) => position(offset(nextOffset), 0);
 
-test('the leader is faster than the others', () => {
+test('the phases add up when the leader is faster than the followers', () => {
   const { clock, batches, seen } = measured();
   batches.add(at(1), 10);
   clock.nowMs = 5000;
@@ -31,7 +31,7 @@ test('the leader is faster than the others', () => {
   expect(batches.queueLength.length).toBe(0);
 });
 
-test('the others are faster than the disk of the leader', () => {
+test("the phases add up when the followers are faster than the leader's disk", () => {
   const { clock, batches, seen } = measured();
   batches.add(at(1), 10);
   batches.add(at(2), 10);

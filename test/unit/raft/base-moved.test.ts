@@ -1,4 +1,5 @@
-// Goal: retention and a reset may meet: the storage moved the base while the core had just begun to reset the log.
+// Goal: retention can race with a reset: the storage moves the base just after the core has started
+// to reset the log.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { Configuration, LogBase } from '../../../src/model/log-entry.ts';
@@ -19,7 +20,7 @@ function baseAt(offset: number, ofTerm: number): LogBase {
 }
 
 describe('a base that retention moved', () => {
-  test('is of no interest to a log that is about to begin anew elsewhere', () => {
+  test('is ignored by a log that is about to be reset to another base', () => {
     const log = {
       base: { position: ORIGIN, term: term(0), configuration },
       lastPosition: END,

@@ -1,5 +1,5 @@
-// Goal: a beat is worth exactly an empty AppendEntries that a follower agrees to, and nothing when it does not.
-// Method: three servers whose quiet heartbeats are carried by hand.
+// Goal: an accepted beat is equivalent to an empty AppendEntries, and a rejected one has no effect.
+// Method: three servers whose beats are delivered by hand.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
@@ -36,8 +36,8 @@ function carry(world: RaftWorld, beats: readonly Beat[]): boolean[] {
   });
 }
 
-describe('a quiet group', () => {
-  test('sends beats instead of AppendEntries, and both sides count each other as heard', () => {
+describe('an idle group', () => {
+  test('sends beats instead of AppendEntries, and both sides count them as contact', () => {
     const world = quietWorld();
     for (let round = 0; round < 40; round += 1) {
       world.tickAll(5);
@@ -54,7 +54,7 @@ describe('a quiet group', () => {
     ).toEqual([0, 0]);
   });
 
-  test('is not quiet any more with the next entry', () => {
+  test('stops being idle with the next entry', () => {
     const world = quietWorld();
     world.propose(1);
     world.heartbeat(1);
@@ -66,17 +66,17 @@ describe('a quiet group', () => {
     expect(beatsOf(world)).toHaveLength(2);
   });
 
-  test('whose beats nobody answers steps down, and its followers elect another', () => {
+  test('elects a new leader when its beats go unanswered and the old one steps down', () => {
     const world = quietWorld();
     for (let tick = 0; tick < 61; tick += 1) world.tick(1);
     expect(world.raft(1).role).toBe('follower');
   });
 });
 
-describe('a follower refuses a beat', () => {
+describe('a follower rejects a beat', () => {
   const commit = position(1, 0);
 
-  test('of another term, of a server that does not lead it, and of a commit that it has not heard of', () => {
+  test('from another term, from a server that is not its leader, or with a commit index that it has not seen', () => {
     const world = quietWorld();
     const follower = world.raft(2);
     expect(follower.hearBeat(nodeId(1), term(1), commit)).toBe(true);
@@ -85,7 +85,7 @@ describe('a follower refuses a beat', () => {
     expect(follower.hearBeat(nodeId(1), term(1), position(2, 0))).toBe(false);
   });
 
-  test('after a restart, when it does not know the leader yet: the leader asks by AppendEntries, then beats again', () => {
+  test('after a restart, until an AppendEntries has identified the leader, and then beats resume', () => {
     const world = quietWorld();
     world.crash(2);
     world.restart(2);
@@ -101,7 +101,7 @@ describe('a follower refuses a beat', () => {
     expect(carry(world, beatsOf(world))).toEqual([true, true]);
   });
 
-  test('and an answer to a beat of an earlier term keeps no leader in office', () => {
+  test('and a response to a beat from an earlier term does not keep a leader from stepping down', () => {
     const world = quietWorld();
     for (let tick = 0; tick < 59; tick += 1) world.tick(1);
     for (const id of [2, 3]) world.raft(1).beatAnswered(nodeId(id), term(0), true);

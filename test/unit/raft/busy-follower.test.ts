@@ -1,5 +1,5 @@
-// Goal: a follower to which entries flow gets no heartbeat beside them, unless something depends on one.
-// Method: three servers whose messages are carried by hand.
+// Goal: a follower that is receiving entries gets no extra heartbeat unless something depends on
+// one. Method: three servers whose messages are delivered by hand.
 import { expect, test } from 'vitest';
 import type { RaftOptions } from '../../../src/raft/options.ts';
 import { RaftWorld } from '../../support/raft-world.ts';
@@ -22,7 +22,7 @@ function heartbeatsOf(world: RaftWorld): number {
   return world.pool.length;
 }
 
-test('one heartbeat is left out, and the next one tells the commit', () => {
+test('one heartbeat is skipped, and the next one carries the commit index', () => {
   const world = worldAfter(2);
   expect(heartbeatsOf(world)).toBe(0);
   expect(world.raft(2).commitIndex).not.toEqual(world.raft(1).commitIndex);
@@ -35,11 +35,11 @@ test.each([
   ['a single batch came', 1, {}],
   ['followers are to hear of commits soon', 2, { tellsCommitsSoon: true }],
   ['the election time-out is short', 2, { electionTicksMin: 19 }],
-])('none is left out if %s', (_, batches, options) => {
+])('no heartbeat is skipped if %s', (_, batches, options) => {
   expect(heartbeatsOf(worldAfter(batches, options))).toBe(2);
 });
 
-test('none is left out for a follower that has not answered since the last one', () => {
+test('no heartbeat is skipped for a follower that has not responded since the last one', () => {
   const world = worldAfter(2);
   for (let count = 0; count < 4; count += 1) world.step(1, { kind: 'tick', isHeartbeatDue: false });
   world.propose(1);
@@ -49,7 +49,7 @@ test('none is left out for a follower that has not answered since the last one',
   expect(world.pool.map(({ to }) => to)).toEqual([3]);
 });
 
-test('none is left out while a read waits for its answers', () => {
+test('no heartbeat is skipped while a read is waiting for responses', () => {
   const world = worldAfter(2);
   world.step(1, { kind: 'read-requested', id: 1 });
   world.take();

@@ -1,5 +1,6 @@
-// Goal: a learner is sent no more than it may be, and still catches up under writes; voters are never slowed down.
-// Method: a leader whose messages to a learner are counted, with allowances given by hand.
+// Goal: a learner is sent no more than its allowance and still catches up under writes, and voters
+// are never throttled. Method: a leader whose messages to a learner are counted, with allowances
+// granted by hand.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { showPosition } from '../../../src/model/position.ts';
@@ -33,7 +34,7 @@ function settle(world: RaftWorld): void {
 const endOf = (world: RaftWorld, id: number): string => showPosition(world.raft(id).lastPosition);
 
 describe('a learner with an allowance', () => {
-  it('gets that much of the log, and the rest when it may', () => {
+  it('gets that much of the log, and the rest when more is allowed', () => {
     const world = copying();
     expect(endOf(world, 4)).toBe('(0,0)');
     // The marker that opened the term comes first.
@@ -53,7 +54,7 @@ describe('a learner with an allowance', () => {
     ).toBeGreaterThan(100);
   });
 
-  it('gets a single entry larger than that, and waits longer for it', () => {
+  it('gets a single entry that exceeds it, and waits longer afterward', () => {
     const world = copying();
     allow(world, 64);
     settle(world);
@@ -80,7 +81,7 @@ describe('a learner with an allowance', () => {
     expect(endOf(world, 4)).toBe(endOf(world, 1));
   });
 
-  it('has none as a voter', () => {
+  it('is no longer throttled once it is a voter', () => {
     const world = copying();
     allow(world, 1000);
     settle(world);

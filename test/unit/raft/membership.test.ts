@@ -1,5 +1,6 @@
-// Goal: a leader begins a change of the membership only when it is safe and useful, and ends each that was begun.
-// Method: worlds whose messages the test carries. The sentences of the paper are in test/paper/raft-6-membership.test.ts.
+// Goal: a leader starts a membership change only when it is safe and useful, and completes every
+// change that was started. Method: simulated groups whose messages the test delivers. The paper's
+// statements are tested in test/paper/raft-6-membership.test.ts.
 import { describe, expect, it } from 'vitest';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { configurationFrom } from '../../support/raft-logs.ts';
@@ -32,8 +33,8 @@ const isNot =
   ({ from, to }: Packet): boolean =>
     !ids.includes(from) && !ids.includes(to);
 
-describe('a change of the membership', () => {
-  it('of learners takes one entry; a new one gets the whole log', () => {
+describe('a membership change', () => {
+  it('of learners takes one entry, and a new learner gets the whole log', () => {
     const world = ledBy1('1,2,3');
     world.propose(1, 3);
     change(world, '1,2,3+4');
@@ -45,7 +46,7 @@ describe('a change of the membership', () => {
     expect(showPosition(world.raft(4).commitIndex)).toBe('(3,1)');
   });
 
-  it('of voters takes two, and ends by itself', () => {
+  it('of voters takes two entries and completes automatically', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     world.stabilize();
@@ -61,7 +62,7 @@ describe('a change of the membership', () => {
     ).toEqual([2, 4]);
   });
 
-  it('may make a learner of a voter, and a voter of a learner', () => {
+  it('can demote a voter to learner and promote a learner to voter', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4+3');
     world.stabilize();
@@ -78,8 +79,8 @@ describe('a change of the membership', () => {
   });
 });
 
-describe('a leader does not begin a change', () => {
-  it('if it does not lead, or hands over', () => {
+describe('a leader does not start a change', () => {
+  it('if it is no longer the leader or is transferring leadership', () => {
     const world = ledBy1('1,2,3');
     expect(world.raft(2).membershipBlocker(voters(1, 2))).toBe('not-leader');
     world.step(1, { kind: 'transfer-requested', to: nodeId(2) });
@@ -95,7 +96,7 @@ describe('a leader does not begin a change', () => {
     expect(obstacle(world, '1,2,3+4')).toBeUndefined();
   });
 
-  it('while another is under way, joint or not', () => {
+  it('while another is in progress, joint or not', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,3+4,5');
     expect(obstacle(world, '1,2,3')).toBe('change-in-progress');
@@ -126,7 +127,7 @@ describe('a leader does not begin a change', () => {
     expect(ledBy1('1,2,3').raft(1).membershipBlocker(membership)).toBe('repeated-node');
   });
 
-  it('if a learner that shall vote has not been heard for an election time-out', () => {
+  it('if a learner to be promoted has not responded for an election timeout', () => {
     const world = ledBy1('1,2,3+4');
     const tick = (): void => {
       world.step(1, { kind: 'tick', isHeartbeatDue: true });
@@ -140,7 +141,7 @@ describe('a leader does not begin a change', () => {
     expect(obstacle(world, '1,2,3+5')).toBeUndefined();
   });
 
-  it('if most of the new voters are not there to commit it', () => {
+  it('if a majority of the new voters is not available to commit it', () => {
     const world = ledBy1('1,2,3');
     world.crash(3);
     world.tickAll(61);
@@ -151,7 +152,7 @@ describe('a leader does not begin a change', () => {
 });
 
 describe('while the membership changes', () => {
-  it('a read that waits for a voter which leaves is confirmed without it', () => {
+  it('a read that is waiting for a removed voter is confirmed without it', () => {
     const world = ledBy1('1,2');
     change(world, '1');
     const [joint] = world.takePackets(() => true);
@@ -163,7 +164,7 @@ describe('while the membership changes', () => {
     expect(world.server(1).effects.filter(({ kind }) => kind === 'read-confirmed')).toHaveLength(1);
   });
 
-  it('a peer that leaves while it catches up is forgotten, and its late answer ignored', () => {
+  it('a peer that is removed while catching up is forgotten, and its late response is ignored', () => {
     const world = ledBy1('1,2,3');
     world.propose(1);
     world.tickAll(10);
@@ -184,7 +185,7 @@ describe('while the membership changes', () => {
     ).toEqual([2, 3]);
   });
 
-  it('a learner that lost its log is replaced by a fresh replica of its broker, from the beginning', () => {
+  it('a learner that lost its log is replaced by a fresh replica on the same broker, starting from the beginning', () => {
     const world = ledBy1('1,2,3+4');
     const fresh = { ...replicaOf(4), directoryId: uuid('AAAAAAAAAAAAAAAAAAAzAg') };
     const { voters: now } = voters(1, 2, 3);
@@ -198,7 +199,7 @@ describe('while the membership changes', () => {
     expect(world.raft(1).membershipBlocker(promoted)).toBe('not-caught-up');
   });
 
-  it('a joint configuration waits for the end of a transfer, and goes on if that fails', () => {
+  it('a joint configuration waits for a leadership transfer to end, and continues if the transfer fails', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     world.step(1, { kind: 'transfer-requested', to: nodeId(2) });
@@ -214,8 +215,8 @@ describe('while the membership changes', () => {
   });
 });
 
-describe('a leader that its change removes', () => {
-  it('first commits what it has accepted, takes nothing more, and asks a voter to campaign', () => {
+describe('a leader that is removed by its own change', () => {
+  it('commits the entries it has accepted, accepts no more, and then asks a voter to campaign', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '2,3,4');
     world.stabilize(() => world.raft(1).configuration.oldVoters !== undefined);

@@ -1,4 +1,5 @@
-// Goal: effects come in order, and messages that wait are bounded. Method: the outbox alone.
+// Goal: effects are emitted in order, and the number of withheld messages is bounded. Method: the
+// outbox alone.
 import { describe, expect, it } from 'vitest';
 import { nodeId, term } from '../../../src/model/ids.ts';
 import type { HardState } from '../../../src/model/log-entry.ts';
@@ -22,7 +23,7 @@ describe('Outbox', () => {
     expect(covers(hardState(1, 1), hardState(2))).toBe(false);
   });
 
-  it('a newer message of a kind to the same peer replaces the waiting one', () => {
+  it('a newer message replaces a waiting one of the same kind to the same peer', () => {
     const outbox = new Outbox();
     for (let i = 0; i < 1000; i += 1) {
       const to = nodeId(i % 3);
@@ -37,7 +38,7 @@ describe('Outbox', () => {
     expect(outbox.withheldCount).toBe(0);
   });
 
-  it('appends of one drain join, but not across a truncation; only the latest hard state is written', () => {
+  it('appends of one drain are merged, but not across a truncation, and only the latest hard state is written', () => {
     const outbox = new Outbox();
     outbox.persistHardState(hardState(1));
     outbox.append(entryFrom('1', positionFrom('(0,0)')));

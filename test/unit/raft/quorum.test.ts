@@ -1,4 +1,5 @@
-// Goal: majorities, simple and joint. Method: small cases by hand, and all subsets of five against counting.
+// Goal: simple and joint majorities. Method: small cases by hand, and all subsets of five voters
+// checked by counting.
 import { describe, expect, it } from 'vitest';
 import { position, showPosition } from '../../../src/model/position.ts';
 import { countVotes, isQuorum, membersOf, quorumPosition } from '../../../src/raft/quorum.ts';
@@ -6,7 +7,7 @@ import { configurationFrom } from '../../support/raft-logs.ts';
 import { voters } from '../../support/raft-world.ts';
 
 describe('majorities', () => {
-  it('of five are three or more, whichever they are', () => {
+  it('of five are any three or more', () => {
     for (let subset = 0; subset < 32; subset += 1) {
       const has = (id: number): boolean => (subset & (1 << (id - 1))) !== 0;
       const count = [1, 2, 3, 4, 5].filter(has).length;
@@ -14,7 +15,7 @@ describe('majorities', () => {
     }
   });
 
-  it('of a joint configuration are two majorities', () => {
+  it('of a joint configuration require a majority of both halves', () => {
     const joint = configurationFrom('1,2,3>3,4,5');
     const quorum = (...ids: number[]): boolean =>
       isQuorum(joint, ({ nodeId }) => ids.includes(nodeId));
@@ -26,11 +27,11 @@ describe('majorities', () => {
     ]);
   });
 
-  it('of nobody there is none', () => {
+  it('do not exist without voters', () => {
     expect(isQuorum(voters(), () => true)).toBe(false);
   });
 
-  it('are lost as soon as they cannot be had any more', () => {
+  it('are lost as soon as they can no longer be reached', () => {
     const ballot = (answers: Record<number, boolean>): string =>
       countVotes(voters(1, 2, 3, 4), ({ nodeId }) => answers[nodeId]);
     expect(ballot({ 1: true, 2: true })).toBe('open');
@@ -53,7 +54,7 @@ describe('majorities', () => {
     expect(showPosition(reached)).toBe(`(${quorum},0)`);
   });
 
-  it('members are named once', () => {
+  it('list each member once', () => {
     const ids = membersOf(configurationFrom('1,2,3>2,3,4+5')).map(({ nodeId }) => Number(nodeId));
     expect(ids.sort((a, b) => a - b)).toEqual([1, 2, 3, 4, 5]);
   });

@@ -1,5 +1,5 @@
-// Goal: the core's view of its log is right at every moment, also for what the host has not taken over yet.
-// Method: the log of a RaftDisk as index, handed over late.
+// Goal: the core's view of its log is always correct, including entries that the host has not taken
+// over yet. Method: the log of a RaftDisk as the index, with a delayed handover.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../../src/model/position.ts';
 import { RaftLog } from '../../../src/raft/raft-log.ts';
@@ -31,14 +31,14 @@ describe('RaftLog', () => {
     expect(`${showPosition(position)}^${term}`).toBe(found);
   });
 
-  it('there is none below the base, nor at it in an earlier term', () => {
+  it('there is no boundary below the base, or at the base in an earlier term', () => {
     const { log } = logOf('2', '(3,0)^2');
     expect(log.greatestBoundary(pointFrom('(3,0)^1'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(2,0)^2'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(3,0)^2'))).toEqual(pointFrom('(3,0)^2'));
   });
 
-  it('entries that the index has not seen yet count', () => {
+  it('includes entries that the index has not seen yet', () => {
     const { log } = logOf('1*3');
     append(log, '1*2', 's2', '2*4');
     expect(log.boundaryAfter(positionFrom('(0,0)'), 1000).end).toEqual(positionFrom('(9,0)'));
@@ -49,7 +49,7 @@ describe('RaftLog', () => {
     expect(log.isHandedOver(positionFrom('(5,0)'))).toBe(false);
   });
 
-  it('a truncation that the index has not seen yet counts, and what is appended behind it', () => {
+  it('includes a truncation that the index has not seen yet, and the entries appended after it', () => {
     const { disk, log } = logOf('1*3 1*3 1*3');
     log.truncate(positionFrom('(3,0)'));
     append(log, '2*2');

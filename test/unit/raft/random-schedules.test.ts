@@ -1,6 +1,6 @@
-// Goal: no schedule of messages, disks and crashes breaks a property of Raft, and every healed group agrees again.
-// Method: seeded random lives of a RaftWorld, which checks all invariants after every step. RAFT_SEED=n replays one;
-// RAFT_SEEDS=n tries more.
+// Goal: no schedule of messages, disk operations and crashes violates a Raft property, and every
+// group converges once the faults end. Method: seeded random runs of a RaftWorld, which checks all
+// invariants after every step. RAFT_SEED=n replays one run, and RAFT_SEEDS=n tries more.
 import { describe, expect, it } from 'vitest';
 import { RaftSchedule } from '../../support/raft-schedule.ts';
 import { seeded } from '../../support/seeded.ts';

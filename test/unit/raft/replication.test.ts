@@ -1,4 +1,5 @@
-// Goal: what replication costs: messages, round trips, bytes in flight. Method: worlds whose messages are counted.
+// Goal: the cost of replication in messages, round trips and bytes in flight. Method: simulated
+// groups whose messages are counted.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { isSamePosition, showPosition } from '../../../src/model/position.ts';
@@ -48,7 +49,7 @@ describe('backtracking', () => {
     },
   );
 
-  it('however many entries it lacks, if it has no terms of its own: two round trips', () => {
+  it('a follower with no terms of its own catches up in two round trips, however many entries it lacks', () => {
     const world = new RaftWorld({ servers: 3 });
     const { base } = world.server(1).disk.stored;
     const leaderLog = logFrom(base, `1*50 1*50 ${terms(40, 1)}`);
@@ -81,7 +82,7 @@ describe('pipelining', () => {
       .map(({ message }) => (message.kind === 'append-entries' ? message.entries.length : -1));
   }
 
-  it('what is proposed in one turn of the host shares one append and one message', () => {
+  it('entries proposed in one turn of the event loop share one append and one message', () => {
     const world = leader({ append: 1000, window: 1000, messages: 10 });
     const raft = world.raft(1);
     for (let i = 0; i < 5; i += 1) {
@@ -92,20 +93,20 @@ describe('pipelining', () => {
     expect(effects[0]).toMatchObject({ entries: [{}, {}, {}, {}, {}] });
   });
 
-  it('messages go out without waiting for answers, until the window in bytes is full', () => {
+  it('messages are sent without waiting for responses until the byte window is full', () => {
     const world = leader({ append: 20, window: 50, messages: 100 });
     for (let i = 0; i < 10; i += 1) world.propose(1, 1, '0123456789');
     expect(sentTo2(world)).toEqual([1, 1, 1, 1, 1]);
     expect(world.raft(1).followers()[0]).toMatchObject({ inFlightBytes: 50 });
   });
 
-  it('... or the window in messages', () => {
+  it('... or the message window is full', () => {
     const world = leader({ append: 20, window: 1000, messages: 3 });
     for (let i = 0; i < 10; i += 1) world.propose(1, 1, '0123456789');
     expect(sentTo2(world)).toHaveLength(3);
   });
 
-  it('an answer opens the window; what waited travels in messages of the greatest size', () => {
+  it('a response opens the window, and the waiting entries are sent in maximum-size messages', () => {
     const world = leader({ append: 20, window: 50, messages: 100 });
     for (let i = 0; i < 10; i += 1) world.propose(1, 1, '0123456789');
     world.stabilize(({ from, to }) => from === 1 && to === 2);
@@ -115,7 +116,7 @@ describe('pipelining', () => {
     expect(showPosition(world.raft(1).commitIndex)).toBe('(10,0)');
   });
 
-  it('an entry larger than everything still goes out, alone', () => {
+  it('an entry that exceeds all limits is still sent, on its own', () => {
     const world = leader({ append: 20, window: 50, messages: 100 });
     world.propose(1, 1, 'x'.repeat(500));
     world.propose(1, 1, 'y');
@@ -124,7 +125,7 @@ describe('pipelining', () => {
     expect(showPosition(world.raft(2).lastPosition)).toBe('(2,0)');
   });
 
-  it('nothing more is sent to a peer whose connection closed, until a heartbeat finds it again', () => {
+  it('nothing more is sent to a disconnected peer until a heartbeat reaches it again', () => {
     const world = leader({ append: 1000, window: 1000, messages: 10 });
     world.propose(1);
     world.take();
@@ -136,7 +137,7 @@ describe('pipelining', () => {
     expect(showPosition(world.raft(2).lastPosition)).toBe('(2,0)');
   });
 
-  it('a follower with a slow disk is not sent the same again and again', () => {
+  it('a follower with a slow disk is not sent the same entries repeatedly', () => {
     const world = leader({ append: 1000, window: 1000, messages: 10 });
     world.hold(2);
     world.propose(1);
@@ -156,8 +157,8 @@ describe('pipelining', () => {
   });
 });
 
-describe('what a leader knows of its followers', () => {
-  it('ticks since it was heard, and since it had all that the leader had then', () => {
+describe("a leader's view of its followers", () => {
+  it('has the ticks since each last responded and since it was last caught up', () => {
     const server = new LoneServer();
     server.elect(2, 3);
     const view = (): unknown => {

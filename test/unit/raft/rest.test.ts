@@ -1,5 +1,6 @@
-// Goal: a server that rested has the timers that ticks and beats would have left it. Method: two worlds live through the same
-// quiet time, one with every tick and beat, the other at rest.
+// Goal: a server that rested has the same timers as one that received every tick and beat. Method:
+// two simulated groups go through the same idle period, one with every tick and beat and the other
+// at rest.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { RaftWorld } from '../../support/raft-world.ts';
@@ -37,7 +38,7 @@ function timersOf(world: RaftWorld) {
   }));
 }
 
-test.each([0, 1, 4, 14])('after many beats and %s ticks of silence', (silence) => {
+test.each([0, 1, 4, 14])('the timers match after many beats and %s ticks of silence', (silence) => {
   const ticked = quietWorld();
   const rested = quietWorld();
   expect([1, 2, 3].map((id) => rested.raft(id).isIdle)).toEqual([true, true, true]);

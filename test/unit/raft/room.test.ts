@@ -1,5 +1,5 @@
-// Goal: a full disk stops writes and nothing else: leaders stay, reads are confirmed, and nothing is sent again and again.
-// Method: worlds of three servers, some of them without room.
+// Goal: a full disk stops writes and nothing else: leaders keep leading, reads are confirmed, and
+// nothing is resent repeatedly. Method: simulated groups of three servers, some with full disks.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { showPosition } from '../../../src/model/position.ts';
@@ -37,7 +37,7 @@ function confirmedReads(world: RaftWorld): number[] {
     .effects.flatMap((effect) => (effect.kind === 'read-confirmed' ? effect.ids : []));
 }
 
-test('while all disks are full, the leader stays in office and confirms reads, also with a write under way', () => {
+test('while all disks are full, the leader keeps leading and confirms reads, even with a write in flight', () => {
   const world = servingWorld();
   for (const id of [1, 2, 3]) world.fill(id);
   world.propose(1);
@@ -57,7 +57,7 @@ test('while all disks are full, the leader stays in office and confirms reads, a
 });
 
 describe('a follower whose disk is full', () => {
-  test('is sent each entry once, takes and acknowledges none, and gets them when it has room', () => {
+  test('is sent each entry once, accepts and acknowledges none, and gets them when it has space', () => {
     const world = servingWorld();
     world.fill(2);
     for (let n = 0; n < 5; n += 1) world.propose(1);
@@ -70,7 +70,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe('(6,0)');
   });
 
-  test('takes the small marker of a new leader for the tail of an earlier one, and is not sent the rest again and again', () => {
+  test("replaces an old leader's tail with the new leader's marker, and is not sent the rest repeatedly", () => {
     const world = new RaftWorld({ servers: 3 });
     const { base } = world.server(1).disk.stored;
     world.boot(1, { term: 3, log: logFrom(base, 's1 1 s3 3 3') });
@@ -86,7 +86,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe(showPosition(world.raft(1).commitIndex));
   });
 
-  test('refuses one beat, so that the leader hears of it, and one more when it has room', () => {
+  test('rejects one beat to notify the leader, and one more when it has space again', () => {
     const world = servingWorld({ hasBeats: true });
     const beat = (): boolean => {
       const { currentTerm, commitIndex } = world.raft(1);
@@ -103,7 +103,7 @@ describe('a follower whose disk is full', () => {
     expect([beat(), beat(), beat()]).toEqual([false, true, true]);
   });
 
-  test('is asked again, because its word that it has room may be lost or come out of order', () => {
+  test('is polled again, because its report of free space may be lost or reordered', () => {
     const world = servingWorld({ hasBeats: true });
     const lacksRoom = () => [...world.raft(1).followers()].some((one) => one.lacksRoom);
     const askAgain = (): void => {
@@ -143,7 +143,7 @@ describe('a leader whose disk is full', () => {
     expect(showPosition(world.raft(world.leader!).commitIndex)).toBe('(2,2)');
   });
 
-  test('tries the others in turn', () => {
+  test('tries the other servers in rotation', () => {
     const world = servingWorld();
     world.fill(1);
     const asked = new Set<number>();
@@ -157,7 +157,7 @@ describe('a leader whose disk is full', () => {
     expect(world.raft(1).role).toBe('leader');
   });
 
-  test('stays when the others do not know yet that their disks are full too', () => {
+  test('keeps leading when the others do not know yet that their disks are full too', () => {
     const world = servingWorld();
     for (const id of [2, 3]) world.hold(id);
     world.fill(1);
@@ -171,7 +171,7 @@ describe('a leader whose disk is full', () => {
     expect(world.leader).not.toBe(1);
   });
 
-  test('stays, for the readers, when a new one could not commit anything; nor can it be moved by hand', () => {
+  test('keeps leading to serve reads when a new leader could not commit anything, even if a transfer is requested', () => {
     const world = servingWorld();
     world.fill(1);
     world.fill(2);

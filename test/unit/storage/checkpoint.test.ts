@@ -1,5 +1,6 @@
-// Goal: what the floor above derives from a log is kept for the next start, goes with a reset, and is only a cache.
-// Method: a log on a simulated disk, stopped, cut off from power, and with its checkpoint changed byte by byte.
+// Goal: state that the layer above derives from a log is kept for the next start, is removed by a
+// reset, and is only a cache. Method: a log on a simulated disk, with shutdowns, power failures and
+// byte-by-byte changes to its checkpoint.
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -18,7 +19,7 @@ async function rigWithCheckpoint(): Promise<LogRig> {
 }
 
 describe('a checkpoint', () => {
-  test('is there after a stop and after a power cut, with everything that was appended before it', async () => {
+  test('survives a shutdown and a power failure, along with everything appended before it', async () => {
     const rig = await rigWithCheckpoint();
     expect(rig.log.syncedPosition.nextOffset).toBe(5);
     rig.disk.crash('power');
@@ -29,7 +30,7 @@ describe('a checkpoint', () => {
     expect((await openLog(rig.disk)).checkpoint).toEqual(STATE);
   });
 
-  test('goes with a reset, and what the reset brings is the state of the base', async () => {
+  test('is removed by a reset, whose state becomes the base state', async () => {
     const rig = await rigWithCheckpoint();
     const { base } = rig.log;
     rig.log.reset(base, offset(0), Uint8Array.of(1));
@@ -40,7 +41,7 @@ describe('a checkpoint', () => {
     expect(log.base.configuration).toEqual(BOOTSTRAP);
   });
 
-  test('with any wrong byte counts as none, and the log is sound without it', async () => {
+  test('with any wrong byte is ignored, and the log is intact without it', async () => {
     const rig = await rigWithCheckpoint();
     await rig.log.close();
     const file = await rig.disk.open(PATH, 'write');

@@ -1,6 +1,7 @@
-// Goal: a crash at any moment leaves a log that recovers to a prefix of what it was, no shorter than what it
-// had reported durable. Method: run a script on a simulated disk; at every operation that changes the disk take images of
-// what a crash would leave, in every extreme and some torn mixtures; open each, also with a second crash during recovery.
+// Goal: after a crash at any point, the log recovers to a prefix that includes everything it had
+// reported as durable. Method: run a script on a simulated disk. At every operation that changes
+// the disk, take images of what a crash would leave, in every extreme case and some torn mixtures.
+// Open each image, also with a second crash during recovery.
 import { describe, expect, it } from 'vitest';
 import { offset, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
@@ -110,7 +111,7 @@ async function checkImages(images: readonly Image[]): Promise<void> {
   }
 }
 
-describe('a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_000 }, () => {
+describe('the log recovers from a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_000 }, () => {
   it('of appends, within and across segments', async () => {
     await checkAll(async (rig) => {
       rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
@@ -165,7 +166,7 @@ describe('a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_00
     });
   });
 
-  it('of a truncation that overtakes appends on their way', async () => {
+  it('of a truncation that overtakes in-flight appends', async () => {
     await checkAll(async (rig) => {
       rig.append(rig.maker.batches(4));
       await Promise.resolve();
@@ -191,7 +192,7 @@ describe('a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_00
     });
   });
 
-  it('of a reset to below the end, where old segments must not come back', async () => {
+  it('of a reset to before the log end, where old segments must not reappear', async () => {
     await checkAll(async (rig) => {
       rig.append(rig.maker.batches(12, { valueBytes: 400 }));
       await rig.recorder.synced();
@@ -203,7 +204,7 @@ describe('a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_00
     });
   });
 
-  it('of a segment that is written again, whose old index must not come back', async () => {
+  it('of a segment that is written to again, whose old index must not reappear', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const appendOneByOne = async (): Promise<void> => {
       for (let i = 0; i < 5; i += 1) {
@@ -255,7 +256,7 @@ describe('a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_00
     });
   });
 
-  it('of a clean stop and the start behind it', async () => {
+  it('of a clean shutdown and the following start', async () => {
     await checkAll(async (rig) => {
       rig.append(rig.maker.batches(5, { valueBytes: 400 }));
       await rig.log.close();

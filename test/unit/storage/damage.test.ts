@@ -1,5 +1,6 @@
-// Goal: what the disk gives back changed is found out, or does no harm; it is never served, and what was durable is
-// never cut. Method: make a small log, change its files byte by byte, open and read all of it.
+// Goal: corrupted data is either detected or harmless. It is never served, and durable data is
+// never truncated. Method: create a small log, change its files byte by byte, then open and read
+// all of it.
 import { describe, expect, it } from 'vitest';
 import {
   isAtOrBefore,
@@ -58,7 +59,7 @@ async function smallLog(): Promise<{ rig: LogRig; ends: Position[]; sizes: numbe
 }
 
 describe('a torn tail', () => {
-  it('is cut at the last group write, wherever it is torn', async () => {
+  it('is truncated at the last group write, wherever it is torn', async () => {
     const { rig, ends, sizes } = await smallLog();
     for (let size = sizes[1]! + 1; size < sizes[2]!; size += 1) {
       const disk = rig.disk.clone('process');
@@ -70,7 +71,7 @@ describe('a torn tail', () => {
     }
   });
 
-  it('is cut as well when zeros, or anything else, stand in its place', async () => {
+  it('is also truncated when it contains zeros or garbage', async () => {
     const { rig, ends, sizes } = await smallLog();
     for (const filling of [0, 0x46, 255]) {
       const disk = rig.disk.clone('process');
@@ -83,7 +84,7 @@ describe('a torn tail', () => {
     }
   });
 
-  it('says how much it cut', async () => {
+  it('is logged with the number of truncated bytes', async () => {
     const { rig, sizes } = await smallLog();
     const disk = rig.disk.clone('process');
     await cutFile(disk, FIRST, sizes[2]! - 1);
@@ -136,7 +137,7 @@ async function outcomeOf(
 }
 
 describe('a flipped bit', () => {
-  it('in any byte at or below the durable mark is damage: nothing is cut, nothing served', async () => {
+  it('in any byte at or below the durable mark is damage, and nothing is truncated or served', async () => {
     const { rig, sizes } = await smallLog();
     for (let at = 0; at < sizes[1]!; at += 1) {
       const disk = rig.disk.clone('process');
@@ -146,7 +147,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  it('in any byte of the last group write, which nothing vouches for, is taken for a torn write', async () => {
+  it('in any byte of the last group write, which no durable mark covers, is treated as a torn write', async () => {
     const { rig, ends, sizes } = await smallLog();
     for (let at = sizes[1]!; at < sizes[2]!; at += 1) {
       const disk = rig.disk.clone('process');
@@ -155,7 +156,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  it('anywhere after a clean stop is damage, when it is read or before', async () => {
+  it('anywhere after a clean shutdown is detected as damage, at the latest when it is read', async () => {
     const { rig, sizes } = await smallLog();
     await rig.log.close();
     for (let at = 0; at < sizes[2]!; at += 1) {
@@ -165,7 +166,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  it('in any other file is damage, or does no harm', async () => {
+  it('in any other file is either detected or harmless', async () => {
     const { rig, ends } = await smallLog();
     await rig.log.close();
     const outcomes = new Map<string, Set<string>>();
@@ -189,7 +190,7 @@ describe('a flipped bit', () => {
     });
   });
 
-  it('in the cold part of a running log rejects the read, and no other', async () => {
+  it('in the cold part of a running log fails only the read that hits it', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     await rig.log.close();
     await rig.reopen({ tailCacheBytes: 0 });
@@ -207,14 +208,14 @@ describe('a flipped bit', () => {
   });
 });
 
-describe('files that are not what they should be', () => {
-  it('of another partition are refused', async () => {
+describe('unexpected files', () => {
+  it('from another partition are rejected', async () => {
     const { rig } = await smallLog();
     const opening = SegmentedLog.open({ ...optionsFor(rig.disk), id: OTHER_GROUP });
     await expect(opening).rejects.toThrow('belongs to another partition');
   });
 
-  it('a segment of another partition is refused, not cut', async () => {
+  it('a segment from another partition is rejected, not truncated', async () => {
     const { rig, sizes } = await smallLog();
     const file = await rig.disk.open(FIRST, 'read');
     const bytes = await file.read(0, sizes[2]!);
@@ -252,7 +253,7 @@ describe('files that are not what they should be', () => {
     }
   });
 
-  it('a wrong name, a directory, and segments without a checkpoint are refused', async () => {
+  it('a wrong name, a directory, and segments without a checkpoint are rejected', async () => {
     const { rig } = await smallLog();
     const misnamed = rig.disk.clone('process');
     await misnamed.rename(FIRST, `${DIRECTORY}/7.log`);
@@ -265,7 +266,7 @@ describe('files that are not what they should be', () => {
     await expect(openLog(headless)).rejects.toThrow('no log-start checkpoint');
   });
 
-  it('a newer segment format is refused by name', async () => {
+  it('a newer segment format is rejected with an error that names it', async () => {
     const { rig } = await smallLog();
     const disk = rig.disk.clone('process');
     const file = await disk.open(FIRST, 'write');
@@ -280,7 +281,7 @@ describe('files that are not what they should be', () => {
     );
   });
 
-  it('stray and temporary files are left alone or cleaned away', async () => {
+  it('stray files are left alone and temporary files are removed', async () => {
     const { rig, ends } = await smallLog();
     const disk = rig.disk.clone('process');
     for (const name of ['log-start.new', '00000000000000000009.index', 'partition.metadata']) {
@@ -297,7 +298,7 @@ describe('files that are not what they should be', () => {
 });
 
 describe('a damaged log', () => {
-  it('can be given up for one that begins at a new base, without touching files of others', async () => {
+  it('can be replaced by one that starts at a new base, without touching unrelated files', async () => {
     const { rig } = await smallLog();
     const disk = rig.disk.clone('process');
     disk.corrupt(FIRST, 90);

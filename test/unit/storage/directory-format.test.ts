@@ -29,7 +29,7 @@ function openFormat(
   return DirectoryFormat.open('/data', { disk, clock: simulation.clock('a'), logger: SILENT });
 }
 
-it('keeps out older versions once it is raised, and only then calls back', async () => {
+it('locks out older versions once it is raised, and only then calls back', async () => {
   const disk = new SimDisk();
   await formatDirectory(disk, '/data', META);
   const format = await openFormat(disk);
@@ -60,7 +60,7 @@ it('tries again when the file could not be written', async () => {
   expect((await readMetaProperties(disk, '/data')).formatVersion).toBe(FORMAT_VERSION);
 });
 
-it('goes from format to format, also while a raise is under way, and prepares what is new in it once', async () => {
+it('upgrades from format to format, even while a raise is in progress, and runs the preparation once', async () => {
   const disk = new SimDisk();
   await formatDirectory(disk, '/data', META);
   const format = await openFormat(disk);

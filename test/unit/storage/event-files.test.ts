@@ -1,4 +1,4 @@
-// Goal: a history keeps what fits, reads past damage, and costs nobody anything when its disk refuses.
+// Goal: a history keeps what fits, reads past damage, and affects nothing else when its disk fails.
 import { expect, test } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { dumpLog, type DumpLine } from '../../../src/storage/dump/dump.ts';
@@ -29,7 +29,7 @@ async function textsOf(files: EventFiles): Promise<string[]> {
   return texts;
 }
 
-test('what was added is read again, also by the next start', async () => {
+test('added events can be read back, even after a restart', async () => {
   const disk = await newDisk();
   const files = open(disk);
   expect(await textsOf(files)).toEqual([]);
@@ -61,7 +61,7 @@ test('a line that is cut off or damaged is skipped, and the others stay', async 
   expect(lines.slice(1).map(({ text }) => text)).toEqual([skipped, 'two', skipped, 'four']);
 });
 
-test('two files take turns, and the latest text about a subject stays', async () => {
+test('the two files rotate, and the latest text for each subject is kept', async () => {
   const disk = await newDisk();
   const bytesMax = 1000;
   const files = open(disk, bytesMax);
@@ -82,7 +82,7 @@ test('two files take turns, and the latest text about a subject stays', async ()
   }
 });
 
-test('a disk that refuses costs the events and nothing else, and is tried again', async () => {
+test('a disk error loses only the events, and later writes are attempted again', async () => {
   const disk = new SimDisk();
   const logger = recordingLogger();
   const files = open(disk, 100_000, logger);

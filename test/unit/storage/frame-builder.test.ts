@@ -1,5 +1,5 @@
-// Goal: a write of the journal has the bytes of its format, whichever entries are copied and whichever stay where they are.
-// Method: random writes through one builder, against the encoders of runs, cuts and headers.
+// Goal: a journal write matches its format, whichever entries are copied into the buffer. Method:
+// random writes through one builder, compared with the encoders of runs, cuts and headers.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { term, uuid } from '../../../src/model/ids.ts';
@@ -38,7 +38,7 @@ const item = fc.record({
   sizes: fc.array(fc.constantFrom(0, 1, 900, 4000, 4100, 9000), { minLength: 1, maxLength: 4 }),
 });
 
-test('the builder writes what the encoders of the format write', () => {
+test("the builder produces the same bytes as the format's encoders", () => {
   const writes = fc.array(fc.array(item, { maxLength: 5 }), { maxLength: 3 });
   fc.assert(
     fc.property(writes, (all) => {

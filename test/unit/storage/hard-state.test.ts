@@ -1,5 +1,5 @@
-// Goal: a vote that was promised is never forgotten, and a store that forgot one says so and does not open. Method: change
-// and cut the file at every byte; crash at every operation.
+// Goal: a durable vote is never forgotten, and a store that has lost one reports it and does not
+// open. Method: change and truncate the file at every byte, and crash at every operation.
 import { describe, expect, it } from 'vitest';
 import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { HardState } from '../../../src/model/log-entry.ts';
@@ -36,7 +36,7 @@ async function newStore(): Promise<{ disk: SimDisk; store: HardStateStore }> {
 }
 
 describe('the hard-state store', () => {
-  it('gives back the latest of each group, over restarts', async () => {
+  it('returns the latest state of each group across restarts', async () => {
     const { disk, store } = await newStore();
     expect(store.read(key(1))).toBeUndefined();
     await store.write(key(1), vote(1, 2));
@@ -62,7 +62,7 @@ describe('the hard-state store', () => {
     await store.close();
   });
 
-  it('refuses to open without its file, unless it is to make it', async () => {
+  it('does not open without its file unless it is told to create it', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     await expect(open(disk)).rejects.toThrow(/is missing, .* must not take part/);
@@ -80,7 +80,7 @@ describe('the hard-state store', () => {
     for (let i = 2951; i <= 3000; i += 1) expect(again.read(key(i % 50))).toEqual(vote(i, i % 3));
   });
 
-  it('fails for good with its disk', async () => {
+  it('fails permanently after a disk error', async () => {
     const { disk, store } = await newStore();
     await store.write(key(1), vote(1, 1));
     expect(store.fault).toBeUndefined();
@@ -97,7 +97,7 @@ describe('the hard-state store', () => {
     expect(third.read(key(1))).toEqual(seen);
   });
 
-  it('waits for room on a full disk, and then has every vote', async () => {
+  it('waits for space on a full disk, and then has every vote', async () => {
     for (const operation of ['write', 'sync'] as const) {
       const { disk, store } = await newStore();
       await store.write(key(1), vote(1, 1));
@@ -115,7 +115,7 @@ describe('the hard-state store', () => {
     }
   });
 
-  it('closes although the disk is full', async () => {
+  it('closes even when the disk is full', async () => {
     const { disk, store } = await newStore();
     disk.failAll('write', 'hard-state', 'no-space');
     const refused = expect(store.write(key(1), vote(2, 1))).rejects.toThrow(/no-space/);
@@ -124,7 +124,7 @@ describe('the hard-state store', () => {
     await refused;
   });
 
-  it('refuses a term that goes back', async () => {
+  it('rejects a decreasing term', async () => {
     const { store } = await newStore();
     await store.write(key(1), vote(5, 1));
     expect(() => store.write(key(1), vote(4, 1))).toThrow('a term never goes back');
@@ -139,7 +139,7 @@ const USED = [
   ...Array.from({ length: 300 }, (_, i) => 8180 + i),
 ];
 
-describe('a hard-state file that changed', () => {
+describe('a damaged hard-state file', () => {
   async function written(): Promise<{ disk: SimDisk; size: number }> {
     const { disk, store } = await newStore();
     await store.write(key(1), vote(1, 2));
@@ -161,7 +161,7 @@ describe('a hard-state file that changed', () => {
     }
   }
 
-  it('by any bit is refused, or gives what was written last', async () => {
+  it('with any bit flipped is rejected, or yields the last written state', async () => {
     const { disk } = await written();
     let refused = 0;
     for (const at of USED) {
@@ -176,7 +176,7 @@ describe('a hard-state file that changed', () => {
     expect(refused).toBeGreaterThan(250);
   });
 
-  it('by being cut short anywhere is refused', async () => {
+  it('that is truncated anywhere is rejected', async () => {
     const { disk, size } = await written();
     const cuts = [...USED, size >> 1, size - 4096, size - 1];
     for (const at of cuts) {
@@ -188,7 +188,7 @@ describe('a hard-state file that changed', () => {
     }
   });
 
-  it('by a page that is lost is refused, or gives what was written last', async () => {
+  it('with a lost page is rejected, or yields the last written state', async () => {
     const { disk, size } = await written();
     const outcomes: boolean[] = [];
     for (const filling of [0, 0xff]) {
@@ -208,7 +208,7 @@ describe('a hard-state file that changed', () => {
 });
 
 describe('a crash at any operation', () => {
-  it('keeps every vote that was promised', async () => {
+  it('keeps every vote that was reported as durable', async () => {
     const { disk, store } = await newStore();
     const images: { disk: SimDisk; promised: number; asked: number }[] = [];
     let promised = 0;

@@ -1,5 +1,6 @@
-// Goal: files that say what cannot be, under true checksums, are damage by name, and an empty leftover takes no sound segment
-// with it. Method: a log on a simulated disk, and one file changed or put beside it (all were found by fuzzing).
+// Goal: files with impossible values but valid checksums are reported as damage, and removing an
+// empty leftover never removes a valid segment. Method: a log on a simulated disk, with one file
+// changed or added (all cases were found by fuzzing).
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -45,12 +46,12 @@ describe('a seal', () => {
     expect(() => decodeSeal(sealWith(at, value), 0, IDENTITY)).toThrow(LogDamage);
   });
 
-  it('without them is read', () => {
+  it('with valid values is decoded', () => {
     expect(decodeSeal(sealWith(40, 7), 0, IDENTITY)).toMatchObject({ prevTerm: 7 });
   });
 });
 
-it('an index whose terms fall is damage, and so is rebuilt', () => {
+it('an index with decreasing terms counts as damage, so it is rebuilt', () => {
   const encoded = (prevTerm: number): Uint8Array => {
     const segment = new Segment(ORIGIN, 200);
     segment.end = position(1, 0);
@@ -87,7 +88,7 @@ async function retainedLog(): Promise<{ disk: SimDisk; base: number; end: number
 }
 
 describe('an empty segment', () => {
-  it('below the log start is cleared away, and the segment at the log start stays', async () => {
+  it('below the log start is removed, and the segment at the log start is kept', async () => {
     const { disk, base, end } = await retainedLog();
     expect(base).toBeGreaterThan(0);
     await put(disk, '00000000000000000000.log', new Uint8Array(0));
@@ -106,7 +107,7 @@ describe('an empty segment', () => {
     await expect(openLog(disk)).rejects.toThrow(LogDamage);
   });
 
-  it('that is named behind the end of the log is damage', async () => {
+  it('whose name is beyond the end of the log is damage', async () => {
     const { disk } = await retainedLog();
     await put(disk, '00000000000000009999.log', new Uint8Array(0));
     await expect(openLog(disk)).rejects.toThrow('is empty, and its name does not match');

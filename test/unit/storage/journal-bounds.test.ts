@@ -1,5 +1,6 @@
-// Goal: a start misses files of the journal that are gone, and never one that a crash could not leave. Method: several logs with
-// one journal and small files, whose `journal-files` is kept; a crash at every operation, and files that are removed behind it.
+// Goal: a restart detects missing journal files, and never rejects a state that a crash could
+// leave. Method: several logs share a journal with small files and a maintained `journal-files`.
+// The test crashes at every operation and removes files afterward.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { replaceFile } from '../../../src/storage/disk/framed-file.ts';
@@ -14,7 +15,7 @@ import { filesIn, holdWrites, JOURNAL, LOGS, Process } from '../../support/journ
 
 const BOUNDED = { fileBytes: 2000, hasBounds: true };
 
-describe('what must be in the journal', () => {
+describe('a journal with bounds', () => {
   let disk: SimDisk;
   let makers: EntryMaker[];
 
@@ -52,7 +53,7 @@ describe('what must be in the journal', () => {
     await expect(startWithout(isLost)).rejects.toThrow(StorageRefused);
   });
 
-  it('starts after a clean stop, and when all that is missing was not needed', async () => {
+  it('starts after a clean shutdown, and when the missing files were not needed', async () => {
     const running = await new Process(disk).start(BOUNDED);
     await appendTo(running, 12);
     await running.stop();
@@ -64,7 +65,7 @@ describe('what must be in the journal', () => {
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([30, 30, 30, 30, 30]);
   });
 
-  it('never refuses what a crash leaves, and loses nothing then', async () => {
+  it('never rejects the state after a crash, and loses nothing', async () => {
     const images: { readonly disk: SimDisk; readonly synced: readonly number[] }[] = [];
     const running = await new Process(disk).start(BOUNDED);
     disk.onOperation(({ path }) => {
@@ -84,7 +85,7 @@ describe('what must be in the journal', () => {
     }
   });
 
-  it('is written anew before anybody relies on it', async () => {
+  it('rewrites the bounds before anything relies on them', async () => {
     // An older version has been at work since.
     await replaceFile(disk, '/data', JOURNAL_FILES, encodeBounds({ from: 70, to: 80 }));
     const running = await new Process(disk).start({ fileBytes: 2000 });
@@ -97,7 +98,7 @@ describe('what must be in the journal', () => {
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([20, 20, 20, 20, 20]);
   });
 
-  it('is true when it is kept from a moment at which a file goes', async () => {
+  it('has correct bounds if it starts keeping them while a file is being removed', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const kept = new Promise<SimDisk>((resolve) => {
       disk.onOperation(({ operation, path }) => {
@@ -110,7 +111,7 @@ describe('what must be in the journal', () => {
     expect(next.logs).toHaveLength(LOGS);
   });
 
-  it('is not known when the file is damaged, and refuses to start without it', async () => {
+  it('ignores a damaged bounds file, but refuses to start without one', async () => {
     const running = await new Process(disk).start(BOUNDED);
     await appendTo(running, 1);
     disk.corrupt(`/data/${JOURNAL_FILES}`, 30);

@@ -1,5 +1,6 @@
-// Goal: whatever happens to a log between the moment it enlists and the moment the journal takes its entries, it ends with the
-// right entries on the disk, and nobody hangs. Method: the write of one log is held up, so that another log has to wait.
+// Goal: whatever happens to a log between enlisting and the journal taking its entries, the right
+// entries end up on disk and nothing hangs. Method: one log's write is held up so that another log
+// has to wait.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { offset, term } from '../../../src/model/ids.ts';
 import { ORIGIN, position } from '../../../src/model/position.ts';
@@ -13,7 +14,7 @@ import type { LogRecorder } from '../../support/log-recorder.ts';
 import { BOOTSTRAP } from '../../support/log-rig.ts';
 import { settle } from '../../support/settle.ts';
 
-describe('a log that waits for the next write of the journal', () => {
+describe('a log that is waiting for the next journal write', () => {
   let disk: SimDisk;
   let running: Process;
   let log: SegmentedLog;
@@ -59,7 +60,7 @@ describe('a log that waits for the next write of the journal', () => {
     return (await new Process(image).start({ count: 2 })).logs[1]!;
   }
 
-  it('takes along what comes meanwhile', async () => {
+  it('includes entries that arrive in the meantime', async () => {
     for (let n = 0; n < 3; n += 1) {
       log.append(maker.batches(1));
       await settle();
@@ -70,7 +71,7 @@ describe('a log that waits for the next write of the journal', () => {
     expect((await afterPowerCut()).lastPosition).toEqual(position(3, 0));
   });
 
-  it('writes a large batch that comes meanwhile to its own files', async () => {
+  it('writes a large batch that arrives in the meantime to its own files', async () => {
     log.append(maker.batches(1));
     log.append(maker.batches(1, { valueBytes: 40_000 }));
     await goOn();
@@ -79,7 +80,7 @@ describe('a log that waits for the next write of the journal', () => {
     expect((await afterPowerCut()).lastPosition).toEqual(position(2, 0));
   });
 
-  it('writes nothing after a cut of all that it had, and goes on later', async () => {
+  it('writes nothing if all its entries are truncated, and continues later', async () => {
     log.append(maker.batches(2));
     log.truncate(ORIGIN);
     await goOn();
@@ -91,7 +92,7 @@ describe('a log that waits for the next write of the journal', () => {
     expect(await next.readEntries(ORIGIN, next.lastPosition)).toEqual(entries);
   });
 
-  it('carries out a reset before the entries behind it', async () => {
+  it('executes a reset before the entries that follow it', async () => {
     log.append(maker.batches(2));
     const base = { position: position(10, 0), term: term(2), configuration: BOOTSTRAP };
     log.reset(base, offset(10), new Uint8Array(0));
@@ -119,7 +120,7 @@ describe('a log that waits for the next write of the journal', () => {
     expect((await afterPowerCut()).lastPosition).toEqual(end);
   });
 
-  it('writes its own files if the write before spoils the journal', async () => {
+  it('writes to its own files if the previous write spoils the journal', async () => {
     log.append(maker.batches(2));
     disk.failNext('write', JOURNAL, 'io');
     disk.failNext('truncate', JOURNAL, 'io');
@@ -129,7 +130,7 @@ describe('a log that waits for the next write of the journal', () => {
     expect((await afterPowerCut()).lastPosition).toEqual(position(2, 0));
   });
 
-  it('fails alone if its listener throws', async () => {
+  it('is the only one to fail if its listener throws', async () => {
     recorder.persisted = () => {
       throw new Error('listener');
     };
@@ -142,7 +143,7 @@ describe('a log that waits for the next write of the journal', () => {
   });
 
   describe('on a full disk', () => {
-    it('waits for room if the disk became full meanwhile', async () => {
+    it('waits for space if the disk filled up in the meantime', async () => {
       log.append(maker.batches(1));
       room.isFull = true;
       await goOn();
@@ -164,7 +165,7 @@ describe('a log that waits for the next write of the journal', () => {
       expect([log.syncedPosition, log.isWaiting]).toEqual([lent.end, true]);
     });
 
-    it('makes the start of a term durable, although a batch comes behind it', async () => {
+    it('makes a term-start marker durable even if a batch follows it', async () => {
       room.isFull = true;
       const start = maker.termStart();
       log.append([start]);

@@ -1,5 +1,5 @@
-// Goal: one failed operation, or two things at the same moment, cost the journal no more than that moment. Method: each
-// test brings about the one order of events that matters, on a simulated disk.
+// Goal: a single failed operation or a race has no lasting effect on the journal. Method: each test
+// forces the one order of events that matters, on a simulated disk.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/position.ts';
@@ -28,7 +28,7 @@ describe('the journal', () => {
     makers = Array.from({ length: LOGS }, () => new EntryMaker());
   });
 
-  it('loses nothing to a power cut in a write over what a file had before', async () => {
+  it('loses nothing to a power failure while it overwrites a reused file', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     const images: { readonly disk: SimDisk; readonly synced: readonly number[] }[] = [];
     let isUsedAgain = false;
@@ -50,7 +50,7 @@ describe('the journal', () => {
     }
   });
 
-  it('makes durable what a killed process had only written', async () => {
+  it('syncs data that a killed process had written but not synced', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     let killed: SimDisk | undefined;
@@ -65,7 +65,7 @@ describe('the journal', () => {
     }
   });
 
-  it('lets partitions be cut and deleted after a fault, and works again', async () => {
+  it('lets partitions be truncated and deleted after an error, and then works again', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     await running.appendToEach(makers);
     disk.failNext('write', JOURNAL, 'io');
@@ -94,7 +94,7 @@ describe('the journal', () => {
       return new Process(after).start();
     }
 
-    it('opens if the logs have had all that was there for a while', async () => {
+    it('opens if the logs settled all its entries a while ago', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -105,7 +105,7 @@ describe('the journal', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([10, 10, 10, 10, 10]);
     });
 
-    it('opens if the logs had that part, and more follows', async () => {
+    it('opens if the logs have settled the damaged part and more writes follow', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -118,14 +118,14 @@ describe('the journal', () => {
       expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([22, 22, 22, 22, 22]);
     });
 
-    it('refuses to start if a log still needs that part', async () => {
+    it('refuses to start if a log still needs the damaged part', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       await expect(startWith(300)).rejects.toThrow(StorageRefused);
     });
   });
 
-  it('is sound after a file could not be opened', async () => {
+  it('is intact after a file could not be opened', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     do await running.appendToEach(makers);
     while (!(await filesIn(disk, JOURNAL)).includes('spare'));
@@ -137,7 +137,7 @@ describe('the journal', () => {
     );
   });
 
-  it('leaves nothing behind at a clean stop, although a file could not be opened', async () => {
+  it('leaves nothing behind at a clean shutdown, even if a file could not be opened', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     do await running.appendToEach(makers);
     while (!(await filesIn(disk, JOURNAL)).includes('spare'));
@@ -147,7 +147,7 @@ describe('the journal', () => {
     expect(await filesIn(disk, JOURNAL)).toEqual([]);
   });
 
-  it('writes with the little room that is left, without making more ahead', async () => {
+  it('writes into the little space that is left, without preallocating', async () => {
     const running = await new Process(disk).start({ count: 1 });
     const ballast = await disk.open('/data/ballast', 'write');
     await ballast.write(0, [new Uint8Array(2000)]);
@@ -159,7 +159,7 @@ describe('the journal', () => {
     expect(next.logs[0]!.lastPosition).toEqual(running.logs[0]!.lastPosition);
   });
 
-  it('asks a log to settle that was opening while a file began', async () => {
+  it('asks a log to settle even if it was opening when a new file was started', async () => {
     const running = await new Process(disk).start({ count: 1 });
     const list = disk.list.bind(disk);
     let release = (): void => {};
@@ -175,7 +175,7 @@ describe('the journal', () => {
     expect(await filesIn(disk, '/data/log-1')).toContain('00000000000000000000.log');
   });
 
-  it('has nothing more of a partition that is deleted while a file begins', async () => {
+  it('keeps nothing of a partition that is deleted while a new file is started', async () => {
     const running = await new Process(disk).start({ fileBytes: 1200 });
     // They fill a file.
     await running.appendToEach(makers);
@@ -195,7 +195,7 @@ describe('the journal', () => {
     expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([3, 0, 2, 2, 2]);
   });
 
-  it('gives a replica that comes back nothing of the one before, although the cut is lost', async () => {
+  it("gives a returning replica none of its predecessor's entries, even if the cut is lost", async () => {
     const running = await new Process(disk).start({ count: 1 });
     await running.appendToEach(makers);
     await running.logs[0]!.close({ isDoomed: true });
@@ -216,7 +216,7 @@ describe('the journal', () => {
     expect(next.logs[0]!.lastPosition).toEqual(position(0, 0));
   });
 
-  it('gets rid of a file after its name could not be synced', async () => {
+  it('removes a file whose name could not be synced', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     let isFaulty = true;
     disk.onOperation(({ operation, path }) => {
@@ -229,7 +229,7 @@ describe('the journal', () => {
     expect((await filesIn(disk, JOURNAL)).length).toBeLessThan(5);
   });
 
-  it('takes the spare file while another one becomes unused', async () => {
+  it('reuses the spare file while another file becomes unused', async () => {
     const warnings: string[] = [];
     const logger = { ...SILENT, warn: (event: string) => void warnings.push(event) };
     const running = await new Process(disk).start({ fileBytes: 2000, count: 3, logger });
@@ -283,7 +283,7 @@ describe('the journal', () => {
     expect(log.base.position).toEqual(end);
   });
 
-  it('removes a file that several partitions leave at the same moment', async () => {
+  it('removes a file that several partitions release at the same time', async () => {
     await (await new Process(disk).start()).appendToEach(makers);
     const running = await new Process(disk.clone('process')).start({ count: 2 });
     const [first] = await filesIn(running.disk, JOURNAL);
@@ -293,7 +293,7 @@ describe('the journal', () => {
     expect(await filesIn(running.disk, JOURNAL)).not.toContain(first);
   });
 
-  describe('with much in it of logs that are not open yet', () => {
+  describe('with many entries of logs that are not open yet', () => {
     /** A start after a crash. Only the first log is open. The last one has little, and the others have much. */
     async function startWithMuch(): Promise<{ running: Process; writes: () => number }> {
       await (await new Process(disk).start()).appendToEach(makers);
@@ -309,7 +309,7 @@ describe('the journal', () => {
       return { running, writes: () => writes };
     }
 
-    it('leaves that where it is', async () => {
+    it('does not copy those entries', async () => {
       const { running, writes } = await startWithMuch();
       expect(writes()).toBeLessThan(100);
       await running.stop();
@@ -317,7 +317,7 @@ describe('the journal', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([282, 82, 82, 82, 2]);
     });
 
-    it('takes small writes again when it has forgotten those that nobody opens', async () => {
+    it('accepts small writes again after forgetting the logs that are never opened', async () => {
       const { running, writes } = await startWithMuch();
       await running.journal.forgetAllBut(({ partition }) => partition === 0);
       const count = writes();
@@ -328,7 +328,7 @@ describe('the journal', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(284, 0));
     });
 
-    it('takes small writes again when these logs have settled', async () => {
+    it('accepts small writes again once those logs have settled', async () => {
       const { running, writes } = await startWithMuch();
       while (running.logs.length < LOGS - 1) await running.openNext();
       running.later(10_000);

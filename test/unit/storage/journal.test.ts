@@ -1,6 +1,6 @@
-// Goal: what the journal acknowledged is there at the next start, whatever a crash or a fault did; and what was cut or
-// forgotten never comes back. Method: several logs on a simulated disk with one journal; crash.test.ts and log-model.test.ts
-// look at every disk operation and at random ones.
+// Goal: everything that the journal acknowledged survives any crash or fault, and truncated or
+// forgotten entries never reappear. Method: several logs share one journal on a simulated disk.
+// crash.test.ts and log-model.test.ts cover every disk operation and random operations.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { position } from '../../../src/model/position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -48,7 +48,7 @@ describe('the journal', () => {
     }
   });
 
-  it('leaves nothing behind at a clean stop', async () => {
+  it('leaves nothing behind at a clean shutdown', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     expect(await filesIn(disk, JOURNAL)).toHaveLength(1);
@@ -58,7 +58,7 @@ describe('the journal', () => {
     for (const log of next.logs) expect(log.lastPosition).toEqual(position(2, 0));
   });
 
-  it('writes nothing for a log whose files are deleted next', async () => {
+  it('writes nothing for a log whose files are about to be deleted', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     const paths: string[] = [];
@@ -78,7 +78,7 @@ describe('the journal', () => {
     expect(await sizeOf(disk, '/data/log-0/00000000000000000000.log')).toBeGreaterThan(100);
   });
 
-  it('has room made for later writes, which a start takes for no damage', async () => {
+  it('preallocates space for later writes, which a restart does not treat as damage', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     const [name] = await filesIn(disk, JOURNAL);
@@ -94,7 +94,7 @@ describe('the journal', () => {
     expect(await sizeOf(after, `${JOURNAL}/${name}`)).toBeLessThan(size);
   });
 
-  it('leaves no room at the end of a file that is complete', async () => {
+  it('leaves no preallocated space at the end of a complete file', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     await running.appendToEach(makers);
     const [name] = await filesIn(disk, JOURNAL);
@@ -133,7 +133,7 @@ describe('the journal', () => {
       return { running, writes, go };
     }
 
-    it('takes more, which waits for the next time', async () => {
+    it('accepts more entries, which wait for the next settle', async () => {
       const { running, writes, go } = await writeBeside();
       go();
       await settle();
@@ -146,7 +146,7 @@ describe('the journal', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(20, 0));
     });
 
-    it('loses nothing when that fails, and says so', async () => {
+    it('loses nothing when that write fails, and reports the failure', async () => {
       disk.failNext('write', '.log', 'io');
       const { running, go } = await writeBeside();
       const [recorder] = running.recorders;
@@ -160,13 +160,13 @@ describe('the journal', () => {
     });
   });
 
-  it('removes files when all logs have what is in them', async () => {
+  it('removes files once all logs have settled their entries', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     for (let round = 0; round < 20; round += 1) await running.appendToEach(makers);
     expect((await filesIn(disk, JOURNAL)).length).toBeLessThan(5);
   });
 
-  it('uses its files again, and leaves none at a clean stop', async () => {
+  it('reuses its files, and leaves none at a clean shutdown', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const made = new Set<string>();
     let renames = 0;
@@ -184,7 +184,7 @@ describe('the journal', () => {
     expect(await filesIn(disk, JOURNAL)).toEqual([]);
   });
 
-  it('goes on when a complete file cannot be cut', async () => {
+  it('continues when a complete file cannot be truncated', async () => {
     disk.failAll('truncate', JOURNAL, 'io');
     const running = await new Process(disk).start({ fileBytes: 2000 });
     for (let round = 0; round < 9; round += 1) await running.appendToEach(makers);
@@ -192,7 +192,7 @@ describe('the journal', () => {
     for (const log of next.logs) expect(log.lastPosition).toEqual(position(18, 0));
   });
 
-  it('is shown by the dump, which knows damage from what follows the last write', async () => {
+  it('is shown by the dump, which distinguishes damage from the data after the last write', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     for (let round = 0; round < 30; round += 1) await running.appendToEach(makers);
     const lines: string[] = [];
@@ -224,7 +224,7 @@ describe('the journal', () => {
     }
   });
 
-  it('keeps what nobody asked for yet, however many files come and go', async () => {
+  it('keeps the entries of unopened logs, however often its files rotate', async () => {
     await (await new Process(disk).start()).appendToEach(makers);
     const next = await new Process(disk.clone('process')).start({ fileBytes: 2000, count: 2 });
     for (let round = 0; round < 20; round += 1) await next.appendToEach(makers);
@@ -244,7 +244,7 @@ describe('the journal', () => {
     expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it('gives a later log of the partition nothing of the one before', async () => {
+  it("gives a partition's later log none of the previous log's entries", async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     await running.journal.forget(encodePartitionIdentity(idOf(1)));
@@ -255,7 +255,7 @@ describe('the journal', () => {
     expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([2, 0, 2, 2, 2]);
   });
 
-  it('tells a log that has lost entries from before', async () => {
+  it('detects a log that has lost the entries before the journaled ones', async () => {
     const running = await new Process(disk).start({ fileBytes: 1400 });
     // They fill a file, which goes when the logs have written their own.
     for (let round = 0; round < 2; round += 1) await running.appendToEach(makers);
@@ -288,7 +288,7 @@ describe('the journal', () => {
   });
 
   it.each(['write', 'sync'] as const)(
-    'goes on in another file after a failed %s, and the logs miss nothing',
+    'continues in another file after a failed %s, and the logs lose nothing',
     async (what) => {
       const running = await new Process(disk).start();
       await running.appendToEach(makers);

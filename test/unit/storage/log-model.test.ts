@@ -1,5 +1,6 @@
-// Goal: no sequence of operations leaves the log in another state than the model says. Method: random sequences, with
-// clean restarts and crashes of process and power in between, against the history that LogRig keeps.
+// Goal: after any sequence of operations, the log matches the model. Method: random sequences
+// interleaved with clean restarts, process crashes and power failures, compared with the history
+// that LogRig keeps.
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -78,7 +79,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('random operations', { timeout: 60_000 }, () => {
-  it('and crashes leave what the model says', async () => {
+  it('and crashes leave a log that matches the model', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { minLength: 5, maxLength: 40 }),

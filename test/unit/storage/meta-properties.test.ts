@@ -1,4 +1,5 @@
-// Goal: a data directory is formatted once, says whose it is, and anything else is refused in one sentence.
+// Goal: a data directory is formatted once and identifies its broker, and anything else is rejected
+// with a one-sentence reason.
 import { describe, expect, it } from 'vitest';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -39,7 +40,7 @@ async function put(disk: SimDisk, path: string, bytes: Uint8Array): Promise<void
 }
 
 describe('meta.properties', () => {
-  it('is what was formatted, and so is the hard state', async () => {
+  it('is read back as formatted, and so is the hard state', async () => {
     const disk = new SimDisk();
     await formatDirectory(disk, '/data', META);
     expect(await readMetaProperties(disk, '/data')).toEqual(META);
@@ -47,7 +48,7 @@ describe('meta.properties', () => {
     await store.close();
   });
 
-  it('can be read by people', () => {
+  it('is human-readable', () => {
     expect(new TextDecoder().decode(encodeMeta(META))).toMatchInlineSnapshot(`
       "#flotilla data directory; do not edit
       version=1
@@ -61,7 +62,7 @@ describe('meta.properties', () => {
     `);
   });
 
-  it('refuses a directory that is formatted, or has something else in it', async () => {
+  it('rejects a directory that is already formatted or is not empty', async () => {
     const disk = new SimDisk();
     await formatDirectory(disk, '/data', META);
     await expect(formatDirectory(disk, '/data', META)).rejects.toThrow('is already formatted');
@@ -74,7 +75,7 @@ describe('meta.properties', () => {
     await formatDirectory(disk, '/home', META);
   });
 
-  it('refuses addresses that it could not read back', async () => {
+  it('rejects addresses that it could not parse back', async () => {
     const disk = new SimDisk();
     for (const host of ['', 'a b', 'a,b', 'a@b', 'a\nb']) {
       const voters = [{ ...META.voters[0]!, host }];
@@ -84,7 +85,7 @@ describe('meta.properties', () => {
     }
   });
 
-  it('refuses votes without a name', async () => {
+  it('is not recreated in a directory that has votes', async () => {
     const disk = new SimDisk();
     await formatDirectory(disk, '/data', META);
     const store = await openHardStateStore({ disk, path: '/data/hard-state', logger: SILENT });
@@ -95,7 +96,7 @@ describe('meta.properties', () => {
     await expect(formatDirectory(disk, '/data', META)).rejects.toThrow('has votes of a broker');
   });
 
-  it('says what to do when the directory is not formatted, and when it is newer', async () => {
+  it('says what to do when the directory is not formatted or has a newer format', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(
@@ -105,7 +106,7 @@ describe('meta.properties', () => {
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 6');
   });
 
-  it('finds every flipped bit and every cut', () => {
+  it('detects every flipped bit and every truncation', () => {
     const bytes = encodeMeta(META);
     for (let at = 0; at < bytes.length; at += 1) {
       for (const bit of [1, 16, 128]) {
@@ -119,7 +120,7 @@ describe('meta.properties', () => {
     }
   });
 
-  it('is there whole, or not at all, after a crash at any moment of a format', async () => {
+  it('is either complete or absent after a crash at any point of formatting', async () => {
     const disk = new SimDisk();
     const images: SimDisk[] = [];
     disk.onOperation(() => {

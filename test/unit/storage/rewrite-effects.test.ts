@@ -127,7 +127,7 @@ describe('after a crash, damage in a copy that is the last segment', () => {
     return { disk, log, openDamaged, size: disk.fileAt(FIRST)!.size };
   }
 
-  it('is not taken for a torn write', async () => {
+  it('is not mistaken for a torn write', async () => {
     const { openDamaged, size } = await compacted();
     for (let at = size - 11_000; at > 0; at -= 40_000) {
       await expect(openDamaged(at)).rejects.toThrow(LogDamage);
@@ -162,7 +162,7 @@ describe('the result of a rewrite', () => {
     ]);
   });
 
-  it('is discarded if the pass is cancelled', async () => {
+  it('is discarded if the pass is canceled', async () => {
     const { disk, log } = await filled(1 << 21, 100, 10_000);
     await log.rewriter.closeOpen();
     await turnsOfTimers(1);

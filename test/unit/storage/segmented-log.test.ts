@@ -1,5 +1,5 @@
-// Goal: how the log uses its disk: what goes out in one write, when segments roll and go, what a failure does, and that
-// readers who race with changes get the truth or nothing.
+// Goal: how the log uses its disk: what goes into one write, when segments are rolled and deleted,
+// what a failure does, and that reads racing with changes get correct data or none.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
@@ -71,7 +71,7 @@ describe('writes', () => {
     expect(recorder.persistedCalls).toEqual([{ position: position(256, 0), term: 1 }]);
   });
 
-  it('what comes during a sync goes out together with the next', async () => {
+  it('entries that arrive during a sync are batched into the next one', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk);
     log.append(maker.batches(1));
@@ -86,7 +86,7 @@ describe('writes', () => {
     expect(seen.map((line) => line.split(' ')[0])).toEqual(['write', 'sync', 'write', 'sync']);
   });
 
-  it('a segment rolls by size, never without an offset in it, and one large batch fits any', async () => {
+  it('a segment rolls by size, but never before it has an offset, and always accepts one large batch', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk, {
       settings: { ...SETTINGS, segmentBytes: 600 },
@@ -149,7 +149,7 @@ describe('the newest entries', () => {
     return neededDisk;
   }
 
-  it('leave the memory once they are written, if the budget asked for them too early', async () => {
+  it('are evicted once they are written, if the budget asked for them too early', async () => {
     const cacheBudget = new CacheBudget(1);
     const { log, recorder, maker } = await open(new SimDisk(), { cacheBudget });
     log.append(maker.batches(1));
@@ -162,7 +162,7 @@ describe('the newest entries', () => {
     expect(cacheBudget.bytes).toBe(0);
   });
 
-  it('leave the memory at once while followers get them before the files do', async () => {
+  it('are evicted immediately while followers get them before the files do', async () => {
     const cacheBudget = new CacheBudget(1_000_000);
     const { log, recorder, maker } = await open(new SimDisk(), {
       tailCacheBytes: 2000,
@@ -218,7 +218,7 @@ describe('a disk that fails', () => {
     });
   }
 
-  it('at a sync leaves pages that only look clean; the next start writes them anew', async () => {
+  it('at a sync leaves pages that only look clean, and the next start rewrites them', async () => {
     const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
@@ -277,7 +277,7 @@ describe('a full disk', () => {
     return rig;
   }
 
-  it('that has room again gets what was waiting, in its order', async () => {
+  it('gets the waiting writes in order once it has space again', async () => {
     const rig = await fullRig();
     rig.append(rig.maker.batches(2));
     rig.disk.isFull = false;
@@ -289,7 +289,7 @@ describe('a full disk', () => {
     expect(rig.log.lastPosition).toEqual(position(10, 0));
   });
 
-  it('keeps nobody from closing the log, which has then all that was synced', async () => {
+  it('does not block closing the log, which keeps everything that was synced', async () => {
     const rig = await fullRig();
     await rig.log.close();
     rig.disk.isFull = false;
@@ -381,7 +381,7 @@ describe('retention', () => {
     expect(rig.log.logStartOffset).toBe(12);
   });
 
-  it('leaves a log with a state machine alone', async () => {
+  it('skips a log with a state machine', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk, { hasStateMachine: true });
     log.append(maker.batches(3));
@@ -391,7 +391,7 @@ describe('retention', () => {
     expect(log.logStartOffset).toBe(0);
   });
 
-  it('is never in the way of a reader: it gets all, or is told that it is gone', async () => {
+  it('never disturbs a reader, which gets either all its data or a "gone" error', async () => {
     const rig = await sixSegments();
     await rig.log.close();
     await rig.reopen({ tailCacheBytes: 0 });
@@ -453,7 +453,7 @@ function withOpen(disk: SimDisk, slow: SlowReads): Disk {
 }
 
 describe('a read that races', () => {
-  it('with a truncation and new entries in the same place gets old or new, never a mixture', async () => {
+  it('with a truncation and new entries at the same position gets old or new entries, never a mixture', async () => {
     const disk = new SimDisk();
     const slow = new SlowReads(disk);
     const { log, recorder, maker } = await open(withOpen(disk, slow), { tailCacheBytes: 0 });
@@ -475,7 +475,7 @@ describe('a read that races', () => {
     expect(await doomed).toEqual([first[2], ...second]);
   });
 
-  it('with a reset is told that the entries are gone', async () => {
+  it('with a reset gets a "gone" error', async () => {
     const disk = new SimDisk();
     const slow = new SlowReads(disk);
     const { log, recorder, maker } = await open(withOpen(disk, slow), { tailCacheBytes: 0 });
@@ -529,7 +529,7 @@ describe('a read that races', () => {
   });
 });
 
-it('names a boundary in the segment of a place, so that a start need not read those before it', async () => {
+it('finds a boundary within the segment of a position, so that a start need not read earlier segments', async () => {
   const rig = await new LogRig(new SimDisk()).open();
   rig.append(rig.maker.batches(12, { valueBytes: 400 }));
   await rig.recorder.synced();
@@ -545,7 +545,7 @@ it('names a boundary in the segment of a place, so that a start need not read th
   }
 });
 
-it('has an index for each segment after a clean stop, also where a crash had cost it', async () => {
+it('has an index for each segment after a clean shutdown, even if a crash had lost one', async () => {
   const rig = await new LogRig(new SimDisk()).open();
   rig.append(rig.maker.batches(12, { valueBytes: 400 }));
   await rig.recorder.synced();
@@ -558,7 +558,7 @@ it('has an index for each segment after a clean stop, also where a crash had cos
   expect(await rig.disk.list(DIRECTORY)).toEqual(before);
 });
 
-describe('index seams', () => {
+describe('index boundaries', () => {
   it('fetching on from any offset, with any limit, gives every batch once and in order', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     for (let i = 0; i < 60; i += 1) {

@@ -1,4 +1,5 @@
-// Goal: what the logs of a broker share keeps its bounds: syncs at once, open files, and bytes in memory.
+// Goal: the resources that a broker's logs share stay within their limits: concurrent syncs, open
+// files, and bytes in memory.
 import { describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { CacheBudget } from '../../../src/storage/reading/cache-budget.ts';
@@ -7,7 +8,7 @@ import { ReadHandles } from '../../../src/storage/reading/read-handles.ts';
 import { FAKE_CLOCK } from '../../support/log-rig.ts';
 
 describe('FlushScheduler', () => {
-  it('runs so many at once, first in, first out', async () => {
+  it('limits the number of concurrent tasks and runs them first in, first out', async () => {
     const scheduler = new FlushScheduler(2);
     const running: (() => void)[] = [];
     const started: number[] = [];
@@ -34,7 +35,7 @@ describe('FlushScheduler', () => {
     expect(started).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('goes on after a task that failed, and times each of them', async () => {
+  it('continues after a failed task, and times every task', async () => {
     let nowMs = 0;
     const seen: number[] = [];
     const clock = { ...FAKE_CLOCK, monotonic: () => nowMs };
@@ -54,7 +55,7 @@ describe('FlushScheduler', () => {
 });
 
 describe('ReadHandles', () => {
-  it('keeps files open up to its bound, and opens again what it forgot', async () => {
+  it('keeps files open up to its limit, and reopens evicted ones', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/d');
     for (const name of ['a', 'b', 'c']) {
@@ -92,7 +93,7 @@ describe('ReadHandles', () => {
 });
 
 describe('CacheBudget', () => {
-  it('takes from whoever was not used for a while', () => {
+  it('releases the cache of members that have been idle for a while', () => {
     const budget = new CacheBudget(100);
     const [idle, busy] = [{ release: () => 5 }, { release: () => 0 }];
     budget.update(idle, 40);
@@ -106,7 +107,7 @@ describe('CacheBudget', () => {
     expect(budget.bytes).toBe(5);
   });
 
-  it('asks a member that could not give up all again only when it says that it can', () => {
+  it('asks a member that could not release everything again only after it signals that it can', () => {
     const budget = new CacheBudget(100);
     let [asked, keeps] = [0, 10];
     const members = Array.from({ length: 1000 }, () => ({
@@ -122,7 +123,7 @@ describe('CacheBudget', () => {
     expect([asked, budget.bytes]).toEqual([1990, 100]);
   });
 
-  it('takes from whoever was used longest ago, as much as it can give up', () => {
+  it('releases as much as possible from the least recently used member', () => {
     const budget = new CacheBudget(100);
     const released: string[] = [];
     const member = (name: string, keeps: number) => ({

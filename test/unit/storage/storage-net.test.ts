@@ -1,5 +1,6 @@
-// Goal: no crash, fault or damage makes the storage lose what it reported durable, or serve what was not written. Method: a
-// few lives of each subject of test/storage-net; `npm run storage-net` looks at as many as one likes.
+// Goal: no crash, fault or damage makes the storage lose data that it reported as durable, or serve
+// data that was not written. Method: a few runs of each subject in test/storage-net. `npm run
+// storage-net` runs any number of them.
 import { beforeAll, describe, expect, it } from 'vitest';
 import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
 import { Figures } from '../../storage-net/figures.ts';
@@ -11,7 +12,7 @@ const IMAGES = 120;
 
 beforeAll(() => useNativeCrc32c(SILENT));
 
-describe('a random life of the storage', () => {
+describe('a random run of the storage', () => {
   it.each(Object.entries(SUBJECTS))('%s', { timeout: 120_000 }, async (name, subject) => {
     const figures = new Figures(IMAGES);
     for (let seed = 1; !figures.isEnough; seed += 1) {

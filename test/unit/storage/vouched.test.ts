@@ -1,5 +1,6 @@
-// Goal: what was acknowledged is missed when it is damaged or gone, also the last write of a quiet log, its newest file
-// and all of its files. Method: logs on a simulated disk lose power, bytes and files; then they open again.
+// Goal: damage to or loss of acknowledged data is detected, including the last write of an idle
+// log, its newest file, and all of its files. Method: logs on a simulated disk lose power, bytes
+// and files, and are then reopened.
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import { position } from '../../../src/model/position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -23,7 +24,7 @@ async function namesIn(disk: SimDisk, directory = DIRECTORY): Promise<string[]> 
   return (await disk.list(directory)).map(({ name }) => name);
 }
 
-describe('a log that took what the journal had in one write', () => {
+describe('a log that settled its journaled entries in one write', () => {
   let disk: SimDisk;
 
   beforeEach(async () => {
@@ -48,7 +49,7 @@ describe('a log that took what the journal had in one write', () => {
     return disk.clone('power', { data: 'synced' });
   }
 
-  it('misses a flipped bit anywhere in it, but for the last entry', async () => {
+  it('detects a flipped bit anywhere in that write, except in the last entry', async () => {
     const after = await quietLog();
     const path = `/data/log-0/${FIRST}`;
     const size = await sizeOf(after, path);
@@ -61,7 +62,7 @@ describe('a log that took what the journal had in one write', () => {
     }
   });
 
-  it('opens whole after a torn write, with what the journal still has', async () => {
+  it('recovers completely from a torn write, using the entries that the journal still has', async () => {
     const running = await new Process(disk).start();
     const maker = new EntryMaker();
     const [log, recorder] = [running.logs[0]!, running.recorders[0]!];
@@ -99,7 +100,7 @@ describe('a log that took what the journal had in one write', () => {
   });
 });
 
-describe('a segment that is gone', () => {
+describe('a missing segment', () => {
   async function severalSegments(options = {}): Promise<{ rig: LogRig; segments: string[] }> {
     const rig = await new LogRig(new SimDisk()).open(options);
     for (let round = 0; round < 9; round += 1) {
@@ -111,7 +112,7 @@ describe('a segment that is gone', () => {
     return { rig, segments };
   }
 
-  it('is missed after a power cut, whichever it is', async () => {
+  it('is detected after a power failure, whichever segment it is', async () => {
     const { rig, segments } = await severalSegments();
     for (const name of segments) {
       const disk = rig.disk.clone('power', { data: 'synced' });
@@ -120,7 +121,7 @@ describe('a segment that is gone', () => {
     }
   });
 
-  it('is missed with all others, and with the start of the log', async () => {
+  it('is detected when all other segments and the log start are missing too', async () => {
     const { rig, segments } = await severalSegments();
     const disk = rig.disk.clone('power', { data: 'synced' });
     for (const name of segments) await disk.remove(`${DIRECTORY}/${name}`);
@@ -143,14 +144,14 @@ describe('a segment that is gone', () => {
     for (const image of images) await openLog(image);
   });
 
-  it('of a directory that an older version may have used since is not named', async () => {
+  it('is not tracked with a newest- file in a directory that an older version may use', async () => {
     const { rig } = await severalSegments({ mayBeOlder: true });
     expect((await namesIn(rig.disk)).filter((name) => name.startsWith('newest-'))).toEqual([]);
   });
 });
 
 describe('a damaged segment', () => {
-  it('in which a snapshot ends is not taken for a rest', async () => {
+  it('in which a snapshot ends is not mistaken for a leftover', async () => {
     const rig = await new LogRig(new SimDisk()).open({ mayBeOlder: true });
     await rig.log.close();
     await rig.reopen({ settings: { ...SMALL, segmentBytes: 1 << 20 } });
@@ -164,7 +165,7 @@ describe('a damaged segment', () => {
     await expect(openLog(disk)).rejects.toBeInstanceOf(LogDamage);
   });
 
-  it('of which nothing can be read is kept beside the log, and the log says so', async () => {
+  it('that is completely unreadable is kept next to the log, with a warning', async () => {
     const rig = await new LogRig(new SimDisk()).open({ mayBeOlder: true });
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
@@ -178,7 +179,7 @@ describe('a damaged segment', () => {
     expect(await namesIn(disk)).toEqual([`${FIRST}.unreadable`, 'log-start']);
   });
 
-  it('that was sealed and has lost its end is not what its index says', async () => {
+  it('that was closed and has lost its end is detected despite its index', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(9, { valueBytes: 400 }));
     await rig.recorder.synced();

@@ -1,5 +1,5 @@
-// Goal: files that somebody may need are never deleted. Method: the looks of several starts at one simulated disk, which changes
-// in between.
+// Goal: files that may still be needed are never deleted. Method: the checks of several starts on
+// one simulated disk, which changes in between.
 import { expect, it } from 'vitest';
 import { Leftovers } from '../../../../src/host/files/leftovers.ts';
 import { PartitionDirectories } from '../../../../src/host/files/partition-directory.ts';
@@ -12,7 +12,7 @@ import { SILENT } from '../../../support/log-entries.ts';
 const UNKNOWN = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
 const WANTED = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABQ'), partition: 0 };
 
-it('spares an unknown partition whose topic has the name of a wanted one that is not open yet', async () => {
+it('keeps an unknown partition whose topic has the same name as an assigned one that is not open yet', async () => {
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const directories = new PartitionDirectories(disk, '/data');
@@ -32,7 +32,7 @@ it('spares an unknown partition whose topic has the name of a wanted one that is
   expect(await look()).toEqual([]);
 });
 
-it('spares a copy of a partition of the first release, which did not write down the topic', async () => {
+it('keeps a copy of a partition from the first release, which did not record the topic name', async () => {
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const modules = { disk, logger: SILENT, hasTakenPart: () => true };

@@ -1,5 +1,6 @@
-// Goal: a directory is only ever used by the topic that it belongs to, and a deletion that a crash cuts short is finished,
-// never half believed. Method: the simulated disk; a crash image at every operation of a deletion and of a preparation.
+// Goal: a directory is only ever used by the topic that owns it, and a deletion interrupted by a
+// crash is finished rather than left half done. Method: a simulated disk, with a crash image at
+// every operation of a deletion and of a preparation.
 import { describe, expect, test } from 'vitest';
 import {
   deletePartitionDirectory,
@@ -54,7 +55,7 @@ async function imagesOf(disk: SimDisk, work: () => Promise<unknown>): Promise<Si
 }
 
 describe('the directory of a partition', () => {
-  test('is kept for its own topic, however often it is prepared, also over a power cut', async () => {
+  test('is kept for its topic however often it is prepared, even across a power failure', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, OLD);
     disk.crash('power', { data: 'synced', entries: 'synced' });
@@ -65,7 +66,7 @@ describe('the directory of a partition', () => {
     ]);
   });
 
-  test('of another topic with the same name is put aside, never opened and never deleted', async () => {
+  test('is moved aside, never opened or deleted, if it belongs to another topic with the same name', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     expect(await namesIn(disk, DIRECTORY)).toEqual(['partition.metadata']);
@@ -76,7 +77,7 @@ describe('the directory of a partition', () => {
     expect(await namesIn(disk, DATA)).toContain(stray);
   });
 
-  test('is deleted with all that is in it, but not on behalf of another topic', async () => {
+  test('is deleted with all its contents, but not on behalf of another topic', async () => {
     const disk = await diskWithPartition();
     await deletePartitionDirectory(disk, DIRECTORY, NEW);
     expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
@@ -85,7 +86,7 @@ describe('the directory of a partition', () => {
     await deletePartitionDirectory(disk, DIRECTORY, OLD);
   });
 
-  test('is whole or gone after a crash at any moment of its deletion, and the next start finishes it', async () => {
+  test('is intact or gone after a crash at any point of its deletion, and the next start finishes the deletion', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => deletePartitionDirectory(disk, DIRECTORY, OLD));
     expect(images.length).toBeGreaterThan(12);
@@ -99,7 +100,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('never shows an old log to a new topic after a crash at any moment of its preparation', async () => {
+  test('never exposes an old log to a new topic after a crash at any point of its preparation', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
     for (const image of images) {
@@ -109,7 +110,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('that was put aside comes back when its topic is wanted again, as when metadata is replayed', async () => {
+  test('is restored after being moved aside when its topic is needed again, as during a metadata replay', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, NEW);
@@ -118,7 +119,7 @@ describe('the directory of a partition', () => {
     expect(await namesIn(disk, DIRECTORY)).toContain('00000000000000000000.log');
   });
 
-  test('comes back after a crash at any moment of being put aside', async () => {
+  test('is restored after a crash at any point of being moved aside', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
     for (const image of images) {
@@ -128,14 +129,14 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('is deleted also while it is put aside', async () => {
+  test('can be deleted while it is moved aside', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, OLD);
     expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
   });
 
-  test('of a topic with the longest legal name can be put aside and deleted: no file name is longer than 255 bytes', async () => {
+  test('can be moved aside and deleted with the longest legal topic name, without exceeding 255 bytes per file name', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory(DATA);
     const longest = partitionDirectory(DATA, 'x'.repeat(249), 0);
@@ -153,7 +154,7 @@ describe('the directory of a partition', () => {
   });
 });
 
-describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', () => {
+describe('on a case-insensitive file system, as on macOS and Windows', () => {
   const ORDERS = { topic: 'Orders', id: OLD };
   const orders = { topic: 'orders', id: NEW };
 
@@ -171,7 +172,7 @@ describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', ()
     return { disk, blind: new CaseBlindDisk(disk) };
   }
 
-  test('each topic has a directory of its own and finds it again, whichever is opened first', async () => {
+  test('each topic gets its own directory and finds it again, whichever is opened first', async () => {
     for (const both of [
       [ORDERS, orders],
       [orders, ORDERS],
@@ -190,7 +191,7 @@ describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', ()
     }
   });
 
-  test('the deletion of one leaves the other, which stays where it is', async () => {
+  test("deleting one topic leaves the other's directory in place", async () => {
     const { disk, blind } = await emptyDisk();
     const directories = new PartitionDirectories(blind, DATA);
     await directories.prepare(ORDERS.topic, ORDERS.id);
@@ -202,7 +203,7 @@ describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', ()
     expect(await namesIn(disk, DATA)).toEqual([]);
   });
 
-  test('no crash at any moment gives one the directory of the other', async () => {
+  test("a crash at any point never gives one topic the other's directory", async () => {
     const { disk, blind } = await emptyDisk();
     const directories = new PartitionDirectories(blind, DATA);
     const images = await imagesOf(disk, async () => {
@@ -220,7 +221,7 @@ describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', ()
     }
   });
 
-  test('a directory of the first release, which does not say the name of its topic, stays with it', async () => {
+  test('a directory from the first release, which does not record the topic name, stays with its topic', async () => {
     const { blind } = await emptyDisk();
     await blind.makeDirectory(`${DATA}/Orders-0`);
     const file = await blind.open(`${DATA}/Orders-0/partition.metadata`, 'write');
@@ -231,7 +232,7 @@ describe('where Orders-0 and orders-0 are one name, as on macOS and Windows', ()
     expect((await directories.prepare('Orders', OLD)).path).toBe(`${DATA}/Orders-0`);
   });
 
-  test('a topic that is made again under the very same name has its usual directory', async () => {
+  test('a topic that is recreated with exactly the same name gets its usual directory', async () => {
     const { blind } = await emptyDisk();
     const directories = new PartitionDirectories(blind, DATA);
     await directories.prepare('Orders', OLD);

@@ -1,4 +1,5 @@
-// Goal: a data directory knows every state that it has told of itself, and an older copy of it does not.
+// Goal: a data directory recognizes every state that it has announced, and an older copy of it does
+// not.
 import { describe, expect, test } from 'vitest';
 import { StartHistory, type SeenStart } from '../../../../src/host/files/start-history.ts';
 import { nodeId, uuid } from '../../../../src/model/ids.ts';
@@ -29,7 +30,7 @@ function open(disk: SimDisk): Promise<StartHistory> {
 }
 
 describe('a data directory', () => {
-  test('knows all its starts and marks, also after a power cut', async () => {
+  test('knows all its starts and marks, even after a power failure', async () => {
     const disk = await newDisk();
     const told = [];
     for (let start = 1; start <= 3; start += 1) {
@@ -46,7 +47,7 @@ describe('a data directory', () => {
     expect(told.filter((mark) => !history.knows(mark))).toEqual([]);
   });
 
-  test('that was copied knows nothing of what came after the copy, whatever it goes on with', async () => {
+  test('that is a copy never recognizes marks from after the copy, however it continues', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const before = await history.markTime();
@@ -58,7 +59,7 @@ describe('a data directory', () => {
     expect([before, after, next].map((mark) => copy.knows(mark))).toEqual([true, false, false]);
   });
 
-  test('is asked for a start so long ago that it is forgotten: it is believed', async () => {
+  test('treats a start that is too old to be remembered as known', async () => {
     const disk = await newDisk();
     const first = await (await open(disk)).now();
     for (let start = 2; start < 300; start += 1) await (await open(disk)).now();
@@ -67,7 +68,7 @@ describe('a data directory', () => {
     expect(disk.fileAt('/data/starts')!.size).toBeLessThan(12_000);
   });
 
-  test('tells nothing while its disk is full, and has used up no start when there is room again', async () => {
+  test('announces no start while its disk is full, and skips no start number once there is space', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     disk.isFull = true;
@@ -79,7 +80,7 @@ describe('a data directory', () => {
     expect((await history.now()).start).toBe(1);
   });
 
-  test('that is outdated stays so', async () => {
+  test('stays outdated once it is marked as outdated', async () => {
     const disk = await newDisk();
     await (await open(disk)).markOutdated(PEER);
     disk.crash('power');
@@ -87,8 +88,8 @@ describe('a data directory', () => {
   });
 });
 
-describe('what is remembered of another broker', () => {
-  test('is the newest that it told, also after a power cut', async () => {
+describe('the mark remembered for another broker', () => {
+  test('is the newest one that it sent, even after a power failure', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     void history.remember(PEER, { ...SEEN, mark: 2 });
@@ -97,7 +98,7 @@ describe('what is remembered of another broker', () => {
     expect((await open(disk)).seenOf(PEER)).toEqual(SEEN);
   });
 
-  test('counts on a full disk too, and is stored with the next change', async () => {
+  test('is kept in memory on a full disk and stored with the next change', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const { start } = await history.now();
@@ -110,7 +111,7 @@ describe('what is remembered of another broker', () => {
     expect([next.seenOf(PEER), (await next.now()).start]).toEqual([SEEN, start + 1]);
   });
 
-  test('costs no write when nothing is new', async () => {
+  test('is not written again when it has not changed', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     await history.remember(PEER, SEEN);
@@ -121,7 +122,7 @@ describe('what is remembered of another broker', () => {
   });
 });
 
-test('whatever bit of the file is flipped, it is refused as damaged', async () => {
+test('a file with any bit flipped is rejected as damaged', async () => {
   const disk = await newDisk();
   const history = await open(disk);
   await history.now();

@@ -1,5 +1,5 @@
-// Goal: an operator hears of an address at which nobody reaches a broker, and of no other. Method: hosts that are connected, and
-// what they have been told of each other's addresses; virtual minutes pass.
+// Goal: operators are warned about unreachable broker addresses, and only about those. Method:
+// connected hosts that are given each other's addresses, running for minutes of virtual time.
 import { expect, test } from 'vitest';
 import type { Host } from '../../../../src/host/host.ts';
 import { introduce, replicaIdOf, startHost } from '../../../support/host-rig.ts';
@@ -37,11 +37,11 @@ function isConnected(host: Host, id: number): boolean {
   return host.peers.isConnected(replicaIdOf(id).nodeId);
 }
 
-test('right addresses are no reason to worry, whoever has called whom', async () => {
+test('correct addresses are not reported, whichever broker dialed', async () => {
   expect(await unansweredWith(() => PEER_PORT)).toEqual([[], [], []]);
 });
 
-test('an address at which nobody reaches a broker is known to all, also to that broker', async () => {
+test('an unreachable address is reported by all brokers, including its owner', async () => {
   const wrong = ['1@broker-1:9999'];
   const isFirst = (id: number): number => (id === 1 ? WRONG_PORT : PEER_PORT);
   expect(await unansweredWith(isFirst)).toEqual([wrong, wrong, wrong]);

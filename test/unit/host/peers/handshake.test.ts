@@ -1,5 +1,6 @@
-// Goal: nobody is listened to before both sides know each other, and whoever is refused is told why in one sentence.
-// Method: two sides on a simulated network; for what no broker would say, a bare connection that the test plays.
+// Goal: no message is processed before both sides have accepted each other, and a rejected peer
+// gets the reason in one sentence. Method: two sides on a simulated network, and a scripted raw
+// connection for input that no broker would send.
 import { describe, expect, test } from 'vitest';
 import { decodeHello, encodeHello, type Hello } from '../../../../src/host/peers/peer-hello.ts';
 import { askAt } from '../../../../src/host/peers/identity-check.ts';
@@ -53,7 +54,7 @@ async function outcomeOf(work: Promise<void>): Promise<string> {
 }
 
 describe('two brokers that know each other', () => {
-  test('are connected, each to whom it believes, and both are told once', async () => {
+  test('connect to the expected peer, and both are notified once', async () => {
     await play({}, async ({ dialer, listener, clock }) => {
       expect(await outcomeOf(dialer.dial(2))).toBe('open');
       await sleep(clock, 10);
@@ -63,7 +64,7 @@ describe('two brokers that know each other', () => {
     });
   });
 
-  test('lose nothing of what one says before the other has stored its identity', async () => {
+  test('lose nothing that one sends before the other has stored its identity', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       simulation.disk(hostOf(1)).stall(300);
       const dialed = dialer.dial(2);
@@ -77,7 +78,7 @@ describe('two brokers that know each other', () => {
 });
 
 describe('two brokers in one process, as in a test', () => {
-  test('are connected although the process stood still for longer than a greeting may take', async () => {
+  test('connect even if the process was paused for longer than the handshake timeout', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const dialed = outcomeOf(dialer.dial(2));
       await sleep(clock, 1);
@@ -90,7 +91,7 @@ describe('two brokers in one process, as in a test', () => {
   });
 });
 
-describe('a broker is refused', () => {
+describe('a broker is rejected', () => {
   test.each<[string, Changes, RegExp]>([
     [
       'of another cluster',
@@ -102,7 +103,7 @@ describe('a broker is refused', () => {
       { dialer: { directoryId: idOf('D', 9) } },
       /broker 1 has data directory D0+9A, but .* was wiped or replaced/,
     ],
-  ])('%s: both sides say why', async (_, changes, reason) => {
+  ])('%s: both sides report the reason', async (_, changes, reason) => {
     await play(changes, async ({ dialer, listener }) => {
       expect(await outcomeOf(dialer.dial(2))).toMatch(reason);
       expect(listener.refusals).toEqual([expect.stringMatching(reason)]);
@@ -110,7 +111,7 @@ describe('a broker is refused', () => {
     });
   });
 
-  test('that the metadata does not name', async () => {
+  test('if it is not in the metadata', async () => {
     await play({}, async ({ simulation, listener }) => {
       const stranger = await PeerSide.start(simulation, helloOf(7));
       stranger.linkTo(2);
@@ -121,7 +122,7 @@ describe('a broker is refused', () => {
     });
   });
 
-  test('whose certificate names no host of the cluster: only certificates of brokers get in', async () => {
+  test('if its certificate names no host of the cluster', async () => {
     await play({}, async ({ simulation, dialer }) => {
       for (const [id, host] of [
         [3, hostOf(1)],
@@ -140,7 +141,7 @@ describe('a broker is refused', () => {
     });
   });
 
-  test('that answers at the address of another one', async () => {
+  test("if it answers at another broker's address", async () => {
     await play({}, async ({ dialer, listener, clock }) => {
       dialer.linkTo(3);
       expect(await outcomeOf(dialer.dial(3, 2))).toBe(
@@ -152,7 +153,7 @@ describe('a broker is refused', () => {
     });
   });
 
-  test('but one that only asks is not remembered, so it locks nobody out', async () => {
+  test('but a probe is not remembered, so it cannot lock out another broker', async () => {
     await play({}, async ({ clock, dialer, listener }) => {
       const wrong = helloOf(1, { formatId: idOf('F', 99) });
       const answer = await askAt({ host: hostOf(2), port: PEER_PORT }, wrong, {
@@ -166,14 +167,14 @@ describe('a broker is refused', () => {
     });
   });
 
-  test('that was formatted with the id of a broker that works, which must not be replaced', async () => {
+  test('if it was formatted with the id of a running broker, which must not be replaced', async () => {
     await play({ dialer: { directoryId: idOf('D', 9) } }, async ({ dialer, listener }) => {
       listener.atWork = { reason: 'broker 1 is already running', cause: 'runs-already' };
       expect(await outcomeOf(dialer.dial(2))).toMatch(/broker 1 is already running$/);
     });
   });
 
-  test('that was formatted again with the same ids, by whoever met it before', async () => {
+  test('by peers that met it before, if it was reformatted with the same ids', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       expect(await outcomeOf(dialer.dial(2))).toBe('open');
       await sleep(clock, 10);
@@ -187,10 +188,10 @@ describe('a broker is refused', () => {
   });
 });
 
-describe('each broker says what it has seen of the other', () => {
+describe('each broker sends the last start that it has seen of the other', () => {
   const START = { start: 9, startId: idOf('F', 9), mark: 0 };
 
-  test('and one that is told of a start that its directory does not know refuses itself', async () => {
+  test('and a broker whose directory does not know that start excludes itself', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -204,7 +205,7 @@ describe('each broker says what it has seen of the other', () => {
     });
   });
 
-  test('but what was seen before it was formatted again is another matter', async () => {
+  test('but a start from before the directory was reformatted is ignored', async () => {
     await play({}, async ({ simulation, listener }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -216,7 +217,7 @@ describe('each broker says what it has seen of the other', () => {
     });
   });
 
-  test('behind the fields that the first release reads, which skips the rest', () => {
+  test('after the fields that the first release reads, so that release skips it', () => {
     const start = { ...START, start: 1 };
     const more = { start, sinceMs: 5, seen: { formatId: idOf('F', 1), ...start } };
     for (const client of [undefined, { host: 'client', port: 5 }]) {
@@ -230,13 +231,13 @@ describe('each broker says what it has seen of the other', () => {
     }
   });
 
-  test('with the user that the certificate of a passed client names', () => {
+  test("along with the user named in a tunneled client's certificate", () => {
     const hello = helloOf(1, { client: { host: 'client', port: 5, certifiedName: 'CN=Zoë' } });
     expect(decodeHello(encodeHello({ kind: 'hello', hello }))).toEqual({ kind: 'hello', hello });
   });
 });
 
-describe('whoever is no broker', () => {
+describe('a connection that is not from a broker', () => {
   /** Says what it likes; gives the reason for which the connection ended, and what was answered. */
   async function raw(
     { simulation, clock }: Sides,
@@ -279,7 +280,7 @@ describe('whoever is no broker', () => {
     });
   });
 
-  test('and floods behind its hello is not read from, and never reaches the link', async () => {
+  test('is not read from when it floods data after its hello, and never reaches the link', async () => {
     await play({}, async (sides) => {
       const { ended, answers } = await raw(sides, (connection) => {
         connection.send([encodeHello({ kind: 'hello', hello: helloOf(1) })]);

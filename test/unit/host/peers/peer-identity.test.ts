@@ -1,4 +1,5 @@
-// Goal: a broker whose disk was wiped is never taken for the one it was, also after a restart of those who knew it.
+// Goal: a broker whose disk was wiped is never mistaken for its former self, even after its peers
+// restart.
 import { describe, expect, test } from 'vitest';
 import { encodeIdentities, PeerIdentities } from '../../../../src/host/peers/peer-identity.ts';
 import { nodeId, uuid } from '../../../../src/model/ids.ts';
@@ -20,7 +21,7 @@ async function diskWithData(): Promise<SimDisk> {
 }
 
 describe('the identities of the other brokers', () => {
-  test('a first meeting is believed, and remembered over a power cut', async () => {
+  test('a broker is trusted on first contact, and remembered across a power failure', async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     expect(identities.faultOf(KNOWN)).toBeUndefined();
@@ -31,7 +32,7 @@ describe('the identities of the other brokers', () => {
     expect(reopened.faultOf(FORMATTED_AGAIN)).toMatch(/different data directory .* may not vote/);
   });
 
-  test('a disk that fails once fails only once, and nothing counts as stored before it is', async () => {
+  test('a disk error fails only one write, and nothing counts as stored until it is', async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     disk.failNext('syncDirectory', '/data', 'io');
@@ -42,14 +43,14 @@ describe('the identities of the other brokers', () => {
     expect(reopened.faultOf(FORMATTED_AGAIN)).toMatch(/may not vote/);
   });
 
-  test('every legal node id is remembered, the greatest too', async () => {
+  test('every legal node id is remembered, including the greatest', async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     await identities.remember({ ...KNOWN, nodeId: nodeId(0x7fff_ffff) });
     await expect(PeerIdentities.open(disk, '/data')).resolves.toBeDefined();
   });
 
-  test('the same ids on a directory that was formatted again are refused in one sentence', async () => {
+  test('the same ids on a reformatted directory are rejected with a one-sentence reason', async () => {
     const identities = await PeerIdentities.open(await diskWithData(), '/data');
     await identities.remember(KNOWN);
     expect(identities.faultOf(FORMATTED_AGAIN)).toBe(
@@ -59,7 +60,7 @@ describe('the identities of the other brokers', () => {
     );
   });
 
-  test('a damaged file is an error, not a clean slate', async () => {
+  test('a damaged file is an error and is not treated as empty', async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     await identities.remember(KNOWN);
@@ -69,7 +70,7 @@ describe('the identities of the other brokers', () => {
     await expect(PeerIdentities.open(disk, '/data')).rejects.toThrow(/peers is damaged/);
   });
 
-  test('whatever bit of it is flipped, it is refused as damaged', async () => {
+  test('a file with any bit flipped is rejected as damaged', async () => {
     const disk = await diskWithData();
     await (await PeerIdentities.open(disk, '/data')).remember(KNOWN);
     const size = disk.fileAt('/data/peers')!.size;
@@ -80,7 +81,7 @@ describe('the identities of the other brokers', () => {
     }
   });
 
-  test('a file of the first format, which has no checksum, is read and written anew with one', async () => {
+  test('a file in the first format, which has no checksum, is read and rewritten with one', async () => {
     const disk = await diskWithData();
     const row = `${KNOWN.nodeId} ${KNOWN.directoryId} ${KNOWN.formatId}`;
     const file = await disk.open('/data/peers', 'write');

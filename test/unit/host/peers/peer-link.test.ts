@@ -1,5 +1,6 @@
-// Goal: what is said in one turn leaves together, nothing queues without bound, and a lost connection comes back.
-// Method: links of two brokers over a simulated network; each item travels as its id, so that frames can be read off.
+// Goal: items sent in one turn go out together, all queues are bounded, and a lost connection is
+// reestablished. Method: the links of two brokers on a simulated network, with each item encoded as
+// its id so that frames are easy to inspect.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../../src/model/ids.ts';
 import type { PeerItem } from '../../../../src/host/wire/peer-item.ts';
@@ -45,8 +46,8 @@ async function opened({ clock, link, listener }: Pair): Promise<void> {
   await until(clock, () => link.isOpen && listener.links.get(nodeId(1))!.isOpen);
 }
 
-describe('what is sent', () => {
-  test('in one turn leaves as one frame, in order; the next turn is another frame', async () => {
+describe('outgoing items', () => {
+  test('sent in one turn go out as one frame, in order, and the next turn gets another frame', async () => {
     await play(async (pair) => {
       await opened(pair);
       for (const id of [1, 2, 3]) pair.link.send(requestItem(id));
@@ -58,7 +59,7 @@ describe('what is sent', () => {
     });
   });
 
-  test('is split where a frame would grow beyond its bound; a larger item goes alone', async () => {
+  test('are split across frames at the size limit, and a larger item is sent alone', async () => {
     await play(async (pair) => {
       await opened(pair);
       const sizes = [400, 600, 1, 2000, 1, 999];
@@ -68,7 +69,7 @@ describe('what is sent', () => {
     });
   });
 
-  test('and is longer than the peer takes is dropped alone; the connection goes on', async () => {
+  test("that exceed the peer's frame limit are dropped individually, and the connection stays open", async () => {
     await play(async (pair) => {
       const link = pair.dialer.linkTo(2, { frameBytesMax: FRAME_BYTES_MAX, wholeBytesMax: 2 });
       await opened({ ...pair, link });
@@ -82,7 +83,7 @@ describe('what is sent', () => {
     });
   });
 
-  test('without a connection is dropped and counted, not queued', async () => {
+  test('are dropped and counted, not queued, while there is no connection', async () => {
     await play(async (pair) => {
       expect(pair.link.send(requestItem(1))).toBe(false);
       await opened(pair);
@@ -92,7 +93,7 @@ describe('what is sent', () => {
     });
   });
 
-  test('is dropped while the peer reads nothing, and flows again afterwards', async () => {
+  test('are dropped while the peer is not reading, and flow again afterward', async () => {
     await play(async (pair) => {
       await opened(pair);
       pair.simulation.network.stall(hostOf(1), hostOf(2), 1000);
@@ -113,8 +114,8 @@ describe('what is sent', () => {
   });
 });
 
-describe('a bound', () => {
-  test('holds within one turn, too: what is not in a frame yet counts', async () => {
+describe('the buffer limit', () => {
+  test('also applies within one turn, to items that are not in a frame yet', async () => {
     await play(async (pair) => {
       await opened(pair);
       const sent = Array.from({ length: 20 }, (_, id) => pair.link.send(requestItem(id, 1000)));
@@ -130,7 +131,7 @@ describe('a bound', () => {
     });
   });
 
-  test('leaves room for what nobody says again, and beyond that the connection ends', async () => {
+  test('leaves extra space for items that are never resent, beyond which the connection is closed', async () => {
     await play(async (pair) => {
       await opened(pair);
       const send = (item: (id: number, bytes: number) => PeerItem): number =>
@@ -148,8 +149,8 @@ describe('a bound', () => {
   });
 });
 
-describe('who dials', () => {
-  test('is the broker with the lower id; the other one does it when it is not called', async () => {
+describe('the dialer', () => {
+  test('is the broker with the lower id, but the other one dials if it gets no connection', async () => {
     await play(async ({ clock, dialer, listener }) => {
       const link = dialer.linkTo(2, { address: () => undefined });
       await dialer.listen();
@@ -183,8 +184,8 @@ describe('who dials', () => {
   });
 });
 
-describe('the pulse of a peer', () => {
-  test('is felt while it says something, and not once it is dead, though its connection looks open', async () => {
+describe('the liveness check', () => {
+  test('succeeds while the peer is sending, and fails once it is dead even though the connection looks open', async () => {
     await play(async (pair) => {
       await opened(pair);
       const back = pair.listener.links.get(nodeId(1))!;
@@ -209,7 +210,7 @@ describe('the pulse of a peer', () => {
 });
 
 describe('a lost connection', () => {
-  test('is told once on both sides, and comes back by itself', async () => {
+  test('is reported once on both sides and reestablished automatically', async () => {
     await play(async (pair) => {
       await opened(pair);
       pair.simulation.network.reset(hostOf(1), hostOf(2));
@@ -226,7 +227,7 @@ describe('a lost connection', () => {
     });
   });
 
-  test('takes what was not sent yet with it: it does not turn up on the next one', async () => {
+  test('discards its unsent items, which do not appear on the next connection', async () => {
     await play(async (pair) => {
       await opened(pair);
       pair.link.send(requestItem(1));
@@ -238,7 +239,7 @@ describe('a lost connection', () => {
     });
   });
 
-  test('that a newer one replaces counts as lost: whoever waits for answers on it must hear of that', async () => {
+  test('is also reported when a newer one replaces it, so that pending requests fail', async () => {
     await play(async (pair) => {
       await opened(pair);
       await pair.dialer.dial(2);
@@ -256,7 +257,7 @@ describe('a lost connection', () => {
     });
   });
 
-  test('is tried again with growing pauses up to the greatest, and its reason is logged once', async () => {
+  test('is retried with backoff up to the maximum, and its reason is logged once', async () => {
     await play(async (pair) => {
       const attempts: number[] = [];
       await pair.simulation.network
@@ -276,7 +277,7 @@ describe('a lost connection', () => {
     });
   });
 
-  test('of a link that was stopped stays lost', async () => {
+  test('is not reestablished after the link was stopped', async () => {
     await play(async (pair) => {
       await opened(pair);
       pair.link.send(requestItem(7));
@@ -288,7 +289,7 @@ describe('a lost connection', () => {
     });
   });
 
-  test('is found by its silence, and an idle connection is not taken for one', async () => {
+  test('is detected by its silence, and an idle connection is not mistaken for one', async () => {
     await play(async (pair) => {
       await opened(pair);
       const back = pair.listener.links.get(nodeId(1))!;

@@ -1,4 +1,5 @@
-// Goal: only a broker that has to end ends. Method: hosts on a simulated network, with addresses that are wrong.
+// Goal: a broker exits only if it must not take part in the cluster. Method: hosts on a simulated
+// network, with wrong addresses.
 import { expect, test } from 'vitest';
 import { encodeHello } from '../../../../src/host/peers/peer-hello.ts';
 import { askAt } from '../../../../src/host/peers/identity-check.ts';
@@ -9,7 +10,7 @@ import { helloOf, hostOf, PEER_PORT } from '../../../support/peer-rig.ts';
 import { DATA, introduce, replicaIdOf, startHost } from '../../../support/host-rig.ts';
 import { simulatedWorld, sleep } from '../../../support/worlds.ts';
 
-test('a broker that is told its own address as that of another one calls itself, and goes on', async () => {
+test('a broker that is given its own address for a peer connects to itself and keeps running', async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const host = await startHost(simulation, 1);

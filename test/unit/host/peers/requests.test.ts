@@ -1,5 +1,5 @@
-// Goal: a forwarded request ends exactly once, and with the truth: answered, certainly not carried out, or unknown.
-// Method: virtual time, with a `send` that the test plays.
+// Goal: a forwarded request completes exactly once, with the correct outcome: answered, definitely
+// not executed, or unknown. Method: virtual time and a fake `send`.
 import { describe, expect, test } from 'vitest';
 import { ForwardedRequests } from '../../../../src/host/peers/requests.ts';
 import type { PeerRequest, PeerResponse } from '../../../../src/host/wire/peer-item.ts';
@@ -33,7 +33,7 @@ function answer(id: number, value: number): PeerResponse {
 }
 
 describe('a forwarded request', () => {
-  test('leaves no timer behind when it has ended, however it did', async () => {
+  test('leaves no timer behind, however it ends', async () => {
     const { clock, run } = simulatedWorld();
     let timers = 0;
     const counting: Clock = {
@@ -69,7 +69,7 @@ describe('a forwarded request', () => {
     await run(() => Promise.all(all));
   });
 
-  test('gets the answer with its id, in whatever order answers come', async () => {
+  test('gets the response with its id, regardless of response order', async () => {
     const { requests, sent, forward, run } = rig();
     const all = [forward(), forward(), forward()];
     expect(new Set(sent.map(({ id }) => id)).size).toBe(3);
@@ -78,7 +78,7 @@ describe('a forwarded request', () => {
     expect(await run(() => Promise.all(all))).toEqual(expected);
   });
 
-  test('is unknown when its time is over, not a moment earlier; a late answer changes nothing', async () => {
+  test('has an unknown outcome exactly when it times out, and a late response changes nothing', async () => {
     const { requests, sent, forward, run, clock } = rig();
     let outcome = 'none yet';
     void forward(PEER, 500).then((name) => (outcome = name));
@@ -90,7 +90,7 @@ describe('a forwarded request', () => {
     expect(outcome).toBe('REQUEST_TIMED_OUT');
   });
 
-  test('is unknown when the connection ends, and only those to that broker are', async () => {
+  test('has an unknown outcome when the connection closes, while requests to other brokers are unaffected', async () => {
     const { requests, sent, forward, run } = rig();
     const lost = forward(PEER);
     const kept = forward(nodeId(3));
@@ -100,14 +100,14 @@ describe('a forwarded request', () => {
     expect(await run(() => kept)).toBe('answer 9');
   });
 
-  test('that never left is certainly not carried out, and says so at once', async () => {
+  test('fails immediately as not executed if it could not be sent', async () => {
     const { requests, run } = rig();
     const work = requests.forward(PEER, BODY, 1000, () => false);
     await expect(run(() => work)).rejects.toMatchObject({ errorName: 'LEADER_NOT_AVAILABLE' });
     requests.disconnected(PEER);
   });
 
-  test('beyond the bound is refused, and there is room again after an answer', async () => {
+  test('is rejected above the limit, and accepted again after a response', async () => {
     const { requests, sent, forward, run } = rig(2);
     const first = forward();
     void forward();

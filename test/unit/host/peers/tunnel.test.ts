@@ -1,5 +1,5 @@
-// Goal: a client's bytes go through a tunnel whole and in order, and both ends learn when and why it ends. Method: two sides of
-// the greeting on a simulated network.
+// Goal: a client's bytes pass through a tunnel complete and in order, and both ends learn when and
+// why it closes. Method: both sides of the handshake on a simulated network.
 import { expect, test } from 'vitest';
 import { encodeHello, type Hello } from '../../../../src/host/peers/peer-hello.ts';
 import type { Tunnel } from '../../../../src/host/peers/tunnel.ts';
@@ -56,7 +56,7 @@ async function play(script: (sides: Sides) => Promise<void>, near: Partial<Hello
 
 const bytes = (text: string): Uint8Array[] => [new TextEncoder().encode(text)];
 
-test('carries bytes both ways, also those sent before it was open, and says whose they are', async () => {
+test('carries bytes both ways, including those sent before it opened, and identifies the client', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel, opened } = open();
     expect(tunnel.send(bytes('early'))).toBe(false);
@@ -70,7 +70,7 @@ test('carries bytes both ways, also those sent before it was open, and says whos
   });
 });
 
-test('tells the other end why it is closed, and with which code', async () => {
+test('passes the close reason and code to the other end', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel, opened } = open();
     await opened;
@@ -86,7 +86,7 @@ test('tells the other end why it is closed, and with which code', async () => {
   });
 });
 
-test('asks the other end to answer what it has and to end', async () => {
+test('asks the other end to finish its requests and close', async () => {
   await play(async ({ clock, events, open }) => {
     const { tunnel, opened } = open();
     await opened;
@@ -97,7 +97,7 @@ test('asks the other end to answer what it has and to end', async () => {
   });
 });
 
-test('ends with the link between the two, on both sides', async () => {
+test('closes on both sides when the link between the brokers does', async () => {
   await play(async ({ clock, events, near, far, arrived, open }) => {
     await open().opened;
     await until(clock, () => arrived.length === 1);
@@ -111,7 +111,7 @@ test('ends with the link between the two, on both sides', async () => {
   });
 });
 
-test('that is closed while it is opened never comes to be', async () => {
+test('never opens if it is closed while opening', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel } = open();
     tunnel.close('the client disconnected');
@@ -124,7 +124,7 @@ test('that is closed while it is opened never comes to be', async () => {
   });
 });
 
-test('beyond the most that a broker takes is refused, until one has ended', async () => {
+test("is rejected above the broker's tunnel limit until another one closes", async () => {
   await play(async ({ clock, arrived, events, open }) => {
     const [first] = [open(), open()];
     await until(clock, () => arrived.length === 2);
@@ -135,7 +135,7 @@ test('beyond the most that a broker takes is refused, until one has ended', asyn
   });
 });
 
-test('of a stranger is refused, and leaves nothing behind', async () => {
+test('from an unknown broker is rejected and leaves nothing behind', async () => {
   const stranger = { clusterId: uuid('XXXXXXXXXXXXXXXXXXXXXA') };
   await play(async ({ arrived, far, open }) => {
     await expect(open().opened).rejects.toThrow(/belongs to cluster/);
@@ -143,7 +143,7 @@ test('of a stranger is refused, and leaves nothing behind', async () => {
   }, stranger);
 });
 
-test('that is never confirmed gives its place back', async () => {
+test('releases its slot if it is never confirmed', async () => {
   await play(async ({ clock, near, far, arrived, open }) => {
     for (let i = 0; i < 2; i += 1) {
       const connection = await near.network.connect({ host: hostOf(2), port: PEER_PORT });

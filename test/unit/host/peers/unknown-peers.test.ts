@@ -1,5 +1,6 @@
-// Goal: a guest can bring news of the cluster, and nothing else: no vote, no requests, no place for ever.
-// Method: the book of guests alone, with links that only count; then the greeting of whole hosts.
+// Goal: an unknown peer can deliver cluster metadata and nothing else: its votes and requests are
+// ignored, and it cannot stay connected forever. Method: UnknownPeers alone with stub links, then
+// the handshake between whole hosts.
 import { describe, expect, test } from 'vitest';
 import { encodeBeat } from '../../../../src/host/wire/beats-wire.ts';
 import { UnknownPeers, type Guide } from '../../../../src/host/peers/unknown-peers.ts';
@@ -27,8 +28,8 @@ function guestsOf(guide: () => Guide | undefined): {
   return { unknownPeers: new UnknownPeers({ clock, guide, makeLink }), clock, simulation, stopped };
 }
 
-describe('a guest', () => {
-  test('is let in while this broker follows nobody, and not by a broker without that partition', () => {
+describe('an unknown peer', () => {
+  test('is accepted while this broker follows no leader, but not by a broker without a metadata replica', () => {
     let guide: Guide | undefined;
     const { unknownPeers } = guestsOf(() => guide);
     expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
@@ -39,7 +40,7 @@ describe('a guest', () => {
     expect(unknownPeers.mayCome(nodeId(2))).toBe(true);
   });
 
-  test('finds no place beside eight others', () => {
+  test('is rejected when eight others are connected', () => {
     const { unknownPeers, stopped } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
     for (let id = 11; id <= 18; id += 1) unknownPeers.welcome(nodeId(id));
     expect(unknownPeers.mayCome(nodeId(19))).toBe(false);
@@ -50,7 +51,7 @@ describe('a guest', () => {
     expect(stopped).toHaveLength(8);
   });
 
-  test('stays for some seconds, and longer only as the leader', async () => {
+  test('stays connected for a few seconds, and longer only if it is the leader', async () => {
     const { unknownPeers, clock, simulation, stopped } = guestsOf(() => ({
       id: GUIDE,
       leader: nodeId(11),
@@ -64,7 +65,7 @@ describe('a guest', () => {
     await simulation.run(work());
   });
 
-  test('brings what a leader or a candidate says in that partition, and never an answer', () => {
+  test('may send leader and candidate requests for the metadata partition, but never responses', () => {
     const { unknownPeers } = guestsOf(() => ({ id: GUIDE, leader: undefined }));
     const say = (kind: Message['kind'], id = GUIDE): boolean =>
       unknownPeers.mayBring({ kind: 'raft', id, message: { kind } as Message });
@@ -90,7 +91,7 @@ describe('a guest', () => {
   });
 });
 
-test('a stranger wins no vote for a broker without a majority, and a broker that leads refuses it', async () => {
+test("an unknown peer's vote cannot elect a broker without a majority, and a leader rejects its connection", async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const lonely = await startHost(simulation, 1, {}, GUIDE);

@@ -1,5 +1,5 @@
-// Goal: what one broker says reaches the other as it was said, and damaged frames are refused, never believed.
-// Method: every kind of item there and back; every truncation and every flipped byte of a frame.
+// Goal: items reach the other broker unchanged, and damaged frames are always rejected. Method: a
+// round trip of every kind of item, then every truncation and every flipped byte of a frame.
 import { describe, expect, test, vi } from 'vitest';
 import { MalformedBytes } from '../../../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
@@ -226,7 +226,7 @@ function plain(value: unknown): unknown {
 describe('the frames between brokers', () => {
   test.each(
     ITEMS.map((item) => [item.kind === 'raft' ? item.message.kind : item.kind, item] as const),
-  )('%s goes there and back', (_, item) => {
+  )('%s survives a round trip', (_, item) => {
     expect(plain(decodePeerFrame(frameOf([item])))).toEqual(plain([item]));
   });
 
@@ -234,7 +234,7 @@ describe('the frames between brokers', () => {
     expect(plain(decodePeerFrame(frameOf(ITEMS)))).toEqual(plain(ITEMS));
   });
 
-  test('items behind the usual ones find their payloads, and the usual ones are read once', () => {
+  test('items after the fast-path items get their payloads, and the fast-path items are read once', () => {
     const frame = frameOf([...USUAL, ANSWER, ...ITEMS]);
     const decode = vi.spyOn(flotilla.peer.v1.GroupMessage, 'decode');
     expect(plain(decodePeerFrame(frame))).toEqual(plain([...USUAL, ANSWER, ...ITEMS]));
@@ -242,7 +242,7 @@ describe('the frames between brokers', () => {
     decode.mockRestore();
   });
 
-  test('every truncation is refused with a typed error', () => {
+  test('every truncation is rejected with a typed error', () => {
     const frame = frameOf(ITEMS);
     for (let length = 0; length < frame.length; length += 1) {
       expect(() => decodePeerFrame(frame.subarray(0, length)), `${length} bytes`).toThrow(
@@ -251,7 +251,7 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('every flipped byte of a replicated batch or its header is refused with a typed error', () => {
+  test('every flipped byte of a replicated batch or its header is rejected with a typed error', () => {
     const frame = frameOf([ITEMS[2]!]);
     for (let at = 0; at < frame.length; at += 1) {
       const damaged = frame.slice();
@@ -260,7 +260,7 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('a gap goes there and back, and must span offsets and end where a batch can', () => {
+  test('a gap survives a round trip, and must span offsets and end at a valid batch boundary', () => {
     expect(plain(decodePeerFrame(frameOf([WITH_GAP])))).toEqual(plain([WITH_GAP]));
     for (const end of [START, position(50, 1)]) {
       const gap: LogEntry = { kind: 'gap', prev: START, end, term: term(6) };
@@ -269,12 +269,12 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('bytes that belong to nothing are refused', () => {
+  test('payload bytes that belong to no item are rejected', () => {
     const frame = join([frameOf(ITEMS), Uint8Array.of(0)]);
     expect(() => decodePeerFrame(frame)).toThrow(/belong to nothing/);
   });
 
-  test('are written by hand as the generated code writes them', () => {
+  test('are encoded identically by the hand-written and the generated code', () => {
     for (const items of [USUAL, [ANSWER], [WITH_GAP], [...USUAL, ANSWER, ...ITEMS]]) {
       const frame = frameOf(items);
       const { header, payload } = splitFrame(frame);
@@ -283,7 +283,7 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('mean the same to both readers, whatever byte of the header is changed', () => {
+  test('are decoded identically by both readers, whichever header byte is changed', () => {
     const frame = frameOf([...USUAL, ANSWER]);
     const { payload } = splitFrame(frame);
     const header = frame.subarray(8, frame.length - payload.length);
@@ -318,7 +318,7 @@ function outcomeOf(frame: Uint8Array): unknown {
   }
 }
 
-test('a frame has room for more leaderships than a function takes arguments', () => {
+test('a frame can hold more leadership rows than the argument limit of a function call', () => {
   const row = { id: GROUP, term: term(4), leader: nodeId(1), inSync: [nodeId(1)] };
   const rows = Array.from({ length: 150_000 }, () => row);
   const [item] = decodePeerFrame(join(encodePeerFrame([{ kind: 'leadership', rows }])));

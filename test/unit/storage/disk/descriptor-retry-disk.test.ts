@@ -1,5 +1,5 @@
-// Goal: what could not be opened for lack of a file descriptor is tried again, and nothing else is.
-// Method: a simulated disk with faults; timers fire as soon as nothing else is left to do.
+// Goal: operations that fail for lack of a file descriptor are retried, and no others. Method: a
+// simulated disk with faults, and timers that fire as soon as there is nothing else to do.
 import { expect, test } from 'vitest';
 import { SimDisk } from '../../../../src/sim/disk.ts';
 import { DescriptorRetryDisk } from '../../../../src/storage/disk/descriptor-retry-disk.ts';
@@ -22,13 +22,13 @@ test('a file opens as soon as there is a descriptor for it', async () => {
   expect(disk.obstacle).toBeUndefined();
 });
 
-test('other faults are told at once', async () => {
+test('other errors are reported immediately', async () => {
   const { under, disk } = rig();
   under.failNext('open', '/file', 'not-permitted');
   await expect(disk.open('/file', 'write')).rejects.toThrow('not-permitted');
 });
 
-test('nothing waits once the broker stops', async () => {
+test('nothing is retried once the broker is stopping', async () => {
   const { under, disk } = rig();
   under.failAll('syncDirectory', '/', 'too-many-files');
   const synced = disk.syncDirectory('/');

@@ -1,5 +1,5 @@
-// Goal: on a full disk there is room for what frees some, and only for that; once there is enough, everybody has it again.
-// Method: a reserve on a simulated disk, whose free room the test decides on.
+// Goal: on a full disk, only operations that free space (remedies) can write, and all can once
+// enough is free. Method: a reserve on a simulated disk whose free space the test controls.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
@@ -48,7 +48,7 @@ describe('a reserve', () => {
     return disk.fileAt(PATH)?.size;
   }
 
-  it('is made after the start, bit by bit, and takes real blocks', async () => {
+  it('is created gradually after startup and occupies real blocks', async () => {
     await open(3 << 20);
     expect(sizeNow()).toBeUndefined();
     await seconds(1);
@@ -60,7 +60,7 @@ describe('a reserve', () => {
     expect(new Set(bytes).size).toBe(256);
   });
 
-  it('is given up for a remedy that finds no room, whatever step of it that is', async () => {
+  it('is released for a remedy that runs out of space at any step', async () => {
     const reserve = await open();
     await seconds(1);
     disk.isFull = true;
@@ -72,7 +72,7 @@ describe('a reserve', () => {
     await expect(more).rejects.toMatchObject({ kind: 'no-space' });
   });
 
-  it('is there for two remedies at the same moment', async () => {
+  it('serves two concurrent remedies', async () => {
     const reserve = await open();
     await seconds(1);
     disk.isFull = true;
@@ -82,7 +82,7 @@ describe('a reserve', () => {
     await Promise.all(remedies);
   });
 
-  it('is made again when twice as much is free, and not before', async () => {
+  it('is recreated only when twice its size is free', async () => {
     await writeBallast(2 * BYTES);
     const reserve = await open();
     await seconds(1);
@@ -98,7 +98,7 @@ describe('a reserve', () => {
     expect(timesFull).toBe(1);
   });
 
-  it('does not take the last room of a disk that it finds nearly full', async () => {
+  it('does not use up the last space of a nearly full disk', async () => {
     await writeBallast(BYTES + 5000);
     disk.isFull = true;
     await disk.remove(BALLAST);
@@ -107,7 +107,7 @@ describe('a reserve', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([false, undefined]);
   });
 
-  it('says to the next process that the disk was full', async () => {
+  it('tells the next process that the disk was full', async () => {
     await (await open()).close();
     const first = await open();
     await seconds(1);
@@ -121,7 +121,7 @@ describe('a reserve', () => {
     expect(second.isFull).toBe(false);
   });
 
-  it('that a power cut left empty says nothing', async () => {
+  it('that was left empty by a power failure does not signal a full disk', async () => {
     await open();
     await seconds(1);
     const after = disk.clone('power', { data: 'synced', entries: 'made' });
@@ -130,7 +130,7 @@ describe('a reserve', () => {
     expect((await open()).isFull).toBe(false);
   });
 
-  it('stays full when the system says that there is room, and there is none', async () => {
+  it('keeps reporting a full disk when the system reports free space that is not there', async () => {
     const reserve = await open();
     await seconds(1);
     await reserve.giveUp();
@@ -139,7 +139,7 @@ describe('a reserve', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('gives up what a remedy needs while it is made again', async () => {
+  it('can be released for a remedy while it is being recreated', async () => {
     const reserve = await open();
     await reserve.giveUp();
     const looked = seconds(1);
@@ -148,7 +148,7 @@ describe('a reserve', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('of another size is made so, and with 0 there is none', async () => {
+  it('is resized when its setting changes, and removed when the setting is 0', async () => {
     await (await open()).close();
     await open();
     await seconds(1);

@@ -1,5 +1,6 @@
-// Goal: the dump says what is there and what is wrong with it, and never gives up. It uses production's readers, so it
-// is also the test that the byte tables of docs/formats stay true.
+// Goal: the dump shows what the files contain and what is wrong with them, and never aborts. It
+// uses the production readers, so this also tests that the byte tables in docs/formats stay
+// correct.
 import { describe, expect, it } from 'vitest';
 import {
   partitionDirectory,
@@ -41,7 +42,7 @@ async function closedLog(): Promise<LogRig> {
 }
 
 describe('log dump', () => {
-  it('shows the end of a transaction in words', () => {
+  it('describes a transaction marker in words', () => {
     const lines: string[] = [];
     const sheet = new DumpSheet('file', ({ text }) => lines.push(text));
     const producer = { producerId: 7, producerEpoch: 2, coordinatorEpoch: 3 };
@@ -62,7 +63,7 @@ describe('log dump', () => {
     ]);
   });
 
-  it('shows a sound partition', async () => {
+  it('shows an intact partition', async () => {
     const rig = await closedLog();
     const { faults, text } = await dump(rig.disk, DIRECTORY, { deep: true });
     expect(faults).toBe(0);
@@ -144,7 +145,7 @@ describe('log dump', () => {
     }
   });
 
-  it('goes on behind a fault', async () => {
+  it('continues after a fault', async () => {
     const rig = await closedLog();
     rig.disk.corrupt(FIRST, 5);
     const { faults, text } = await dump(rig.disk, FIRST);
@@ -153,7 +154,7 @@ describe('log dump', () => {
     expect(text).toContain('batch 3..3^1');
   });
 
-  it('survives files that are cut anywhere, or garbage', async () => {
+  it('survives files that are truncated anywhere or contain garbage', async () => {
     const rig = await closedLog();
     for (const { name } of await rig.disk.list(DIRECTORY)) {
       const path = `${DIRECTORY}/${name}`;
@@ -170,7 +171,7 @@ describe('log dump', () => {
     }
   });
 
-  it("shows whose a partition's directory is, and passes over what lies about in it", async () => {
+  it('shows which topic owns a partition directory, and skips unrelated files in it', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     const topicId = uuid('AAAAAAAAAAAAAAAAAAAAAg');
@@ -183,7 +184,7 @@ describe('log dump', () => {
     expect(text.match(/not a file that the storage writes/g)).toHaveLength(1);
   });
 
-  it("calls it a fault when a stranger's file is what was asked for", async () => {
+  it('reports a fault when it is asked to dump an unknown file', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     await (await disk.open('/data/notes.txt', 'write')).close();

@@ -1,5 +1,6 @@
-// Goal: consumers of one partition share reads of the disk, get what they would have read themselves, and hold little memory.
-// Method: a disk that counts, below the class; segmented-log.test.ts reads through it with every offset and limit.
+// Goal: consumers of one partition share disk reads, get the same results as they would alone, and
+// hold little memory. Method: a fake disk that counts reads. segmented-log.test.ts reads through
+// the class with every offset and limit.
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../../src/model/ids.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../../../src/record/batch-header.ts';
@@ -52,7 +53,7 @@ class Disk {
 }
 
 describe('consumers of one partition', () => {
-  it('read the disk once when they go together', async () => {
+  it('read the disk once when they are at the same offset', async () => {
     const disk = new Disk();
     await disk.consume();
     const alone = disk.reads;
@@ -88,7 +89,7 @@ describe('consumers of one partition', () => {
     },
   );
 
-  it('do not take the gap that another one may read for all that follows', async () => {
+  it('do not assume that a gap in a shorter shared read covers their whole range', async () => {
     const shared = new SharedReads({ generation: 0 });
     const batch = BATCHES[7]!;
     const read = (before: number): Promise<readonly Uint8Array[]> =>
@@ -98,7 +99,7 @@ describe('consumers of one partition', () => {
     expect(await Promise.all([read(5), read(9), read(5)])).toEqual([[], [batch], []]);
   });
 
-  it('get no more than they asked for, and not the crumbs of a small one', async () => {
+  it('get no more than they asked for, and do not reuse a much smaller read', async () => {
     const disk = new Disk();
     const [large, small, early, larger] = await Promise.all([
       disk.read(0),
@@ -112,7 +113,7 @@ describe('consumers of one partition', () => {
     expect(larger.length).toBeGreaterThan(large.length);
   });
 
-  it('read again what has changed, or failed', async () => {
+  it('repeat a read whose files have changed or that has failed', async () => {
     const disk = new Disk();
     for (let i = 0; i < 3; i += 1) await disk.read(0);
     expect(disk.reads).toBe(2);
@@ -124,7 +125,7 @@ describe('consumers of one partition', () => {
     expect(disk.reads).toBe(4);
   });
 
-  it('hold no memory when there is only one, and give it up', async () => {
+  it('hold no memory when there is only one, and release it on request', async () => {
     const disk = new Disk();
     await disk.consume();
     expect(disk.budget.bytes).toBe(0);

@@ -1,5 +1,6 @@
-// Goal: what cannot be read in the middle of a log is written again from another replica, whatever is there and whenever
-// the power fails. Method: two logs with the same entries, of which one is damaged byte by byte.
+// Goal: an unreadable range in the middle of a log is repaired from another replica, whatever it
+// contains and whenever the power fails. Method: two logs with the same entries, one of which is
+// damaged byte by byte.
 import { describe, expect, test } from 'vitest';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
 import { ORIGIN } from '../../../../src/model/position.ts';
@@ -40,8 +41,8 @@ async function repairAll(log: SegmentedLog, other: SegmentedLog): Promise<number
   }
 }
 
-describe('a part that cannot be read', () => {
-  test('is found and written again, wherever the bad byte is', async () => {
+describe('an unreadable range', () => {
+  test('is found and rewritten, wherever the bad byte is', async () => {
     const rig = await writtenLog();
     const { log: other } = rig;
     const all = await other.readEntries(ORIGIN, other.lastPosition);
@@ -57,7 +58,7 @@ describe('a part that cannot be read', () => {
     }
   });
 
-  test('is repaired from a replica with other gaps, also if its segment has a second bad part', async () => {
+  test('is repaired from a replica with different gaps, even if its segment has a second bad range', async () => {
     const rig = await writtenLog();
     const other = await openLog(rig.disk.clone('process'), { tailCacheBytes: 0 });
     const { lastPosition: end } = other;
@@ -89,7 +90,7 @@ describe('a part that cannot be read', () => {
     expect(gaps).toBeGreaterThan(3);
   });
 
-  test('is one that a sector makes unreadable, too', async () => {
+  test('can also be caused by a bad sector', async () => {
     const rig = await writtenLog();
     const disk = rig.disk.clone('process');
     const log = await openLog(disk, { tailCacheBytes: 0 });
@@ -100,7 +101,7 @@ describe('a part that cannot be read', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('never costs what was durable when the power fails meanwhile', async () => {
+  test('is repaired without losing durable data if the power fails during the repair', async () => {
     const rig = await writtenLog();
     // Small writes, of which two share a part: if it is torn, nothing in the file says any more that the first was durable.
     for (let write = 0; write < 6; write += 1) {
@@ -142,7 +143,7 @@ describe('a part that cannot be read', () => {
     ['syncDirectory', 1, 'process'],
     ['syncDirectory', 2, 'power'],
   ] as const)(
-    'leaves no mark of a clean stop behind when there is no room for %s number %i',
+    'leaves no clean-stop mark behind when there is no space for %s number %i',
     async (operation, nth, crash) => {
       const rig = await writtenLog();
       const disk = rig.disk.clone('process');
@@ -160,7 +161,7 @@ describe('a part that cannot be read', () => {
     },
   );
 
-  test('keeps nobody waiting while a write finds no room', async () => {
+  test('fails its repair immediately while a write is waiting for space', async () => {
     const rig = await writtenLog();
     const disk = rig.disk.clone('process');
     const log = await openLog(disk, { tailCacheBytes: 0 });
@@ -180,7 +181,7 @@ describe('a part that cannot be read', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('gives nothing away of an earlier log, which a lost write may bring back', async () => {
+  test('never yields entries of an earlier log, which a lost write may bring back', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const write = async (): Promise<void> => {
       rig.append(rig.maker.batches(6));
@@ -200,7 +201,7 @@ describe('a part that cannot be read', () => {
     expect(await log.repairer.readableOf(stretch)).toEqual([]);
   });
 
-  test('is left as it is when another replica says that other entries were there', async () => {
+  test('is left unchanged when another replica supplies different entries', async () => {
     const rig = await writtenLog();
     const disk = rig.disk.clone('process');
     const log = await openLog(disk, { tailCacheBytes: 0 });

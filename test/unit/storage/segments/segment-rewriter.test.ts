@@ -1,5 +1,6 @@
-// Goal: compaction replaces closed segments, and nothing else of the log notices: not its readers, not its end, not a crash.
-// Method: logs on a simulated disk, with a crash at every operation of a rewrite; random ones are in log-model.test.ts.
+// Goal: compaction replaces closed segments without affecting readers, the log end or crash
+// recovery. Method: logs on a simulated disk, with a crash at every operation of a rewrite. Random
+// cases are in log-model.test.ts.
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../../src/model/ids.ts';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
@@ -54,7 +55,7 @@ async function allOf({ log }: LogRig): Promise<readonly LogEntry[]> {
 }
 
 describe('a rewrite of closed segments', () => {
-  it('leaves one segment with what is kept and gaps, and the markers', async () => {
+  it('leaves one segment with the kept batches, gaps and markers', async () => {
     const rig = await filled();
     const before = await files(rig);
     expect(before.filter((name) => name.endsWith('.log')).length).toBeGreaterThan(4);
@@ -72,7 +73,7 @@ describe('a rewrite of closed segments', () => {
     await rig.reopen();
   });
 
-  it('crosses many segments with one gap, and keeps the end of every epoch', async () => {
+  it('covers many segments with one gap, and keeps the end of every epoch', async () => {
     const rig = await filled();
     const epochs = [1, 2].map((epoch) => rig.log.endOfEpoch(epoch as never));
     const stretch = stretchOf(rig);
@@ -89,7 +90,7 @@ describe('a rewrite of closed segments', () => {
     });
   });
 
-  it('survives a crash at every moment, and leaves the old segments or the new one', async () => {
+  it('survives a crash at any point, leaving either the old segments or the new one', async () => {
     const rig = await filled();
     const stretch = stretchOf(rig);
     const images: { disk: SimDisk; after: string }[] = [];
@@ -121,7 +122,7 @@ describe('a rewrite of closed segments', () => {
     }
   });
 
-  it('forgets what memory has of the removed batches', async () => {
+  it('evicts the removed batches from memory', async () => {
     const rig = await filled({ tailCacheBytes: 1 << 20 });
     await rig.rewrite(stretchOf(rig), nothing);
     expect(await allOf(rig)).toEqual(rig.now.entries);
@@ -145,7 +146,7 @@ describe('a rewrite of closed segments', () => {
     expect((await files(rig)).some((name) => /\.new|swap/.test(name))).toBe(false);
   });
 
-  it('changes nothing when a reset takes all segments meanwhile', async () => {
+  it('changes nothing when a reset removes all segments in the meantime', async () => {
     for (let turn = 1, isOver = false; !isOver; turn += 1) {
       const rig = await filled();
       const { base } = rig.log;
@@ -188,7 +189,7 @@ describe('a rewrite of closed segments', () => {
     }
   });
 
-  it('shows the new segment to all later reads, whatever was read meanwhile', async () => {
+  it('shows the new segment to all later reads, regardless of reads during the rewrite', async () => {
     const rig = await filled();
     const stretch = stretchOf(rig);
     const before = rig.disk.clone('process');
@@ -217,7 +218,7 @@ describe('a rewrite of closed segments', () => {
     await rig.reopen();
   });
 
-  it('is refused on a full disk, and the log goes on', async () => {
+  it('is rejected on a full disk, and the log keeps working', async () => {
     const rig = await filled();
     const stretch = stretchOf(rig);
     rig.disk.isFull = true;
@@ -243,7 +244,7 @@ describe('a rewrite of closed segments', () => {
     expect(await rig.log.rewriter.rewrite(stretch, nothing)).toEqual(first!.to);
   });
 
-  it('refuses a batch that would lie elsewhere', async () => {
+  it('rejects a replacement batch with different offsets', async () => {
     const rig = await filled();
     const [first] = rig.now.entries;
     const other: KeptAtOnce = () => (first?.kind === 'batch' ? first.bytes : undefined);
@@ -253,14 +254,14 @@ describe('a rewrite of closed segments', () => {
     expect(await allOf(rig)).toEqual(rig.now.entries);
   });
 
-  it('takes no segment that is written or not committed', async () => {
+  it('skips the active segment and uncommitted segments', async () => {
     const { log } = await filled();
     const { closed, open } = log.rewriter;
     expect(log.rewriter.next(ORIGIN, log.lastPosition)).toEqual({ from: ORIGIN, to: open!.from });
     expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
   });
 
-  it('merges as many segments as their remains allow', async () => {
+  it('merges as many segments as their remaining data allows', async () => {
     const { log } = await filled();
     const { rewriter } = log;
     const stretch = rewriter.next(ORIGIN, log.lastPosition)!;
@@ -270,7 +271,7 @@ describe('a rewrite of closed segments', () => {
     expect(rewriter.closed).toHaveLength(1);
   });
 
-  it('writes nothing in place of a single segment that stays as it is', async () => {
+  it('writes nothing for a single segment that does not change', async () => {
     const rig = await filled();
     rig.log.configure(SMALL);
     const first = rig.log.rewriter.next(ORIGIN, rig.log.lastPosition)!;
@@ -306,7 +307,7 @@ describe('recovery of a swap', () => {
     await file.close();
   }
 
-  it('goes back to the old segments if the new one is damaged', async () => {
+  it('falls back to the old segments if the new one is damaged', async () => {
     const { rig, disk } = await interrupted();
     await spoil(disk);
     const log = await openLog(disk);
