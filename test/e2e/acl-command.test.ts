@@ -1,5 +1,5 @@
-// Goal: an administrator gives and takes rights with lines that people can read, and that can be repeated. Method: the command
-// in processes of its own, against a broker; what it prints, in full.
+// Goal: an administrator grants and revokes permissions with readable commands that are safe to
+// repeat. Method: runs the CLI as a subprocess against a broker and compares its full output.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ async function run(command: string, line: string): Promise<string> {
 }
 
 describe('flotilla acl', () => {
-  it('adds and removes a rule, and again without an error', async () => {
+  it('adds and removes a rule, and both are safe to repeat', async () => {
     const rule = 'User:alice read topic orders';
     expect(await acl(`why ${rule}`)).toBe(
       `User:alice may not read topic orders: no rule allows it.\nTo allow it: npx flotilla acl add ${rule}\n`,
@@ -46,7 +46,7 @@ describe('flotilla acl', () => {
     expect(await acl(`remove ${rule}`)).toBe(`There is no such rule: ${rule}\n`);
   });
 
-  it('says what a rule does not do', async () => {
+  it('warns when adding or removing a rule has no effect', async () => {
     expect(await acl('add bob write topic later')).toBe(
       'Added: User:bob write topic later\nThere is no topic later yet; the rule waits for it.\n',
     );
@@ -105,7 +105,7 @@ describe('flotilla acl', () => {
     ['add alice alter cluster mine', 'There is only one cluster, and it needs no name.'],
     ['add alice read orders --host example.org', 'it must be an IP address, such as 10.0.0.1.'],
     ['add Group:x read topic orders', 'only users have permissions; a user is written User:NAME.'],
-  ])('says what is wrong with: %s', async (line, sentence) => {
+  ])('reports the error in: %s', async (line, sentence) => {
     expect(await acl(line)).toMatch(/^Error: .*\nNext: /);
     expect(await acl(line)).toContain(sentence);
   });
@@ -137,12 +137,12 @@ describe('flotilla quota', () => {
     ['set speed=1 --for-user ada', 'the limits are producer_byte_rate, '],
     ['set producer_byte_rate=fast --for-user ada', 'it must look like producer_byte_rate=1000000.'],
     ['remove', 'Nobody is named.'],
-  ])('says what is wrong with: %s', async (line, sentence) => {
+  ])('reports the error in: %s', async (line, sentence) => {
     expect(await run('quota', line)).toContain(sentence);
   });
 });
 
-describe('the line in a refusal', () => {
+describe('the command suggested in an authorization error', () => {
   const alice = {
     name: "al'ice",
     shownBy: 'password',
@@ -160,7 +160,7 @@ describe('the line in a refusal', () => {
     cluster: 'alter',
     'transactional-id': 'write',
   };
-  it.each(cases)('allows it when pasted: $kind', async (resource) => {
+  it.each(cases)('grants the missing permission when run: $kind', async (resource) => {
     const operation = operations[resource.kind] ?? 'read';
     const { message } = refusal(alice, { operation, resource, isDenied: false });
     const line = message.slice(message.indexOf('npx flotilla '));

@@ -1,5 +1,5 @@
-// Goal: the log says who changed what, whichever door it came through. Method: one change of each kind, and the lines of the
-// broker that took it.
+// Goal: the audit log records who changed what, over every protocol. Method: makes one change of
+// each kind and checks the log of the broker that handled it.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   changeQuotas,
@@ -54,8 +54,8 @@ async function told(change: Promise<unknown>): Promise<string> {
     .join('\n');
 }
 
-describe('the log of a broker', () => {
-  it('says who changes topics', async () => {
+describe('the audit log', () => {
+  it('records who changes topics', async () => {
     expect(await told(client.createTopic({ name: 'a' }))).toBe('topic-changed create topic a');
     expect(await told(client.createTopic({ name: 'b', validateOnly: true }))).toBe('');
     expect(await told(client.addPartitions('a', 2))).toBe('topic-changed alter topic a 2');
@@ -66,7 +66,7 @@ describe('the log of a broker', () => {
     expect(await told(client.deleteTopic('a').catch(() => undefined))).toBe('');
   });
 
-  it('says who changes permissions', async () => {
+  it('records who changes permissions', async () => {
     const rule = 'User:alice read topic ord --prefix';
     expect(await told(client.ask(createAcls, [RULE]))).toBe(`permissions-changed ${rule}`);
     expect(await told(client.ask(listAcls, {}))).toBe('');
@@ -76,7 +76,7 @@ describe('the log of a broker', () => {
     expect(await told(client.ask(deleteAcls, [{}]))).toBe('');
   });
 
-  it('says who changes users, and no password', async () => {
+  it('records who changes users, without logging passwords', async () => {
     const ada = { user: 'ada', mechanism: 'SCRAM-SHA-256' } as const;
     const key = new Uint8Array(32);
     const credential = { salt: key, iterations: 4096, storedKey: key, serverKey: key };
@@ -88,7 +88,7 @@ describe('the log of a broker', () => {
     );
   });
 
-  it('says who changes quotas', async () => {
+  it('records who changes quotas', async () => {
     const change = (value: number | null) =>
       client.ask(changeQuotas, [
         { user: 'ada', clientId: null, limits: { consumer_byte_rate: value } },
@@ -97,7 +97,7 @@ describe('the log of a broker', () => {
     expect(await told(change(null))).toBe('quota-changed ada * none');
   });
 
-  it('says who changes the cluster', async () => {
+  it('records who changes the cluster', async () => {
     expect(await told(client.ask(setBrokerState, { nodeId: nodeId(1), state: 'active' }))).toBe(
       'cluster-changed set-broker-state broker 1 active',
     );
@@ -114,7 +114,7 @@ describe('the log of a broker', () => {
     );
   });
 
-  it('says so for Kafka clients, too', async () => {
+  it('records changes made by Kafka clients', async () => {
     await using kafka = await KafkaClient.connect(cluster.kafkaAddresses[0]!);
     const topics = [
       { name: 'k', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },

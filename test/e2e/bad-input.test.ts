@@ -1,5 +1,6 @@
-// Goal: what no decent client sends gets a typed error with the next step in it, and costs nobody else anything. Method:
-// real brokers and real sockets to them; after each the same cluster still produces, subscribes and coordinates.
+// Goal: a misbehaving client gets a typed error with a next step, and other clients are unaffected.
+// Method: real brokers and sockets. After each case, producing, subscribing and groups must still
+// work on the same cluster.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -94,7 +95,7 @@ async function refusal(work: Promise<unknown>): Promise<BrokerError> {
 const SUBSCRIBE = { topic: 'orders', partition: 0, earliest: {} } as const;
 
 describe('a subscription', () => {
-  it('that does not exist takes no credit and no end', async () => {
+  it('that does not exist cannot be given credit or closed', async () => {
     const raw = await RawClient.open();
     const credit = await raw.errorOf(2, { addCredit: { subscription: 77, bytes: 1, records: 1 } });
     expect(credit).toMatchObject({ errorName: 'INVALID_REQUEST', retriable: false });
@@ -104,7 +105,7 @@ describe('a subscription', () => {
     await raw.expectServed();
   });
 
-  it('is refused with more credit than there may be', async () => {
+  it('is rejected if it asks for more than the maximum credit', async () => {
     const raw = await RawClient.open();
     for (const credit of [
       { creditBytes: CREDIT_MAX + 1, creditRecords: 1 },
@@ -116,7 +117,7 @@ describe('a subscription', () => {
     await raw.expectServed();
   });
 
-  it('ends when credits overflow, and only that one', async () => {
+  it('is closed when its credit overflows, without affecting others', async () => {
     const raw = await RawClient.open();
     const credit = { creditBytes: CREDIT_MAX, creditRecords: CREDIT_MAX };
     for (const id of [5, 6]) {
@@ -137,7 +138,7 @@ describe('a subscription', () => {
 });
 
 describe('a group', () => {
-  it('takes no commit from an old generation', async () => {
+  it('rejects a commit from an old generation', async () => {
     const groupId = 'old-generation';
     const joined = () => joinAndSync(client, groupId);
     const { memberId, generationId } = await whenLoaded(joined);
@@ -166,7 +167,7 @@ describe('a group', () => {
     expect(offsets[0]?.offset).toBe(later.generationId);
   });
 
-  it('has no name of 10 MB: our client does not send it, and the door does not take it', async () => {
+  it('with a 10 MB name is rejected by both the client and the gateway', async () => {
     const groupId = 'g'.repeat(10 * MIB);
     const findIt: Request = { findCoordinator: { groupId } };
     expect(await refusal(client.findCoordinator(groupId))).toMatchObject({
@@ -178,7 +179,7 @@ describe('a group', () => {
     expect(await closed).toBe(1009);
   });
 
-  it('has no name of 2 MB, which a frame could hold, and none of 250 characters', async () => {
+  it('is rejected if its name has 250 characters, or 2 MB that still fit in a frame', async () => {
     const raw = await RawClient.open();
     const large = await raw.errorOf(2, { findCoordinator: { groupId: 'g'.repeat(2 * MIB) } });
     expect(large).toMatchObject({ errorName: 'MESSAGE_TOO_LARGE', retriable: false });
@@ -190,7 +191,7 @@ describe('a group', () => {
     await raw.expectServed();
   });
 
-  it('has it from the connection where a member is, whatever that one says', async () => {
+  it('takes the host of a member from its connection, not from its request', async () => {
     const groupId = 'elsewhere';
     const join = joinRequest(groupId, '', {
       clientHost: '/192.0.2.1',
@@ -201,7 +202,7 @@ describe('a group', () => {
     expect(groups[0]?.members).toMatchObject([{ memberId, clientHost: '/127.0.0.1' }]);
   });
 
-  it('goes on without a member that joins and never syncs', async () => {
+  it('continues without a member that joins but never syncs', async () => {
     const groupId = 'never-syncs';
     const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 400 };
     const idOf = (): Promise<string> =>
@@ -215,7 +216,8 @@ describe('a group', () => {
     await sync(client, groupId, leader === steady ? joined! : joinedMute!, () => ['a', 'b']);
     const heartbeat = (memberId: string) =>
       client.group({ kind: 'heartbeat', groupId, memberId, generationId });
-    // After its rebalance time-out the member is out, long before its session would end, and the group assigns anew.
+    // The member is removed after its rebalance timeout, long before its session would expire, and
+    // the group rebalances.
     await expect
       .poll(async () => (await refusal(heartbeat(other))).errorName, { timeout: 10_000 })
       .toBe('REBALANCE_IN_PROGRESS');
@@ -232,7 +234,7 @@ describe('a group', () => {
     expect(await refusal(late)).toMatchObject({ errorName: 'UNKNOWN_MEMBER_ID', retriable: false });
   });
 
-  it('does not wait for ever for a leader that never assigns: who waits is told to join again', async () => {
+  it('tells waiting members to rejoin if the leader never sends an assignment', async () => {
     const groupId = 'leader-never-syncs';
     const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 400 };
     const idOf = (): Promise<string> =>
@@ -255,7 +257,7 @@ describe('a group', () => {
 });
 
 describe('a producer', () => {
-  it('with an epoch that another instance has left behind is fenced', async () => {
+  it('is fenced after another instance has bumped the epoch', async () => {
     const { producerId: id } = await client.initProducerId();
     await produce(producedBatch({ id, epoch: 0, sequence: 0 }));
     await produce(producedBatch({ id, epoch: 1, sequence: 0 }));
@@ -266,7 +268,7 @@ describe('a producer', () => {
     expect(baseOffset).toBeGreaterThan(0);
   });
 
-  it('that leaves out a record is told which comes next', async () => {
+  it('that skips a sequence number gets an error with the expected one', async () => {
     const { producerId: id } = await client.initProducerId();
     await produce(producedBatch({ id, sequence: 0 }));
     const gap = await refusal(produce(producedBatch({ id, sequence: 2 })));

@@ -1,6 +1,7 @@
-// Goal: the brokers copy the bytes of a batch no more often than today. test/sim/batch-costs has the other counts.
-// Method: three real brokers count what passes through the functions that copy bytes. Batches travel one at a time, so no
-// count depends on the speed of the machine. Lower a bound when you can.
+// Goal: the number of times that brokers copy a batch does not increase. test/sim/batch-costs
+// checks the other costs. Method: three real brokers count the bytes that pass through the copying
+// functions. Batches are sent one at a time, so the counts do not depend on machine speed. Lower a
+// bound when you can.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// Goal: a command that waits for a move says why it cannot go on and ends, and the move itself goes on later.
-// Method: real processes; the broker that is to get a replica is dead.
+// Goal: a command that waits for a blocked move reports the reason and exits, and the move resumes
+// later. Method: real processes, with the target broker down.
 import { expect, test } from 'vitest';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla, type CommandResult } from '../support/run-command.ts';
@@ -7,7 +7,7 @@ import { flotilla, type CommandResult } from '../support/run-command.ts';
 const TEST_MS_MAX = 120_000;
 
 test(
-  'a move to a dead broker, and one without a majority, end with exit code 10 and the reason',
+  'waiting for a move to a dead broker, or without a majority, exits with code 10 and the reason',
   async () => {
     await using cluster = await ClusterProcesses.start();
     const run = (args: string): Promise<CommandResult> => {

@@ -1,5 +1,6 @@
-// A broker whose log cannot be written, and that was started by `nohup`, ends when it is told to, and not before. Method: real
-// processes whose standard output is a full disk, or a full pipe that nobody reads.
+// A broker started with `nohup` whose log is unwritable keeps running until it is asked to stop,
+// and then exits. Method: real processes whose standard output is a full disk, or a full pipe with
+// no reader.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, constants, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Brokers with a listener for the test itself, and one on which clients have to log in. */
+/** Brokers with one open listener for the test itself, and one that requires a login. */
 import type { BrokerPlace } from '../support/cluster-processes.ts';
 
 /** The port for Kafka's clients is taken for the second. */

@@ -1,5 +1,6 @@
-// Goal: a page that reads with a token goes on when the token expires, and gets each record once. Method: a headless Chromium, real
-// brokers, and before them a door that wants a login and knows the test's tokens, which last some seconds.
+// Goal: a page that consumes with a token continues when the token expires, and gets each record
+// once. Method: headless Chromium and real brokers, behind a gateway that requires a login and
+// accepts the test's short-lived tokens.
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type * as Full from '../../src/client/browser.ts';
@@ -137,7 +138,7 @@ describe.skipIf(chromiumPath === undefined)('a page whose token expires', () => 
     expect(connected).toBe(1);
   });
 
-  it('continues on a new connection where it could not renew it', async () => {
+  it('continues on a new connection if it could not renew the token', async () => {
     const task = { token: 'shorter', connections: 3, tokens: 3, canRenew: false };
     const { values, sent } = await read({ topic: 'reconnected', ...task });
     expect(values).toEqual(sent);

@@ -30,7 +30,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  it('produces, consumes in a group and administrates, as kafkajs would', async () => {
+  it('produces, consumes in a group and uses the admin client, like kafkajs', async () => {
     const seen = await page.evaluate(async (brokers) => {
       const { Kafka, CompressionTypes } = (globalThis as unknown as { flotilla: typeof Full })
         .flotilla;
@@ -140,7 +140,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(texts).toEqual(['one', 'two']);
   });
 
-  it('asks about groups with the core build, which loads their messages only then', async () => {
+  it('sends group requests with the core build, which loads their codec lazily', async () => {
     const groupId = await page.evaluate(async (url) => {
       const connection = await (globalThis as unknown as { core: typeof Core }).core.connect(url);
       const { groups } = await connection.group<'describe'>({
@@ -153,7 +153,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(groupId).toBe('none');
   });
 
-  it('tells a page of another origin what to set', async () => {
+  it('tells a page from another origin which setting to change', async () => {
     const server = createServer((_, response) => response.end('<!doctype html>'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const origin = `http://localhost:${(server.address() as AddressInfo).port}`;

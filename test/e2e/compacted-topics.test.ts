@@ -1,5 +1,6 @@
-// Goal: whoever writes to a compacted topic or deletes from it is told what it needs, at every door. Method: two brokers,
-// each asked over Kafka's protocol and over WebSocket, and the command as a person runs it.
+// Goal: invalid writes to and deletions from a compacted topic get a helpful error over every
+// protocol. Method: sends requests to two brokers over the Kafka protocol and WebSocket, and runs
+// the CLI.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { errorNameOf } from '../../src/model/errors.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -30,7 +31,7 @@ function batchOf(...keys: readonly (string | null)[]): Uint8Array {
   return builder.finish();
 }
 
-test.each([1, 2])('broker %i names the records without a key to a Kafka client', async (broker) => {
+test.each([1, 2])('broker %i tells a Kafka client which records have no key', async (broker) => {
   await using client = await KafkaClient.connect(cluster.kafkaAddresses[broker - 1]!);
   // A broker that does not lead passes on what comes in an old version.
   const write = async (records: Uint8Array) => {
@@ -49,7 +50,7 @@ test.each([1, 2])('broker %i names the records without a key to a Kafka client',
   expect((await write(batchOf('a', 'b'))).errorCode).toBe(0);
 });
 
-test.each([1, 2])('broker %i names them over WebSocket, too', async (broker) => {
+test.each([1, 2])('broker %i tells a WebSocket client which records have no key', async (broker) => {
   const client = await cluster.client({ broker });
   const request = { topic: TOPIC, partition: 0, acks: -1, timeoutMs: 9000 } as const;
   await expect(client.produce({ ...request, records: batchOf('a', null) })).rejects.toMatchObject({
@@ -58,7 +59,7 @@ test.each([1, 2])('broker %i names them over WebSocket, too', async (broker) => 
   });
 });
 
-test('records of a topic that is only compacted are not deleted by offset', async () => {
+test('records of a compact-only topic cannot be deleted by offset', async () => {
   const leader = await cluster.leaderOf(TOPIC);
   await using client = await KafkaClient.connect(cluster.kafkaAddresses[leader - 1]!);
   const remove = async () => {
@@ -75,7 +76,7 @@ test('records of a topic that is only compacted are not deleted by offset', asyn
 });
 
 test(
-  'the command says what is missing',
+  'the CLI explains what a compacted topic requires',
   async () => {
     const env = { FLOTILLA_BROKERS: cluster.url };
     const plain = await flotilla(['produce', TOPIC], { env, input: 'a line\n' });

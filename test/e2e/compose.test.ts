@@ -1,6 +1,7 @@
-// Goal: the image and the compose file in config/docker give three brokers that programs on the machine and in other
-// containers both reach, and a start that may be repeated. Method: test/support/containers.ts, which puts what the files say
-// to work without Docker. What only Docker can do, such as building the image, is not tried.
+// Goal: the image and compose file in config/docker start three brokers that are reachable from the
+// host and from other containers, and that can be restarted. Method: test/support/containers.ts
+// interprets the files without Docker. Steps that need Docker, such as building the image, are not
+// tested.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -67,14 +68,14 @@ describe.skipIf(!canHaveContainers())('config/docker', () => {
   }, 2 * HEALTHY_MS_MAX);
   afterAll(async () => containers?.[Symbol.asyncDispose]());
 
-  it('is reached by the command on the machine, which needs no address', async () => {
+  it('is reachable by the CLI on the host without --broker', async () => {
     await flotilla('machine', 'topic', 'create', 'orders', '--partitions', '3');
     expect(await flotilla('machine', 'cluster', 'describe')).toMatch(
       /1 +ws:\/\/localhost:8081 +broker-1:9090 +yes/,
     );
   });
 
-  it('gives Kafka clients on the machine and in containers what they can reach', async () => {
+  it('advertises reachable addresses to Kafka clients on the host and in containers', async () => {
     expect(await kafkajs('machine', 'localhost:9093')).toBe(
       'localhost:9092,localhost:9093,localhost:9094',
     );
@@ -83,7 +84,7 @@ describe.skipIf(!canHaveContainers())('config/docker', () => {
     );
   });
 
-  it.skipIf(!hasKcat())('also those of librdkafka', async () => {
+  it.skipIf(!hasKcat())('advertises reachable addresses to librdkafka clients', async () => {
     const read = ['-C', '-t', 'orders', '-o', 'beginning', '-e', '-q'];
     for (const [where, broker] of [
       ['machine', 'localhost:9094'],
@@ -97,7 +98,7 @@ describe.skipIf(!canHaveContainers())('config/docker', () => {
     }
   });
 
-  it('ends in order at SIGTERM, and starts again with what it had', async () => {
+  it('stops gracefully on SIGTERM, and keeps its data across a restart', async () => {
     const meta = (): string =>
       readFileSync(join(containers.volumeOf('broker-1'), 'meta.properties'), 'utf8');
     const before = meta();

@@ -1,6 +1,7 @@
 /**
- * Goal: a copy of a broker's data directory neither erases what was acknowledged, nor runs beside the broker that it was
- * copied from. Method: real brokers and directories, copied, put back and started as an operator does it.
+ * Goal: a copy of a broker's data directory can neither lose acknowledged records nor run alongside
+ * the original broker. Method: real brokers and directories, which are copied, restored and started
+ * as an operator would.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +18,7 @@ const TEST_MS_MAX = 120_000;
 const TEN_LINES = Array.from({ length: 10 }, (_, at) => `line ${at}\n`).join('');
 
 test(
-  'an old copy of a directory is refused in one sentence, and no record is lost',
+  'a stale copy of a directory is rejected with a clear error, and no record is lost',
   async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('kept');
@@ -93,7 +94,7 @@ class Copy {
 }
 
 test.each([{ nodeId: 1 }, { nodeId: 3 }])(
-  'a copy of the directory of broker $nodeId runs only when that broker does not',
+  'a copy of the directory of broker $nodeId runs only while that broker is down',
   async ({ nodeId }) => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('kept');
@@ -119,7 +120,7 @@ test.each([{ nodeId: 1 }, { nodeId: 3 }])(
 );
 
 test(
-  'a broker that does not answer any more is replaced, and ends when it comes to itself',
+  'an unresponsive broker is replaced, and exits when it resumes',
   async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('kept');

@@ -1,4 +1,4 @@
-/** `flotilla dev` as `npm start` runs it: its own process, its banner, its end. */
+/** Runs `flotilla dev` in its own process, as `npm start` does, reads its banner, and stops it. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { builtCommand } from '../support/built-command.ts';

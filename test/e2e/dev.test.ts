@@ -1,4 +1,7 @@
-/** Goal: `flotilla dev` is as its banner says. Method: run it as `npm start` does, paste its lines, press Ctrl-C. */
+/**
+ * Goal: the banner of `flotilla dev` is accurate. Method: run it as `npm start` does, run the
+ * printed commands, and press Ctrl-C.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,7 +38,7 @@ describe('flotilla dev', { timeout: TEST_MS_MAX }, () => {
     return { dev, banner, env: { FLOTILLA_BROKERS: urls } };
   }
 
-  test('prints lines that work, and Ctrl-C ends everything', async () => {
+  test('prints commands that work, and Ctrl-C stops everything', async () => {
     const { dev, env } = await start();
     expect(env['FLOTILLA_BROKERS']).toBe(dev.urls.join(','));
     expect(await dev.pids()).toHaveLength(3);
@@ -48,7 +51,7 @@ describe('flotilla dev', { timeout: TEST_MS_MAX }, () => {
     expect(await dev.ended).toBe(0);
   });
 
-  test('a broker that is killed comes back with the line that is printed', async () => {
+  test('the printed command restarts a killed broker', async () => {
     const { banner, env } = await start();
     const [, pid] = /^kill -9 (\d+)$/m.exec(banner)!;
     const [, nodeId, data] = /^npx flotilla dev restart (\d) --data (\S+)$/m.exec(banner)!;
@@ -62,7 +65,7 @@ describe('flotilla dev', { timeout: TEST_MS_MAX }, () => {
     expect(consumed.stdout.toString()).toBe('kept\n');
   });
 
-  test('the brokers die with a parent that is killed, and what was written is there at the next start', async () => {
+  test('the brokers exit when the parent is killed, and their data survives until the next start', async () => {
     const first = await start();
     const args = ['produce', 'demo', '-p', '1'];
     expect((await flotilla(args, { input: 'kept\n', env: first.env })).code).toBe(0);

@@ -1,6 +1,6 @@
-// Goal: a broker whose settings all come from the environment formats its empty directory at the first start and starts what
-// is there from then on; what does not fit together is refused in one sentence. Method: the command as it is shipped,
-// whose broker stops at once because its standard input is closed.
+// Goal: a broker configured only through the environment formats its empty directory on the first
+// start and reuses it afterwards. Inconsistent settings are rejected with a clear error. Method:
+// the built CLI, whose broker stops immediately because its standard input is closed.
 import { removeSync } from 'fs-extra/esm';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ describe('broker start with FLOTILLA_VOTERS', () => {
   const alone = { FLOTILLA_VOTERS: '1@localhost:9090' };
   const meta = (data: string) => readFileSync(join(directory, data, 'meta.properties'), 'utf8');
 
-  it('formats once', async () => {
+  it('formats the directory only once', async () => {
     const first = await start('once', { ...alone, FLOTILLA_CLUSTER_ID: CLUSTER_ID });
     expect(first).toEqual({
       code: 0,
@@ -47,12 +47,12 @@ describe('broker start with FLOTILLA_VOTERS', () => {
     expect(meta('once')).toBe(before);
   });
 
-  it('gives a cluster of one an id of its own', async () => {
+  it('generates a cluster id for a single-broker cluster', async () => {
     const { code, said } = await start('alone', { ...alone, FLOTILLA_CLUSTER_ID: '' });
     expect([code, said]).toEqual([0, expect.stringMatching(/^Formatted .* of cluster \S{22}\.$/)]);
   });
 
-  it.skipIf(process.getuid?.() !== 0)('says whose directory it would need', async () => {
+  it.skipIf(process.getuid?.() !== 0)('reports a data directory that this user cannot write', async () => {
     chmodSync(directory, 0o755);
     const data = join(directory, 'of-root');
     mkdirSync(data);
@@ -101,7 +101,7 @@ describe('broker start with FLOTILLA_VOTERS', () => {
       {},
       'Error: There is no data directory /new.\nNext: create one with: npx flotilla broker format --data /new ... If this broker has lost its disk, join as a new one: npx flotilla broker join',
     ],
-  ])('refuses what does not fit: %s %j', async (data, env, sentence) => {
+  ])('rejects inconsistent settings: %s %j', async (data, env, sentence) => {
     expect(await start(data, env)).toEqual({ code: 1, said: sentence });
   });
 });

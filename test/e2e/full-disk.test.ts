@@ -1,7 +1,7 @@
 /**
- * Goal: brokers whose disks are full say what is wrong, make room when they are told what to delete, and go on by themselves
- * once there is room. Method: their data lies on small file systems of their own, which another program fills to the last
- * block. Only root may mount one.
+ * Goal: brokers with full disks report the problem, free space when told what to delete, and
+ * recover on their own once there is space. Method: each has its data on a small file system that
+ * another program fills completely. Mounting one requires root.
  */
 import { appendFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ function fill(path: string): void {
 }
 
 describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
-  test('says so, and goes on without a restart when there is room', async () => {
+  test('reports it, and recovers without a restart once there is space', async () => {
     using disk = new LoopDisk({ bytes: DISK_BYTES });
     await using cluster = await ClusterProcesses.start({ brokers: 1, dataRoot: disk.mountPoint });
     const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };

@@ -1,4 +1,5 @@
-// Goal: a watch of the health goes on when the broker that it asks dies, and says what changed. Method: processes.
+// Goal: `cluster health --watch` survives the loss of the broker that it queries, and reports the
+// changes. Method: real processes.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop());
 
 test(
-  'it names the broker that went away, and that it is back',
+  'the watch reports a broker going down and coming back',
   { timeout: TEST_MS_MAX },
   async () => {
     const url = cluster.place(1).url;

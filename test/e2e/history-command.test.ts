@@ -1,6 +1,6 @@
-// Goal: after all brokers have started again, one command says who led a partition before and why that ended, and another
-// one why members left their group.
-// Method: real brokers on disk in this process, and the built command in a process of its own.
+// Goal: even after all brokers have restarted, the CLI shows a partition's past leaders and why
+// each lost leadership, and why members left a group. Method: in-process brokers with real disks,
+// and the built CLI as a subprocess.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { PartitionHistory } from '../../src/broker/operations/partition-history.ts';
@@ -26,7 +26,7 @@ async function untilConnected(cluster: TestCluster): Promise<void> {
   }
 }
 
-it('tells who led before a restart of all brokers, and who could not be asked', async () => {
+it('shows the leaders from before a full restart, and which brokers were unreachable', async () => {
   await using cluster = await startCluster({ storage: 'disk', topics: { orders: 1 } });
   const first = await cluster.leaderOf('orders');
   // Once it is acknowledged, a follower has heard of the leader, and remembers it.
@@ -73,7 +73,7 @@ it('tells who led before a restart of all brokers, and who could not be asked', 
   expect(unknown.stderr).toContain('order');
 }, 120_000);
 
-it('tells why members of a group are gone, also after a restart of all brokers', async () => {
+it('shows why members left a group, even after a full restart', async () => {
   await using cluster = await startCluster({
     storage: 'disk',
     config: { 'group.min.session.timeout.ms': 100 },

@@ -1,4 +1,4 @@
-/** What producers were told and readers saw, held against what the log holds in the end. */
+/** Checks what producers were told and what consumers saw against the final contents of the log. */
 import type { FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/records.ts';

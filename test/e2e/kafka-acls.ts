@@ -1,4 +1,4 @@
-/** ACLs as Kafka's requests have them. */
+/** ACLs in the format of Kafka's requests. */
 
 /** A filter that every ACL passes. */
 export const ANY_ACL = {

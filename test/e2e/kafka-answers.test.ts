@@ -1,5 +1,6 @@
-// Goal: unusual requests get the answers that Apache Kafka 4.4 gives (npm run kafka-compare asks both). Method: one broker,
-// raw requests, and Kafka's answers written down.
+// Goal: unusual requests get the same responses as from Apache Kafka 4.4 (npm run kafka-compare
+// queries both). Method: sends raw requests to one broker and compares with Kafka's recorded
+// responses.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { NO_ID } from '../../src/gateway/kafka/topic-ids.ts';
 import { uuid } from '../../src/model/ids.ts';
@@ -29,14 +30,14 @@ const topicNamed = (name: string, configs: { name: string; value: string | null 
   return { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs };
 };
 
-it('Metadata has no name for an unknown id', async () => {
+it('Metadata returns no name for an unknown topic id', async () => {
   const { topics } = await client.ask('Metadata', 12, {
     topics: [{ name: null, topicId: STRANGE_ID }],
   });
   expect(topics).toMatchObject([{ errorCode: 100, name: null, topicId: STRANGE_ID }]);
 });
 
-it('DescribeConfigs takes an empty list of names for all, and has the types of Kafka', async () => {
+it('DescribeConfigs treats an empty list of names as all, and reports the same types as Kafka', async () => {
   const { results } = await client.ask('DescribeConfigs', 4, {
     resources: [null, []].map((configurationKeys) => ({
       resourceType: TOPIC,
@@ -53,7 +54,7 @@ it('DescribeConfigs takes an empty list of names for all, and has the types of K
   expect(names.map((name) => types.get(name))).toEqual([3, 5, 7, 1]);
 });
 
-it.each([8, 16])('DescribeConfigs of type %d, which has none here, is empty', async (type) => {
+it.each([8, 16])('DescribeConfigs returns no configs for resource type %d', async (type) => {
   const { results } = await client.ask('DescribeConfigs', 4, {
     resources: [{ resourceType: type, resourceName: '1', configurationKeys: null }],
     includeSynonyms: false,
@@ -62,7 +63,7 @@ it.each([8, 16])('DescribeConfigs of type %d, which has none here, is empty', as
   expect(results).toMatchObject([{ errorCode: NONE, configs: [] }]);
 });
 
-it('CreateTopics shows the configs of a topic that it only checks', async () => {
+it('CreateTopics returns the configs of a topic with validateOnly', async () => {
   const create = async (validateOnly: boolean) => {
     const wanted = [topicNamed('checked', [{ name: 'retention.ms', value: '5000' }])];
     const { topics } = await client.ask('CreateTopics', 7, { topics: wanted, validateOnly });
@@ -79,7 +80,7 @@ it('CreateTopics shows the configs of a topic that it only checks', async () => 
   expect((await create(false)).configs).toEqual(checked.configs);
 });
 
-it('a topic that is named twice is refused once', async () => {
+it('a topic that is listed twice gets a single error', async () => {
   const twice = [topicNamed('twice'), topicNamed('twice')];
   const created = await client.ask('CreateTopics', 7, { topics: twice, validateOnly: false });
   expect(created.topics).toMatchObject([{ name: 'twice', errorCode: INVALID_REQUEST }]);
@@ -88,7 +89,7 @@ it('a topic that is named twice is refused once', async () => {
   expect(deleted.responses).toMatchObject([{ name: 'a', errorCode: INVALID_REQUEST }]);
 });
 
-it('a topic whose name differs in a dot only is refused', async () => {
+it('a topic whose name differs from another only in dot versus underscore is rejected', async () => {
   const codes: number[] = [];
   for (const name of ['x.y', 'x_y']) {
     const wanted = { topics: [topicNamed(name)], validateOnly: false };
@@ -97,7 +98,7 @@ it('a topic whose name differs in a dot only is refused', async () => {
   expect(codes).toEqual([NONE, INVALID_TOPIC]);
 });
 
-it('DeleteTopics tells the id of a topic that was deleted by its name', async () => {
+it('DeleteTopics returns the id of a topic that was deleted by name', async () => {
   const wanted = { topics: [topicNamed('gone')], validateOnly: false };
   const { topicId } = (await client.ask('CreateTopics', 7, wanted)).topics[0]!;
   const { responses } = await client.ask('DeleteTopics', 6, {
@@ -113,7 +114,7 @@ it('DeleteTopics tells the id of a topic that was deleted by its name', async ()
   ]);
 });
 
-it('configs are not changed twice for one topic, nor set to nothing', async () => {
+it('altering configs rejects a duplicate topic and a null value', async () => {
   const resource = { resourceType: TOPIC, resourceName: 'b' };
   const set = { name: 'segment.ms', configOperation: 0, value: '9000' };
   const some = await client.ask('IncrementalAlterConfigs', 1, {
@@ -134,7 +135,7 @@ it('configs are not changed twice for one topic, nor set to nothing', async () =
   expect(all.responses[0]!.errorCode).toBe(INVALID_REQUEST);
 });
 
-it('addresses have no quotas, and rates of bytes no fractions', async () => {
+it('IP addresses have no quotas, and fractional byte rates are rejected', async () => {
   const quotasOf = (entityType: string) =>
     client.ask('DescribeClientQuotas', 1, {
       components: [{ entityType, matchType: 2, match: null }],
@@ -154,7 +155,7 @@ it('addresses have no quotas, and rates of bytes no fractions', async () => {
   ]);
 });
 
-it('a consumer without a group id keeps its offsets, and nobody deletes those of no topic', async () => {
+it('offsets can be committed with an empty group id, and deleting those of an unknown topic fails', async () => {
   const partition = { partitionIndex: 0, committedOffset: 7, committedMetadata: '' };
   const commit: RequestDraft<'OffsetCommit'> = {
     groupId: '',

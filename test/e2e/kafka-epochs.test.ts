@@ -1,5 +1,6 @@
-// Goal: a reader that comes back finds its place, although the records that it has read are removed, or the leader is new.
-// Method: a broker that is started again and so leads in a new epoch, and a client that speaks Kafka's protocol itself.
+// Goal: a returning consumer can validate its position even if the records that it read were
+// deleted or the leader changed. Method: a restarted broker, which leads in a new epoch, and a raw
+// Kafka protocol client.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
@@ -33,7 +34,7 @@ async function fetch(client: KafkaClient, fetchOffset: number, lastFetchedEpoch:
   return (await client.ask('Fetch', 12, body)).responses[0]!.partitions[0]!;
 }
 
-it('the epoch of removed records ends where the log begins, and a new leader has one without records', async () => {
+it('the epoch of deleted records ends at the log start, and a new leader has an empty epoch', async () => {
   let first: number;
   {
     await using client = await KafkaClient.connect(cluster.kafkaAddresses[0]!);

@@ -1,4 +1,7 @@
-/** What kafka-versions asks about the new consumer protocol and share groups. Each version has a group of its own. */
+/**
+ * The kafka-versions cases for the new consumer protocol and share groups. Each version uses its
+ * own group.
+ */
 import { expect } from 'vitest';
 import type { KafkaClient } from '../support/kafka-client.ts';
 import { TOPIC, type Cases } from './kafka-membership.ts';

@@ -1,6 +1,7 @@
-// Goal: kafkajs 2.2.4, as it comes from npm, works against this cluster and through its failures. Method: brokers in this
-// process; what kafkajs says and reads, with its own defaults (5 retries from 300 ms) wherever that does not cost minutes.
-// What it has in common with our client is in test/contract; a coordinator that stays away for long is in `npm run shown`.
+// Goal: unmodified kafkajs 2.2.4 works against the cluster, including during failures. Method:
+// in-process brokers, and kafkajs with its defaults (5 retries from 300 ms) unless that would take
+// minutes. Behavior shared with our client is tested in test/contract, and a long coordinator
+// outage in `npm run shown`.
 import type { Admin, Producer } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
@@ -54,7 +55,7 @@ async function valuesOf(topic: string, count: number): Promise<string[]> {
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
 
 describe('kafkajs', () => {
-  it('sends 30,000 rows of 1 kB in one call, which are 10 MB for each broker', async () => {
+  it('sends 30,000 records of 1 kB in one call, which is 10 MB per broker', async () => {
     const topic = 'many-rows';
     await admin.createTopics({ topics: [{ topic, numPartitions: 60, replicationFactor: 1 }] });
     const value = 'x'.repeat(1000);
@@ -65,7 +66,7 @@ describe('kafkajs', () => {
     expect(ends.reduce((sum, { high }) => sum + Number(high), 0)).toBe(30_000);
   });
 
-  it('sends a batch of 20 MB to a topic that takes it, and every client reads it', async () => {
+  it('sends a 20 MB batch to a topic that allows it, and every client can read it', async () => {
     const topic = 'large-batch';
     const configEntries = [{ name: 'max.message.bytes', value: '30000000' }];
     await admin.createTopics({
@@ -94,7 +95,7 @@ describe('kafkajs', () => {
     await admin.deleteTopics({ topics: [topic] });
   });
 
-  it('is told at once when the rows for one partition are more than its topic takes', async () => {
+  it('fails immediately if the records for one partition exceed the topic limit', async () => {
     const topic = 'many-rows-in-one';
     await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }] });
     const messages = Array.from({ length: 12_000 }, () => ({ value: 'x'.repeat(1000) }));
@@ -106,7 +107,7 @@ describe('kafkajs', () => {
     });
   });
 
-  it('makes a topic by writing to it', async () => {
+  it('auto-creates a topic by writing to it', async () => {
     await producing(async (producer) => {
       await producer.send({ topic: 'by-writing', messages: [{ value: 'a' }] });
     });
@@ -114,7 +115,7 @@ describe('kafkajs', () => {
     expect(await valuesOf('by-writing', 1)).toEqual(['a']);
   });
 
-  it('writes 900,000 bytes in a record, and reads them', async () => {
+  it('writes and reads a record of 900,000 bytes', async () => {
     const value = 'x'.repeat(900_000);
     await producing(async (producer) => {
       await producer.send({ topic: 'large', messages: [{ value }, { value: 'after' }] });
@@ -122,7 +123,7 @@ describe('kafkajs', () => {
     expect(await valuesOf('large', 2)).toEqual([value, 'after']);
   });
 
-  it('is told when a record is too large, in Kafka’s word', async () => {
+  it('gets the standard Kafka error for a record that is too large', async () => {
     await admin.createTopics({
       topics: [{ topic: 'small', configEntries: [{ name: 'max.message.bytes', value: '1000' }] }],
     });
@@ -132,7 +133,7 @@ describe('kafkajs', () => {
     });
   });
 
-  it('loses and doubles nothing when the leader is killed, twice, with its default retries', async () => {
+  it('loses and duplicates nothing with its default retries when the leader is killed twice', async () => {
     const topic = 'killed-leader';
     await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }] });
     await producing(async (producer) => {
@@ -144,7 +145,7 @@ describe('kafkajs', () => {
     expect(await valuesOf(topic, 60)).toEqual(numbers(60));
   });
 
-  it('goes on reading when the coordinator of its group is killed and comes back, without a crash', async () => {
+  it('keeps consuming without a crash when its group coordinator is killed and restarted', async () => {
     const topic = 'killed-coordinator';
     await admin.createTopics({ topics: [{ topic, numPartitions: 3, replicationFactor: 3 }] });
     const groupId = 'g-killed';
@@ -180,7 +181,7 @@ describe('kafkajs', () => {
     expect(crashes).toEqual([]);
   });
 
-  it('reads what was compressed, and asks for offsets by time', async () => {
+  it('reads compressed batches, and looks up offsets by timestamp', async () => {
     const topic = 'gzip';
     await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
     await producing(async (producer) => {
@@ -193,7 +194,7 @@ describe('kafkajs', () => {
     ]);
   });
 
-  it('deletes records on every replica, for good', async () => {
+  it('deletes records permanently on every replica', async () => {
     const topic = 'deleted-records';
     await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }] });
     await producing(async (producer) => {
@@ -211,7 +212,7 @@ describe('kafkajs', () => {
     expect(await offsets()).toEqual([{ partition: 0, offset: '10', high: '10', low: '10' }]);
   });
 
-  it.each([1, 3])('with acks 1 on %i replicas, can delete its records at once', async (count) => {
+  it.each([1, 3])('can delete records immediately after writing them with acks=1 to %i replicas', async (count) => {
     const topic = `acks-1-${count}`;
     await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: count }] });
     // `deleteTopicRecords` needs to know the topic.
@@ -231,7 +232,7 @@ describe('kafkajs', () => {
     });
   });
 
-  it('administers what the contract does not name', async () => {
+  it('supports the admin calls that the contract tests do not cover', async () => {
     const topic = 'administered';
     await admin.createTopics({ topics: [{ topic, numPartitions: -1, replicationFactor: -1 }] });
     const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });

@@ -1,5 +1,5 @@
-// Goal: what a client sees that asks the wrong broker, waits, or reads several partitions. Method: three brokers in this
-// process, and a client that speaks the protocol itself.
+// Goal: correct responses for a client that contacts the wrong broker, long-polls, or fetches
+// several partitions. Method: three in-process brokers and a raw Kafka protocol client.
 import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -91,8 +91,8 @@ async function ledBy(broker: number): Promise<number[]> {
   return all.filter((at) => leaders[at] === broker);
 }
 
-describe('a broker that does not lead', () => {
-  it('says who does, in answer to a write and to a read', async () => {
+describe('a broker that is not the leader', () => {
+  it('includes the current leader in Produce and Fetch responses', async () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const other = await otherThanLeader(0);
     const written = await produce(0, 10, other);
@@ -106,7 +106,7 @@ describe('a broker that does not lead', () => {
     expect([errorCode, currentLeader.leaderId]).toEqual([NOT_LEADER, leader]);
   });
 
-  it('does not say so to a client that would misunderstand it', async () => {
+  it('omits the leader hint for a client that would mishandle it', async () => {
     const other = await otherThanLeader(0);
     await using client = await KafkaClient.connect(cluster.brokers[other - 1]!.kafkaAddress);
     await client.ask('ApiVersions', 3, {
@@ -122,7 +122,7 @@ describe('a broker that does not lead', () => {
     expect([errorCode, currentLeader.leaderId, nodeEndpoints]).toEqual([NOT_LEADER, -1, []]);
   });
 
-  it('lists no offsets, and no ends of epochs', async () => {
+  it('rejects requests for offsets and for epoch end offsets', async () => {
     const other = clients.get(await otherThanLeader(0))!;
     const listed = await other.ask('ListOffsets', 4, {
       replicaId: -1,
@@ -135,7 +135,7 @@ describe('a broker that does not lead', () => {
     expect(ends.topics[0]!.partitions[0]!.errorCode).toBe(NOT_LEADER);
   });
 
-  it('coordinates no groups: each is asked of the broker that FindCoordinator names', async () => {
+  it('rejects group requests unless FindCoordinator names it as the coordinator', async () => {
     const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 0 });
     expect(found.errorCode).toBe(0);
     for (const [id, client] of clients) {
@@ -151,7 +151,7 @@ describe('a broker that does not lead', () => {
     expect([shares.errorCode, shares.nodeId]).toEqual([42, -1]);
   });
 
-  it('answers whoever administers a group, whoever coordinates it: kafkajs asks the same broker again and again', async () => {
+  it('handles group admin requests for any coordinator, because kafkajs keeps retrying the same broker', async () => {
     const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 0 });
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];
     await clients.get(found.nodeId)!.ask('OffsetCommit', 2, {
@@ -181,7 +181,7 @@ describe('a broker that does not lead', () => {
 });
 
 describe('all offsets of a group', () => {
-  it('come with the names of their topics, from version 10 of OffsetFetch on with their ids', async () => {
+  it('are returned with topic names, or with topic ids from OffsetFetch version 10 on', async () => {
     const groupId = 'all-topics';
     const { topics } = await clients.get(1)!.ask('Metadata', 12, { topics: [{ name: TOPIC }] });
     const { nodeId } = await clients.get(1)!.ask('FindCoordinator', 2, { key: groupId });
@@ -210,7 +210,7 @@ describe('all offsets of a group', () => {
 });
 
 describe('a fetch over several partitions', () => {
-  it('waits until there is enough in all of them together', async () => {
+  it('waits until the partitions together have enough data', async () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const offsets = Object.fromEntries((await ledBy(leader)).map((at) => [at, 0]));
     const [first, second] = Object.keys(offsets).map(Number);
@@ -228,7 +228,7 @@ describe('a fetch over several partitions', () => {
     expect(sizes.filter((size) => size > 1000)).toHaveLength(2);
   });
 
-  it('gives the first batch whatever its size, and each partition its turn', async () => {
+  it('returns the first batch regardless of its size, and rotates through the partitions', async () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const led = await ledBy(leader);
     for (const partition of led) await produce(partition, 5000);
@@ -245,7 +245,7 @@ describe('a fetch over several partitions', () => {
     expect([...seen].toSorted((a, b) => a - b)).toEqual(led);
   });
 
-  it('is answered at once when one of them cannot be read', async () => {
+  it('returns immediately if one partition cannot be read', async () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const { responses } = await fetch(leader, {
       offsets: { 0: 0, 99: 0 },
@@ -255,7 +255,7 @@ describe('a fetch over several partitions', () => {
     expect(responses[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([0, 3]);
   });
 
-  it('is told of an offset that there is not, and of an epoch that is over', async () => {
+  it('gets errors for an out-of-range offset and a stale epoch', async () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const codeOf = async (asked: Fetching) => {
       const { responses } = await fetch(leader, asked);
@@ -269,7 +269,7 @@ describe('a fetch over several partitions', () => {
     expect(await codeOf({ offsets: { 0: 0 }, currentLeaderEpoch: 99 })).toBe(75);
   });
 
-  it('of a session that was never given is refused', async () => {
+  it('with an unknown session id is rejected', async () => {
     const body = await clients.get(1)!.ask('Fetch', 12, {
       maxWaitMs: 0,
       minBytes: 1,
@@ -298,7 +298,7 @@ describe('librdkafka', () => {
   });
 });
 
-describe('times', () => {
+describe('timestamp lookups', () => {
   /** The errors and offsets of the first record at each time, or later. */
   async function lookUp(
     topic: string,
@@ -334,7 +334,7 @@ describe('times', () => {
     return found;
   }
 
-  it('are found exactly, and so is the latest of all', async () => {
+  it('find the exact offset, and the maximum timestamp', async () => {
     const batches = [100, 5000, 200, 4000].map((timestampMs) => {
       const builder = new BatchBuilder();
       builder.append({ key: null, value: null, timestampMs });
@@ -350,7 +350,7 @@ describe('times', () => {
     ]);
   });
 
-  it('say that nothing is on tiered storage, in the versions that know of it', async () => {
+  it('report that nothing is in tiered storage, in the versions that support it', async () => {
     const [nothing, unknown] = [
       [0, -1, -1],
       [35, -1, -1],
@@ -360,7 +360,7 @@ describe('times', () => {
     expect(await lookUp('tiers-11', [], [-5, -6, -7], 11)).toEqual([nothing, nothing, unknown]);
   });
 
-  it.each(['snappy', 'lz4', 'zstd'])('are found inside of batches with %s', async (codec) => {
+  it.each(['snappy', 'lz4', 'zstd'])('find offsets inside batches with %s', async (codec) => {
     const first = 1_700_000_000_000;
     const batches = ['java', 'rdkafka', 'python'].map((client) =>
       goldenBytes(`compressed/${client}-${codec}`),
@@ -371,7 +371,7 @@ describe('times', () => {
     ]);
   });
 
-  it('are found at the beginning of a batch whose records cannot be read', async () => {
+  it('fall back to the start of a batch whose records are unreadable', async () => {
     const sound = goldenBytes('compressed/java-lz4');
     // No records, but more bytes than the broker looks at before it accepts a batch.
     const broken = replaceRecords(sound, gzipSync(new Uint8Array(17 * 1024 * 1024)), 1);
@@ -384,7 +384,7 @@ describe('times', () => {
 });
 
 describe('a broker that stops', () => {
-  it('answers who waits for records, and is gone soon', async () => {
+  it('responds to pending fetches, and exits promptly', async () => {
     const id = await otherThanLeader(0);
     await using client = await KafkaClient.connect(cluster.brokers[id - 1]!.kafkaAddress);
     const led = await ledBy(id);
@@ -429,7 +429,7 @@ describe('a socket', () => {
       socket.on('connect', () => socket.write(bytes));
     });
 
-  it('that announces more than a frame may have is closed before it sends it', async () => {
+  it('that announces an oversized frame is closed before it sends the frame', async () => {
     const size = (bytes: number): Buffer => {
       const header = Buffer.alloc(4);
       header.writeUInt32BE(bytes);

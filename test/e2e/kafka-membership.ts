@@ -1,4 +1,4 @@
-/** What kafka-versions asks about the brokers of a cluster and the places of partitions. */
+/** The kafka-versions cases for cluster membership and partition placement. */
 import { expect } from 'vitest';
 import { uuid } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';

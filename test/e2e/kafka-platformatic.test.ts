@@ -72,7 +72,7 @@ async function read(topic: string, groupId: string, count: number): Promise<stri
 }
 
 describe('@platformatic/kafka', () => {
-  it('produces with sequences, consumes in a group, and goes on where it has committed', async () => {
+  it('produces idempotently, consumes in a group, and resumes from its committed offsets', async () => {
     const [topic] = await admin.createTopics({ topics: ['t'], partitions: 3, replicas: 3 });
     expect([topic!.name, topic!.partitions, topic!.replicas]).toEqual(['t', 3, 3]);
     await produce('t', ['a', 'b', 'c', 'd']);
@@ -81,7 +81,7 @@ describe('@platformatic/kafka', () => {
     expect(await read('t', 'g', 2)).toEqual(['e', 'f']);
   });
 
-  it('looks at groups, and deletes groups and topics', async () => {
+  it('inspects groups, and deletes groups and topics', async () => {
     const groups = await admin.describeGroups({ groups: ['g'] });
     expect(groups.get('g')).toMatchObject({ state: 'EMPTY', protocolType: 'consumer' });
     expect([...(await admin.listGroups()).keys()]).toEqual(['g']);
@@ -92,7 +92,7 @@ describe('@platformatic/kafka', () => {
     await expect.poll(() => admin.listTopics()).toEqual([]);
   });
 
-  it('is not confused by what is told of new leaders when one is killed', async () => {
+  it('handles the new-leader responses after a leader is killed', async () => {
     await admin.createTopics({ topics: ['moved'], partitions: 1, replicas: 3 });
     await produce('moved', ['a']);
     const leader = await cluster.leaderOf('moved');

@@ -1,5 +1,6 @@
-// Goal: Kafka's clients move partitions between brokers, see what moves, and call it off. Method: kafkajs as it comes from
-// npm, and raw requests for what it does not offer; a broker that is down keeps a move from ending.
+// Goal: Kafka clients can start, list and cancel partition reassignments. Method: unmodified
+// kafkajs, and raw requests for what it does not support. A stopped broker keeps a move from
+// finishing.
 import type { Admin } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -79,7 +80,7 @@ describe('a Kafka client', () => {
     await placed(PLACES);
   });
 
-  it('sees what moves, gives it another target, and calls it off', async () => {
+  it('lists a move, changes its target, and cancels it', async () => {
     await cluster.kill(4);
     // kafkajs does not repeat it when its connection was to that broker.
     const moved = () => move([4, 2, 3]).then(() => 'moved', String);
@@ -100,7 +101,7 @@ describe('a Kafka client', () => {
     await cluster.restart(4);
   });
 
-  it('is told of each partition by itself what is wrong with it', async () => {
+  it('gets a separate error for each partition', async () => {
     const answers = await alter([
       { partitionIndex: 0, replicas: [1, 9] },
       { partitionIndex: 1, replicas: [3, 2, 1] },
@@ -122,7 +123,7 @@ describe('a Kafka client', () => {
     ]);
   });
 
-  it('can forbid another number of replicas', async () => {
+  it('can forbid a change of the replication factor', async () => {
     const fewer = [{ partitionIndex: 0, replicas: [1, 2] }];
     expect(await alter(fewer, false)).toEqual([
       [38, 'The request forbids to change the number of replicas, which is 3, to 2.'],
@@ -135,7 +136,7 @@ describe('a Kafka client', () => {
     ]);
   });
 
-  it('can set the throttles of kafka-reassign-partitions, and nothing else of a broker', async () => {
+  it('can set the throttles of kafka-reassign-partitions, but no other broker config', async () => {
     const RATE = 'leader.replication.throttled.rate';
     const alterBroker = async (values: Readonly<Record<string, string | null>>) => {
       const configs = Object.entries(values).map(([name, value]) => {
@@ -174,7 +175,7 @@ describe('a Kafka client', () => {
     }
   });
 
-  it('removes a broker for good, once it has no replica', async () => {
+  it('removes a broker permanently once it has no replicas', async () => {
     const remove = (brokerId: number) => client.ask('UnregisterBroker', 0, { brokerId });
     expect(await remove(1)).toMatchObject({
       errorCode: 44,

@@ -1,6 +1,6 @@
-// Goal: every config of a topic that is said to have an effect has it through Kafka's door, whether it is set when the topic
-// is made, altered later while the broker runs, or taken back. Method: what a client is answered, before and after; where
-// time matters, brokers whose clock is driven.
+// Goal: every topic config that is documented as effective works over the Kafka protocol, whether
+// it is set at creation, altered at runtime, or reset. Method: compares the responses before and
+// after the change. Time-dependent cases use brokers with a controlled clock.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { errorNameOf, type ErrorName } from '../../src/model/errors.ts';
 import { TOPIC_SETTING_NAMES, TOPIC_SETTINGS } from '../../src/metadata/topic-configs.ts';
@@ -162,7 +162,7 @@ function outcomeOf(answer: { errorCode: number; errorMessage: string | null }): 
   return { error: errorCode === 0 ? 'NONE' : errorNameOf(errorCode), message };
 }
 
-describe('what a topic takes', () => {
+describe('topic configs that control writes', () => {
   let cluster: TestCluster;
   let gateway: ListenerKind;
 
@@ -175,7 +175,7 @@ describe('what a topic takes', () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  it('max.message.bytes: no larger batch, compressed if it is', async () => {
+  it('max.message.bytes limits the batch size after compression', async () => {
     const topic = 'sizes';
     await gateway.create(topic, { 'max.message.bytes': '1000' });
     expect(await gateway.write(topic, { bytes: 2000 })).toBe('MESSAGE_TOO_LARGE');
@@ -189,7 +189,7 @@ describe('what a topic takes', () => {
     expect(await gateway.write(topic, { bytes: 1_100_000 })).toBe('MESSAGE_TOO_LARGE');
   });
 
-  it('max.message.bytes: up to what a frame between brokers takes', async () => {
+  it('max.message.bytes can be raised up to the frame limit between brokers', async () => {
     const topic = 'large';
     const bytesMax = 64 * 1024 * 1024;
     const limitNow = async () =>
@@ -202,7 +202,7 @@ describe('what a topic takes', () => {
     expect(await gateway.write(topic, { bytes: 20_000_000 })).toBe(0);
   });
 
-  it('message.timestamp.type: LogAppendTime puts the time of the leader in place of the producer’s', async () => {
+  it('message.timestamp.type=LogAppendTime replaces the producer timestamp with the leader time', async () => {
     const topic = 'append-time';
     const timestampMs = gateway.nowMs - 2 * DAY_MS;
     const stamp = async () => {
@@ -226,7 +226,7 @@ describe('what a topic takes', () => {
   it.each([
     ['message.timestamp.before.max.ms', -1, null],
     ['message.timestamp.after.max.ms', 1, HOUR_MS],
-  ])('%s: no timestamp beyond it, unless the leader stamps', async (name, sign, unsetMs) => {
+  ])('%s rejects timestamps beyond it, unless the leader assigns them', async (name, sign, unsetMs) => {
     const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
     await gateway.create(name, { [name]: String(60 * SECOND_MS) });
     expect(await gateway.write(name, at(90 * SECOND_MS))).toBe('INVALID_TIMESTAMP');
@@ -241,7 +241,7 @@ describe('what a topic takes', () => {
     expect(unset).toBe(unsetMs === null ? 3 : 'INVALID_TIMESTAMP');
   });
 
-  it('compression.type: batches stay as their producer compressed them', async () => {
+  it('compression.type keeps the compression of the producer', async () => {
     const topic = 'compressed';
     await gateway.create(topic, { 'compression.type': 'lz4' });
     const sent = gateway.batch({ bytes: 1000, compression: GZIP });
@@ -254,7 +254,7 @@ describe('what a topic takes', () => {
     expect(refused).toMatchObject({ error: 'INVALID_CONFIG' });
   });
 
-  it('cleanup.policy: a list, which may be added to', async () => {
+  it('cleanup.policy is a list that can be appended to', async () => {
     const topic = 'lists';
     await gateway.create(topic);
     const change = async (name: string, configOperation: number, value: string) => {
@@ -280,7 +280,7 @@ describe('what a topic takes', () => {
     expect(await change('retention.ms', APPEND, '5')).toContain('retention.ms is not a list');
   });
 
-  it('takes all that another topic has, as tools that copy do, and what has no effect says so', async () => {
+  it('accepts the full config of another topic, as mirroring tools send it, and marks ignored configs', async () => {
     await gateway.create('original', { 'flush.ms': '1', 'retention.ms': '1000' });
     const described = await gateway.describe('original');
     const configs = Object.fromEntries(described.map(({ name, value }) => [name, value]));
@@ -298,7 +298,7 @@ describe('what a topic takes', () => {
     );
   });
 
-  it('refuses a name that there is not, with the nearest', async () => {
+  it('rejects an unknown config name, and suggests the closest one', async () => {
     const refusal: Outcome = {
       error: 'INVALID_CONFIG',
       message: '"retention.sm" is not a topic config; the nearest name is retention.ms.',
@@ -308,7 +308,7 @@ describe('what a topic takes', () => {
     expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
-  it('deletes a config that it does not know, as MirrorMaker asks for each default of its source', async () => {
+  it('accepts deleting an unknown config, which MirrorMaker does for each default of its source', async () => {
     await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
@@ -325,7 +325,7 @@ describe('what a topic takes', () => {
   });
 
   const withRange = TOPIC_SETTING_NAMES.filter((name) => !name.endsWith('throttled.replicas'));
-  it.each(withRange)('refuses nonsense for %s, in a sentence', async (name) => {
+  it.each(withRange)('rejects an invalid value for %s with a clear error', async (name) => {
     const refusal = {
       error: 'INVALID_CONFIG',
       message: expect.stringMatching(
@@ -338,7 +338,7 @@ describe('what a topic takes', () => {
   });
 });
 
-describe('what a topic keeps', () => {
+describe('topic configs that control retention', () => {
   const RETENTION_CHECK_MS = 6 * 60 * SECOND_MS;
   const KEEP_ALL = { 'retention.ms': '-1' };
 
@@ -459,7 +459,7 @@ describe('what a topic keeps', () => {
 });
 
 describe('min.insync.replicas', () => {
-  it('is what a write with acks=all needs, at creation and altered', async () => {
+  it('applies to writes with acks=all, whether set at creation or altered later', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     const topic = 'three';
     await using maker = await ListenerKind.open(cluster);

@@ -1,4 +1,4 @@
-/** What kafka-versions asks about transactions. Each version has a transactional id of its own. */
+/** The kafka-versions cases for transactions. Each version uses its own transactional id. */
 import { expect } from 'vitest';
 import type { KafkaClient } from '../support/kafka-client.ts';
 import type { Cases } from './kafka-membership.ts';

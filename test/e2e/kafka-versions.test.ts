@@ -1,5 +1,6 @@
-// Goal: every version of every API that is announced works. Method: one broker, and a client that says the same in each of
-// them, from the oldest to the newest; what is common to all versions is compared.
+// Goal: every advertised version of every API works. Method: one broker, and a client that sends
+// the same request in each version, from oldest to newest. The fields common to all versions are
+// compared.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SERVED } from '../../src/gateway/kafka/answer-request.ts';
 import { uuid } from '../../src/model/ids.ts';
@@ -485,8 +486,8 @@ const CASES: Cases = {
   },
 };
 
-describe('every version that is announced', () => {
-  it('is tried', () => {
+describe('every advertised API version', () => {
+  it('is covered by a test', () => {
     expect(Object.keys(CASES).toSorted()).toEqual(SERVED.toSorted());
   });
 

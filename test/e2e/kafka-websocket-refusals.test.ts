@@ -1,5 +1,6 @@
-// Goal: who speaks the subprotocol `kafka` wrongly is told so in one sentence, and disturbs nobody. Method: `ws` against real
-// brokers in this process; the broker that is named is another one than the one that is called.
+// Goal: a client that misuses the `kafka` subprotocol gets a clear error, and other clients are
+// unaffected. Method: `ws` against real in-process brokers. The target broker differs from the one
+// that accepts the connection.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import { KAFKA_LIMITS } from '../../src/gateway/kafka/limits.ts';
@@ -74,14 +75,14 @@ function announcing(bytes: number): Buffer {
   return header;
 }
 
-describe('the upgrade', () => {
-  it('chooses what the client prefers of what is spoken here', async () => {
+describe('the WebSocket upgrade', () => {
+  it('selects the supported subprotocol that the client prefers', async () => {
     expect(await attempt('/')).toBe('open kafka');
     expect(await attempt('/?broker=3', ['x', 'kafka', 'flotilla.v1'])).toBe('open kafka');
     expect(await attempt('/', ['flotilla.v1', 'kafka'])).toBe('open flotilla.v1');
   });
 
-  it('without a subprotocol that is spoken here is refused by a sentence that names both', async () => {
+  it('without a supported subprotocol is rejected with a message that lists both', async () => {
     for (const protocols of [[], ['Kafka'], ['kafka.v1']]) {
       expect(await attempt('/', protocols)).toBe(
         '400 The WebSocket subprotocol must be flotilla.v1 or kafka.',
@@ -89,7 +90,7 @@ describe('the upgrade', () => {
     }
   });
 
-  it('for what is no number, or at another path, is refused', async () => {
+  it('with a non-numeric broker id, or at another path, is rejected', async () => {
     for (const broker of ['-1', '1.5', 'one', '', '99999999999']) {
       expect(await attempt(`/?broker=${broker}`)).toBe(`400 "${broker}" is not a node id.`);
     }
@@ -99,7 +100,7 @@ describe('the upgrade', () => {
     expect(await attempt('/?broker=1', ['flotilla.v1'])).toMatch(/^404 /);
   });
 
-  it('from a foreign web page is refused', async () => {
+  it('from a foreign origin is rejected', async () => {
     const origin = 'https://evil.example';
     expect(await attempt('/?broker=2', ['kafka'], { origin })).toBe(
       `403 This broker does not allow web pages of ${origin} to connect.`,
@@ -108,7 +109,7 @@ describe('the upgrade', () => {
 });
 
 describe.each(['/', '/?broker=2'])('a client at %s', (path) => {
-  it('may cut its requests anywhere, also byte by byte', async () => {
+  it('may split its requests anywhere, even byte by byte', async () => {
     expect(await answerTo(path, VERSIONS)).toBe(1);
     expect(await answerTo(path, ...Array.from(VERSIONS, (byte) => Buffer.of(byte)))).toBe(1);
     expect(await answerTo(path, Buffer.alloc(0), Buffer.concat([VERSIONS, VERSIONS]))).toBe(1);
@@ -133,12 +134,12 @@ describe.each(['/', '/?broker=2'])('a client at %s', (path) => {
       [announcing(10), Buffer.from([0, 99, 0, 0, 0, 0, 0, 1, 255, 255])],
       [1008, /^a request of API 99 in version 0, which is not supported$/],
     ],
-  ])('that %s is told so', async (_, messages, [code, reason]) => {
+  ])('that %s is disconnected with the reason', async (_, messages, [code, reason]) => {
     expect(await closeOf(path, ...messages)).toEqual([code, expect.stringMatching(reason)]);
     expect(await answerTo(path, VERSIONS)).toBe(1);
   });
 });
 
-it('a broker that is not there is named', async () => {
+it('the error for a missing broker identifies that broker', async () => {
   expect(await closeOf('/?broker=9')).toEqual([1008, 'There is no broker 9 in this cluster.']);
 });

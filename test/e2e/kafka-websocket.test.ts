@@ -1,5 +1,6 @@
-// Goal: kafkajs 2.2.4, as it comes from npm, works through one WebSocket URL and through the cluster's failures, with its own
-// defaults for retries. Method: brokers in this process. What it has in common with the other clients is in test/contract.
+// Goal: unmodified kafkajs 2.2.4 with its default retries works through one WebSocket URL,
+// including during failures. Method: in-process brokers. Behavior shared with the other clients is
+// tested in test/contract.
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Admin, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -87,7 +88,7 @@ afterAll(async () => {
 });
 
 describe('kafkajs through one URL', () => {
-  it('sends requests of more than 8 MiB, also to brokers behind the one that it talks to', async () => {
+  it('sends requests of more than 8 MiB, including to brokers that it reaches through a tunnel', async () => {
     const topic = 'many-rows';
     await admin.createTopics({ topics: [{ topic, numPartitions: 60, replicationFactor: 1 }] });
     const messages = Array.from({ length: 30_000 }, () => ({ value: 'x'.repeat(1000) }));
@@ -96,7 +97,7 @@ describe('kafkajs through one URL', () => {
     expect(ends.reduce((sum, { high }) => sum + Number(high), 0)).toBe(30_000);
   });
 
-  it('sees every broker, by a name that leads through the URL', async () => {
+  it('sees every broker under a name that routes through the URL', async () => {
     const { brokers } = await admin.describeCluster();
     expect(brokers.map(({ nodeId, host }) => `${nodeId} ${host}`).toSorted()).toEqual([
       '1 broker-1.flotilla.invalid',
@@ -105,7 +106,7 @@ describe('kafkajs through one URL', () => {
     ]);
   });
 
-  it('writes and reads what every broker leads, 900,000 bytes at once too', async () => {
+  it('writes to and reads from the leaders on every broker, including 900,000 bytes at once', async () => {
     const topic = await newTopic(6);
     const values = numbers(0, 6).map((value) => value.repeat(900_000));
     const kafka = kafkaAt(urlOf(2));
@@ -147,7 +148,7 @@ describe('kafkajs through one URL', () => {
     expect([...new Set(await valuesOf(topic))]).toEqual(numbers(0, 40));
   });
 
-  it('doubles nothing either when it is idempotent, and the broker of the first URL is killed', async () => {
+  it('writes no duplicates when it is idempotent and the broker of the first URL is killed', async () => {
     const topic = await newTopic();
     await leadBy(topic, 3);
     const kafka = kafkaAt(urlOf(1), urlOf(2));
@@ -164,7 +165,7 @@ describe('kafkajs through one URL', () => {
     expect(await valuesOf(topic)).toEqual(numbers(0, 40));
   });
 
-  it('never runs out of its default retries when the broker of the first URL is killed, which leads too', async () => {
+  it('never runs out of its default retries when the broker of the first URL is the leader and is killed', async () => {
     const topic = await newTopic();
     await leadBy(topic, 1);
     await producing(kafkaAt(urlOf(1), urlOf(2)), async (producer) => {
@@ -180,7 +181,7 @@ describe('kafkajs through one URL', () => {
     ['goes through', 1],
     ['goes to', 2],
   ])(
-    'loses and doubles nothing when the broker that it %s is stopped as planned',
+    'loses and duplicates nothing when the broker that it %s is stopped gracefully',
     async (_, id) => {
       const topic = await newTopic();
       await leadBy(topic, 2);
@@ -210,7 +211,7 @@ describe('kafkajs through one URL', () => {
     expect([...new Set(await valuesOf(topic))]).toEqual(['0', '1']);
   });
 
-  it('goes on reading without a crash when the coordinator of its group is killed for good', async () => {
+  it('keeps consuming without a crash when its group coordinator is killed permanently', async () => {
     const topic = await newTopic(3);
     const groupId = `g-${topic}`;
     const { coordinator } = await coordinatorOf(groupId);

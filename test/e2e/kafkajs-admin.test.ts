@@ -1,6 +1,6 @@
-// Goal: every method of kafkajs's admin works here or says why not, and what is refused bears Kafka's exact error. Method:
-// kafkajs as it comes from npm, with its own defaults, against three brokers in this process; one table of what works,
-// one of what is refused.
+// Goal: every method of the kafkajs admin client either works or fails with a reason and Kafka's
+// exact error code. Method: unmodified kafkajs with its defaults, against three in-process brokers.
+// One table lists the calls that succeed, and another those that are rejected.
 import type { Admin } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Kafka, logLevel } from '../support/observed-kafkajs.ts';
@@ -427,13 +427,13 @@ function typeIn(error: unknown): string | undefined {
   return undefined;
 }
 
-describe('kafkajs’s admin does', () => {
+describe('a kafkajs admin call succeeds', () => {
   it.each(WORKS)('%s', async (_, ask, answer) => {
     expect(await ask(admin)).toEqual(answer);
   });
 });
 
-describe('kafkajs’s admin is refused', () => {
+describe('a kafkajs admin call is rejected', () => {
   it.each(REFUSED)('%s', async (_, ask, type) => {
     const outcome: unknown = await ask(admin).catch((error: unknown) => error);
     expect([outcome, typeIn(outcome)]).toEqual([expect.any(Error), type]);

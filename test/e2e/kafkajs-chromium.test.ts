@@ -31,7 +31,7 @@ describe.skipIf(chromiumPath === undefined)(name, () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  it('produces to every broker, consumes in a group and administrates', async () => {
+  it('produces to every broker, consumes in a group and uses the admin client', async () => {
     const seen = await page.evaluate(async (url) => {
       const { kafkajs } = globalThis as unknown as { kafkajs: Bundle };
       const kafka = new kafkajs.Kafka({
@@ -81,7 +81,7 @@ describe.skipIf(chromiumPath === undefined)(name, () => {
     expect(seen.partitions).toBeGreaterThan(3);
   });
 
-  it('is told in its own words when nobody is there', async () => {
+  it('throws its own connection error when no broker is listening', async () => {
     const message = await page.evaluate(async () => {
       const { kafkajs } = globalThis as unknown as { kafkajs: Bundle };
       const kafka = new kafkajs.Kafka({

@@ -1,5 +1,5 @@
-// Goal: the program of docs/kafkajs-over-websocket.md works as it stands there. Method: its file, written beside a built package and
-// kafkajs, and run by Node against brokers in this process.
+// Goal: the program in docs/kafkajs-over-websocket.md works as written. Method: writes it to a file
+// next to a built package and kafkajs, and runs it with Node against in-process brokers.
 import { removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -33,7 +33,7 @@ afterAll(async () => {
   removeSync(directory);
 });
 
-it('the program that writes a record and reads it in a group', async () => {
+it('the example program writes a record and reads it in a group', async () => {
   const env = { ...process.env, NODE_OPTIONS: '', BROKER: cluster.url, KAFKAJS_LOG_LEVEL: 'ERROR' };
   const options = { cwd: directory, timeout: 60_000, env };
   const { stdout } = await promisify(execFile)(process.execPath, ['billing.mjs'], options);

@@ -1,6 +1,7 @@
 /**
- * kafkajs with its own defaults (5 retries, from 300 ms) while brokers die and come back: a producer, a consumer and
- * an admin that never stop, and what it took them. Nothing that they do may be refused for good.
+ * Runs a kafkajs producer, consumer and admin client continuously with the defaults (5 retries,
+ * from 300 ms) while brokers are killed and restarted, and measures the impact. No call may fail
+ * permanently.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

@@ -1,6 +1,6 @@
-// Goal: unmodified kafkajs loses nothing when leaders move or die in the midst of a `send` to several of them. Method: real
-// processes and writers that never stop; what they were told is held against the log. An hour's worth of it is `npm run
-// shown -- kafkajs-moves`.
+// Goal: unmodified kafkajs loses nothing when leaders move or die during a `send` to several of
+// them. Method: real processes and continuous producers, whose acknowledgments are checked against
+// the log. For an hour's worth of events, use `npm run shown -- kafkajs-moves`.
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../src/model/ids.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -40,7 +40,7 @@ describe('kafkajs that sends to six partitions at a time', { timeout: 300_000 },
     await checkLosses(cluster, writers);
   });
 
-  it('loses nothing when leaders return to brokers that were away', async () => {
+  it('loses nothing when leadership returns to restarted brokers', async () => {
     await using cluster = await ClusterProcesses.start({
       settings: { 'leader.imbalance.check.interval.seconds': 1 },
     });
@@ -74,7 +74,7 @@ async function checkLosses(
 }
 
 describe("kafkajs's admin", () => {
-  it('goes on while a partition has no leader', async () => {
+  it('keeps working while a partition has no leader', async () => {
     await using cluster = await startCluster({ brokers: 3, topics: { led: 3 } });
     const brokers = [...cluster.kafkaAddresses];
     const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();

@@ -1,6 +1,7 @@
 /**
- * kafkajs as it comes from npm, whose every `send` goes to several partitions, while their leaders move and die. What it
- * reported as sent is held against the log: a record may be missing only when its `send` was rejected.
+ * Runs unmodified kafkajs with every `send` spanning several partitions, while their leaders move
+ * and die. Its results are checked against the log: a record may be missing only if its `send` was
+ * rejected.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -13,7 +14,10 @@ export interface WriterOptions {
   readonly isIdempotent: boolean;
   /** Of a `send`. */
   readonly records: number;
-  /** Every record names its partition; otherwise kafkajs spreads them, anew at each attempt. */
+  /**
+   * Every record specifies its partition, because kafkajs would otherwise repartition them on each
+   * attempt.
+   */
   readonly hasPartitions: boolean;
   /** `send`s that are under way together. */
   readonly atOnce: number;

@@ -1,6 +1,6 @@
 /**
- * An idempotent producer of librdkafka, kcat, with five requests in flight, writes numbers while the leader of its
- * partition is killed again and again: what is in the log must be each number once, in order.
+ * An idempotent librdkafka producer (kcat) with five requests in flight writes numbers while its
+ * partition's leader is killed repeatedly. The log must contain each number exactly once, in order.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

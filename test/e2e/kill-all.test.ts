@@ -1,6 +1,7 @@
 /**
- * Goal: nothing that was acknowledged is lost when all brokers die at once. Method: real processes, kill -9, numbered records with
- * acks=all, readers that watch all the time; then the whole log is read. kills.test.ts kills one after another.
+ * Goal: no acknowledged record is lost when all brokers die at once. Method: real processes, kill
+ * -9, numbered records with acks=all, and continuous consumers. At the end the whole log is read.
+ * kills.test.ts kills one broker at a time.
  */
 import { expect, test } from 'vitest';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -9,7 +10,7 @@ import { History } from './history.ts';
 const TEST_MS_MAX = 120_000;
 
 test(
-  'all three are killed at once and started again: everything acknowledged is there',
+  'every acknowledged record survives killing all three brokers at once',
   async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('numbers', 2);

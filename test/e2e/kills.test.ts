@@ -1,6 +1,7 @@
 /**
- * Goal: nothing that was acknowledged is lost and nothing uncommitted is read, when brokers are killed. Method: real
- * processes, kill -9, numbered records with acks=all, readers that watch all the time; then the whole log is read.
+ * Goal: when brokers are killed, no acknowledged record is lost and no uncommitted record is read.
+ * Method: real processes, kill -9, numbered records with acks=all, and continuous consumers. At the
+ * end the whole log is read.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -40,7 +41,7 @@ test(
 );
 
 test(
-  'what a leader without followers has written is not read, and gives way to what the others acknowledge',
+  'records written by a leader without followers are never read, and are replaced by committed ones',
   async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('numbers');

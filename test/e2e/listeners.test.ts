@@ -1,6 +1,7 @@
-// Goal: clients inside a network and clients outside of it, which reach the brokers at other ports, both work at the same
-// time. Method: brokers as processes, each with two listeners for each door; what passes the outer ports on is a proxy, as
-// with the port mapping of Docker. Whoever is told an inner address outside would come in past the proxy.
+// Goal: internal clients and external clients, which reach the brokers on different ports, work at
+// the same time. Method: broker processes with two listeners per protocol. A proxy forwards the
+// external ports, like Docker's port mapping. An external client that was given an internal address
+// would bypass the proxy.
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../src/client/connection/connection.ts';
@@ -89,12 +90,12 @@ describe('Kafka clients', { timeout: TEST_MS_MAX }, () => {
     }
   }
 
-  it('inside are sent to the inner addresses', async () => {
+  it('on the internal listener get the internal addresses', async () => {
     const inner = addressesAt('listeners', 0);
     expect(await brokersSeenFrom(inner[1]!)).toEqual(inner);
   });
 
-  it('outside are sent to the outer ones, and write to every leader through them', async () => {
+  it('on the external listener get the external addresses, and reach every leader through them', async () => {
     const outer = outside.map(({ kafka }) => `localhost:${kafka.port}`);
     expect(await brokersSeenFrom(outer[1]!)).toEqual(outer);
   });
@@ -109,14 +110,14 @@ describe('WebSocket clients', { timeout: TEST_MS_MAX }, () => {
     return brokers.map(({ host, port }) => `${host}:${port}`);
   }
 
-  it('inside and outside learn the addresses that are for them', async () => {
+  it('get the addresses of the listener that they connected to', async () => {
     const inner = addressesAt('http.listeners', 0);
     const outer = outside.map(({ http }) => `localhost:${http.port}`);
     expect(await brokersSeenFrom(`ws://${inner[0]}`)).toEqual(inner);
     expect(await brokersSeenFrom(`ws://${outer[0]}`)).toEqual(outer);
   });
 
-  it('outside go on when the only broker that they were given stops', async () => {
+  it('on the external listener continue when their only bootstrap broker stops', async () => {
     const [first] = outside;
     const kafka = new FlotillaKafka({ brokers: [first!.http.url] });
     const producer = kafka.producer();
@@ -129,7 +130,7 @@ describe('WebSocket clients', { timeout: TEST_MS_MAX }, () => {
     expect(outside.slice(1).some(({ http }) => http.hasServed)).toBe(true);
   });
 
-  it('over HTTP read the same', async () => {
+  it('on the external listener also get the external addresses over HTTP', async () => {
     const at = outside[1]!.http;
     const answer = await fetch(`http://${HOST}:${at.port}/v1/cluster`);
     const { brokers } = (await answer.json()) as { brokers: { host: string; httpPort: number }[] };

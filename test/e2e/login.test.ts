@@ -1,5 +1,5 @@
-// Goal: a user with a password gets in through the WebSocket door, by every kind of client, and nobody else does. Method: real broker
-// processes with two listeners, of which one asks who its clients are.
+// Goal: every kind of client can log in over WebSocket with a valid password, and not without one.
+// Method: real broker processes with two listeners, one of which requires a login.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,7 +78,7 @@ it('kafkajs produces to every broker through flotilla/kafkajs', async () => {
   await Promise.all([producer.disconnect(), admin.disconnect()]);
 });
 
-it('commands log in with a file', async () => {
+it('CLI commands log in with a password file', async () => {
   const env = { FLOTILLA_BROKERS: urls.join(',') };
   const login = ['--user', 'alice', '--password-file', passwordFile];
   const listed = await flotilla(['topic', 'list', ...login], { env });
@@ -91,7 +91,7 @@ it('commands log in with a file', async () => {
   expect(stranger.stderr).toContain('--password-file');
 });
 
-it('nobody else gets in', async () => {
+it('clients without valid credentials are rejected', async () => {
   const [url] = urls;
   for (const wrong of [
     { ...SASL, password: 'wrong' },

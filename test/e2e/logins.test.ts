@@ -1,5 +1,6 @@
-// Goal: who has a password or a token gets in, with the rights of its user, and nobody else does. Method: one broker process whose
-// listeners ask who is there, kafkajs as it is, and users made with the command.
+// Goal: a client with a valid password or token gets its user's permissions, and all others are
+// rejected. Method: one broker process whose listeners require a login, unmodified kafkajs, and
+// users created with the CLI.
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { type Admin, Kafka, type KafkaConfig, logLevel, type SASLOptions } from 'kafkajs';
 import { pbkdf2Sync } from 'node:crypto';
@@ -88,19 +89,19 @@ describe.each(['scram-sha-256', 'scram-sha-512'] as const)('%s', (mechanism) => 
     return { mechanism, username, password };
   };
 
-  it('lets users in, each with its own rights', { timeout: TEST_MS_MAX }, async () => {
+  it('authenticates users, each with their own permissions', { timeout: TEST_MS_MAX }, async () => {
     expect(await withAdmin(as('ada'), topics)).toEqual(['orders']);
     expect(await withAdmin(as('ada'), topics, OVER_TLS)).toEqual(['orders']);
     expect(await withAdmin(as('eve'), topics)).toEqual([]);
   });
 
-  it('refuses wrong passwords and unknown users alike', { timeout: TEST_MS_MAX }, async () => {
+  it('rejects wrong passwords and unknown users in the same way', { timeout: TEST_MS_MAX }, async () => {
     await expect(withAdmin(as('ada', 'guess'), topics)).rejects.toThrow(WRONG);
     await expect(withAdmin(as('nobody'), topics)).rejects.toThrow(WRONG);
   });
 });
 
-it('a user gets rights with a command, at once', { timeout: TEST_MS_MAX }, async () => {
+it('permissions granted with the CLI apply immediately', { timeout: TEST_MS_MAX }, async () => {
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const eve = { mechanism: 'scram-sha-256', username: 'eve', password: "eve's secret" } as const;
   await withAdmin(eve, async (admin) => {
@@ -117,7 +118,7 @@ it('a user gets rights with a command, at once', { timeout: TEST_MS_MAX }, async
 describe('plain', { timeout: TEST_MS_MAX }, () => {
   const ada = (password: string) => ({ mechanism: 'plain' as const, username: 'ada', password });
 
-  it('lets users in over TLS only', async () => {
+  it('authenticates users over TLS only', async () => {
     expect(await withAdmin(ada("ada's secret"), topics, OVER_TLS)).toEqual(['orders']);
     await expect(withAdmin(ada('guess'), topics, OVER_TLS)).rejects.toThrow(WRONG);
     await expect(withAdmin(ada("ada's secret"), topics)).rejects.toThrow(
@@ -139,7 +140,7 @@ describe('oauthbearer', { timeout: TEST_MS_MAX }, () => {
     },
   });
 
-  it('lets users in with a token for this cluster', async () => {
+  it('authenticates users with a token for this cluster', async () => {
     expect(await withAdmin(withToken('flotilla'), topics, OVER_TLS)).toEqual(['orders']);
     await expect(withAdmin(withToken('other'), topics, OVER_TLS)).rejects.toThrow(
       'The token is for another audience (aud)',
@@ -147,7 +148,7 @@ describe('oauthbearer', { timeout: TEST_MS_MAX }, () => {
   });
 });
 
-it('a client logs in again while it works', { timeout: TEST_MS_MAX }, async () => {
+it('a client re-authenticates on an active connection', { timeout: TEST_MS_MAX }, async () => {
   const ada = { mechanism: 'scram-sha-256' as const, username: 'ada', password: "ada's secret" };
   // So that it finds each login too old for the next request.
   const reauthenticationThreshold = LOGIN_MS;
@@ -157,7 +158,7 @@ it('a client logs in again while it works', { timeout: TEST_MS_MAX }, async () =
   await withAdmin(ada, work, { reauthenticationThreshold });
 });
 
-it('a user whom a tool of Kafka has made can log in', { timeout: TEST_MS_MAX }, async () => {
+it('a user created with a Kafka tool can log in', { timeout: TEST_MS_MAX }, async () => {
   const salt = Buffer.from('1xkn2jd8a0f9e3z7q5w4');
   const saltedPassword = pbkdf2Sync('pencil', salt, 8192, 32, 'sha256');
   await using tool = await KafkaClient.connect(cluster.kafkaAddresses[0]!);
@@ -171,7 +172,7 @@ it('a user whom a tool of Kafka has made can log in', { timeout: TEST_MS_MAX }, 
   expect(await withAdmin(bob, topics)).toEqual([]);
 });
 
-it('a new password breaks nobody who is connected', { timeout: TEST_MS_MAX }, async () => {
+it('changing a password does not break existing connections', { timeout: TEST_MS_MAX }, async () => {
   const eve = (password: string) => ({
     mechanism: 'scram-sha-512' as const,
     username: 'eve',
@@ -185,7 +186,7 @@ it('a new password breaks nobody who is connected', { timeout: TEST_MS_MAX }, as
   });
 });
 
-it('who does not log in learns nothing', { timeout: TEST_MS_MAX }, async () => {
+it('an unauthenticated client learns nothing about the cluster', { timeout: TEST_MS_MAX }, async () => {
   const kafka = new Kafka({ brokers: [`${HOST}:${ports.open}`], logLevel: logLevel.NOTHING });
   const admin = kafka.admin({ retry: { retries: 0 } });
   await expect(admin.connect().then(topics.bind(undefined, admin))).rejects.toThrow();

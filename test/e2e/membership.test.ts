@@ -1,5 +1,6 @@
-// Goal: a cluster outlives its machines while unmodified kafkajs works. Method: real processes; a broker dies with its disk,
-// another one joins and takes its place by command, and what the writers were told is held against the log.
+// Goal: brokers can be replaced while unmodified kafkajs keeps working. Method: real processes. A
+// broker dies and loses its disk, a new one joins and replaces it through the CLI, and the
+// producers' acknowledgments are checked against the log.
 import { removeSync } from 'fs-extra/esm';
 import { expect, it } from 'vitest';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -11,7 +12,7 @@ const TOPIC = { topic: 'moves', partitions: 3 };
 const TEST_MS_MAX = 180_000;
 
 it(
-  'a new broker takes the place of one that died with its disk',
+  'a new broker replaces one that died and lost its disk',
   async () => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic(TOPIC.topic, TOPIC.partitions);

@@ -1,5 +1,5 @@
-// Goal: /metrics of a real broker says where trouble is, and its numbers about partitions can be joined. Method: processes
-// that are scraped; one is stopped, one finds a log that it cannot open.
+// Goal: a real broker's /metrics reveal problems, and its partition metrics can be joined by label.
+// Method: scrapes broker processes. One is stopped, and one has a log that it cannot open.
 import { mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -58,7 +58,7 @@ beforeAll(async () => {
 }, TEST_MS_MAX);
 afterAll(() => cluster?.stop());
 
-test('numbers of a partition have its topic and its index beside the old label', async () => {
+test('partition metrics have topic and partition index labels in addition to the old label', async () => {
   const client = await cluster.client();
   const commit = { topic: 'orders', partition: 0, offset: 2, metadata: '' };
   await client.group({
@@ -93,7 +93,7 @@ test('numbers of a partition have its topic and its index beside the old label',
   ]);
 });
 
-test('the phases of a commit add up, and answers are counted', async () => {
+test('the phases of a commit add up, and responses are counted', async () => {
   for (const nodeId of cluster.nodeIds) {
     const samples = await scrape(nodeId);
     const valueOf = (name: string) => samples.find((sample) => sample.name === name)!.value;
@@ -111,7 +111,7 @@ test('the phases of a commit add up, and answers are counted', async () => {
   expect(Math.max(...answers.map(({ value }) => value))).toBeGreaterThan(0);
 });
 
-test('the generated dashboard and alerts ask only for what brokers export', async () => {
+test('the generated dashboard and alerts use only metrics that brokers export', async () => {
   const samples = (await Promise.all(cluster.nodeIds.map(scrape))).flat();
   const labelsOf = new Map<string, Set<string>>();
   for (const { name, labels } of samples) {
@@ -145,7 +145,7 @@ test('the generated dashboard and alerts ask only for what brokers export', asyn
   }
 });
 
-test('the disk of the data directory has a size, and room', async () => {
+test('the size and free space of the data disk are reported', async () => {
   const samples = await scrape(1);
   const valueOf = (name: string) => samples.find((sample) => sample.name === name)!.value;
   const available = valueOf('flotilla_disk_available_bytes');
@@ -153,7 +153,7 @@ test('the disk of the data directory has a size, and room', async () => {
   expect(valueOf('flotilla_disk_size_bytes')).toBeGreaterThan(available);
 });
 
-test('partitions in trouble are counted, each once', { timeout: TEST_MS_MAX }, async () => {
+test('unhealthy partitions are each counted once', { timeout: TEST_MS_MAX }, async () => {
   const troubles = ['failed', 'under_replicated', 'leaderless'] as const;
   const counted = (): Promise<number[]> =>
     Promise.all(troubles.map((trouble) => sumOf(`flotilla_${trouble}_partitions`)));

@@ -1,5 +1,6 @@
-// A kafkajs program moved to flotilla/client. Method: the two files of docs/examples differ in the import and the URL and in
-// nothing else; ours runs, as it is, as a process against real brokers.
+// Migrating a kafkajs program to flotilla/client. Method: checks that the two files in
+// docs/examples differ only in the import and the URL, and runs the migrated one as a process
+// against real brokers.
 import { execFile } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,7 +13,7 @@ const EXAMPLES = join(ROOT, 'docs/examples');
 const OURS = 'orders-flotilla.mjs';
 const THEIRS = 'orders-kafkajs.mjs';
 
-describe('the move from kafkajs', () => {
+describe('migrating from kafkajs', () => {
   it('changes the import and the URL of a program, and nothing else', () => {
     const [ours, theirs] = [OURS, THEIRS].map((file) =>
       readFileSync(join(EXAMPLES, file), 'utf8').split('\n'),
@@ -33,7 +34,7 @@ describe('the move from kafkajs', () => {
     }
   });
 
-  it('leaves a program that runs', async () => {
+  it('results in a working program', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     // Inside of the built package, where its own name means itself.
     const dist = dirname(dirname(await builtCommand()));

@@ -1,5 +1,6 @@
-// Goal: a client whose token is for some keys of a topic gets all records with these keys, no other ones, and goes on behind them.
-// Method: real brokers, and before them a door that knows the test's tokens.
+// Goal: a client whose token is limited to some keys of a topic gets exactly the records with those
+// keys, and advances past the others. Method: real brokers behind a gateway that accepts the test's
+// tokens.
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { AclAuthorizer } from '../../src/broker/guard/acl/acl-authorizer.ts';
@@ -57,7 +58,7 @@ afterAll(async () => {
 it.each([
   ['alone', undefined],
   ['in a group', 'page'],
-])('reads its keys only, %s', async (_, groupId) => {
+])('a key-scoped token reads only its own keys, %s', async (_, groupId) => {
   const producer = new Kafka({ brokers: [cluster.url] }).producer();
   await producer.connect();
   const run = `${Math.random()}`;
@@ -95,7 +96,7 @@ it.each([
   await Promise.all([consumer.disconnect(), producer.disconnect()]);
 });
 
-it('writes its keys only, and has no other topic', async () => {
+it('a key-scoped token writes only its own keys, and cannot access other topics', async () => {
   const producer = new Kafka({ brokers: [url], getToken: () => 'page' }).producer();
   await producer.connect();
   await producer.send({ topic: 'orders', messages: [{ key: `${MINE}9`, value: '1' }] });
@@ -108,7 +109,7 @@ it('writes its keys only, and has no other topic', async () => {
   await producer.disconnect();
 });
 
-it('follows one customer as the page of the README does', async () => {
+it('follows one customer, like the example page in the README', async () => {
   const producer = new Kafka({ brokers: [cluster.url] }).producer();
   await producer.connect();
   const keys = ['customer-18/1', `${MINE}1`, 'customer-18/2', `${MINE}2`];

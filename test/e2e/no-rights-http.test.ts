@@ -1,5 +1,5 @@
-// Goal: a client without rights does not learn over HTTP what there is. Method: every path that the door has, once with names
-// of things that are there and once with others; the answers are the same.
+// Goal: a client without permissions cannot discover over HTTP what exists. Method: requests every
+// path of the gateway with existing and with nonexistent names. The responses must be the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { PATHS } from '../../src/gateway/http/routes.ts';
 import {
@@ -60,8 +60,8 @@ async function answerOf(path: string, { topic, group }: Names): Promise<[number,
   return [answer.status, await answer.text()];
 }
 
-describe('an HTTP client without rights', () => {
-  it('tries every path', () => {
+describe('an HTTP client without permissions', () => {
+  it('is tested on every path', () => {
     expect(Object.keys(OUTCOMES).toSorted()).toEqual(PATHS.toSorted());
   });
 

@@ -1,6 +1,6 @@
-// Goal: a client without rights gets nothing from the Kafka door, is told so with Kafka's codes, and does not learn what there
-// is. Method: every version of every API that the door announces, once about things that are there and once about others; the
-// answers are the same.
+// Goal: a Kafka client without permissions gets only Kafka's authorization errors, and cannot
+// discover what exists. Method: sends every advertised version of every API with existing and with
+// nonexistent names. The responses must be the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SERVED } from '../../src/gateway/kafka/answer-request.ts';
 import { ERRORS, type ErrorName } from '../../src/model/errors.ts';
@@ -402,13 +402,13 @@ function codesIn(answer: unknown): number[] {
   );
 }
 
-describe('a Kafka client without rights', () => {
-  it('tries everything that the door has', () => {
+describe('a Kafka client without permissions', () => {
+  it('is tested on every API of the gateway', () => {
     expect(Object.keys(TRIES).toSorted()).toEqual(SERVED.toSorted());
   });
 
   const rows = Object.entries(TRIES) as [ApiName, Try<ApiName>][];
-  it.each(rows)('tries %s', async (name, one) => {
+  it.each(rows)('learns nothing from %s', async (name, one) => {
     const { min, max } = APIS[name].versions;
     const { outcome, namesUpTo = max, codeFrom = min } = one;
     for (let version = min; version <= namesUpTo; version += 1) {

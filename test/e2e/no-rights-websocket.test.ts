@@ -1,5 +1,6 @@
-// Goal: a client without rights gets nothing from the WebSocket door, and does not learn what there is. Method: every kind of
-// frame that the door takes, once about things that are there and once about others; the answers are the same.
+// Goal: a WebSocket client without permissions gets no data, and cannot discover what exists.
+// Method: sends every kind of frame with existing and with nonexistent names. The responses must be
+// the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   brokerDisk,
@@ -367,8 +368,8 @@ async function answerOf(ask: Ask, names: Names): Promise<string> {
 
 const EMPTY_LIST = '{"kind":"list","groups":[]}';
 
-describe('a WebSocket client without rights', () => {
-  it('tries every kind of frame', () => {
+describe('a WebSocket client without permissions', () => {
+  it('is tested with every kind of frame', () => {
     expect(Object.keys(FRAMES).toSorted()).toEqual(REQUEST_KINDS.toSorted());
   });
 
@@ -381,7 +382,7 @@ describe('a WebSocket client without rights', () => {
     }
   });
 
-  it('is told of no topic when it asks for all', async () => {
+  it('gets an empty list when it asks for all topics', async () => {
     expect(await client.describeTopics()).toEqual([]);
   });
 });

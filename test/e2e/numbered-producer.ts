@@ -1,7 +1,8 @@
 /**
- * Sends numbered records to one partition, a few batches in flight, and never the same record twice. So each record
- * has one fate: acknowledged (it is at the offset of its receipt for ever), refused (it is nowhere), or unknown, which
- * counts as neither written nor lost.
+ * Sends numbered records to one partition, with a few batches in flight, and never resends a
+ * record. Each record therefore has one outcome: acknowledged (it must stay at the returned
+ * offset), rejected (it must not be in the log), or unknown, which counts as neither written nor
+ * lost.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceReceipt } from '../../src/broker/api.ts';

@@ -1,4 +1,4 @@
-/** A batch of one record, and batches that are damaged in one place. */
+/** Builds a batch of one record, and batches with one corrupted field. */
 import { crc32c } from '../../src/base/crc32c.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 

@@ -1,5 +1,6 @@
-// Goal: what operators run tells the truth about a cluster: the doctor, the archive for debugging, and what Tab completes.
-// Method: processes, and the commands as a person runs them. What the doctor says of this machine does not count.
+// Goal: the operator tools are accurate: `doctor`, the debug archive, and tab completion. Method:
+// runs the CLI against broker processes. The doctor's findings about the test machine itself are
+// ignored.
 import { execFile } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -30,7 +31,7 @@ beforeAll(async () => {
 }, TEST_MS_MAX);
 afterAll(() => cluster?.stop());
 
-test('no secret and no record is in the archive', { timeout: TEST_MS_MAX }, async () => {
+test('the debug archive contains no secrets and no records', { timeout: TEST_MS_MAX }, async () => {
   const client = await cluster.client();
   const records = oneRecord('planted-3');
   await client.produce({ topic: 'orders', partition: 0, acks: -1, timeoutMs: 30_000, records });
@@ -104,7 +105,7 @@ const reached = (checks: readonly Check[], name: string) =>
   checks.filter((check) => check.name === name).map(({ broker, isOk }) => [broker, isOk]);
 
 test(
-  'the doctor finds every broker, and names the one that is away',
+  'doctor finds every broker, and reports the one that is down',
   { timeout: TEST_MS_MAX },
   async () => {
     const all = cluster.nodeIds.map((id) => [id, true]);
@@ -131,7 +132,7 @@ test(
   },
 );
 
-test('a configuration with a fault is a problem of this machine', async () => {
+test('doctor reports an invalid configuration as a problem of this machine', async () => {
   writeFileSync(at('wrong.yaml'), 'http.prot: 8080\n');
   const { code, stdout } = await flotilla(['doctor', '--config', at('wrong.yaml')]);
   expect(code).toBe(10);

@@ -1,6 +1,7 @@
 /**
- * What a person sees while too few brokers run: the log of a broker says when it is ready and not before, and a command says
- * what it waits for and ends when it is told to. Method: processes of which most are killed.
+ * What a user sees while too few brokers are running. A broker logs that it is ready only when it
+ * is, and a command reports what it is waiting for and stops on request. Method: broker processes,
+ * most of which are killed.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
@@ -34,7 +35,7 @@ async function begin(
   return { child, said, stderr: () => stderr };
 }
 
-test('a broker says in its log that it is ready when it is', async () => {
+test('a broker logs that it is ready only when it is', async () => {
   await using cluster = await ClusterProcesses.format();
   const events = (): string[] =>
     cluster
@@ -52,7 +53,7 @@ test('a broker says in its log that it is ready when it is', async () => {
   expect(cluster.logOf(1)).toContain('"message":"Broker 1 is ready: ws://');
 });
 
-test('produce and consume say what they wait for, and end when they are told to', async () => {
+test('produce and consume report what they are waiting for, and stop when interrupted', async () => {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('demo');
   const reading = await begin(cluster, 'consume', 'demo');

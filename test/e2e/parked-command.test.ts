@@ -1,5 +1,5 @@
-// Goal: `flotilla parked` lists what a consumer gave up on, and puts back or deletes only what it was told to. Method: processes of
-// the built command, and a consumer, against a test cluster.
+// Goal: `flotilla parked` lists the records that a consumer gave up on, and puts back or deletes
+// only the requested ones. Method: runs the built CLI and a consumer against a test cluster.
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';

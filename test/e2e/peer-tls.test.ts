@@ -1,5 +1,5 @@
-// Goal: the brokers of a running cluster change over to mutual TLS among themselves, and its clients notice nothing. Method:
-// broker processes that are restarted one by one with `peer.ssl`, as its documentation says, while a client writes.
+// Goal: a running cluster switches to mutual TLS between brokers without affecting clients. Method:
+// restarts broker processes one by one with `peer.ssl`, as documented, while a client writes.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { afterAll, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ const authority = new TestAuthority();
 afterAll(() => authority[Symbol.dispose]());
 
 it(
-  'from off over accept to required, under a client that writes',
+  'peer.ssl goes from off through accept to required while a client keeps writing',
   { timeout: TEST_MS_MAX },
   async () => {
     const { certificateFile, keyFile } = authority.issue('broker');

@@ -1,7 +1,7 @@
 /**
- * Goal: nothing that comes in at a door harms anyone but its sender. Method: real sockets
- * against real brokers, and an ordinary producer after each case; in the end the cluster is whole, every ordinary
- * record is there and nothing else is.
+ * Goal: bad input on any listener affects only its sender. Method: real sockets against real
+ * brokers, with a normal produce after each case. At the end the cluster must be healthy and
+ * contain exactly the normal records.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +19,7 @@ import { closeCode, framed, openSocket, sendRaw, streamOf, upgradeStatus } from 
 
 const TEST_MS_MAX = 60_000;
 const FRAME_BYTES_MAX = 2 << 20;
-/** A greeting between brokers may take 3 s. */
+/** A handshake between brokers may take 3 s. */
 const PEER_MS_MAX = 8_000;
 const PLACE = { topic: 'doors', partition: 0 };
 const PRODUCE = { ...PLACE, acks: -1, timeoutMs: 5000 } as const;
@@ -73,7 +73,7 @@ afterAll(async () => {
   }
 }, TEST_MS_MAX);
 
-describe('the port of HTTP and WebSocket', { timeout: TEST_MS_MAX }, () => {
+describe('the HTTP and WebSocket port', { timeout: TEST_MS_MAX }, () => {
   test.each([
     { name: 'random bytes', bytes: randomBytes(4096).fill(0xff, 0, 1) },
     { name: 'a TLS ClientHello', bytes: CLIENT_HELLO },
@@ -83,7 +83,7 @@ describe('the port of HTTP and WebSocket', { timeout: TEST_MS_MAX }, () => {
       name: 'a negative length',
       bytes: Buffer.from('POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n'),
     },
-  ])('$name: refused at once', async ({ bytes }) => {
+  ])('$name is rejected immediately', async ({ bytes }) => {
     const { text } = await sendRaw(cluster.place(1).httpPort, bytes);
     expect(text).toMatch(/^HTTP\/1\.1 4\d\d /);
   });
@@ -127,14 +127,14 @@ describe('the port of HTTP and WebSocket', { timeout: TEST_MS_MAX }, () => {
     expect(await closeCode(socket)).toBe(code);
   });
 
-  test('a frame that only claims to be large is refused before it comes', async () => {
+  test('a frame that announces an excessive size is rejected before it arrives', async () => {
     const socket = await openSocket(url);
     // Binary, masked, with a length of 2^62.
     streamOf(socket).write(Buffer.from('82ff400000000000000000000000', 'hex'));
     expect(await closeCode(socket)).toBe(1009);
   });
 
-  test('half a frame, then silence: given up after two pings', async () => {
+  test('a client that goes silent in the middle of a frame is disconnected after two pings', async () => {
     const socket = await openSocket(url);
     socket.send(HELLO);
     socket.pong = () => undefined;
@@ -142,7 +142,7 @@ describe('the port of HTTP and WebSocket', { timeout: TEST_MS_MAX }, () => {
     expect(await closeCode(socket)).toBe(1006);
   });
 
-  test('a client that asks for much and reads nothing is given up', async () => {
+  test('a client that requests a lot of data and never reads it is disconnected', async () => {
     await cluster.createTopic('large');
     const large = { topic: 'large', partition: 0 };
     const records = oneRecord(randomBytes(900_000));
@@ -160,7 +160,7 @@ describe('the port of HTTP and WebSocket', { timeout: TEST_MS_MAX }, () => {
   });
 });
 
-describe('what a client asks', { timeout: TEST_MS_MAX }, () => {
+describe('invalid client requests', { timeout: TEST_MS_MAX }, () => {
   const whole = oneRecord('damaged');
 
   test.each([
@@ -226,7 +226,7 @@ describe('what a client asks', { timeout: TEST_MS_MAX }, () => {
     expect(await errorOf(client.fetch(fetch))).toBe(error);
   });
 
-  test('fetch with absurd sizes: taken for what is allowed', async () => {
+  test('a fetch with absurd sizes is clamped to the limits', async () => {
     for (const bytesMax of [0, 1, 0xffff_ffff]) {
       const fetch = { ...PLACE, offset: 0, bytesMin: 0xffff_ffff, bytesMax, waitMsMax: 50 };
       const { batches } = await client.fetch(fetch);
@@ -251,7 +251,7 @@ describe('what a client asks', { timeout: TEST_MS_MAX }, () => {
   });
 });
 
-describe('the port of the other brokers', { timeout: TEST_MS_MAX }, () => {
+describe('the peer port', { timeout: TEST_MS_MAX }, () => {
   const none = uuid('AAAAAAAAAAAAAAAAAAAAAA');
   const stranger = { nodeId: nodeId(2), clusterId: none, directoryId: none, formatId: none };
 
@@ -268,12 +268,12 @@ describe('the port of the other brokers', { timeout: TEST_MS_MAX }, () => {
       name: 'a broker of another cluster',
       bytes: framed(encodeHello({ kind: 'hello', hello: stranger })),
     },
-  ])('$name: the connection is ended', async ({ bytes }) => {
+  ])('$name: the connection is closed', async ({ bytes }) => {
     const { ms } = await sendRaw(cluster.place(1).peerPort, bytes);
     expect(ms).toBeLessThan(PEER_MS_MAX);
   });
 
-  test('a broker that says it is another one is refused', async () => {
+  test('a broker that claims the identity of another is rejected', async () => {
     const hello = { ...stranger, clusterId: uuid(cluster.clusterId) };
     const bytes = framed(encodeHello({ kind: 'hello', hello }));
     const { text } = await sendRaw(cluster.place(1).peerPort, bytes);

@@ -1,5 +1,5 @@
-// Goal: the commands show and change both new types of groups. Method: processes of the built command, and clients of the library,
-// against a test cluster.
+// Goal: the CLI can inspect and change share groups and groups with the new consumer protocol.
+// Method: runs the built CLI and library clients against a test cluster.
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';
@@ -18,7 +18,7 @@ async function run(words: string): Promise<string> {
   return `${stdout.toString()}${stderr}`;
 }
 
-it('shows who holds what, and lists, shows and puts back dead letters', async () => {
+it('shows which member holds which records, and lists, shows and puts back dead letters', async () => {
   await produceText(await cluster.client(), 'mails', ['slow', 'bad\u001b[2J', 'worse']);
   await run('consume mails -g archive -n 1');
   let isRepaired = false;
@@ -48,7 +48,7 @@ it('shows who holds what, and lists, shows and puts back dead letters', async ()
   await worker.stop({ graceMs: 0 });
 }, 180_000);
 
-it('works for a share group, configures it, moves it and deletes it', async () => {
+it('consumes in a share group, configures it, moves its offsets and deletes it', async () => {
   await produceText(await cluster.client(), 'jobs', ['a', 'b', 'c']);
   expect(await run('consume jobs --share-group w -n 2')).toBe('a\nb\n2 records, 2 B\n');
   // The third record has lost no attempt.

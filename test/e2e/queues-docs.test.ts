@@ -1,4 +1,5 @@
-// Goal: the programs of docs/queues.md do what the page says. Method: as they stand there, as processes, on a test cluster.
+// Goal: the programs in docs/queues.md behave as documented. Method: runs them unchanged as
+// processes against a test cluster.
 import { outputFileSync, removeSync } from 'fs-extra/esm';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +34,7 @@ function start(name: string, lines: string[]): Program {
 }
 
 it(
-  'sends one mail at once and one later, keeps the third as a dead letter, and ends at Ctrl-C',
+  'sends one email immediately and one later, dead-letters the third, and stops on Ctrl-C',
   async () => {
     const lines: string[] = [];
     await using mails = start('mails.mjs', lines);
@@ -50,7 +51,7 @@ it(
 );
 
 it(
-  'books orders in a loop, which ends at Ctrl-C',
+  'books orders in a loop that stops on Ctrl-C',
   async () => {
     await using producer = cluster.kafka().producer();
     await producer.connect();

@@ -1,5 +1,5 @@
-// Goal: quotas that are set with Kafka's request hold behind both doors. Method: programs that use far more than theirs; Kafka
-// clients are told how long they wait, the others only notice it.
+// Goal: quotas set with Kafka's request apply to both Kafka and WebSocket clients. Method: clients
+// that far exceed their quota. Kafka clients get a throttle time, and the others only see delays.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect, type FlotillaConnection } from '../../src/client/connection/connection.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -52,7 +52,7 @@ describe('a Kafka client', () => {
       ],
     });
 
-  it('is told how long to wait when it has written or read more than its quota', async () => {
+  it('gets a throttle time when it has written or read more than its quota', async () => {
     expect((await produce()).throttleTimeMs).toBe(0);
     await limit(CLIENT_ID, 'producer_byte_rate', RATE);
     expect((await produce()).throttleTimeMs).toBeGreaterThan(0);
@@ -72,7 +72,7 @@ describe('a WebSocket client', () => {
   });
   afterAll(() => client?.close());
 
-  it('has its answers later, and all its records', async () => {
+  it('gets delayed responses, and loses no records', async () => {
     await limit('slow', 'producer_byte_rate', RATE);
     await limit('slow', 'consumer_byte_rate', RATE);
     const startedMs = performance.now();

@@ -1,4 +1,4 @@
-/** Sockets that do what no decent client does. */
+/** Raw sockets for simulating misbehaving clients. */
 import { connect as connectTcp, type Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { SUBPROTOCOL } from '../../src/protocol/client-frame.ts';

@@ -1,4 +1,4 @@
-/** Real text: the files under node_modules, one behind the other, as the lines that people pipe into `produce`. */
+/** Realistic input for `produce`: the concatenated files under node_modules, as lines. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Goal: whatever a person does wrong is answered with one sentence and a next step, exit code 1, and no stack. Method:
- * the commands against a cluster of real processes, the whole of standard error compared.
+ * Goal: every user error results in one sentence, a next step, exit code 1, and no stack trace.
+ * Method: runs the CLI against a cluster of real processes and compares all of standard error.
  */
 import { removeSync } from 'fs-extra/esm';
 import { spawnSync } from 'node:child_process';
@@ -17,7 +17,7 @@ import { brokersOf } from './text-round-trip.ts';
 
 const TEST_MS_MAX = 60_000;
 
-describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
+describe('the CLI reports a one-sentence error for', { timeout: TEST_MS_MAX }, () => {
   let cluster: ClusterProcesses;
   let directory: string;
 
@@ -110,7 +110,7 @@ describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
     );
   });
 
-  test('a configuration that names what does not exist, with the nearest name', async () => {
+  test('a configuration with an unknown setting, and suggests the closest name', async () => {
     const broker = configFile('unknown-key', 'http.prot: 8081\n');
     expect(await refused('broker', 'start', '--config', broker)).toBe(
       `Error: http.prot (${broker}:1) is not a setting; the nearest name is http.port.\n`,
@@ -140,7 +140,7 @@ describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
     expect(await refused('dev', '--data', dataPath, '--http-port', '0')).toMatch(/^Error: /);
   });
 
-  test('a directory that cannot be written to, or is none', async () => {
+  test('a directory that is not writable, or is not a directory', async () => {
     const readOnly = join(directory, 'read-only');
     mkdirSync(readOnly);
     chmodSync(readOnly, 0o555);
@@ -154,7 +154,7 @@ describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
     );
   });
 
-  test('a port that another program has', async () => {
+  test('a port that another program is using', async () => {
     const [httpPort = 0, peerPort = 0] = await freePorts(2);
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(httpPort, HOST, resolve));
@@ -177,7 +177,7 @@ describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
     }
   });
 
-  test('the port for Kafka clients', async () => {
+  test('a broker address that is the Kafka port', async () => {
     const [address = ''] = cluster.kafkaAddresses;
     expect(await refused('topic', 'list', '--broker', address)).toBe(
       `Error: ${address} is a port for Kafka clients; this command needs the port for WebSockets and HTTP.\nNext: use http.port of the broker (8081 with "flotilla dev"): --broker ws://HOST:PORT\n`,
@@ -191,7 +191,7 @@ describe('refused in one sentence', { timeout: TEST_MS_MAX }, () => {
     );
   });
 
-  test('no broker there at all', async () => {
+  test('an address where no broker is running', async () => {
     const [port] = await freePorts(1);
     expect(await refused('topic', 'list', '--broker', `ws://${HOST}:${port}`)).toBe(
       `Error: No broker answers at ws://${HOST}:${port}.\nNext: start its brokers, or correct the address: the port is that of http.port or http.listeners.\n`,

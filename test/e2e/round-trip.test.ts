@@ -1,4 +1,7 @@
-/** Goal: what goes in comes out, byte for byte, whoever leads. Method: the commands, on a cluster of real processes. */
+/**
+ * Goal: consumed data equals produced data byte for byte, whichever broker leads. Method: runs the
+ * CLI against a cluster of real processes.
+ */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Kafka } from '../../src/client/node/kafka.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -55,7 +58,7 @@ describe('on one cluster', { timeout: 60_000 }, () => {
     expect(consumed.stdout).toEqual(Buffer.concat([input, Buffer.from('\n')]));
   });
 
-  test('a line over the limit is named and does not stop the rest, unless asked to', async () => {
+  test('an oversized line is reported and skipped, unless --stop-on-error is given', async () => {
     await cluster.createTopic('long', 1, { 'max.message.bytes': '2000' });
     const input = Buffer.from(`first\n${'x'.repeat(3000)}\nthird\n`);
     const produced = await produceLines(cluster, 'long', input);
@@ -71,7 +74,7 @@ describe('on one cluster', { timeout: 60_000 }, () => {
     expect((await consumeAll(cluster, 'long')).stdout.toString()).toBe('first\nthird\nfirst\n');
   });
 
-  test('JSON is a backup: keys, headers, times, bytes and partitions come back', async () => {
+  test('a JSON export restores keys, headers, timestamps, bytes and partitions', async () => {
     for (const topic of ['orders', 'copy']) await cluster.createTopic(topic, 3);
     const kafka = new Kafka({ brokers: cluster.urls, logLevel: 0 });
     const producer = kafka.producer();
@@ -105,7 +108,7 @@ describe('on one cluster', { timeout: 60_000 }, () => {
     expect(await backup('copy', '-g', 'backup', '-n', '4')).toEqual(lines);
   });
 
-  test('a file as PowerShell writes it is text in UTF-8', async () => {
+  test('a file written by PowerShell is converted to UTF-8', async () => {
     await cluster.createTopic('windows');
     const input = Buffer.from('\uFEFFeins\r\nzwölf 🚢\r\n', 'utf16le');
     const produced = await produceLines(cluster, 'windows', input);
@@ -113,7 +116,7 @@ describe('on one cluster', { timeout: 60_000 }, () => {
     expect((await consumeAll(cluster, 'windows')).stdout.toString()).toBe('eins\nzwölf 🚢\n');
   });
 
-  test('consume prints what it is asked for', async () => {
+  test('consume prints the requested records in the requested format', async () => {
     await cluster.createTopic('formats', 3);
     const env = brokersOf(cluster);
     const input = 'one\ntwo\nthree\n';

@@ -1,5 +1,5 @@
-// Goal: docs/security.md leads from nothing to TLS, two users and a token, as it stands there. Method: its commands, pasted into
-// shells in an empty directory, with free ports instead of its own.
+// Goal: following docs/security.md from scratch sets up TLS, two users and a token. Method: runs
+// its commands in shells in an empty directory, with free ports substituted.
 import { spawn, type ChildProcess } from 'node:child_process';
 import {
   copyFileSync,
@@ -69,7 +69,7 @@ async function outputOf(block: string): Promise<string> {
   return `${output}exit code ${String(code)}`;
 }
 
-it('the page leads from nothing to users and tokens', async () => {
+it('the guide sets up users and tokens from scratch', async () => {
   const [start, administer, use, ...others] = blocks;
   expect(others).toEqual([]);
   broker = paste(start!, true);

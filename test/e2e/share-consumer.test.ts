@@ -1,5 +1,5 @@
-// Goal: what a share consumer does where simulated doors differ from real ones: planned stops, and permissions. Method: real
-// brokers in this process.
+// Goal: share consumers handle what the simulated gateways do not model: graceful broker stops and
+// permissions. Method: real in-process brokers.
 import { expect, it, vi } from 'vitest';
 import { createAcls } from '../../src/broker/operations.ts';
 import { deferred } from '../../src/client/deferred.ts';
@@ -9,7 +9,7 @@ import { acl } from '../unit/broker/acl/acls.ts';
 
 const PATIENCE = { timeout: 50_000, interval: 20 };
 
-it('finishes its jobs at a broker that stops, which waits for that and no longer', async () => {
+it('finishes its jobs on a stopping broker, which waits only until they are done', async () => {
   // Longer than the test may take.
   const config = { 'websocket.drain.ms': 60_000 };
   await using cluster = await startCluster({ topics: { jobs: 1 }, config });
@@ -34,7 +34,7 @@ it('finishes its jobs at a broker that stops, which waits for that and no longer
   expect(await Promise.all(outcomes)).toEqual([true, true]);
 }, 55_000);
 
-it('names each right that dead letters need, and works without them if told so', async () => {
+it('reports each permission that dead letters need, and works without them if they are disabled', async () => {
   const config = { 'anonymous.access': 'acl' };
   await using cluster = await startCluster({ brokers: 1, topics: { jobs: 1 }, config });
   // Asked directly, the broker does everything.

@@ -1,4 +1,5 @@
-// Goal: the command is shipped in few files, and with the terms of what lies inside. Method: the build that all tests run.
+// Goal: the CLI ships as a few bundled files, with the licenses of the bundled packages. Method:
+// inspects the build that all tests use.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -12,14 +13,14 @@ const sources = readdirSync(directory)
   .filter((name) => /\.m?js$/.test(name))
   .map((name) => readFileSync(join(directory, name), 'utf8'));
 
-it('can be executed, and has its scripts beside it', () => {
+it('is executable, and has its helper scripts next to it', () => {
   expect(statSync(command).mode & 0o111).toBe(0o111);
   expect(readdirSync(directory)).toEqual(
     expect.arrayContaining(['main.js', 'replica.mjs', 'tcp-sink.mjs']),
   );
 });
 
-it('holds the licence of every package that was put inside', () => {
+it('includes the license of every bundled package', () => {
   // Our own modules may lie below `.cache`.
   const inside = new Set(
     sources.flatMap((text) =>
@@ -35,7 +36,7 @@ it('holds the licence of every package that was put inside', () => {
   for (const name of inside) expect(titles).toContain(name);
 });
 
-it('asks for no other package than those that are installed with it', () => {
+it('imports only packages that are installed with it', () => {
   const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
   const installed = Object.keys((JSON.parse(manifest) as { dependencies: object }).dependencies);
   const asked = sources

@@ -1,5 +1,6 @@
-// Goal: the shop of docs/examples/shop loses no order and charges none twice while its workers and brokers are killed; its page and
-// its lookup show what became of them. Method: its programs as they are, as processes, beside a built package.
+// Goal: the shop in docs/examples/shop neither loses nor double-charges an order while its workers
+// and brokers are killed, and its page and lookup show each order's status. Method: runs its
+// programs unchanged as processes, next to a built package.
 import { build } from 'esbuild';
 import { copySync, removeSync } from 'fs-extra/esm';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
@@ -69,7 +70,7 @@ async function charged(): Promise<string[]> {
   return Object.keys((await answer.json()) as object);
 }
 
-it('every order is charged once, whoever dies, and its customer sees it', async () => {
+it('every order is charged once and shown to its customer, whichever process dies', async () => {
   start('bank.mjs', ports.bank);
   start('api.mjs', ports.api);
   const workers = [start('worker.mjs'), start('worker.mjs')];

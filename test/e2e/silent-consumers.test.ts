@@ -1,6 +1,7 @@
-// Goal: `flotilla group explain` and /v1/groups/ID/explain say in words why a consumer is silent: its handler blocks, its
-// process was killed, its network is lost, or retention removed the offset at which it stood. Method: consumers of kafkajs and
-// flotilla/client, one of them in a process of its own, against a real broker; the network is a proxy that stops passing on.
+// Goal: `flotilla group explain` and /v1/groups/ID/explain diagnose a stalled consumer: its handler
+// blocks, its process was killed, its network is down, or retention deleted its position. Method:
+// kafkajs and flotilla/client consumers against a real broker, one of them in a separate process. A
+// proxy that stops forwarding simulates the network failure.
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -60,7 +61,7 @@ async function explain(groupId: string, ...more: string[]) {
 }
 
 it(
-  'a handler that blocks, while it does and afterwards',
+  'explains a blocked handler, both during the block and afterwards',
   async () => {
     const kafka = new Kafka({ brokers: [...cluster.kafkaAddresses], logLevel: logLevel.NOTHING });
     const times = { sessionTimeout: 3000, heartbeatInterval: 500, maxWaitTimeInMs: 300 };
@@ -79,7 +80,7 @@ it(
 );
 
 it(
-  'a process that was killed',
+  'explains a killed process',
   async () => {
     const child = spawn(
       process.execPath,
@@ -107,7 +108,7 @@ it(
 );
 
 it(
-  'a network that is lost',
+  'explains a lost network connection',
   async () => {
     await using proxy = await CuttingProxy.start(Number(new URL(cluster.url).port));
     // A whole consumer would find its way around the proxy, to the address that the broker names.
@@ -141,7 +142,7 @@ it(
 );
 
 it(
-  'nothing is wrong with a group that has read everything, and there is none of another name',
+  'finds no problem in a group that is caught up, and reports an unknown group',
   async () => {
     await client.group({
       kind: 'commit-offsets',

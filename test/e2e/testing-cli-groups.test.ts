@@ -1,5 +1,5 @@
-// Goal: the commands for groups do what they say, as a person runs them. Method: processes of the built command against
-// a test cluster.
+// Goal: the CLI's group commands work as documented. Method: runs the built CLI against a test
+// cluster.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla, type CommandOptions, type CommandResult } from '../support/run-command.ts';
@@ -23,7 +23,7 @@ function linesOf({ stdout }: CommandResult): string[] {
   return stdout.toString().split('\n').slice(0, -1);
 }
 
-it('two runs of consume -g divide the records among them: each goes on where the other stopped', async () => {
+it('a second run of consume -g continues where the first stopped', async () => {
   const numbers = Array.from({ length: 300 }, (_, i) => `${i}`);
   await run('produce orders --compression gzip --batch-bytes 200', {
     input: `${numbers.join('\n')}\n`,
@@ -67,7 +67,7 @@ it.each([
   ['consume orders -g app -o 7', 'With -g, -o must be start or end'],
   ['consume nothing -g app', 'There is no topic "nothing"'],
   ['produce orders --compression zip', '--compression <codec>'],
-])('%s: one sentence and the next step', async (words, sentence) => {
+])('%s: prints a one-sentence error and a next step', async (words, sentence) => {
   const { code, stderr } = await run(words);
   expect(code).toBe(1);
   expect(stderr).toContain(sentence);

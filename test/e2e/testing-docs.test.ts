@@ -1,5 +1,5 @@
-// Goal: the code of docs/testing-your-app.md works as it stands there. Method: the files of the page, written beside a
-// built package and run by the test runners that they are for.
+// Goal: the code in docs/testing-your-app.md works as written. Method: writes the page's files next
+// to a built package and runs each with its test runner.
 import { removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ function run(...args: readonly string[]): Promise<string> {
   });
 }
 
-it('the examples for Vitest: a cluster, a simulation, and time', TEST, async () => {
+it('the Vitest examples for a cluster, a simulation and time pass', TEST, async () => {
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
   const where = ['--root', directory, '--dir', directory];
   // Vitest's own 5 s are too short on a slow and busy machine.
@@ -44,7 +44,7 @@ it('the examples for Vitest: a cluster, a simulation, and time', TEST, async () 
   expect(JSON.parse(output)).toMatchObject({ numPassedTests: 3, success: true });
 });
 
-it('the example for node:test', TEST, async () => {
+it('the node:test example passes', TEST, async () => {
   const report = await run('--test', '--test-reporter=tap', 'orders-test.mjs');
   expect(report).toContain('# pass 1\n# fail 0');
 });

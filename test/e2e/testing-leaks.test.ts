@@ -1,5 +1,5 @@
-// Goal: a hundred clusters one after another in one process leave nothing behind, also when brokers were killed and
-// links cut. Method: a process of its own that looks at itself after every tenth.
+// Goal: a hundred consecutive clusters in one process leak nothing, even if brokers were killed and
+// links cut. Method: a separate process that inspects its own resources after every tenth cluster.
 import { removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -41,7 +41,7 @@ it('a hundred clusters leave no handle, timer, listener, directory or memory beh
   expect(leastHeap(looks.slice(-3)) - leastHeap(looks.slice(0, 3))).toBeLessThan(HEAP_BYTES_MAX);
 }, 150_000);
 
-it('a process ends though a failed test has left clients open', async () => {
+it('the process exits even if a failed test left clients open', async () => {
   const module = join(dirname(await builtCommand()), '../testing/index.js');
   const script = `
     import { startCluster } from ${JSON.stringify(module)};

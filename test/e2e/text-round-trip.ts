@@ -1,4 +1,4 @@
-/** Real text through the commands, in and out again, the way people use them. */
+/** Round-trips real text through `produce` and `consume`, as users run them. */
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla, type CommandResult } from '../support/run-command.ts';

@@ -1,5 +1,6 @@
-// Goal: docs/three-hosts.md leads from nothing to a cluster with TLS, users and permissions, which comes back from a backup as
-// docs/operations.md says. Method: their commands, pasted into shells; each host is a directory and a loopback address of its own.
+// Goal: following docs/three-hosts.md from scratch gives a cluster with TLS, users and permissions,
+// which can be restored from a backup as described in docs/operations.md. Method: runs their
+// commands in shells. Each host is a directory with its own loopback address.
 import { spawn, type ChildProcess } from 'node:child_process';
 import {
   cpSync,
@@ -102,7 +103,7 @@ async function areReady(outputs: readonly Output[]): Promise<void> {
 }
 
 it(
-  'the page leads from nothing to a cluster that other machines may reach',
+  'the guide sets up a remotely reachable cluster from scratch',
   { timeout: TEST_MS_MAX },
   async () => {
     const [certificates, start, administer, use, joining, ...others] = blocks;

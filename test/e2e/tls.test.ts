@@ -1,6 +1,6 @@
-// Goal: behind every door, clients talk to brokers over TLS, and are the users that their certificates name; so do brokers
-// among themselves. Method: broker processes that know each other by certificates, and one user who may do everything
-// beside one who may do nothing.
+// Goal: clients on every protocol, and brokers among themselves, connect over TLS and are
+// identified by their certificates. Method: broker processes with mutual TLS, one user with all
+// permissions and one with none.
 import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -90,12 +90,12 @@ async function writeWith(config: KafkaConfig): Promise<void> {
 describe('Kafka clients', { timeout: TEST_MS_MAX }, () => {
   const write = (ssl: Ssl) => writeWith({ brokers: cluster.kafkaAddresses, ssl });
 
-  it('are the users of their certificates', async () => {
+  it('are authenticated by their certificates', async () => {
     await write(sslOf(alice));
     await expect(write(sslOf(bob))).rejects.toThrow(/not authorized/i);
   });
 
-  it('are anonymous without one, if it is not required, and have the permissions of that user', async () => {
+  it('without a certificate get the permissions of the anonymous user, if none is required', async () => {
     await write({ ca });
     const admin = new Kafka({
       brokers: cluster.kafkaAddresses,
@@ -123,12 +123,12 @@ describe('HTTP and WebSocket clients', { timeout: TEST_MS_MAX }, () => {
     });
   }
 
-  it('read over HTTPS what their users may', async () => {
+  it('can read over HTTPS only what their user may', async () => {
     expect(await topicsSeenBy(alice)).toContain(TOPIC);
     expect(await topicsSeenBy(bob)).not.toContain(TOPIC);
   });
 
-  it('are the users of their certificates over wss, too', async () => {
+  it('are authenticated by their certificates over wss', async () => {
     const topicsOf = async (ssl: Ssl): Promise<number> => {
       const admin = new FlotillaKafka({ brokers: [`${HOST}:${securePorts[1]}`], ssl }).admin();
       await admin.connect();
@@ -143,7 +143,7 @@ describe('HTTP and WebSocket clients', { timeout: TEST_MS_MAX }, () => {
     expect(await topicsOf({ ca })).toBe(1);
   });
 
-  it('speak to other brokers through one, as the same users', async () => {
+  it('keep their identity when tunneled to other brokers', async () => {
     const write = async (ssl: Ssl): Promise<void> => {
       const urls = `wss://${HOST}:${securePorts[0]}`;
       await writeWith({ brokers: ['flotilla:9092'], ssl, socketFactory: socketFactory(urls) });
@@ -153,8 +153,8 @@ describe('HTTP and WebSocket clients', { timeout: TEST_MS_MAX }, () => {
   });
 });
 
-describe('a certificate that is renewed', { timeout: TEST_MS_MAX }, () => {
-  /** What a broker shows behind each door. */
+describe('a renewed certificate', { timeout: TEST_MS_MAX }, () => {
+  /** The certificate that a broker presents on each listener. */
   const shown = (): Promise<string[]> =>
     Promise.all([cluster.place(1).kafkaPort, securePorts[0]!].map(serialAt));
   const logged = (event: string): Promise<boolean> =>
@@ -162,7 +162,7 @@ describe('a certificate that is renewed', { timeout: TEST_MS_MAX }, () => {
       Promise.resolve(cluster.nodeIds.every((id) => cluster.logOf(id).includes(event))),
     );
 
-  it('is used for new connections, a broken one is not, and no client notices either', async () => {
+  it('is used for new connections, an invalid one is ignored, and clients are unaffected', async () => {
     const over = new AbortController();
     const kafkajs = new Kafka({
       brokers: cluster.kafkaAddresses,
@@ -196,11 +196,11 @@ describe('a certificate that is renewed', { timeout: TEST_MS_MAX }, () => {
   });
 });
 
-describe('commands', { timeout: TEST_MS_MAX }, () => {
+describe('CLI commands', { timeout: TEST_MS_MAX }, () => {
   const run = (command: string, scheme: string, env: Readonly<Record<string, string>> = {}) =>
     flotilla([...command.split(' '), '--broker', `${scheme}://${HOST}:${securePorts[0]}`], { env });
 
-  it('take the authority and their certificate from the environment', async () => {
+  it('read the CA and their certificate from the environment', async () => {
     const FLOTILLA_CA = authority.caFile;
     const { certificateFile: FLOTILLA_CERT, keyFile: FLOTILLA_KEY } = alice;
     const { stdout } = await run('topic list', 'https', {
@@ -215,7 +215,7 @@ describe('commands', { timeout: TEST_MS_MAX }, () => {
     expect(stderr).toContain('set both FLOTILLA_CERT and FLOTILLA_KEY');
   });
 
-  it('say why they cannot connect, and what to do', async () => {
+  it('explain why they cannot connect, and what to do', async () => {
     const unknown = await run('topic list', 'wss');
     expect(unknown.stderr).toMatch(
       /^Error: Cannot connect to .*: the certificate of the broker comes from an authority \(CA\) that is not trusted here .*\nNext: .*export FLOTILLA_CA=/,

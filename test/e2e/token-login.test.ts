@@ -1,5 +1,5 @@
-// Goal: a token gets a client in, for as long as it is valid and for what it grants. Method: real broker processes, which read the
-// public key of the test's issuer from a file.
+// Goal: a token authenticates a client only while it is valid, and only for what it grants. Method:
+// real broker processes that read the test issuer's public key from a file.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -61,7 +61,7 @@ function token(claims: object = {}, lifetimeS = LASTING_S): Promise<string> {
     .sign(key);
 }
 
-it('a connection outlives its tokens, and ends with the last', async () => {
+it('a connection survives token renewals, and closes when the last token expires', async () => {
   let asked = 0;
   const getToken = (): Promise<string> => {
     asked += 1;
@@ -73,7 +73,7 @@ it('a connection outlives its tokens, and ends with the last', async () => {
   expect(asked).toBeGreaterThan(2);
 });
 
-it('a page reads its customer only', async () => {
+it('a page can read only the records of its own customer', async () => {
   const flotilla_grants = [{ operations: ['read'], topic: 'orders', keyPrefix: 'customer-17/' }];
   const narrow = await token({ flotilla_grants });
   const producer = new Kafka({ brokers: [url], getToken: () => token() }).producer();
@@ -105,7 +105,7 @@ it('a page reads its customer only', async () => {
   );
 });
 
-it('scripts send a header, and commands name a file', async () => {
+it('scripts send the token in a header, and CLI commands read it from a file', async () => {
   const valid = await token();
   const topics = `${url.replace('ws:', 'http:')}/v1/topics`;
   const answer = await fetch(topics, { headers: { authorization: `Bearer ${valid}` } });

@@ -1,5 +1,5 @@
-// Goal: an operator finds the transaction that readers wait for, and ends it with the line that a command has printed. Method:
-// processes of the built command against a test cluster, in the order in which an operator would run them.
+// Goal: an operator can find the transaction that blocks consumers, and abort it with the suggested
+// command. Method: runs the built CLI against a test cluster, in the order that an operator would.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -30,7 +30,7 @@ async function paste(line: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-c', command], { env })).stdout;
 }
 
-it('consume ends at an open transaction, and says so', { timeout: TEST_MS_MAX }, async () => {
+it('consume stops at an open transaction, and reports it', { timeout: TEST_MS_MAX }, async () => {
   const committed = await run('consume orders -e');
   expect(committed.out).toBe('a=committed\n');
   expect(committed.err).toContain('an open transaction holds back the records from offset 4 on');
@@ -42,7 +42,7 @@ it('consume ends at an open transaction, and says so', { timeout: TEST_MS_MAX },
   expect((await run('consume orders -g audit -n 4 --uncommitted')).out).toBe(all.out);
 });
 
-it('txn shows them, and the printed lines end them', { timeout: TEST_MS_MAX }, async () => {
+it('txn lists open transactions, and the suggested commands abort them', { timeout: TEST_MS_MAX }, async () => {
   const { out: list } = await run('txn list');
   expect(list.split('\n').slice(0, 3)).toEqual([
     expect.stringMatching(/^TRANSACTIONAL-ID +STATE +PRODUCER +EPOCH +AGE +TIME-OUT +WAITING/),

@@ -1,5 +1,5 @@
-// Goal: an operator manages users with the command, and no password is shown or kept. Method: processes of the built command
-// against a test cluster.
+// Goal: an operator can manage users with the CLI, and no password is printed or stored. Method:
+// runs the built CLI against a test cluster.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla, type CommandOptions, type CommandResult } from '../support/run-command.ts';

@@ -1,7 +1,7 @@
 /**
- * Reads one partition while others break the cluster, from one broker after the other, and remembers all that it saw. A
- * value once seen stays at its offset for ever: so it goes back now and then and looks again, and at the end everything
- * is held against the log.
+ * Reads one partition from each broker in rotation while the test injects failures, and remembers
+ * everything it saw. A value must never change at its offset, so the reader occasionally rereads
+ * earlier offsets, and at the end everything is checked against the log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../../src/client/connection/connection.ts';

@@ -1,6 +1,7 @@
 /**
- * Goal: a broker that lost its disk does not vote as the one it was. Method: its directory is removed and formatted
- * again with the very same ids, the worst case, and both sides must say so while the others go on.
+ * Goal: a broker that lost its disk cannot vote under its old identity. Method: its directory is
+ * deleted and reformatted with the same ids, which is the worst case. Both sides must report it
+ * while the other brokers keep running.
  */
 import { removeSync } from 'fs-extra/esm';
 import { expect, test } from 'vitest';
@@ -12,7 +13,7 @@ import { produceLines } from './text-round-trip.ts';
 const TEST_MS_MAX = 120_000;
 
 test.each([{ nodeId: 3 }, { nodeId: 1 }])(
-  'broker $nodeId comes back empty: it is refused in one sentence, and the others go on',
+  'broker $nodeId is rejected with a clear error when it returns empty, and the others keep running',
   async ({ nodeId }) => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('kept');

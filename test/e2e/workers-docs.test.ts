@@ -1,4 +1,5 @@
-// Goal: the program of docs/workers.md does what the page says. Method: as it stands there, as a process, on a test cluster.
+// Goal: the program in docs/workers.md behaves as documented. Method: runs it unchanged as a
+// process against a test cluster.
 import { outputFileSync, removeSync } from 'fs-extra/esm';
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -8,7 +9,7 @@ import { startCluster } from '../../src/testing/index.ts';
 import { ROOT } from '../support/built-command.ts';
 import { projectDirectory } from '../support/project-directory.ts';
 
-it('a failed order comes again after a second, under the same key', async () => {
+it('a failed order is redelivered after a second with the same key', async () => {
   const page = readFileSync(join(ROOT, 'docs/workers.md'), 'utf8');
   const [, name, code] = /```js\n\/\/ (\S+)\n([^]*?)```/.exec(page)!;
   const directory = await projectDirectory();

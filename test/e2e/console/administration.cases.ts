@@ -1,5 +1,6 @@
-// Goal: an administrator does the work of a day in the page, sees before what is lost, and others see what they may not do.
-// Method: real clusters that let their console write; what the page did is read back through a client.
+// Goal: an administrator can do everyday tasks in the console and is warned before losing data, and
+// other users see what they may not do. Method: real clusters with `console.writes`. A client reads
+// back what the page changed.
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changeUsers, createAcls, listAcls, listUsers } from '../../../src/broker/operations.ts';
@@ -41,7 +42,7 @@ export const cases: ConsoleCases = (rig) => {
   const open = (address: string): Promise<Page> => rig().open(address, { url: cluster.url });
 
   it(
-    'sends a message again, with every byte that nobody changed',
+    'resends a message with all unedited bytes intact',
     async () => {
       const trace = { key: 'trace', value: new TextEncoder().encode('t-1') };
       await write(1, {
@@ -78,7 +79,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'adds partitions, empties and deletes a topic, and names who reads it',
+    'adds partitions, empties and deletes a topic, and lists the groups that read it',
     async () => {
       await write(0, { value: 'a' }, { value: 'b' });
       const member = { groupId: 'billing', generationId: -1, memberId: '' };
@@ -207,7 +208,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'says what somebody may not do, and who can allow it',
+    'explains a missing permission, and how to grant it',
     async () => {
       await using strict = await startCluster({
         brokers: 1,

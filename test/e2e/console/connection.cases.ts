@@ -1,5 +1,5 @@
-// Goal: the page keeps its connection, whatever happens to it, for as long as it is open. Method: a proxy that cuts, and doors of
-// the test's own before the shared cluster.
+// Goal: the page keeps reconnecting for as long as it is open. Method: a proxy that drops
+// connections, and the test's own gateways in front of the shared cluster.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
@@ -17,7 +17,7 @@ const PATIENCE = { timeout: 60_000 };
 const live = (page: Page) => page.getByRole('banner').getByText('Live');
 
 export const cases: ConsoleCases = (rig) => {
-  it('connects again after a cut, and names other brokers when it cannot', async () => {
+  it('reconnects after a disconnect, and links to other brokers if it cannot', async () => {
     await using proxy = await CuttingProxy.start(Number(new URL(rig().cluster.url).port));
     const page = await rig().open('/', { url: proxy.url });
     let connections = 0;
@@ -32,7 +32,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('heading', { name: 'Brokers' }).waitFor();
   }, 180_000);
 
-  it('asks who is there where the listener does, and shows nothing before', async () => {
+  it('shows only a login form if the listener requires a login', async () => {
     const ada = await credentialOf('SCRAM-SHA-256', 'pencil');
     await using gateway = await openGateway(rig(), {
       listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
@@ -62,14 +62,14 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('banner').getByText('ada').waitFor();
   }, 180_000);
 
-  it('works below the path of a proxy', async () => {
+  it('works under the path prefix of a proxy', async () => {
     await using gateway = await openGateway(rig(), { pathPrefix: '/tools/flotilla' });
     const page = await rig().open('/', { url: `${gateway.url}/tools/flotilla` });
     await page.getByRole('heading', { name: 'Brokers' }).waitFor();
     expect(rig().errorsOf(page)).toEqual([]);
   }, 180_000);
 
-  it('leaves somebody alone who has closed a dialog before its answer came', async () => {
+  it('ignores a response that arrives after its dialog was closed', async () => {
     const broker = await rig().cluster.client();
     let answer!: () => void;
     const answered = new Promise<void>((resolve) => (answer = resolve));
@@ -98,7 +98,7 @@ export const cases: ConsoleCases = (rig) => {
     expect(await dialog.getByLabel('Name').inputValue()).toBe('next');
   }, 180_000);
 
-  it('needs no more memory after many updates', async () => {
+  it('does not leak memory over many updates', async () => {
     let looks = 0;
     const broker = await rig().cluster.client();
     await using gateway = await openGateway(rig(), {

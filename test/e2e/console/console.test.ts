@@ -1,5 +1,6 @@
-// Goal: the console shows a cluster as it is, to everybody. Method: one cluster and one headless Chromium for all pages; each file
-// `*.cases.ts` beside this one has the cases of a page. Skipped where there is no Chromium (apt-get install chromium).
+// Goal: the console shows the cluster accurately and accessibly. Method: one cluster and one
+// headless Chromium for all pages. Each `*.cases.ts` file in this directory has the cases for one
+// page. Skipped without Chromium (apt-get install chromium).
 import { readdirSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { chromiumPath } from '../../support/chromium.ts';

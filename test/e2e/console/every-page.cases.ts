@@ -1,4 +1,5 @@
-// Goal: whatever the table of pages has, opens. Method: a topic and a group for the pages that want a name.
+// Goal: every page in the page table opens. Method: creates a topic and a group for the pages that
+// need a name.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { ConsoleCases } from './console.test.ts';

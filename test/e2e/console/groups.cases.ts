@@ -80,7 +80,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   }, 120_000);
 
-  it('says that there is no such group', async () => {
+  it('reports that a group does not exist', async () => {
     const page = await open('nobody');
     await page.getByText('There is no group with this id.').waitFor();
     expect(await page.getByRole('link', { name: 'See all groups' }).count()).toBe(1);
@@ -127,7 +127,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('npx flotilla group seek late -t orders -p 0 --to start').waitFor();
   });
 
-  it('moves offsets after a preview, and only where the console may write', async () => {
+  it('moves offsets after a preview, but only if the console may write', async () => {
     await commit(client, 'moved', 3);
     const page = await open('moved');
     await page.getByLabel('Read on from').selectOption('last');

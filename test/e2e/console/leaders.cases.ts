@@ -1,4 +1,4 @@
-// Goal: the leadership map finds what is unusual, and leads to the partition.
+// Goal: the leadership map highlights unhealthy partitions and links to them.
 import { expect, it } from 'vitest';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { ConsoleCases } from './console.test.ts';
@@ -6,7 +6,7 @@ import type { ConsoleCases } from './console.test.ts';
 const PATIENCE = { timeout: 30_000 };
 
 export const cases: ConsoleCases = (rig) => {
-  it('shows where the leaders are, and what is under-replicated after a broker stopped', async () => {
+  it('shows the leaders, and the under-replicated partitions after a broker stops', async () => {
     await using cluster = await startCluster({ topics: { orders: 30, payments: 3 } });
     const page = await rig().open('/leaders', { url: cluster.url });
     const rows = page.getByRole('grid', { name: 'Partitions' });

@@ -34,7 +34,7 @@ export const cases: ConsoleCases = (rig) => {
     expect(await momentOf(page)).toBe(chapter);
   });
 
-  it('opens the moment of a link, and lets a reader change the story and return to it', async () => {
+  it('opens a story at the linked moment, and lets the user change it and reset it', async () => {
     const page = await rig().open('/learn?story=figure-8&at=480');
     await page.getByRole('heading', { name: /On a majority/ }).waitFor();
     await rig().check(page);
@@ -50,7 +50,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('heading', { name: /overwritten/ }).waitFor();
   });
 
-  it('loses the message that somebody clicks', async () => {
+  it('drops a message when it is clicked', async () => {
     const page = await rig().open('/learn?story=partition&at=130');
     const message = page.getByRole('button', { name: /^AppendEntries from 1 to 2/ }).last();
     await message.click();

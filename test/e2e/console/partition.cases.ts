@@ -1,4 +1,4 @@
-// Goal: the page of a partition follows its Raft group, whatever happens to it.
+// Goal: the partition page tracks its Raft group through failures.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
@@ -16,7 +16,7 @@ export const cases: ConsoleCases = (rig) => {
     console.info(`The page showed the next leader ${Math.round(ms)} ms after the kill.`);
   }, 180_000);
 
-  it('goes back to the election and returns, with the keyboard alone', async () => {
+  it('steps back to the election and returns to live, using only the keyboard', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     await killWhileWatched(rig(), cluster);
     const page = await openPartition(rig(), cluster, await cluster.leaderOf('orders'));
@@ -35,7 +35,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   }, 180_000);
 
-  it('names a broker that is down, and goes on with the others', async () => {
+  it('marks a broker that is down, and keeps showing the others', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     const follower = cluster.brokers.find(({ id }) => id !== leader)!;
@@ -52,7 +52,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   }, 180_000);
 
-  it('says that a partition is not there, or no more', async () => {
+  it('reports that a partition does not exist or was deleted', async () => {
     const { cluster } = rig();
     const client = await cluster.client();
     await client.createTopic({ name: 'short-lived', partitionCount: 1 });

@@ -14,7 +14,7 @@ export const cases: ConsoleCases = (rig) => {
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-  it('shows who holds what, and puts a dead letter back', async () => {
+  it('shows which member holds which records, and puts a dead letter back', async () => {
     await produceText(await cluster.client(), 'mails', ['slow', 'bad']);
     const done: string[] = [];
     const worker = cluster.kafka({ logLevel: 0 }).shareConsumer({ groupId: 'mailer' });
@@ -47,7 +47,7 @@ export const cases: ConsoleCases = (rig) => {
     await worker.stop({ graceMs: 0 });
   });
 
-  it('shows a queue in a console that only reads', async () => {
+  it('shows a share group in a read-only console', async () => {
     const shared = rig().cluster;
     await (await shared.client()).createTopic({ name: 'read-queue', partitionCount: 1 });
     await using worker = shared.kafka({ logLevel: 0 }).shareConsumer({ groupId: 'read-queue' });
@@ -58,7 +58,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('0 dead letters in').waitFor();
   });
 
-  it('shows the targets of a consumer group, and all pages in the navigation of a phone', async () => {
+  it('shows the target assignments of a consumer group, and the full navigation on a phone', async () => {
     await using consumer = cluster.kafka().consumer({ groupId: 'shop', groupProtocol: 'consumer' });
     await consumer.connect();
     await consumer.subscribe({ topics: ['orders'] });

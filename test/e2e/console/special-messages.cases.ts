@@ -1,5 +1,5 @@
-// Goal: messages with a schema read like any other, and those that a consumer gave up on find their way back. Method: a small
-// registry in this process, and a real consumer that fails first.
+// Goal: messages with a schema are readable like any other, and parked messages can be put back.
+// Method: a small in-process schema registry, and a real consumer that fails at first.
 import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -34,7 +34,7 @@ export const cases: ConsoleCases = (rig) => {
   });
 
   it(
-    'shows and searches values by their schema, and sends their own bytes',
+    'decodes and searches values with their schema, and resends the original bytes',
     async () => {
       await using producer = cluster.kafka().producer();
       await producer.connect();

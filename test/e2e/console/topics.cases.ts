@@ -1,5 +1,5 @@
-// Goal: people find messages and understand topics, whatever is in them. Method: topics of their own for each case, read in
-// Chromium as a person reads them.
+// Goal: users can inspect topics and find messages, whatever they contain. Method: each case
+// creates its own topics and views them in Chromium.
 import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
@@ -42,7 +42,7 @@ async function open(rig: ConsoleRig, address: string, options: OpenOptions = {})
 
 export const cases: ConsoleCases = (rig) => {
   it(
-    'shows how far the partitions of a topic are compacted',
+    'shows the compaction progress of each partition',
     async () => {
       await topicWith(rig(), 'compacted', [{ key: 'a', value: 'b' }], {
         'cleanup.policy': 'compact',
@@ -57,7 +57,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'lists topics with their sizes, and leads to their parts',
+    'lists topics with their sizes, and links to their tabs',
     async () => {
       await topicWith(rig(), 'listed', [{ value: 'a' }, { value: 'b' }], {
         'retention.ms': '60000',
@@ -100,7 +100,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'shows a message of 5 MB whole',
+    'shows a 5 MB message in full',
     async () => {
       const value = JSON.stringify({ list: [1, 2], long: 'x'.repeat(5 * MIB), last: 'end' });
       await topicWith(rig(), 'large', [{ value }], { 'max.message.bytes': `${6 * MIB}` });
@@ -115,7 +115,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'searches, says where a search is wrong, and jumps to a time',
+    'searches, points out syntax errors, and jumps to a time',
     async () => {
       const now = Date.now();
       const records = Array.from({ length: 300 }, (_, i) => ({
@@ -142,7 +142,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'follows a busy topic, and stops when it is told to',
+    'tails a busy topic, and stops on request',
     async () => {
       const write = await topicWith(rig(), 'busy', []);
       const page = await open(rig(), '/topics/busy');
@@ -163,7 +163,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'exports what matches as JSON Lines',
+    'exports matching messages as JSON Lines',
     async () => {
       const records = Array.from({ length: 50 }, (_, i) => ({ key: `k${i}`, value: `${i % 10}` }));
       await topicWith(rig(), 'exported', records);
@@ -183,7 +183,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'says that a topic is not there, or not any more',
+    'reports that a topic does not exist or was deleted',
     async () => {
       const page = await open(rig(), '/topics/never-made');
       await page.getByText('There is no topic with this name.').waitFor();
@@ -209,7 +209,7 @@ export const cases: ConsoleCases = (rig) => {
   );
 
   it(
-    'creates a topic, writes a message and changes a setting where it may',
+    'creates a topic, writes a message and changes a setting if writes are allowed',
     async () => {
       await using cluster = await startCluster({
         brokers: 1,

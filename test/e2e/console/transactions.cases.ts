@@ -14,7 +14,7 @@ export const cases: ConsoleCases = (rig) => {
   }, 120_000);
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-  it('shows what holds readers back, and aborts it after a question', async () => {
+  it('shows a transaction that blocks consumers, and aborts it after confirmation', async () => {
     const page = await rig().open('/topics/orders', { url: cluster.url });
     const go = (address: string) => page.evaluate(`location.hash = '${address}'`);
     const hint = page.getByRole('region', { name: 'Transactions that hold readers back' });
@@ -40,7 +40,7 @@ export const cases: ConsoleCases = (rig) => {
     expect(rig().errorsOf(page)).toEqual([]);
   });
 
-  it('allows a user a transactional id', async () => {
+  it('grants a user permission on a transactional id', async () => {
     const page = await rig().open('/access/User:ada', { url: cluster.url });
     await page.getByRole('button', { name: 'New permission' }).click();
     await page.getByRole('combobox', { name: /^On/ }).selectOption('transactional ids');

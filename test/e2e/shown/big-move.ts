@@ -1,7 +1,7 @@
 /**
- * A large partition moves twice while a producer writes to it at a steady rate: first as fast as it can, then with a limit of a
- * quarter of the speed it had. The second copy is made from the first, and in the end everything is read from the second.
- * MOVE_MIB sets the size of the partition.
+ * Moves a large partition twice while a producer writes to it at a steady rate: first unthrottled,
+ * then limited to a quarter of that speed. The second copy is made from the first, and at the end
+ * everything is read from the second. MOVE_MIB sets the size of the partition.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listMoves, movePartitions } from '../../../src/broker/operations.ts';

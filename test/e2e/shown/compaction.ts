@@ -1,4 +1,7 @@
-/** A topic is compacted once the upgrade is finished, and not before: an older broker would delete its records by age. */
+/**
+ * A topic can be compacted only after the upgrade is finalized, because an older broker would
+ * delete its records by age.
+ */
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import { partitionSizes } from '../../../src/broker/operations/log-sizes.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';

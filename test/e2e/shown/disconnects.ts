@@ -1,6 +1,6 @@
 /**
- * An idempotent producer and a resuming consumer, whose connections are cut at random thousands of times while leaders
- * are killed: the consumer must see 1 to N exactly once, in order.
+ * Cuts the connections of an idempotent producer and a resuming consumer thousands of times at
+ * random while leaders are killed. The consumer must see 1 to N exactly once, in order.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from '../../../src/client/index.ts';

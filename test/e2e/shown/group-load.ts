@@ -1,4 +1,4 @@
-/** A load at an even pace, and an eye on what a group commits, whichever client writes and reads. */
+/** Generates a steady load and monitors a group's commits, with any client library. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
@@ -74,8 +74,9 @@ export class SteadyProducer {
 }
 
 /**
- * The same load as a lane for each partition, which sends what is due as soon as the last is acknowledged. Of a send to several
- * leaders kafkajs may forget a part; and hundreds of sends at once fail on a lock of its own.
+ * The same load with one queue per partition, which sends the due records as soon as the previous
+ * send is acknowledged. kafkajs may lose part of a send to several leaders, and hundreds of
+ * concurrent sends fail on its internal lock.
  */
 export class QueueProducer {
   readonly latenciesMs: number[] = [];

@@ -1,4 +1,4 @@
-/** A program with one consumer of a group, run as a process of its own so that it can be killed like one. */
+/** One consumer of a group, run as a separate process so that it can be killed. */
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 
 export interface MemberStart {

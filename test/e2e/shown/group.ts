@@ -1,6 +1,7 @@
 /**
- * A group of three over twelve partitions while members, coordinators and leaders die and members come: every
- * acknowledged record is consumed, and what is committed never goes back.
+ * A group of three consumers reads twelve partitions while members, coordinators and leaders are
+ * killed and new members join. Every acknowledged record must be consumed, and committed offsets
+ * must never go back.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,7 @@
-/** kafkajs's default retries never run out: leaders and coordinators killed, and the whole cluster restarted in turn. */
+/**
+ * Checks that kafkajs never runs out of its default retries when leaders and coordinators are
+ * killed, or during a rolling restart.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { retriesMax, showRetries } from '../../support/observed-kafkajs.ts';

@@ -1,8 +1,9 @@
 /**
- * A group of three kafkajs consumers over twelve partitions, with kafkajs's own defaults, while its coordinator and a
- * leader are killed and members come and go: every acknowledged record is consumed, committed offsets never go back, no
- * consumer crashes. A broker that was killed is started again a moment later; what kafkajs does when it is not is
- * measured at the end, and told.
+ * A group of three kafkajs consumers with default settings reads twelve partitions while its
+ * coordinator and a leader are killed and members join and leave. Every acknowledged record must be
+ * consumed, committed offsets must never go back, and no consumer may crash. A killed broker is
+ * restarted shortly afterwards. A final step measures and reports what kafkajs does if it stays
+ * down.
  */
 import type { Consumer } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -88,7 +89,10 @@ async function measure(
   return ms;
 }
 
-/** kafkajs keeps to the address of a coordinator that does not answer; longer than its retries last, it starts anew. */
+/**
+ * kafkajs keeps using the address of an unresponsive coordinator. If the outage outlasts its
+ * retries, the consumer restarts.
+ */
 async function tellAway(cluster: ClusterProcesses, group: KafkajsGroup): Promise<string> {
   const nodeId = await coordinator(cluster);
   await cluster.kill9(nodeId);

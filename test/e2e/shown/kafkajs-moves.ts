@@ -1,6 +1,6 @@
 /**
- * Unmodified kafkajs through as many leadership changes and kills as a busy hour has, one after the other: what its `send`s
- * reported against what the log holds. MOVES_MINUTES sets the size.
+ * Runs unmodified kafkajs through a busy hour's worth of leader changes and kills, back to back,
+ * and checks the results of its `send` calls against the log. MOVES_MINUTES sets the size.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../src/model/ids.ts';

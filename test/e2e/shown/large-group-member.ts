@@ -1,6 +1,7 @@
 /**
- * One member of a large group, over a connection of its own: the requests of Java's consumer, without the fetches. A process has room
- * for a thousand of them. An error at which that consumer ends, ends this one as well.
+ * One member of a large group, with its own connection. It sends the requests of the Java consumer
+ * except for fetches, so one process can run a thousand of them. Errors that are fatal to the Java
+ * consumer are fatal here too.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {

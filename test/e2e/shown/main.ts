@@ -1,6 +1,7 @@
 /**
- * `npm run shown [-- ITEM...]`: what this release claims, at full size, one line with figures for each item. The tests
- * beside this folder are the same in small. Exit code 1 when a claim does not hold.
+ * `npm run shown [-- ITEM...]` verifies this release's claims at full scale, and prints one line of
+ * figures per item. The tests in the parent directory are smaller versions of the same checks.
+ * Exits with code 1 if a claim does not hold.
  */
 import { showBigMove } from './big-move.ts';
 import { showConsole } from './console.ts';

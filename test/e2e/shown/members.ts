@@ -1,6 +1,7 @@
 /**
- * A cluster is grown, emptied, healed and shrunk until none of its first machines is left, while two applications write and
- * read 1,000 records a second each: one with unmodified kafkajs, one with our client, which has the same interface.
+ * Grows, drains, repairs and shrinks a cluster until none of its original machines is left.
+ * Meanwhile two applications each write and read 1,000 records per second, one with unmodified
+ * kafkajs and one with our client, which has the same interface.
  */
 import { removeSync } from 'fs-extra/esm';
 import type { Kafka as KafkaClient } from 'kafkajs';

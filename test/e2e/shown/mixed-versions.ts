@@ -1,6 +1,6 @@
 /**
- * One broker of an earlier release beside two of this one: each of the three answers everything that an administrator can ask,
- * for itself and for the others.
+ * Runs one broker of an earlier release alongside two of this one. Each of the three must handle
+ * every admin request, both about itself and about the others.
  */
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import * as operations from '../../../src/broker/operations.ts';

@@ -1,7 +1,7 @@
 /**
- * A power cut of all brokers at once. Their data lies on an ext4 file system in a file; a copy
- * of that file is what a disk holds that loses its page cache. The brokers stand still while it is copied, so that the
- * copy is of one moment; they are killed, and start again on the copy.
+ * Simulates a power loss on all brokers at once. Their data is on an ext4 file system inside a
+ * file, so a copy of that file is what the disk would hold after losing the page cache. The brokers
+ * are paused during the copy to make it consistent, then killed and restarted on the copy.
  */
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { LoopDisk } from '../../support/loop-disk.ts';

@@ -1,4 +1,4 @@
-/** Earlier releases, built from this repository's history. */
+/** Builds earlier releases from this repository's history. */
 import { ensureDirSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

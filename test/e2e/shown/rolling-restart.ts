@@ -1,6 +1,7 @@
 /**
- * The 50 members of a group are restarted one after the other, under both group protocols, with the default settings. Each of
- * 100 partitions gets five records a second, so a member that has none for much longer than 200 ms stands still.
+ * Restarts the 50 members of a group one after another, under both group protocols with default
+ * settings. Each of 100 partitions gets five records per second, so a member that receives nothing
+ * for much longer than 200 ms is stalled.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, type ConsumerConfig, Kafka } from '../../../src/client/index.ts';

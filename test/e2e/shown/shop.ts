@@ -1,4 +1,7 @@
-/** A small shop at work, for the pictures of the console: orders, their payments and shipments, and who reads them. */
+/**
+ * A small shop workload for the console screenshots: orders, payments, shipments, and their
+ * consumers.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestCluster } from '../../../src/testing/index.ts';
 

@@ -75,7 +75,7 @@ async function fill(cluster: ClusterProcesses): Promise<void> {
   await client.close();
 }
 
-/** Fetches from the same place again and again; connects anew when the broker has closed the connection. */
+/** Fetches repeatedly from the same offset, and reconnects if the broker closes the connection. */
 class Consumer {
   private readonly port: number;
   private readonly offset: number;

@@ -1,6 +1,6 @@
 /**
- * Makes the picture of a page smaller: the colours that it uses most, at most 256, and for others the nearest of them.
- * Reads what Chromium writes: 8 bits for each of red, green and blue.
+ * Shrinks a screenshot by reducing it to its 256 most common colors, mapping all others to the
+ * nearest. It reads Chromium's format: RGB with 8 bits per channel.
  */
 import { crc32, deflateSync, inflateSync } from 'node:zlib';
 

@@ -1,4 +1,7 @@
-/** Transactions work once the upgrade is finished, and not before: an older broker would halt at their markers. */
+/**
+ * Transactions work only after the upgrade is finalized, because an older broker would halt at
+ * their markers.
+ */
 import assert from 'node:assert/strict';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { Kafka, logLevel, Partitioners } from '../../support/observed-kafkajs.ts';

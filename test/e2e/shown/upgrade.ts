@@ -1,8 +1,9 @@
 /**
- * A cluster goes from an earlier release to this one and back, one broker at a time, while producers and readers work. Then
- * the upgrade is finished: a partition moves, which the first release could not do, a topic is compacted, transactions
- * work, a group that has read all the time changes to the new consumer protocol, and the earlier release refuses the data.
- * The release with threads has a shorter run of its own. `UPGRADE_FROM` chooses one of the earlier releases.
+ * Upgrades a cluster from an earlier release to this one and back, one broker at a time, while
+ * producers and consumers run. It then finalizes the upgrade and checks that a partition moves
+ * (which the first release could not do), a topic is compacted, transactions work, a running group
+ * switches to the new consumer protocol, and the earlier release rejects the data. The release with
+ * threads has its own shorter run. `UPGRADE_FROM` selects one of the earlier releases.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Goal: what people type is understood exactly or refused. Method: examples of each kind.
+// Goal: command-line values are parsed exactly or rejected. Method: examples of each kind.
 import { expect, test } from 'vitest';
 import {
   collectSetting,
@@ -21,18 +21,18 @@ test.each([
   ['@1700000000000', { kind: 'time', timestampMs: 1_700_000_000_000 }],
   ['@2023-11-14T22:13:20Z', { kind: 'time', timestampMs: 1_700_000_000_000 }],
   ['@2023-11-14T22:13:20.5+01:00', { kind: 'time', timestampMs: 1_699_996_400_500 }],
-])('-o %s', (text, startAt) => {
+])('-o %s is parsed', (text, startAt) => {
   expect(parseStartAt(text)).toEqual(startAt);
 });
 
 test.each(['', '-', 'first', '1.5', '1e3', '0x10', '@', '@yesterday', '@12.5', '9007199254740993'])(
-  '-o %j is refused',
+  '-o %j is rejected',
   (text) => {
     expect(() => parseStartAt(text)).toThrow('It must be start, end');
   },
 );
 
-test('an integer is digits within its bounds', () => {
+test('an integer must consist of digits and be within its bounds', () => {
   const parse = parseInteger(0, 10);
   expect(parse('10')).toBe(10);
   for (const text of ['11', '-1', '', ' 1', '1.0', '1e1', 'one']) {
@@ -40,7 +40,7 @@ test('an integer is digits within its bounds', () => {
   }
 });
 
-test('the value of a setting may hold = and may be empty', () => {
+test('the value of a setting may contain = and may be empty', () => {
   const first = collectSetting('retention.ms=1');
   expect(collectSetting('a=b=c', first)).toEqual({ 'retention.ms': '1', a: 'b=c' });
   expect(collectSetting('a=')).toEqual({ a: '' });
@@ -48,7 +48,7 @@ test('the value of a setting may hold = and may be empty', () => {
   expect(() => collectSetting('retention.ms')).toThrow('retention.ms=60000');
 });
 
-test('TOPIC/P and P:NODE', () => {
+test('TOPIC/PARTITION and PARTITION:NODE are parsed', () => {
   expect(parseTopicPartition('a.b-c_d/12')).toEqual({ topic: 'a.b-c_d', partition: 12 });
   for (const text of ['demo', 'demo/', '/0', 'a/b/0', 'demo/-1', 'demo/x', 'demo/99999999999']) {
     expect(() => parseTopicPartition(text)).toThrow();
@@ -58,7 +58,7 @@ test('TOPIC/P and P:NODE', () => {
   expect(() => collectTransfer('0-2')).toThrow('PARTITION:NODE');
 });
 
-test('voters name node, host, port and directory id; none of them twice', () => {
+test('voters have a node id, host, port and directory id, and duplicates are rejected', () => {
   const [a, b] = [newId(), newId()];
   expect(parseVoters(`1@10.0.0.1:9081:${a}, 2@[::1]:9082:${b}`)).toEqual([
     { nodeId: 1, host: '10.0.0.1', port: 9081, directoryId: a },
@@ -79,7 +79,7 @@ test('ids do not look like options', () => {
   for (let i = 0; i < 1000; i += 1) expect(newId()).toMatch(/^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/);
 });
 
-test('brokers are WebSocket URLs; host:port and http are taken for them', () => {
+test('broker addresses are WebSocket URLs, and host:port and http URLs are converted', () => {
   expect(parseUrls('ws://a:1, wss://b,http://c:2/,d:3,[::1]:4')).toEqual([
     'ws://a:1',
     'wss://b',

@@ -1,5 +1,6 @@
-// Goal: `cert dev` makes what its printed settings need, and never replaces a file. Method: the command in a directory of its
-// own; the settings are read as a broker reads them, and its certificates as Node reads them.
+// Goal: `cert dev` creates the files that its printed settings need, and never overwrites one.
+// Method: runs the command in its own directory, then parses the settings as a broker does and the
+// certificates with Node.
 import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +21,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
 const certificate = (name: string) => new X509Certificate(read(`${name}.pem`));
 
-it('makes an authority, and certificates for brokers and an administrator, which only their owner may read', () => {
+it('creates a CA and certificates for brokers and an administrator, readable only by their owner', () => {
   expect(makeDevCertificates({ directory, days: 5 })).toEqual([
     'ca.pem',
     'broker.pem',
@@ -49,7 +50,7 @@ it('prints settings with which a broker starts', async () => {
   tls!.close();
 });
 
-it('adds users later, by the same authority, and replaces nothing', () => {
+it('adds users later under the same CA, and overwrites nothing', () => {
   makeDevCertificates({ directory, days: 5 });
   const before = read('ca.pem');
   expect(makeDevCertificates({ directory, days: 5 })).toEqual([]);

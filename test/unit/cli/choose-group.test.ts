@@ -34,20 +34,20 @@ const GROUPS = [
   group('orders/0', 'C:0', 3),
 ];
 
-test('without a wish, it is the one in which most happened', () => {
+test('by default, the group with the most notable events is chosen', () => {
   expect(chooseGroup(GROUPS, { seed: 1 }, undefined)).toBe(GROUPS[1]);
 });
 
-test('a violation is shown where it was seen', () => {
+test('the group in which a violation occurred is chosen', () => {
   const failure = 'at=64493ms: ElectionSafety: 1 and 2 lead term 1 of A:0 (brokers=3)';
   expect(chooseGroup(GROUPS, { seed: 1 }, failure)).toBe(GROUPS[0]);
 });
 
-test('of several topics with one name, it is again the most eventful', () => {
+test('among topics with the same name, the group with the most notable events is chosen', () => {
   expect(chooseGroup(GROUPS, { seed: 1, partition: 'orders/0' }, undefined)).toBe(GROUPS[2]);
 });
 
-test('an unknown partition is refused with those that there are', () => {
+test('an unknown partition is rejected with a list of the existing ones', () => {
   expect(() => chooseGroup(GROUPS, { seed: 7, partition: 'orders/9' }, undefined)).toThrow(
     new CliError('Seed 7 has no partition orders/9.', 'choose one of orders/0, side/0.'),
   );

@@ -1,4 +1,5 @@
-// Goal: each place of a command line is offered what may stand there. Method: the real commands, and names without a cluster.
+// Goal: each position on a command line gets the valid completions. Method: the real commands, with
+// stubbed names instead of a cluster.
 import { expect, test } from 'vitest';
 import { complete } from '../../../src/cli/completion/complete.ts';
 import type { NameKind } from '../../../src/cli/completion/cluster-names.ts';
@@ -47,14 +48,14 @@ test.each([
   expect(await offered(line)).toEqual(expected);
 });
 
-test('every command is offered, except the one that offers them', async () => {
+test('every command is offered, except the hidden complete command', async () => {
   const program = await buildProgram();
   const names = program.commands.map((command) => command.name());
   const all = await offered('flotilla ');
   expect(all).toEqual([...names.filter((name) => name !== 'complete'), 'help']);
 });
 
-test('where the cluster is comes from the words before', async () => {
+test('connection options are taken from earlier words on the line', async () => {
   const words = ['topic', 'describe', '--broker', 'host:1', '--user=ada', ''];
   const asked: unknown[] = [];
   await complete(await buildProgram('topic'), words, (kind, options) => {

@@ -1,5 +1,5 @@
-// Goal: what `produce --compression` writes, `consume` reads, and the batches in the log are smaller. Method: the
-// command's lane and reader on one broker in memory.
+// Goal: `consume` can read what `produce --compression` writes, and the batches in the log are
+// smaller. Method: the command's producer and reader against one in-memory broker.
 import { expect, test } from 'vitest';
 import { compressorOf } from '../../../src/cli/compression.ts';
 import { PartitionReader } from '../../../src/cli/consume/partition-reader.ts';
@@ -62,7 +62,7 @@ async function read(broker: MemoryBroker, end: number): Promise<string> {
 }
 
 test.each(COMPRESSION_NAMES.map((name, id) => ({ name, id })))(
-  '$name: written, smaller, and read again',
+  '$name: batches are smaller and can be read back',
   async ({ name, id }) => {
     const broker = new MemoryBroker();
     await write(broker, name);

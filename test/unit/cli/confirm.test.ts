@@ -1,4 +1,5 @@
-// The question before something is deleted. Method: streams that say whether they are a terminal.
+// The confirmation prompt before a deletion. Method: fake streams that do or do not claim to be a
+// terminal.
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { confirm, type ConfirmOptions } from '../../../src/cli/confirm.ts';
@@ -12,25 +13,25 @@ function terminal(isTTY: boolean, typed?: string) {
   return { ask, asked };
 }
 
-describe('a question on a terminal', () => {
-  it.each(['y\n', 'Yes\n', ' y \n'])('is answered with %j', async (typed) => {
+describe('a confirmation prompt on a terminal', () => {
+  it.each(['y\n', 'Yes\n', ' y \n'])('accepts %j as yes', async (typed) => {
     const { ask, asked } = terminal(true, typed);
     await ask();
     expect(asked()).toContain('Delete it? [y/N] ');
   });
 
-  it.each(['\n', 'n\n', 'orders\n', ''])('is not answered with %j', async (typed) => {
+  it.each(['\n', 'n\n', 'orders\n', ''])('treats %j as no', async (typed) => {
     await expect(terminal(true, typed).ask()).rejects.toThrow('Nothing was deleted.');
   });
 
-  it('is left out with --yes', async () => {
+  it('is skipped with --yes', async () => {
     const { ask, asked } = terminal(true);
     await ask({ yes: true });
     expect(asked()).toBe('');
   });
 });
 
-it('is not asked where nobody can answer', async () => {
+it('there is no prompt without a terminal', async () => {
   const { ask, asked } = terminal(false);
   await ask();
   expect(asked()).toBe('');

@@ -1,5 +1,5 @@
-// Goal: a consumer gives every record once and in order, from where it was asked to, through errors. Method: readers
-// against a broker in memory whose answers fail by script.
+// Goal: `consume` outputs every record once and in order from the requested position, despite
+// errors. Method: readers against an in-memory broker with scripted failures.
 import { afterEach, expect, test, vi } from 'vitest';
 import { compileFormat } from '../../../src/cli/consume/record-format.ts';
 import {
@@ -72,7 +72,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('every start gives exactly the records from there to the end, also in the middle of a batch', async () => {
+test('every start offset yields exactly the records from there to the end, even within a batch', async () => {
   const broker = await filled(50);
   for (let start = 0; start <= 50; start += 1) {
     const reading = read(broker, { start, end: 50 });
@@ -81,7 +81,7 @@ test('every start gives exactly the records from there to the end, also in the m
   }
 });
 
-test('it stops at an end within a batch, and after the wanted number of records', async () => {
+test('the reader stops at an end offset within a batch, and after the requested number of records', async () => {
   const broker = await filled(50);
   const toEnd = read(broker, { start: 0, end: 10 });
   await toEnd.done;
@@ -91,7 +91,7 @@ test('it stops at an end within a batch, and after the wanted number of records'
   expect(counted.text()).toBe(expected(3, 23));
 });
 
-test('it follows what is written later, until it is aborted', async () => {
+test('the reader follows new records until it is aborted', async () => {
   const broker = await filled(5);
   const reading = read(broker, { start: 0 });
   await vi.waitFor(() => expect(reading.text()).toBe(expected(0, 5)));
@@ -104,7 +104,7 @@ test('it follows what is written later, until it is aborted', async () => {
   expect(reading.output.records).toBe(6);
 });
 
-test('errors that pass lose and repeat nothing', async () => {
+test('transient errors cause no lost or duplicate records', async () => {
   const broker = await filled(50);
   broker.fetchErrors = [
     'NETWORK_EXCEPTION',
@@ -136,13 +136,13 @@ test('when retention deletes everything that was still to be read, it says so on
   expect([toEnd.text(), toEnd.notices, following.notices]).toEqual(['', [notice], [notice]]);
 });
 
-test('an error that does not pass ends it', async () => {
+test('a permanent error stops the reader', async () => {
   const broker = await filled(5);
   broker.fetchErrors = ['INVALID_REQUEST'];
   await expect(read(broker, { start: 0, end: 5 }).done).rejects.toThrow('is inconsistent');
 });
 
-test('a slow reader of the output holds the fetching back', async () => {
+test('slow output applies backpressure to fetching', async () => {
   const broker = await filled(2000);
   const fetch = vi.spyOn(broker, 'fetch');
   const output = new RecordOutput({
@@ -177,7 +177,7 @@ test.each([
   expect(await resolveRange(broker.api(), DEMO, startAt)).toEqual({ start, end: 50 });
 });
 
-test('an offset beyond the end is refused in a sentence', async () => {
+test('an offset beyond the end is rejected with a clear error', async () => {
   const broker = await filled(5);
   await expect(resolveRange(broker.api(), DEMO, { kind: 'offset', offset: 6 })).rejects.toThrow(
     'demo/0 has offsets from 0 up to but not including 5; 6 is out of range.',

@@ -1,5 +1,5 @@
-// Goal: what `flotilla dev` keeps on disk survives, and what is in its way is one sentence. Method: real files, ports
-// and sockets in a temporary directory.
+// Goal: the files of `flotilla dev` persist across runs, and every startup problem gives a clear
+// error. Method: real files, ports and sockets in a temporary directory.
 import { ensureDirSync, removeSync } from 'fs-extra/esm';
 import { chownSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -52,7 +52,7 @@ test('a cluster keeps its ids and peer ports', () => {
   expect(readCluster(directory)).toEqual(cluster);
 });
 
-test('its brokers let pages from this machine in, whatever their port, and no others', () => {
+test('dev brokers allow local origins on any port, and no others', () => {
   const layout = { directory, httpPort: 8081, kafkaPort: 9092 };
   const place = placeOf(layout, makeCluster(1, 9081).brokers[0]!);
   mkdirSync(dirname(place.configPath), { recursive: true });
@@ -69,14 +69,14 @@ test('its brokers let pages from this machine in, whatever their port, and no ot
 });
 
 test.each(['', '{', '[]', '{"formatVersion":2}', '{"formatVersion":1,"clusterId":"a"}'])(
-  'a damaged cluster file (%j) is refused in a sentence',
+  'a damaged cluster file (%j) is rejected with a clear error',
   (text) => {
     writeFileSync(join(directory, 'cluster.json'), text);
     expect(() => readCluster(directory)).toThrow('is damaged or was written by another version');
   },
 );
 
-test('a running dev is found while its process lives', () => {
+test('a running dev cluster is found only while its process is alive', () => {
   const brokers = [{ nodeId: 1, url: 'ws://127.0.0.1:8081' }];
   writeRunningDev(directory, { pid: process.pid, controlPath: '/x', brokers });
   expect(readRunningDev(directory)?.brokers).toEqual(brokers);
@@ -91,21 +91,21 @@ test.each([
   'ws://collector.example.org:8081',
   'ws://127.0.0.1:1@collector.example.org:8081',
   'ws://127.0.0.1.example.org:8081',
-])('a directory cannot send logins to another machine: %s', (url) => {
+])('dev.json cannot redirect logins to another machine: %s', (url) => {
   const brokers = [{ nodeId: 1, url: 'ws://127.0.0.1:8081' }];
   const running = { pid: process.pid, controlPath: '/x' };
   writeRunningDev(directory, { ...running, brokers: [...brokers, { nodeId: 2, url }] });
   expect(readRunningDev(directory)).toBeUndefined();
 });
 
-test.runIf(process.getuid?.() === 0)('nor can another user', () => {
+test.runIf(process.getuid?.() === 0)('a dev.json owned by another user is ignored', () => {
   const brokers = [{ nodeId: 1, url: 'ws://127.0.0.1:8081' }];
   writeRunningDev(directory, { pid: process.pid, controlPath: '/x', brokers });
   chownSync(join(directory, 'dev.json'), 65_534, 65_534);
   expect(readRunningDev(directory)).toBeUndefined();
 });
 
-test('a port that is taken is named with its use', async () => {
+test('a port in use is reported with its purpose', async () => {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
@@ -117,7 +117,7 @@ test('a port that is taken is named with its use', async () => {
   await assertPortsFree('127.0.0.1', wanted);
 });
 
-test('a data directory that cannot be made is a sentence', () => {
+test('a data directory that cannot be created gives a clear error', () => {
   const file = join(directory, 'file');
   writeFileSync(file, '');
   expect(() => makeDataDirectory(file)).toThrow('is not a directory');
@@ -133,7 +133,7 @@ test('the path of a log is relative only below the working directory', () => {
   expect(shortPath('/tmp/data/broker-1/broker.log', '/work')).toBe('/tmp/data/broker-1/broker.log');
 });
 
-test('the control socket carries a restart, and a refusal as an error with its next step', async () => {
+test('the control socket carries a restart request, and returns a rejection as an error with a next step', async () => {
   const path = controlPath(directory);
   const control = await serveControl(path, async (nodeId) => {
     if (nodeId === 9) throw new CliError('There is no broker 9.', 'choose another.');
@@ -154,7 +154,7 @@ test('the control socket carries a restart, and a refusal as an error with its n
   );
 });
 
-test('a socket path that the system would not take moves to the temporary directory', () => {
+test('a socket path that is too long moves to the temporary directory', () => {
   const deep = join(directory, 'x'.repeat(100));
   mkdirSync(deep);
   expect(controlPath(deep).startsWith(tmpdir())).toBe(true);
@@ -162,13 +162,13 @@ test('a socket path that the system would not take moves to the temporary direct
 });
 
 test.runIf(process.platform === 'linux')(
-  'a directory where none can be made is a sentence too',
+  'a data directory under /proc gives a clear error',
   () => {
     expect(() => makeDataDirectory('/proc/flotilla')).toThrow('cannot be created or written to');
   },
 );
 
-test('ports that do not exist are refused before anything is started', async () => {
+test('out-of-range ports are rejected before anything is started', async () => {
   const options = { data: directory, httpPort: 65_535 };
   await expect(runDev(options, new AbortController().signal)).rejects.toThrow(
     'Port 66535, for the peers of broker 1, is above 65535, the highest possible port.',
@@ -197,7 +197,7 @@ test('a broker whose data directory is gone is not started under its old identit
   await brokers.stop();
 });
 
-test('a start may take long as long as it moves', () => {
+test('startup does not time out as long as it makes progress', () => {
   const patience = new Patience(30, 0);
   for (let partitions = 1; partitions < 10; partitions += 1) {
     expect(patience.isOver(partitions * 20)).toBe(false);
@@ -207,7 +207,7 @@ test('a start may take long as long as it moves', () => {
   expect([patience.isOver(210), patience.isOver(211)]).toEqual([false, true]);
 });
 
-test('brokers named by the environment are checked like those of the option', () => {
+test('FLOTILLA_BROKERS is validated like --broker', () => {
   vi.stubEnv('FLOTILLA_BROKERS', '127.0.0.1:1,http://b:2');
   expect(resolveBrokerUrls({}).urls).toEqual(['ws://127.0.0.1:1', 'ws://b:2']);
   vi.stubEnv('FLOTILLA_BROKERS', '::::');

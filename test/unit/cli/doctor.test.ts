@@ -1,4 +1,4 @@
-// Goal: the doctor names what is wrong, and nothing else. Method: descriptions as brokers give them.
+// Goal: `doctor` reports real problems and nothing else. Method: sample broker self-descriptions.
 import { expect, test } from 'vitest';
 import type { SelfDescription } from '../../../src/broker/operations/describe-self.ts';
 import { brokerChecks, diskSpaceCheck } from '../../../src/cli/doctor/broker-checks.ts';
@@ -55,7 +55,7 @@ const problemsOf = (checks: readonly Check[]) =>
   checks.filter(({ isOk }) => !isOk).map(({ name }) => name);
 const at = (self: SelfDescription) => ({ self, askedMs: 990, answeredMs: 1010 });
 
-test('a slow disk is found, and what is well is called so', () => {
+test('a slow disk is reported, and healthy checks are reported as ok', () => {
   const checks = brokerChecks(at(brokerOf(1)));
   expect(problemsOf(checks)).toEqual(['disk-speed']);
   expect(checks.map(({ name }) => name)).toEqual([
@@ -68,24 +68,24 @@ test.each([
   [990 - 1500, []],
   [1010 + 1500, []],
   [1010 + 5000, ['clock']],
-])('a clock that says %d', (timeMs, problems) => {
+])('a broker clock that reads %d is reported only if it is skewed', (timeMs, problems) => {
   const metrics = METRICS.replaceAll('0.25', '0.05');
   expect(problemsOf(brokerChecks(at(brokerOf(1, {}, { timeMs, metrics }))))).toEqual(problems);
 });
 
-test('few open files are too few for the clients that may come', () => {
+test('an open file limit that is too low for the allowed clients is reported', () => {
   const metrics = 'process_open_fds 90\nprocess_max_fds 1024\n';
   const [found] = brokerChecks(at(brokerOf(1, {}, { metrics }))).filter(({ isOk }) => !isOk);
   expect(found).toMatchObject({ name: 'open-files', broker: 1 });
   expect(found!.next).toContain('65,536');
 });
 
-test('a disk is full before nothing is left', () => {
+test('a disk is reported before it is completely full', () => {
   expect(diskSpaceCheck({ free: 9, size: 100 }).isOk).toBe(false);
   expect(diskSpaceCheck({ free: 10, size: 100 }).isOk).toBe(true);
 });
 
-test('brokers may have ports of their own, and no versions or limits of their own', () => {
+test('brokers may differ in ports, but not in versions or limits', () => {
   expect(problemsOf(agreementChecks([brokerOf(1), brokerOf(2), brokerOf(3)]))).toEqual([]);
   const odd = brokerOf(3, { 'min.insync.replicas': '2' }, { version: '1.1.0' });
   const checks = agreementChecks([brokerOf(1), brokerOf(2), odd]);
@@ -95,7 +95,7 @@ test('brokers may have ports of their own, and no versions or limits of their ow
   );
 });
 
-test('during an upgrade, the older brokers are named, and no setting that they do not know', () => {
+test('during an upgrade, older brokers are reported, but not the settings that they lack', () => {
   const members = [1, 2, 3].map((id) => ({ nodeId: id, level: id === 3 ? 3 : 2 }));
   const newer = brokerOf(3, { 'restart.command': 'systemctl start flotilla' });
   const all = [brokerOf(1), brokerOf(2), newer];
@@ -109,7 +109,7 @@ test('during an upgrade, the older brokers are named, and no setting that they d
   expect(versions).toMatchObject({ isOk: true, finding: expect.stringContaining('--finalize') });
 });
 
-test('a fault that several checks meet is named once, with what helps', () => {
+test('a cause that fails several checks is reported once, with its fix', () => {
   const down = 'Broker 3 cannot be reached.';
   const found: Check[] = [
     { name: 'health', isOk: false, finding: down, next: 'systemctl start flotilla' },
@@ -124,14 +124,14 @@ test('a fault that several checks meet is named once, with what helps', () => {
   );
 });
 
-test('a group that falls behind is a problem, one that keeps up is none, and silence says nothing', () => {
+test('a group is reported only if it is known to be falling behind', () => {
   const group = { groupId: 'g', protocolType: 'consumer', state: 'Stable', lag: 700 } as const;
   expect(problemsOf(groupChecks([{ ...group, trend: 'growing' }]))).toEqual(['groups']);
   expect(groupChecks([{ ...group, trend: 'keeping-up' }])).toMatchObject([{ isOk: true }]);
   expect(groupChecks(undefined)).toEqual([]);
 });
 
-test('more replicas than brokers, and writes that no loss may befall', () => {
+test('a replication factor above the broker count, and a min.insync.replicas that tolerates no failure, are reported', () => {
   expect(problemsOf(agreementChecks([brokerOf(1, { 'default.replication.factor': '5' })]))).toEqual(
     ['replication'],
   );
@@ -140,7 +140,7 @@ test('more replicas than brokers, and writes that no loss may befall', () => {
   ]);
 });
 
-test('of several listeners for Kafka clients, the one counts whose name the client came through', () => {
+test('among several Kafka listeners, the one with the name of the listener in use is checked', () => {
   const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
     nodeId: nodeId(1),
     door,

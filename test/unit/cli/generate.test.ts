@@ -1,11 +1,12 @@
-// Goal: Prometheus and Grafana take the generated files. Method: what their formats require, without either of them.
+// Goal: the generated files are valid for Prometheus and Grafana. Method: checks their format
+// requirements without running either.
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { grafanaDashboard } from '../../../src/cli/generate/grafana-dashboard.ts';
 import { type AlertRule, prometheusRules } from '../../../src/cli/generate/prometheus-rules.ts';
 import { askedBy } from '../../support/promql.ts';
 
-test('each alert has a condition that reads, a severity, a time, a sentence and a command', () => {
+test('each alert has a well-formed expression, a severity, a duration, a summary and a command', () => {
   const { groups } = parse(prometheusRules('my brokers')) as {
     groups: { name: string; rules: AlertRule[] }[];
   };

@@ -1,5 +1,6 @@
-// Goal: `group` says where a group stands and moves it only while it is empty, and only when told to. Method: the
-// commands' own functions against the brokers of a test cluster, with members that join and leave.
+// Goal: `group` shows a group's progress, and moves its offsets only on request and while it is
+// empty. Method: calls the commands' functions against a test cluster, with members that join and
+// leave.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import type { FlotillaConnection } from '../../../src/client/connection/connection.ts';
@@ -84,7 +85,7 @@ async function movesOf(groupId: string, to: StartAt, topics?: readonly string[])
   return steps.map((step) => `${step.topic}/${step.partition} ${step.from ?? '-'} > ${step.to}`);
 }
 
-test('a group is shown with its members, what it has committed, and its lag', async () => {
+test('a group is shown with its members, committed offsets and lag', async () => {
   await commit('shown', { 0: 1, 1: 1 });
   const leave = await join('shown');
   const group = await describeGroup(broker, 'shown');
@@ -119,7 +120,7 @@ Why it is behind: npx flotilla group explain shown
   await leave();
 });
 
-test('a member that has committed nothing is behind by all records that there are', async () => {
+test('the lag of a member without commits counts all records', async () => {
   const leave = await join('stuck');
   const group = await describeGroup(broker, 'stuck');
   const partitions = await groupPartitions(broker, group!);
@@ -144,12 +145,12 @@ test('a group that does not exist is undefined, not an empty one', async () => {
   expect(await describeGroup(broker, 'nobody')).toBeUndefined();
 });
 
-test('an assignment in another protocol than that of consumers is left alone', () => {
+test('an assignment of a non-consumer protocol type is not decoded', () => {
   expect(partitionsOf({ assignment: new Uint8Array([1, 2, 3]) })).toEqual([]);
   expect(partitionsOf({ assignment: new Uint8Array() })).toEqual([]);
 });
 
-test('a plan says what would move, to each kind of place, and moves nothing', async () => {
+test('a plan shows the result for each kind of target, and changes nothing', async () => {
   await commit('planned', { 0: 2 });
   expect(await movesOf('planned', { kind: 'start' })).toEqual(['orders/0 2 > 0']);
   expect(await movesOf('planned', { kind: 'end' })).toEqual(['orders/0 2 > 4']);
@@ -166,7 +167,7 @@ test('a plan says what would move, to each kind of place, and moves nothing', as
   expect(await committedOf('planned')).toEqual({ 'orders/0': 2 });
 });
 
-test('what is carried out is what was planned, also for a group that has never been', async () => {
+test('executing a plan commits the planned offsets, even for a new group', async () => {
   const request = {
     groupId: 'made',
     to: { kind: 'end' },
@@ -178,7 +179,7 @@ test('what is carried out is what was planned, also for a group that has never b
   expect(await committedOf('made')).toEqual({ 'orders/1': 1 });
 });
 
-test('a group with members is not moved, also when a member joins between plan and commit', async () => {
+test('a group with members is not moved, even if a member joins between plan and commit', async () => {
   await commit('busy', { 0: 1 });
   const steps = await planSeek(broker, { groupId: 'busy', to: { kind: 'end' } });
   const leave = await join('busy');
@@ -190,7 +191,7 @@ test('a group with members is not moved, also when a member joins between plan a
   await leave();
 });
 
-test('an offset that the log does not have, and a group that is nowhere, are refused', async () => {
+test('an out-of-range offset and an unknown group are rejected', async () => {
   await commit('strict', { 0: 1 });
   const beyond = planSeek(broker, { groupId: 'strict', to: { kind: 'offset', offset: 9 } });
   await expect(beyond).rejects.toThrow('orders/0 has offsets from 0 up to but not including 4');
@@ -199,7 +200,7 @@ test('an offset that the log does not have, and a group that is nowhere, are ref
   );
 });
 
-test('a topic that is gone has no end and no lag', async () => {
+test('a deleted topic has no end offset and no lag', async () => {
   await commit('left', { 0: 1 });
   const leave = await join('left', 'gone');
   const group = await describeGroup(broker, 'left');

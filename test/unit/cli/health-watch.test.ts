@@ -17,7 +17,7 @@ function healthOf(...reasons: string[]): ClusterHealth {
   };
 }
 
-test('the first look is shown, and then what changed', () => {
+test('the first check is shown in full, and later ones show only changes', () => {
   expect(showChange(undefined, healthOf(), TEXT, TIME)).toBe(`${TIME}  healthy\n`);
   expect(showChange(healthOf(), healthOf(), TEXT, TIME)).toBe('');
   expect(showChange(healthOf(), healthOf('A.', 'B.'), TEXT, TIME)).toBe(
@@ -26,12 +26,12 @@ test('the first look is shown, and then what changed', () => {
   expect(showChange(healthOf('A.', 'B.'), healthOf('B.'), TEXT, TIME)).toBe(`${TIME}  over  A.\n`);
 });
 
-test('a copy that goes on is no change', () => {
+test('copy progress does not count as a change', () => {
   const moving = (percent: number) => healthOf(`orders/0 moves: copying, ${percent} % copied.`);
   expect(showChange(moving(10), moving(20), TEXT, TIME)).toBe('');
 });
 
-test('JSON has a line for each change, with the whole health', () => {
+test('JSON output has one line per change, with the full health report', () => {
   const line = showChange(healthOf(), healthOf('A.'), { format: 'json' }, TIME);
   expect(JSON.parse(line)).toMatchObject({
     time: TIME,

@@ -1,4 +1,5 @@
-// Goal: the answer about a moment is a sentence that says who led, or why nobody did, and a moment is read as people write it.
+// Goal: `--at` accepts common time formats, and the output says which broker led at that time or
+// why none did.
 import { expect, test } from 'vitest';
 import type { PartitionHistory } from '../../../src/broker/operations/partition-history.ts';
 import { parseMoment } from '../../../src/cli/history/moment.ts';
@@ -23,7 +24,7 @@ function historyAt(atMs: number, leadership?: typeof LEADERSHIP): PartitionHisto
   };
 }
 
-test('the answer names the leader, its time and why it ended, and who could not be asked', () => {
+test('the output shows the leader, when and why its leadership ended, and any unreachable brokers', () => {
   expect(renderHistory(historyAt(1000, LEADERSHIP))).toBe(
     'Broker 1 led orders/3 at 1970-01-01T00:00:01.000Z, in term 4. That lasted from 1970-01-01T00:00:00.000Z to ' +
       '1970-01-01T00:00:05.000Z. Broker 1 was stopped.\n\nBroker 2 could not be asked: It is away.\n',
@@ -33,7 +34,7 @@ test('the answer names the leader, its time and why it ended, and who could not 
   );
 });
 
-test('a time of day is the last moment at which the clock showed it', () => {
+test('a time of day means its most recent occurrence', () => {
   const now = new Date(2026, 0, 31, 14, 30).getTime();
   expect(parseMoment('14:03', now)).toBe(new Date(2026, 0, 31, 14, 3).getTime());
   expect(parseMoment('14:30:01', now)).toBe(new Date(2026, 0, 30, 14, 30, 1).getTime());

@@ -1,5 +1,5 @@
-// Goal: before an upgrade, `doctor --config` names what a new version would refuse. Method: a formatted directory, and certificates
-// made for the test.
+// Goal: before an upgrade, `doctor --config` reports what the new version would reject. Method: a
+// formatted directory and test certificates.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ async function problemsOf(hosts: readonly string[], more = {}): Promise<string[]
     .map(({ name }) => name);
 }
 
-it('a certificate that the other brokers would refuse', async () => {
+it('reports a certificate that the other brokers would reject', async () => {
   expect(await problemsOf([HOST])).toEqual([]);
   expect(await problemsOf(['elsewhere.example.org'])).toEqual(['certificate-of-broker']);
   const names = { 'peer.ssl.names': ['*.example.org'] };
@@ -52,7 +52,7 @@ it('a certificate that the other brokers would refuse', async () => {
   expect(await problemsOf(['elsewhere.example.com'], names)).toEqual(['certificate-of-broker']);
 });
 
-it('a certificate that names the address from before a move', async () => {
+it('reports a certificate that has only the address from before a move', async () => {
   const moved = join(data, '../moved');
   const voters = [{ nodeId: 1, host: '10.0.0.1', port: 9090, directoryId: undefined }];
   await formatBroker(moved, { clusterId: newId(), nodeId: 1, voters });
@@ -61,12 +61,12 @@ it('a certificate that names the address from before a move', async () => {
   expect(await problemsOf(['10.1.0.1'], settings)).toEqual([]);
 });
 
-it('clients without a certificate that could do everything before', async () => {
+it('reports that clients without a certificate no longer have full access', async () => {
   const asks = { 'ssl.client.auth': 'requested', 'http.listeners': 'SSL://localhost:8443' };
   expect(await problemsOf([HOST], asks)).toEqual(['client-certificates']);
 });
 
-it('threads, which has no effect, in the doctor and in the log', async () => {
+it('reports in doctor and in the log that threads has no effect', async () => {
   expect(await problemsOf([HOST], { 'advertised.host': HOST, threads: 2 })).toEqual(['threads']);
   const warn = vi.fn<Logger['warn']>();
   const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings: { threads: 2 } }]);

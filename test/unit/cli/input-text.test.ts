@@ -1,5 +1,5 @@
-// What standard input is: bytes, or text that says so by a mark or by --encoding. Method: the same lines as editors and shells
-// save them, cut into chunks of every size.
+// Standard input is treated as bytes, unless a byte order mark or --encoding declares it as text.
+// Method: the same lines as various editors and shells save them, split into chunks of every size.
 import { describe, expect, it } from 'vitest';
 import { parseEncoding, recognise } from '../../../src/cli/produce/input-text.ts';
 
@@ -33,7 +33,7 @@ describe('an input with a byte order mark', () => {
     ['UTF-8', Buffer.from(MARK + TEXT), 'starts with a byte order mark'],
     ['UTF-16', utf16le(MARK + TEXT), 'is UTF-16 according to'],
     ['UTF-16 (big endian)', utf16be(MARK + TEXT), 'is UTF-16 (big endian) according to'],
-  ])('in %s is text in UTF-8 without it, however it is cut', async (_, input, notice) => {
+  ])('in %s is converted to UTF-8 without the mark, however it is chunked', async (_, input, notice) => {
     for (const chunkBytes of [1, 2, 3, 5, 1000]) {
       const { bytes, isText, told } = await read(input, undefined, chunkBytes);
       expect([bytes.toString(), isText]).toEqual([TEXT, true]);
@@ -41,32 +41,32 @@ describe('an input with a byte order mark', () => {
     }
   });
 
-  it('in UTF-32 is refused', async () => {
+  it('in UTF-32 is rejected', async () => {
     const input = Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]);
     await expect(read(input)).rejects.toThrow('The input is UTF-32');
   });
 
-  it('keeps it with --encoding bytes', async () => {
+  it('keeps the mark with --encoding bytes', async () => {
     const input = Buffer.from(MARK + TEXT);
     expect(await read(input, 'bytes')).toEqual({ bytes: input, isText: false, told: [] });
   });
 });
 
 describe('an input without a mark', () => {
-  it('stays as it is, whatever it holds', async () => {
+  it('is passed through unchanged, whatever it contains', async () => {
     const input = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     expect(await read(input, undefined, 1)).toEqual({ bytes: input, isText: false, told: [] });
     expect(await read(Buffer.alloc(0))).toMatchObject({ isText: false });
   });
 
-  it('is text in the encoding that is named', async () => {
+  it('is decoded with the encoding given in --encoding', async () => {
     expect(await read(utf16le(TEXT), 'utf-16le', 3)).toMatchObject({ bytes: Buffer.from(TEXT) });
     const latin1 = await read(Buffer.from('é\r\n', 'latin1'), parseEncoding('latin1'));
     expect(latin1).toMatchObject({ bytes: Buffer.from('é\r\n'), isText: true });
     expect(await read(Buffer.from(TEXT), 'utf-8')).toMatchObject({ isText: true, told: [] });
   });
 
-  it('stays as it is with a hint when it looks like other text', async () => {
+  it('is passed through with a hint if it looks like text in another encoding', async () => {
     const little = await read(utf16le('one\n'));
     expect(little).toMatchObject({ bytes: utf16le('one\n'), isText: false });
     expect(little.told).toEqual([expect.stringContaining('--encoding utf-16le')]);
@@ -78,13 +78,13 @@ describe('an input without a mark', () => {
     expect((await read(Buffer.from('süß\nsüß').subarray(0, -1))).told).toEqual([]);
   });
 
-  it('ends where it is not what was named', async () => {
+  it('fails at the first part that is invalid in the given encoding', async () => {
     const odd = utf16le(TEXT).subarray(0, 5);
     await expect(read(odd, 'utf-16le')).rejects.toThrow('Part of the input is not utf-16le');
   });
 });
 
-it('an unknown encoding is refused', () => {
+it('an unknown encoding is rejected', () => {
   expect(() => parseEncoding('utf-17')).toThrow('such as utf-8');
   expect(['bytes', 'UTF-16', 'ansi_x3.4-1968'].map(parseEncoding)).toEqual([
     'bytes',

@@ -1,4 +1,5 @@
-// A command ends with the terminal that it writes to. Method: `script` gives it a terminal, and is killed.
+// A command stops when its terminal closes. Method: `script` provides a terminal, and is then
+// killed.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
@@ -20,7 +21,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-it('a terminal that is closed asks a command to finish', async () => {
+it('closing the terminal stops a command gracefully', async () => {
   const command = '"$NODE" --import tsx --input-type=module -e "$RUN"';
   const terminal = spawn('script', ['--quiet', '--command', command, '/dev/null'], {
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,5 +1,5 @@
-// `consume --format json` is a backup: `produce --format json` makes the same records of it. Method: records drawn at random go
-// through both; then lines that people write, and what is wrong with some.
+// `consume --format json` works as a backup, from which `produce --format json` restores the same
+// records. Method: round-trips random records, then checks valid and invalid handwritten lines.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';
@@ -54,7 +54,7 @@ function plain({ key, value, headers = [], timestampMs }: NewRecord): unknown {
   return { key: hex(key), value: hex(value), headers: plainHeaders, timestampMs };
 }
 
-describe('a line that somebody writes', () => {
+describe('a handwritten line', () => {
   it('needs a value and nothing else', () => {
     const { record, partition } = parse({ value: 'v' });
     expect(record).toEqual({ key: null, value: Buffer.from('v'), timestampMs: NOW_MS });
@@ -63,7 +63,7 @@ describe('a line that somebody writes', () => {
     expect(parse(' { "value": "v" } \r').record.value).toEqual(Buffer.from('v'));
   });
 
-  it('may have headers as an object, and null for what is left out', () => {
+  it('may have headers as an object, and null for omitted fields', () => {
     const { record } = parse({ value: 'v', headers: { a: 'b', c: null }, timestampMs: null });
     expect(record.headers).toEqual([
       { key: 'a', value: Buffer.from('b') },
@@ -86,17 +86,17 @@ describe('a line that somebody writes', () => {
     ['{"value": "v", "timestampMs": "5"}', 'its "timestampMs" cannot be "5"'],
     ['{"value": "v", "partition": -1}', 'its "partition" cannot be -1'],
     ['{"value": "v", "headers": ["a"]}', 'its "headers" cannot be "a"'],
-  ])('%s is refused', (line, why) => {
+  ])('%s is rejected', (line, why) => {
     expect(() => parse(line)).toThrow(why);
   });
 
-  it('in Latin-1 is refused, since its text would be lost', () => {
+  it('in Latin-1 is rejected, because its text would be corrupted', () => {
     const line = Buffer.from('{"value": "é"}', 'latin1');
     expect(() => parseJsonRecord(line, NOW_MS)).toThrow('--encoding');
   });
 });
 
-it('ignores decoded fields, and never takes them in place of the bytes', () => {
+it('ignores decoded fields, and never uses them instead of the bytes', () => {
   expect(parse({ value: 'a', valueDecoded: { n: 1 } }).record.value).toEqual(bytes('a'));
   expect(() => parse({ value: 'a', keyDecoded: 'k' })).toThrow('"keyDecoded" cannot be encoded');
 });

@@ -1,4 +1,5 @@
-// Goal: what `leaders --watch`, `raft describe`, `cluster health` and `dev` print is true and complete. Method: exact text.
+// Goal: the output of `leaders --watch`, `raft describe`, `cluster health` and `dev` is accurate
+// and complete. Method: compares the exact text.
 import { expect, test } from 'vitest';
 import type { PartitionDescription, ReplicaState } from '../../../src/broker/api.ts';
 import { changesBetween, keyOf, type LeaderRow } from '../../../src/cli/commands/leaders.ts';
@@ -69,7 +70,7 @@ const PARTITION: PartitionDescription = {
   ],
 };
 
-test('raft describe shows each replica as it and as the leader see it', () => {
+test('raft describe shows the state of each replica and its progress according to the leader', () => {
   expect(renderPartition(PARTITION)).toBe(`demo/0  leader 2  epoch 4
 
 NODE  ROLE         TERM  VOTED-FOR  MATCH  NEXT  COMMIT  LAG  LAST-CONTACT
@@ -101,7 +102,7 @@ demo/0 lacks its copy on broker 3.
 `);
 });
 
-test('the banner names the leader of demo/0 as the one to kill, and how to start it again', () => {
+test('the banner suggests killing the leader of demo/0, and shows how to restart it', () => {
   const banner = renderBanner({
     brokers: [1, 2, 3].map((node) => ({
       nodeId: node,

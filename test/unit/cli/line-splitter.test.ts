@@ -1,5 +1,6 @@
-// Goal: lines are cut at \n only, bytes are kept, however the input is chunked. Method: a plain model of the
-// whole input against the splitter fed with random chunks of it.
+// Goal: lines are split only at line feeds and their bytes are preserved, however the input is
+// chunked. Method: compares a simple model over the whole input with the splitter fed random
+// chunks.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LineSplitter } from '../../../src/cli/produce/line-splitter.ts';
@@ -70,7 +71,7 @@ test('\\r stays a byte of its line', () => {
   expect(text('a\r\nb\r\n')).toEqual([codes('a\r'), codes('b\r')]);
 });
 
-test('of a line over the limit only the size is kept, and the next line is whole', () => {
+test('only the size of an oversized line is kept, and the next line is intact', () => {
   const chunk = new Uint8Array(1 << 16).fill(65);
   const chunks = Array.from({ length: 160 }, () => chunk);
   const seen = split([...chunks, new TextEncoder().encode('\nnext\n')], 1000);
@@ -81,7 +82,7 @@ test('a line of exactly the limit passes', () => {
   expect(text('12345\n123456\n', 5)).toEqual([codes('12345'), { tooLong: 6 }]);
 });
 
-test('a line that spans chunks does not change when its chunks are used again', () => {
+test('a line that spans chunks is unaffected when the chunk buffers are reused', () => {
   const chunk = new TextEncoder().encode('abc');
   const seen: string[] = [];
   const splitter = new LineSplitter(10, {

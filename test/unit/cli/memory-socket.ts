@@ -1,4 +1,6 @@
-/** How the client's producer reaches a broker in memory: the real door, and a connection without sockets. */
+/**
+ * Connects the client's producer to an in-memory broker through the real gateway, without sockets.
+ */
 import { logLevel } from '../../../src/client/constants.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import type { KafkaConfig } from '../../../src/client/types/config.ts';

@@ -1,5 +1,5 @@
-// Goal: a new password comes from where nobody else can read it, and is never shown. Method: streams that say whether they
-// are a terminal.
+// Goal: a new password is read from a private source and never displayed. Method: fake streams that
+// do or do not claim to be a terminal.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,13 +24,13 @@ function terminal(isTTY: boolean, ...typed: readonly string[]) {
 }
 
 describe('a new password', () => {
-  it('is asked for twice on a terminal, and not shown', async () => {
+  it('is prompted for twice on a terminal, without echo', async () => {
     const { ask, shown } = terminal(true, 'pencil\n', 'pencil\n');
     expect(await ask()).toBe('pencil');
     expect(shown()).toBe('Password for ada: \nOnce more: \n');
   });
 
-  it('is not taken when the second one is another', async () => {
+  it('is rejected if the confirmation differs', async () => {
     await expect(terminal(true, 'pencil\n', 'pen\n').ask()).rejects.toThrow('passwords differ');
   });
 

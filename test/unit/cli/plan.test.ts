@@ -1,4 +1,4 @@
-// Goal: what a command plans is complete and moves no more than it must. Method: small clusters by hand, and random ones.
+// Goal: move plans are complete and minimal. Method: small handwritten clusters, and random ones.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planReplicationFactor, planToLeave } from '../../../src/cli/moves/plan.ts';
@@ -34,7 +34,7 @@ function after(places: readonly Place[], moves: readonly PlannedMove[]): (readon
 }
 
 describe('a broker that leaves', () => {
-  it('gives each replica to the broker with the fewest, at the same place in the order', () => {
+  it('gives each replica to the least loaded broker, at the same position in the replica list', () => {
     const places = placesOf([1, 2], [2, 3], [1, 3]);
     expect(after(places, planToLeave(places, nodeId(1), eligibleBrokers(1, 2, 3, 4)))).toEqual([
       [4, 2],
@@ -43,7 +43,7 @@ describe('a broker that leaves', () => {
     ]);
   });
 
-  it('gives all to its successor, as far as that one has none yet', () => {
+  it('gives its replicas to its replacement, unless that already has one of the partition', () => {
     const places = placesOf([1, 2], [1, 4]);
     const moves = planToLeave(places, nodeId(1), eligibleBrokers(2, 3, 4), nodeId(4));
     expect(after(places, moves)).toEqual([
@@ -52,7 +52,7 @@ describe('a broker that leaves', () => {
     ]);
   });
 
-  it('cannot leave when there is no place for some', () => {
+  it('cannot leave if some replica has no eligible broker', () => {
     const places = placesOf([1, 2, 3], [1, 2]);
     expect(() => planToLeave(places, nodeId(1), eligibleBrokers(1, 2, 3))).toThrow(
       'Broker 1 cannot leave: no other broker has room for a replica of t/0.',
@@ -60,7 +60,7 @@ describe('a broker that leaves', () => {
   });
 });
 
-it('more and fewer replicas leave the others where they are', () => {
+it('changing the replication factor leaves the other replicas in place', () => {
   const places = placesOf([1, 2], [2, 3]);
   const plan = (count: number) =>
     planReplicationFactor(places, 't', count, eligibleBrokers(1, 2, 3));
@@ -73,7 +73,7 @@ it('more and fewer replicas leave the others where they are', () => {
   expect(() => plan(4)).toThrow('4 replicas need as many brokers, but there are 3.');
 });
 
-it('balance evens out replicas and leaders, names no broker twice, and is done then', () => {
+it('balance evens out replicas and leaders, lists no broker twice, and converges in one run', () => {
   const brokers = ids(1, 2, 3, 4, 5);
   const anyPlace = fc.shuffledSubarray([...brokers], { minLength: 2, maxLength: 3 });
   fc.assert(
@@ -93,16 +93,16 @@ it('balance evens out replicas and leaders, names no broker twice, and is done t
   );
 });
 
-it('balance gives brokers that share all partitions the same number to lead', () => {
+it('balance spreads leaders evenly over brokers that share all partitions', () => {
   const places = placesOf(...Array.from({ length: 9 }, () => [1, 2, 3]));
   const balanced = after(places, planBalance(places, eligibleBrokers(1, 2, 3)));
   for (const id of [1, 2, 3]) expect(balanced.filter(([first]) => first === id)).toHaveLength(3);
 });
 
-describe('in racks', () => {
+describe('with racks', () => {
   const racks = { 1: 'a', 2: 'a', 3: 'b', 4: 'b', 5: 'c' };
 
-  it('a replica goes where its partition has none, even to a busier broker', () => {
+  it('a replica goes to a rack that its partition does not use, even on a busier broker', () => {
     const places = placesOf([1, 3], [5, 1], [5, 2]);
     const moves = planToLeave(places, nodeId(3), inRacks(racks, 1, 2, 3, 4, 5), undefined);
     expect(after(places, moves)[0]).toEqual([1, 4]);
@@ -110,7 +110,7 @@ describe('in racks', () => {
     expect(after(places, withoutFour)[0]).toEqual([1, 5]);
   });
 
-  it('more and fewer replicas keep the partition in as many racks as possible', () => {
+  it('changing the replication factor keeps the partition in as many racks as possible', () => {
     const places = placesOf([1, 2, 3]);
     const plan = (count: number) =>
       after(places, planReplicationFactor(places, 't', count, inRacks(racks, 1, 2, 3, 4, 5)));
@@ -118,7 +118,7 @@ describe('in racks', () => {
     expect(plan(4)).toEqual([[1, 2, 3, 5]]);
   });
 
-  it('balance takes replicas apart, and leaves those that have to share a rack', () => {
+  it('balance spreads replicas over racks, and leaves those that have to share one', () => {
     const all = inRacks(racks, 1, 2, 3, 4, 5);
     const places = placesOf([1, 2], [3, 5], [1, 3, 5, 2]);
     expect(crowdedPlaces(places, all)).toEqual([places[0]]);
@@ -127,7 +127,7 @@ describe('in racks', () => {
     expect(crowdedPlaces(places, inRacks(racks, 1, 2))).toEqual([]);
   });
 
-  it('balance loads brokers as evenly as racks of one size allow, and is done then', () => {
+  it('balance loads brokers as evenly as equal-sized racks allow, and converges in one run', () => {
     const anySize = fc.integer({ min: 1, max: 3 });
     const anyRacks = fc.tuple(fc.integer({ min: 2, max: 4 }), anySize).chain(([count, size]) => {
       const numbers = Array.from({ length: count * size }, (_, at) => at + 1);

@@ -1,5 +1,5 @@
-// Goal: lines arrive once and in order, whatever the broker answers. Method: the whole `produce` run against a broker
-// in memory that follows a script of refusals and lost answers.
+// Goal: lines are written once and in order, however the broker responds. Method: a full `produce`
+// run against an in-memory broker with scripted rejections and lost responses.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -68,7 +68,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('every line is a record, in order, and the last line says so', async () => {
+test('every line becomes a record in order, and the summary reports them', async () => {
   const broker = new MemoryBroker();
   const lines = numbered(1000);
   const { exitCode, said } = await produce(broker, asInput(lines));
@@ -81,7 +81,7 @@ test('every line is a record, in order, and the last line says so', async () => 
   );
 });
 
-test('an input without any line is no record', async () => {
+test('empty input produces no records', async () => {
   const broker = new MemoryBroker();
   const { exitCode, said } = await produce(broker, '');
   expect(broker.requests).toEqual([]);
@@ -89,7 +89,7 @@ test('an input without any line is no record', async () => {
   expect(said).toMatch(/^0 records/);
 });
 
-test('a batch whose answer is lost is written once', async () => {
+test('a batch whose response is lost is written once', async () => {
   const broker = new MemoryBroker({ steps: [{ kind: 'write-and-lose-answer' }] });
   const lines = numbered(300);
   const { said } = await produce(broker, asInput(lines));
@@ -97,7 +97,7 @@ test('a batch whose answer is lost is written once', async () => {
   expect(said).toContain('offsets 0 to 299');
 });
 
-test('a batch whose answer is lost is written once with acks=1, too', async () => {
+test('a batch whose response is lost is written once with acks=1, too', async () => {
   const broker = new MemoryBroker({ steps: [{ kind: 'write-and-lose-answer' }] });
   const lines = numbered(300);
   const { said } = await produce(broker, asInput(lines), { acks: 1 });
@@ -105,7 +105,7 @@ test('a batch whose answer is lost is written once with acks=1, too', async () =
   expect(said).toContain('offsets 0 to 299');
 });
 
-test('what a leader loses that alone had acknowledged it, does not end the run', async () => {
+test('with acks=1, the run continues after the leader loses acknowledged records', async () => {
   const broker = new MemoryBroker({
     steps: [{ kind: 'write' }, { kind: 'write-and-forget' }, { kind: 'lose-request' }],
   });
@@ -118,14 +118,14 @@ test('what a leader loses that alone had acknowledged it, does not end the run',
   expect(exitCode).toBe(0);
 });
 
-test('a batch whose request was lost is sent again, before the ones behind it', async () => {
+test('a batch whose request was lost is resent before later batches', async () => {
   const broker = new MemoryBroker({ steps: [{ kind: 'write' }, { kind: 'lose-request' }] });
   const lines = numbered(300);
   await produce(broker, asInput(lines));
   expect(broker.values()).toEqual(lines);
 });
 
-test('refusals that pass are repeated; order is kept', async () => {
+test('transient rejections are retried, and order is preserved', async () => {
   const refusals: Step[] = [
     { kind: 'refuse', error: 'NOT_LEADER_OR_FOLLOWER' },
     { kind: 'write' },
@@ -139,7 +139,7 @@ test('refusals that pass are repeated; order is kept', async () => {
   expect(exitCode).toBe(0);
 });
 
-test('what has waited long for its turn is tried as often as the rest', async () => {
+test('a batch that was queued for a long time still gets all its retries', async () => {
   const broker = new MemoryBroker({
     steps: [
       { kind: 'write' },
@@ -168,7 +168,7 @@ test('what has waited long for its turn is tried as often as the rest', async ()
   expect(exitCode).toBe(0);
 });
 
-test('equal lines are records of their own, also around a lost answer', async () => {
+test('identical lines are separate records, even around a lost response', async () => {
   const broker = new MemoryBroker({
     steps: [{ kind: 'write' }, { kind: 'write-and-lose-answer' }, { kind: 'lose-request' }],
   });
@@ -176,7 +176,7 @@ test('equal lines are records of their own, also around a lost answer', async ()
   expect(broker.values()).toHaveLength(500);
 });
 
-test('a batch that a broker refuses for good is named by its lines; the others go on', async () => {
+test('a permanently rejected batch is reported with its line numbers, and the run continues', async () => {
   const broker = new MemoryBroker({ steps: [{ kind: 'refuse', error: 'INVALID_RECORD' }] });
   const { exitCode, said } = await produce(
     broker,
@@ -187,7 +187,7 @@ test('a batch that a broker refuses for good is named by its lines; the others g
   expect(broker.values().at(-1)).toBe('record 199');
 });
 
-test('a batch that may be written or not ends the run, and what is behind it stays out', async () => {
+test('a batch with an unknown outcome ends the run, and later batches are not written', async () => {
   const broker = new MemoryBroker({
     steps: [{ kind: 'write-and-lose-answer' }, { kind: 'refuse', error: 'INVALID_RECORD' }],
   });
@@ -197,7 +197,7 @@ test('a batch that may be written or not ends the run, and what is behind it sta
   );
 });
 
-test('a line over the limit is named with its number and size, and the rest goes on', async () => {
+test('an oversized line is reported with its number and size, and the run continues', async () => {
   const broker = new MemoryBroker();
   const { exitCode, said } = await produce(broker, `a\n${'x'.repeat(2000)}\nb`);
   expect(broker.values()).toEqual(['a', 'b']);
@@ -209,7 +209,7 @@ test('a line over the limit is named with its number and size, and the rest goes
   expect(said).toContain('1 not written');
 });
 
-test('--stop-on-error stops there; what came before is delivered', async () => {
+test('--stop-on-error stops at the first error, and earlier lines are delivered', async () => {
   const broker = new MemoryBroker();
   const input = ['a\n', `${'x'.repeat(2000)}\n`, 'b\n', 'c\n'];
   const { exitCode } = await produce(broker, input, { stopOnError: true });
@@ -235,7 +235,7 @@ test('the size of a lone record is exact', () => {
   }
 });
 
-test('a line of JSON is a whole record, and one that is none is named', async () => {
+test('each JSON line is a full record, and invalid lines are reported', async () => {
   const broker = new MemoryBroker({ partitionCount: 3 });
   const lines = [
     '{"value":"a","partition":2}',
@@ -268,14 +268,14 @@ test('a record of a backup may be larger than the limit before it is compressed'
   expect(packed.said).toContain('1 record, ');
 });
 
-test('what is wrong with a whole file is not said for each line', async () => {
+test('an error that affects every line is not reported for each one', async () => {
   const { said } = await produce(new MemoryBroker(), 'no JSON\n'.repeat(5000), { format: 'json' });
   expect(said.split('\n').length).toBeLessThan(30);
   expect(said).toContain('they are only counted from now on');
   expect(said).toContain('5,000 not written');
 });
 
-test('what was read is let go, however long the input is', async () => {
+test('input is released after delivery, so memory does not grow with its length', async () => {
   setFlagsFromString('--expose_gc');
   const collect = runInNewContext('gc') as () => void;
   const read: WeakRef<Uint8Array>[] = [];
@@ -326,12 +326,12 @@ test('a key chooses one partition; -p wins', async () => {
   expect(fixed.values(2)).toEqual(['a']);
 });
 
-test('with acks=0 nothing is confirmed', async () => {
+test('with acks=0 no record is reported as acknowledged', async () => {
   const { said } = await produce(new MemoryBroker(), 'a\n', { acks: 0 });
   expect(said).toMatch(/^1 record, .*sent without acknowledgement\n$/);
 });
 
-test('with acks=0 a batch that is refused, or never left, does not count as sent', async () => {
+test('with acks=0 a rejected or unsent batch does not count as sent', async () => {
   const broker = new MemoryBroker({ steps: [{ kind: 'refuse', error: 'INVALID_RECORD' }] });
   const refused = await produce(broker, 'a\n', { acks: 0 });
   expect(refused.said).toMatch(/^Line 1: rejected: .*\n0 records, .*; 1 not written\n$/);
@@ -345,7 +345,7 @@ test('with acks=0 a batch that is refused, or never left, does not count as sent
   expect(tooLarge.exitCode).toBe(1);
 });
 
-test('a topic or partition that is not there is one sentence', async () => {
+test('an unknown topic or partition gives a clear error', async () => {
   const broker = new MemoryBroker();
   await expect(produce(broker, '', { partition: 1 })).rejects.toThrow(
     'Topic "demo" has no partition 1; list its partitions with: npx flotilla topic describe demo',
@@ -373,7 +373,7 @@ test('a producer that cannot connect ends the run', async () => {
   });
 });
 
-test('input that comes faster than it is delivered is held back; told to end, the run gives it up', async () => {
+test('input faster than delivery is backpressured, and is abandoned on interruption', async () => {
   const broker = new MemoryBroker();
   let read = 0;
   async function* endless(): AsyncGenerator<Uint8Array> {

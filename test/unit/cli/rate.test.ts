@@ -1,4 +1,5 @@
-// Goal: a rate is read as people write it, and shown from what was copied between two looks.
+// Goal: `--rate` accepts common units, and the displayed rate is computed from the bytes copied
+// between two polls.
 import { describe, expect, it } from 'vitest';
 import { parseRate, RateMeter, type CopiedMove } from '../../../src/cli/moves/rate.ts';
 
@@ -10,10 +11,10 @@ describe('--rate', () => {
     ['500kB', 500_000],
     ['1MiB', 1_048_576],
     ['none', 0],
-  ])('%s is %i bytes a second', (text, rate) => expect(parseRate(text)).toBe(rate));
+  ])('%s is %i bytes per second', (text, rate) => expect(parseRate(text)).toBe(rate));
 
   it.each(['50', '0MB', '0.5kB', '-1MB', 'fast', '', '1e3MB', '5MB MB'])(
-    '%j is refused',
+    '%j is rejected',
     (text) => {
       expect(() => parseRate(text)).toThrow(
         'It must be a size such as 500kB, 50MB or 1GB, or none.',
@@ -22,7 +23,7 @@ describe('--rate', () => {
   );
 });
 
-it('the rate of a move is not known at the first look, nor after a change of leaders', async () => {
+it('the rate of a move is unknown on the first poll and after a leader change', async () => {
   const meter = new RateMeter();
   const look = (copiedBytes: number) =>
     meter.rateOf({ topic: 'demo', partition: 0, copiedBytes } as CopiedMove);

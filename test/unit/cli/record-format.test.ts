@@ -34,21 +34,21 @@ function bytesOf(writer: RecordWriter, record: RecordView = RECORD): Uint8Array 
 const show = (format: string, record?: RecordView) =>
   new TextDecoder().decode(bytesOf(compileFormat(format), record));
 
-test('every field and escape', () => {
+test('every placeholder and escape is supported', () => {
   expect(show('%t/%p %o %T %k=%v %s [%h] %%\\n\\t\\\\')).toBe(
     'demo/3 42 1700000000000 k=välue 6 [a=1,b=] %\n\t\\',
   );
 });
 
-test('text beyond ASCII stays in place', () => {
+test('non-ASCII text in a format is preserved', () => {
   expect(show('→%o€')).toBe('→42€');
 });
 
-test('a null key or value is nothing, and has size -1', () => {
+test('a null key or value prints nothing, and has size -1', () => {
   expect(show('%k|%v|%s', { ...RECORD, key: null, value: null })).toBe('||-1');
 });
 
-test.each(['%x', '%', 'a\\', '\\q', '%-5o'])('the format %j is refused', (format) => {
+test.each(['%x', '%', 'a\\', '\\q', '%-5o'])('the format %j is rejected', (format) => {
   expect(() => compileFormat(format)).toThrow('is not a placeholder');
 });
 
@@ -62,7 +62,7 @@ test('values and keys come out byte for byte', () => {
   );
 });
 
-test('JSON is one line, with text where it is text and base64 where it is not', () => {
+test('JSON is one line, with text as strings and binary data as base64', () => {
   const binary = { ...RECORD, value: Uint8Array.of(0xff, 0x00), headers: [] };
   const line = new TextDecoder().decode(bytesOf(writeJsonLine, binary));
   expect(line.endsWith('}\n')).toBe(true);
@@ -77,7 +77,7 @@ test('JSON is one line, with text where it is text and base64 where it is not', 
   });
 });
 
-test('JSON gives back any bytes', () => {
+test('JSON round-trips any bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array(), (value) => {
       const line = new TextDecoder().decode(bytesOf(writeJsonLine, { ...RECORD, value }));
@@ -91,7 +91,7 @@ test('JSON gives back any bytes', () => {
   );
 });
 
-test('a terminal takes no orders from records', () => {
+test('records cannot send control sequences to a terminal', () => {
   const order = '\u001b]0;title\u0007 \u009b31m \u007f\r';
   const value = `a\tb\n${order}é`;
   const headers = [{ key: `h${order}`, value: encode(order) }];

@@ -1,4 +1,4 @@
-// Goal: no secret survives in a text for others, in whatever form it stands there. Method: planted ones.
+// Goal: no secret survives redaction, in any encoding. Method: plants secrets in sample texts.
 import { expect, test } from 'vitest';
 import { Redactor } from '../../../src/cli/debug/redact.ts';
 
@@ -11,7 +11,7 @@ test.each([
   `{"said":${JSON.stringify(PLANTED)}}`,
   `https://example.org/?x=${encodeURIComponent(PLANTED)}`,
   `Authorization header ${Buffer.from(PLANTED).toString('base64')}`,
-])('a known secret: %s', (text) => {
+])('a known secret is removed: %s', (text) => {
   const clean = redactor.text(text);
   expect(clean).toContain('[removed]');
   expect(clean).not.toMatch(/s3cret|cGw0bnRlZ/);
@@ -40,11 +40,11 @@ test.each([
   "curl --user 'ada:hunter22' https://broker:8443/v1/topics",
   'openssl --passphrase hunter22 --in x',
   "tool --api-key 'hunter22 and more'",
-])('what looks like one: %s', (text) => {
+])('text that looks like a secret is removed: %s', (text) => {
   expect(redactor.text(text)).not.toContain('hunter22');
 });
 
-test('JSON stays JSON, and what is no secret stays', () => {
+test('JSON stays valid, and other text is unchanged', () => {
   const text = '{"event":"client-refused","host":"10.0.0.1","password":"x","at":1}';
   expect(JSON.parse(redactor.text(text))).toEqual({
     event: 'client-refused',
@@ -54,7 +54,7 @@ test('JSON stays JSON, and what is no secret stays', () => {
   });
 });
 
-test('a log has no parts of records', () => {
+test('record contents are removed from logs', () => {
   const line = '{"event":"odd","value":"hunter22","headers":[{"a":"hunter22"}],"key":"hunter22"}';
   expect(redactor.log(line)).not.toContain('hunter22');
 });

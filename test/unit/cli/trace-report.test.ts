@@ -20,7 +20,7 @@ const TRACE: ProduceTrace = {
   forwarded: { by: two, tookMs: 3.4 },
 };
 
-test('the steps stand in the order in which they happened', () => {
+test('the steps are listed in the order in which they happened', () => {
   expect(renderTrace({ name: 'orders/0, offset 7', trace: TRACE, clientMs: 4 })).toBe(
     `orders/0, offset 7: 4.00 ms for this command
   forwarded by broker 2, which waited 3.40 ms for the leader

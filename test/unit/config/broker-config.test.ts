@@ -1,5 +1,6 @@
-// Goal: a configuration is taken whole and typed, or refused in one sentence that names place and cure.
-// Method: small files with one thing wrong each; every setting at and beyond its bounds.
+// Goal: a configuration is either fully parsed and typed, or rejected with one sentence that gives
+// the location and the fix. Method: small files with one error each, and every setting at and
+// beyond its bounds.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -63,7 +64,7 @@ describe('a broker configuration', () => {
     });
   });
 
-  it('takes a number for the text that was written, where text is wanted', () => {
+  it('keeps a number as written if the setting is a string', () => {
     const yaml = 'broker.rack: 1.10\nsasl.oauthbearer.expected.audience: [7, web, 0x10]';
     expect(parseBrokerConfig(yaml, 'broker.yaml')).toMatchObject({
       brokerRack: '1.10',
@@ -71,13 +72,13 @@ describe('a broker configuration', () => {
     });
   });
 
-  it('takes the largest int64 for "no limit"', () => {
+  it('treats the largest int64 as "no limit"', () => {
     const config = parseBrokerConfig('log.retention.ms: 9223372036854775807', 'broker.yaml');
     expect(config.logRetentionMs).toBe(Number.MAX_SAFE_INTEGER);
     expect(showConfig(config)).toContain('9223372036854775807');
   });
 
-  it('takes text from the environment for every kind of value', () => {
+  it('parses every kind of value from environment variables', () => {
     const config = resolveBrokerConfig([
       environmentLayer({
         FLOTILLA_CONFIG_ALLOW_UNAUTHENTICATED: 'TRUE',
@@ -103,7 +104,7 @@ describe('a broker configuration', () => {
   });
 });
 
-describe('a broker configuration is refused', () => {
+describe('a broker configuration is rejected', () => {
   it.each([
     ['http.prot: 1', 'http.prot (broker.yaml:1) is not a setting; the nearest name is http.port.'],
     [
@@ -179,13 +180,13 @@ describe('a broker configuration is refused', () => {
     expect(faultOf(yaml)).not.toContain('\n');
   });
 
-  it('for an unknown variable of the environment', () => {
+  it('for an unknown environment variable', () => {
     expect(() => environmentLayer({ FLOTILLA_CONFIG_HTTP_PROT: '1' })).toThrow(
       'FLOTILLA_CONFIG_HTTP_PROT is not a setting; the nearest name is FLOTILLA_CONFIG_HTTP_PORT.',
     );
   });
 
-  it('or accepted, whatever the text is: never another error', () => {
+  it('only with a ConfigError, whatever the input text', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'binary' }),
@@ -202,7 +203,7 @@ describe('a broker configuration is refused', () => {
 });
 
 describe('names and hosts', () => {
-  it('the nearest name is the one with the fewest edits, if it is near', () => {
+  it('the nearest name is the one with the fewest edits, if it is close enough', () => {
     const names = ['retention.ms', 'retention.bytes', 'segment.ms'];
     expect(nearestName('retension.ms', names)).toBe('retention.ms');
     expect(nearestName('RETENTION.BYTE', names)).toBe('retention.bytes');

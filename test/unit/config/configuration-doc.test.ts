@@ -1,5 +1,5 @@
-// Goal: docs/configuration.md and config/broker.yaml say what the tables say.
-// Method: make them anew and compare; read the file with every comment taken away.
+// Goal: docs/configuration.md and config/broker.yaml match the settings tables. Method: regenerates
+// and compares them, and parses the file with every default uncommented.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';

@@ -1,5 +1,5 @@
-// Goal: the Dockerfile, the compose file and the systemd unit name settings that exist and fit together. Method: the
-// configuration that a broker makes of their variables; test/e2e/compose.test.ts lets them run.
+// Goal: the Dockerfile, the compose file and the systemd unit use valid, consistent settings.
+// Method: resolves a broker configuration from their variables. test/e2e/compose.test.ts runs them.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -23,7 +23,7 @@ function configOf(variables: Variables, file = ''): BrokerConfig {
   return parseBrokerConfig(file, 'broker.yaml', layers, defaults);
 }
 
-it('the image is a cluster of one, and asks before it lets everybody in', () => {
+it('the image is a single-broker cluster, and requires opting in to unauthenticated access', () => {
   const { env, command } = readImage();
   const config = configOf({ ...env, ...OPEN });
   expect(() => configOf(env)).toThrow('set allow.unauthenticated: true');
@@ -31,7 +31,7 @@ it('the image is a cluster of one, and asks before it lets everybody in', () => 
   expect(command).toEqual(['node', '/app/dist/command/main.js', 'broker', 'start']);
 });
 
-it('the image gives way to a configuration file and to variables', () => {
+it('a configuration file and variables override the defaults of the image', () => {
   const env = { ...readImage().env, ...OPEN };
   const bound = (variables: Variables, file?: string): string[] => {
     const config = configOf({ ...env, ...variables }, file);
@@ -51,7 +51,7 @@ it('the image gives way to a configuration file and to variables', () => {
   ]);
 });
 
-it('the image is built from files that are there', () => {
+it('the image is built from files that exist', () => {
   const dockerfile = readFileSync(join(ROOT, 'config/docker/Dockerfile'), 'utf8');
   const copied = [...dockerfile.matchAll(/^COPY (?!--from)(.+) \S+$/gm)].flatMap(([, names]) =>
     names!.split(' '),
@@ -65,7 +65,7 @@ it('the image is built from files that are there', () => {
 });
 
 it.each(Object.entries(readServices()))(
-  'the service %s is told of at the ports that are published',
+  'the service %s advertises its published ports',
   (name, { environment, ports, hostname }) => {
     const config = configOf({ ...readImage().env, ...environment });
     const voters = parseVoters(environment['FLOTILLA_VOTERS']!);

@@ -1,4 +1,4 @@
-// Goal: a protection that no listener has is named, and one that is used is not.
+// Goal: a security setting is reported if and only if no listener uses it.
 import { expect, it } from 'vitest';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { idleProtection } from '../../../src/config/idle-protection.ts';

@@ -1,4 +1,5 @@
-// Goal: someone who brings the settings of a Kafka broker learns from one message what to do with each. Method: small files.
+// Goal: a user who brings a Kafka broker's settings gets one message that says what to do with
+// each. Method: small files.
 import { expect, it } from 'vitest';
 import { environmentLayer, parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { warnOfJoinedSuperUsers } from '../../../src/config/super-users.ts';

@@ -1,5 +1,5 @@
-// Goal: listeners with names, and what clients are told of them, as Kafka's settings have it; what cannot work is refused.
-// Method: small configurations, and the endpoint that a broker with them registers.
+// Goal: named and advertised listeners work as in Kafka, and invalid combinations are rejected.
+// Method: small configurations, and the endpoint that a broker registers with each.
 import { describe, expect, it } from 'vitest';
 import { endpointOf } from '../../../src/broker/endpoint.ts';
 import { ConfigError, resolveBrokerConfig } from '../../../src/config/broker-config.ts';
@@ -13,7 +13,7 @@ function configOf(settings: Readonly<Record<string, unknown>>) {
   return resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
 }
 
-/** As `door NAME://host:port`, after the address for the other brokers. */
+/** Formats each listener as `kind NAME://host:port`, after the peer address. */
 function told(settings: Readonly<Record<string, unknown>>, voterHost = 'broker-1'): string[] {
   const config = configOf(settings);
   const ports = {
@@ -24,13 +24,13 @@ function told(settings: Readonly<Record<string, unknown>>, voterHost = 'broker-1
   return [host, ...listeners!.map((one) => `${one.door} ${one.name}://${one.host}:${one.port}`)];
 }
 
-describe('what clients and brokers are told', () => {
-  it('is where a listener is bound, when nothing else is set', () => {
+describe('the advertised address', () => {
+  it('defaults to the bind address', () => {
     expect(told({})).toEqual(['127.0.0.1', 'http HTTP://127.0.0.1:8080']);
     expect(told({ 'kafka.port': 9092 })).toContain('kafka PLAINTEXT://127.0.0.1:9092');
   });
 
-  it('is advertised.host for everybody, as long as no listener says otherwise', () => {
+  it('is advertised.host for clients and brokers, unless a listener overrides it', () => {
     expect(told({ 'advertised.host': 'b1.example.org', 'kafka.port': 9092 })).toEqual([
       'b1.example.org',
       'http HTTP://b1.example.org:8080',
@@ -61,7 +61,7 @@ describe('what clients and brokers are told', () => {
     );
   });
 
-  it('differs by listener, with names, and with ports that something passes on', () => {
+  it('differs per named listener, and can use forwarded ports', () => {
     const settings = {
       ...OPEN,
       'advertised.host': 'broker-1',
@@ -80,7 +80,7 @@ describe('what clients and brokers are told', () => {
     expect(listenersOf(configOf(settings), 'http')[0]).toMatchObject({ host: '0.0.0.0' });
   });
 
-  it('may be another port for the only listener, too', () => {
+  it('can use a different port even with a single listener', () => {
     const settings = { 'kafka.port': 9092, 'advertised.listeners': 'PLAINTEXT://localhost:29092' };
     expect(told(settings)).toContain('kafka PLAINTEXT://localhost:29092');
   });
@@ -88,7 +88,7 @@ describe('what clients and brokers are told', () => {
 
 const SHARED = 'EXTERNAL:SASL_SSL,WAN:SASL_SSL,TCP:SASL_SSL';
 
-it('a broker listens on 127.0.0.1 only, and an address that other machines reach is refused', () => {
+it('a broker binds to 127.0.0.1 by default, and rejects an address that other machines can reach', () => {
   const config = configOf({ 'kafka.port': 9092 });
   const bound = (['http', 'kafka'] as const).flatMap((door) => listenersOf(config, door));
   expect([config.peerHost, ...bound.map(({ host }) => host)]).toEqual(
@@ -123,7 +123,7 @@ it.each([
   expect(told(settings).join()).toContain('kafka');
 });
 
-describe('refused in one sentence that says what to write', () => {
+describe('listener validation', () => {
   const kafka = { ...OPEN, 'kafka.port': 9092 };
   it.each([
     [
@@ -251,11 +251,11 @@ describe('refused in one sentence that says what to write', () => {
       { 'advertised.host': 'broker:9092' },
       'advertised.host (broker.yaml) is broker:9092; remove the port, and set it in advertised.listeners or advertised.http.listeners.',
     ],
-  ])('%j', (settings, sentence) => {
+  ])('rejects %j with a suggested fix', (settings, sentence) => {
     expect(() => configOf(settings)).toThrow(new ConfigError(sentence));
   });
 
-  it('not: a map for the listeners of all brokers, with names that protect nothing here', () => {
+  it('accepts a shared protocol map with names that this broker does not use', () => {
     const map = 'CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,SSL:SSL,IN:PLAINTEXT,OUT:SASL_SSL';
     configOf({ ...OPEN, listeners: 'IN://:9092', 'listener.security.protocol.map': map });
     const one = { ...CERTIFICATE, 'listener.security.protocol.map': 'OUT:SASL_SSL' };
@@ -263,14 +263,14 @@ describe('refused in one sentence that says what to write', () => {
   });
 
   it.each(['https://b1.example.org', 'b1.example.org/', 'broker 1', '[b1', 'a@b'])(
-    'an advertised host that is none: %j',
+    'rejects the invalid advertised host %j',
     (host) => {
       const sentence = `advertised.host (broker.yaml) is "${host}", which is no host; write only a name or an address, such as broker-1.example.org or 10.0.0.1.`;
       expect(() => configOf({ 'advertised.host': host })).toThrow(new ConfigError(sentence));
     },
   );
 
-  it('not: an address beyond loopback where everybody shows a certificate', () => {
+  it('accepts a non-loopback address if client certificates are required', () => {
     configOf({
       ...CERTIFICATE,
       'ssl.ca.location': 'ca.pem',
@@ -282,7 +282,7 @@ describe('refused in one sentence that says what to write', () => {
     });
   });
 
-  it('not: one port on two addresses, a free port for each, an advertised IPv6 address', () => {
+  it('accepts one port on two addresses, port 0 for several listeners, and an advertised IPv6 address', () => {
     configOf({ listeners: 'A://127.0.0.1:9092,B://127.0.0.2:9092' });
     configOf({ 'http.port': 0, 'peer.port': 0, 'kafka.port': 0 });
     configOf({ 'advertised.host': '2001:db8::1' });

@@ -1,4 +1,5 @@
-// Goal: the rules give the users that Kafka's own examples give. Method: the documented rules, applied to names.
+// Goal: the mapping rules give the same users as Kafka's own examples. Method: applies the
+// documented rules to names.
 import { expect, it } from 'vitest';
 import { parseNameMapping } from '../../../src/config/principal-names.ts';
 
@@ -14,16 +15,16 @@ it.each([
   ['CN=adminUser,OU=Admin,O=Unknown,L=Unknown,ST=Unknown,C=Unknown', 'adminuser@admin'],
   ['O=Example,cn=kim.lee', 'KIM.LEE'],
   ['O=Example', 'O=Example'],
-])('%s is %s', (name, user) => {
+])('%s maps to %s', (name, user) => {
   expect(parseNameMapping(RULES)!(name)).toBe(user);
 });
 
-it('nobody is a user whom no rule matches', () => {
+it('a name that matches no rule maps to no user', () => {
   expect(parseNameMapping('RULE:^CN=([^,]+)$/$1/')!('O=Example')).toBeUndefined();
 });
 
 it.each(['RULE:^CN=(.*)$', 'RULE:a/b/X', 'RULE:(/b/', 'default rules', 'DEFAULT RULE:a/b/'])(
-  'refuses %s',
+  'rejects %s',
   (rules) => {
     expect(parseNameMapping(rules)).toBeUndefined();
   },

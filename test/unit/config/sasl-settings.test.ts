@@ -1,4 +1,5 @@
-// Goal: settings for logins that cannot work, or would show secrets, are refused before a broker starts.
+// Goal: SASL settings that cannot work or would expose secrets are rejected before the broker
+// starts.
 import { describe, expect, it } from 'vitest';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 
@@ -19,7 +20,7 @@ describe('settings for tokens', () => {
     'http://127.0.0.1:8080/keys',
     'http://[::1]/keys',
     'http://localhost',
-  ])('take keys from %s', (url) => {
+  ])('accept keys from %s', (url) => {
     read({ ...TOKENS, 'sasl.oauthbearer.jwks.endpoint.url': url });
   });
 
@@ -29,19 +30,19 @@ describe('settings for tokens', () => {
     'http://127.0.0.1:1@login.example.org/keys',
     'file://server/keys.json',
     'keys.json',
-  ])('do not take keys from %s', (url) => {
+  ])('reject keys from %s', (url) => {
     expect(() => read({ ...TOKENS, 'sasl.oauthbearer.jwks.endpoint.url': url })).toThrow(
       'sasl.oauthbearer.jwks.endpoint.url (broker.yaml) must begin with https:// or file:///; http:// is accepted for this machine only.',
     );
   });
 
-  it('have no password in the address of the keys', () => {
+  it('reject a password in the JWKS URL', () => {
     const url = 'https://keys:secret@login.example.org/keys';
     const settings = { ...TOKENS, 'sasl.oauthbearer.jwks.endpoint.url': url };
     expect(() => read(settings)).toThrow(/has a user or a password in it(?!.*secret)/);
   });
 
-  it.each(Object.keys(TOKENS).slice(1))('need %s', (name) => {
+  it.each(Object.keys(TOKENS).slice(1))('require %s', (name) => {
     const { [name as keyof typeof TOKENS]: _, ...others } = TOKENS;
     expect(() => read(others)).toThrow(
       `${name} is not set, but sasl.enabled.mechanisms (broker.yaml) has OAUTHBEARER; set it.`,
@@ -49,7 +50,7 @@ describe('settings for tokens', () => {
   });
 });
 
-it('a wrong address of the schema registry is not shown, since it may have a password', () => {
+it('an invalid schema registry URL is not printed, because it may contain a password', () => {
   expect(() => read({ 'schema.registry.url': 'https://broker:se#cret@registry' })).toThrow(
     'schema.registry.url (broker.yaml) is not a URL such as https://registry.example.org.',
   );

@@ -1,4 +1,5 @@
-// Goal: an operator hears that clients without a certificate may do little, unless the settings say that they are meant to.
+// Goal: an operator is warned that clients without a certificate have few permissions, unless the
+// settings show that this is intended.
 import { expect, it } from 'vitest';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { listenersOfSilentClients } from '../../../src/config/silent-clients.ts';

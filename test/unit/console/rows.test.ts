@@ -1,4 +1,4 @@
-// What tables and the search of the console choose from their data.
+// Tests the sorting, filtering and matching behind the console's tables, search and routes.
 import { describe, expect, it } from 'vitest';
 import { findNames } from '../../../src/console/find-names.ts';
 import { namesIn } from '../../../src/console/path-names.ts';
@@ -43,7 +43,7 @@ describe('the search', () => {
     ['orders/1', ['/topics/orders/1']],
     ['BROKER', ['/brokers/3']],
     ['nothing', []],
-  ])('finds for "%s"', (text, addresses) => {
+  ])('finds the matches for "%s"', (text, addresses) => {
     expect(findNames(text, names).map(({ address }) => address)).toEqual(addresses);
   });
 });
@@ -53,6 +53,6 @@ it.each([
   ['/topics/:topic', '/topics/a/0', undefined],
   ['/', '/', {}],
   ['/groups/:id', '/groups/%', { id: '%' }],
-])('a page at %s takes from %s: %j', (pattern, path, names) => {
+])('the route %s matched against %s gives %j', (pattern, path, names) => {
   expect(namesIn(pattern, path)).toEqual(names);
 });

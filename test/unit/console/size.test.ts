@@ -1,4 +1,4 @@
-// The console may have 175 KB in all, as brokers send it, and each page loads only its part of them.
+// The whole console must fit in 175 KB as brokers serve it, and each page loads only its own part.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ const BYTES_MAX = 175_000;
 /** What the overview needs at most; the rest comes with its page. */
 const START_BYTES_MAX = 60_000;
 
-it('has at most 175 KB, packed, and a start that needs less than half of it', async () => {
+it('is at most 175 KB compressed, and the initial load is less than half of that', async () => {
   const dist = mkdtempSync(join(tmpdir(), 'flotilla-console-'));
   try {
     await bundleConsole(dist);

@@ -17,17 +17,17 @@ it.each([
   ['👩‍👩‍👧 a\u200Db', '👩‍👩‍👧 a[U+200D]b'],
   ['hidden \u{E0041}', 'hidden [U+E0041]'],
   ['', ''],
-])('shows what would be invisible in %j', (text, shown) => {
+])('marks the invisible characters in %j', (text, shown) => {
   const parts = visibleParts(text);
   const asText = parts.map(({ text: part, mark }) => (mark === undefined ? part : `[${part}]`));
   expect(asText.join('')).toBe(shown);
 });
 
-it('keeps the lines of a text that is shown in lines', () => {
+it('keeps line breaks in multiline text', () => {
   expect(visibleParts('a\nb\tc', true).map(({ text }) => text)).toEqual(['a', '\n', 'b', '␉', 'c']);
 });
 
-it('writes numbers for people', () => {
+it('formats numbers for display', () => {
   expect([count(1234567), count(null), counted(1, 'broker'), counted(0, 'broker')]).toEqual([
     ...['1,234,567', '–', '1 broker', '0 brokers'],
   ]);

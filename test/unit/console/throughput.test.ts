@@ -4,7 +4,7 @@ import { throughputOf } from '../../../src/console/overview/throughput.ts';
 
 const traffic = (bytesIn: number) => ({ bytesIn, recordsIn: 1, bytesOut: 0, recordsOut: 0 });
 
-it('adds up the brokers for the seconds that all of them know', () => {
+it('sums the brokers over the seconds that all of them reported', () => {
   const { bytesIn, now } = throughputOf([
     { 10: traffic(1), 11: traffic(2), 12: traffic(4) },
     { 11: traffic(10), 12: traffic(20), 13: traffic(40) },
@@ -14,7 +14,7 @@ it('adds up the brokers for the seconds that all of them know', () => {
   expect(throughputOf([]).now.bytesIn).toBe(0);
 });
 
-it('adds up brokers of which one has a wrong clock', () => {
+it('sums the brokers even if one has a skewed clock', () => {
   const ahead = Object.fromEntries([7210, 7211, 7212].map((at) => [at, traffic(at - 7200)]));
   const { bytesIn } = throughputOf([{ 10: traffic(1), 11: traffic(2), 12: traffic(4) }, ahead]);
   expect(bytesIn).toEqual([11, 13, 16]);

@@ -1,9 +1,9 @@
-// Goal: numbers of topics as people understand them. Method: examples.
+// Goal: topic rates and settings are displayed in a readable form. Method: examples.
 import { expect, it } from 'vitest';
 import { Rates } from '../../../src/console/topics/rates.ts';
 import { settingText } from '../../../src/console/topics/setting-text.ts';
 
-it('a rate is known after a moment, follows, and falls to nothing', () => {
+it('a rate becomes known after a short time, tracks changes, and decays to zero', () => {
   const rates = new Rates();
   const at = (ms: number, value: number | null): number | undefined => {
     rates.add('orders', value, ms);
@@ -13,7 +13,7 @@ it('a rate is known after a moment, follows, and falls to nothing', () => {
   expect(at(5000, 600)).toBe(100);
   expect(at(10_000, 1100)).toBe(100);
   expect(at(20_000, 1100)).toBe(0);
-  // Deleted and created anew.
+  // The topic was deleted and recreated.
   expect(at(21_000, 5)).toBeUndefined();
   expect(at(22_000, null)).toBeUndefined();
 });

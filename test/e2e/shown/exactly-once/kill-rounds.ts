@@ -1,4 +1,7 @@
-/** Kills, in turn, everything that a transaction depends on, while an application reads one topic and writes another. */
+/**
+ * Kills each component that a transaction depends on, one after another, while an application reads
+ * one topic and writes another.
+ */
 import { partitionOfGroup } from '../../../../src/broker/coordinator/state-topic.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../../src/model/topic-partition.ts';
 import type { Program } from '../../../kafka-apps/program.ts';

@@ -1,4 +1,5 @@
-// Goal: a new broker does not tell other machines that it is on theirs. Method: what it would tell, and where the others are.
+// Goal: a new broker does not advertise a loopback address to brokers on other machines. Method:
+// combinations of its own address and theirs.
 import { expect, test } from 'vitest';
 import { refuseLocalAddress } from '../../../../src/cli/broker/join-address.ts';
 
@@ -13,14 +14,14 @@ function refusal(advertisedHost: string | undefined, host: string, brokers = FAR
   }
 }
 
-test('a broker that would send others to their own machines does not join', () => {
+test('a broker that would advertise loopback to remote brokers does not join', () => {
   const sentence =
     'The brokers of this cluster are on other machines, such as 10.0.0.1, and would be told that this one is at localhost.';
   expect(refusal(undefined, 'localhost')).toContain(sentence);
   expect(refusal(undefined, '127.0.0.1')).not.toBe('');
 });
 
-test('it joins with an address of its machine, one that somebody has set, or where all are on one machine', () => {
+test('a broker joins if its address is not loopback, is set explicitly, or all brokers are local', () => {
   expect(refusal(undefined, '10.0.0.4')).toBe('');
   expect(refusal('localhost', 'localhost')).toBe('');
   expect(refusal(undefined, '127.0.0.1', [{ host: '127.0.0.1' }])).toBe('');

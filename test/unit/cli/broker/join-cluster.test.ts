@@ -1,5 +1,6 @@
-// Goal: brokers that join at the same time all get in, each under an id of its own. Method: the command's own function
-// against a test cluster, with directories as the loser of such a race left them.
+// Goal: brokers that join concurrently all succeed, each with its own id. Method: calls the
+// command's function against a test cluster, with directories in the state that the loser of such a
+// race leaves.
 import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -51,7 +52,7 @@ async function formatFor(name: string, id: number): Promise<void> {
   });
 }
 
-it('gives each of several that join at once its own id, and keeps it', async () => {
+it('gives each concurrently joining broker its own permanent id', async () => {
   const names = ['a', 'b', 'c'];
   const ids = await Promise.all(names.map((name) => joined(name)));
   expect(new Set(ids)).toEqual(new Set([2, 3, 4]));
@@ -61,13 +62,13 @@ it('gives each of several that join at once its own id, and keeps it', async () 
   expect(brokers.map((one) => one.nodeId)).toEqual([1, 2, 3, 4]);
 });
 
-it('gives the next id to a directory that nobody has used yet, if its own went to another', async () => {
+it('reformats an unused directory with the next id if its own was taken', async () => {
   const taken = await joined('first');
   await formatFor('late', taken);
   expect(await joined('late')).toBe(taken + 1);
 });
 
-it('leaves a directory alone with which a broker has worked', async () => {
+it('does not reformat a directory that a broker has used', async () => {
   const taken = await joined('second');
   await formatFor('used', taken);
   writeFileSync(join(root, 'used', 'starts'), '');
@@ -75,7 +76,7 @@ it('leaves a directory alone with which a broker has worked', async () => {
   expect((await readMetaProperties(disk, join(root, 'used'))).nodeId).toBe(taken);
 });
 
-it('gives no other id than the one that was asked for', async () => {
+it('does not fall back to another id if a specific one was requested', async () => {
   const taken = await joined('third');
   await formatFor('named', taken);
   await expect(joined('named', taken)).rejects.toThrow(`Node id ${taken} is taken`);

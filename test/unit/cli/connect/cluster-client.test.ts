@@ -1,4 +1,5 @@
-// Goal: a lost connection comes back by itself, and only what is safe is repeated. Method: connections made by hand.
+// Goal: the client reconnects automatically, and retries only what is safe. Method: fake
+// connections.
 import { expect, test } from 'vitest';
 import {
   ClusterClient,
@@ -47,7 +48,7 @@ test('one connection serves all calls until it is lost, then a new one does', as
   expect(made).toHaveLength(2);
 });
 
-test('a refused connection names the brokers, and the next call tries again', async () => {
+test('a connection error lists the brokers, and the next call tries again', async () => {
   let attempts = 0;
   const { connection } = handMade();
   const client = new ClusterClient(['ws://a', 'ws://b'], async () => {
@@ -80,7 +81,7 @@ function rotating(urls: readonly string[]) {
 }
 
 test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const)(
-  'a broker that answers %s is left for the next one, all around',
+  'the client rotates to the next broker after %s',
   async (errorName) => {
     const { client, order, closed } = rotating(['ws://a', 'ws://b', 'ws://c']);
     const ignorant = () => client.use(() => Promise.reject(new BrokerError(errorName)));
@@ -91,7 +92,7 @@ test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const)(
   },
 );
 
-test('a broker that answers anything else is kept, and so is the only one', async () => {
+test('the client stays with a broker after other errors, or if it is the only one', async () => {
   const three = rotating(['ws://a', 'ws://b', 'ws://c']);
   const refusal = () => Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
   for (let i = 0; i < 2; i += 1) await expect(three.client.use(refusal)).rejects.toThrow();
@@ -116,7 +117,7 @@ test('leaving a broker does not cut off what is in flight there', async () => {
   expect(closed).toEqual(['ws://a']);
 });
 
-test('a topic that stays unknown is given up soon, and news that come late are waited for', async () => {
+test('an unknown topic is retried briefly in case the metadata is late, and then fails', async () => {
   let asked = 0;
   const unknown = () => {
     asked += 1;
@@ -134,7 +135,7 @@ test('a topic that stays unknown is given up soon, and news that come late are w
   expect(await retrying(late, retryingAtStart(mayReadAgain))).toBe('known');
 });
 
-test('what an error says of a write', () => {
+test('errors are classified by the outcome of the write', () => {
   expect(fateOf(new NoBrokerAnswers(['ws://a']))).toBe('not-done');
   expect(fateOf(new BrokerError('NOT_LEADER_OR_FOLLOWER'))).toBe('not-done');
   expect(fateOf(new BrokerError('NOT_ENOUGH_REPLICAS'))).toBe('not-done');
@@ -146,7 +147,7 @@ test('what an error says of a write', () => {
   expect(fateOf(new TypeError('a bug'))).toBe('unknown');
 });
 
-test('reads repeat after a lost connection, changes do not', () => {
+test('reads are retried after a lost connection, but writes are not', () => {
   const lost = new BrokerError('NETWORK_EXCEPTION');
   expect([mayReadAgain(lost), mayWriteAgain(lost)]).toEqual([true, false]);
   const electing = new BrokerError('NOT_CONTROLLER');
@@ -155,7 +156,7 @@ test('reads repeat after a lost connection, changes do not', () => {
   expect([mayReadAgain(own), mayWriteAgain(own)]).toEqual([false, false]);
 });
 
-test('retrying ends with the last error when the time is over, and at once for one that may not repeat', async () => {
+test('retrying throws the last error at the deadline, and a non-retriable error immediately', async () => {
   let attempts = 0;
   const always = async () => {
     attempts += 1;

@@ -1,4 +1,5 @@
-// As whom a command connects. Method: files and variables of the test, and a real door whose authentication knows its tokens.
+// The credentials that a command connects with. Method: test files and environment variables, and a
+// real gateway that accepts the test's tokens.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -40,7 +41,7 @@ it('takes a password from a file or the environment, with both kinds of SCRAM', 
   expect((await loginsOf({}))[0]).toMatchObject({ sasl: { username: 'bob', password: 'secret' } });
 });
 
-it('reads a file with a token again for each login', async () => {
+it('rereads the token file for each login', async () => {
   const tokenFile = fileWith('one\n');
   const [login] = await loginsOf({ tokenFile });
   expect(await login!.getToken!()).toBe('one');
@@ -50,7 +51,7 @@ it('reads a file with a token again for each login', async () => {
   expect(await (await loginsOf({}))[0]!.getToken!()).toBe('three');
 });
 
-it('says what is missing or too much', async () => {
+it('reports missing or conflicting options', async () => {
   const file = fileWith('');
   await expect(loginsOf({ user: 'a' })).rejects.toThrow('no password for the user a');
   await expect(loginsOf({ passwordFile: file })).rejects.toThrow('A password needs a user');
@@ -59,14 +60,14 @@ it('says what is missing or too much', async () => {
   expect(await loginsOf({})).toEqual([{}]);
 });
 
-it('names a file that it cannot read', async () => {
+it('reports a file that it cannot read', async () => {
   const absent = path.join(directory, 'absent');
   const sentence = `${absent} cannot be read (ENOENT).`;
   await expect(loginsOf({ user: 'a', passwordFile: absent })).rejects.toThrow(sentence);
   await expect(loginsOf({ tokenFile: absent })).rejects.toThrow(sentence);
 });
 
-it('connects, or repeats the sentence of the broker', async () => {
+it('connects, or passes on the error message from the broker', async () => {
   const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),

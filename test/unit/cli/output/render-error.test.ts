@@ -19,20 +19,20 @@ function caught(run: () => unknown): unknown {
   throw new Error('nothing was thrown');
 }
 
-test('a CliError brings its sentence, its next step and its exit code', () => {
+test('a CliError is rendered with its message, next step and exit code', () => {
   expect(renderError(new CliError('It is so', 'do that.', 3))).toEqual({
     text: 'Error: It is so.\nNext: do that.',
     exitCode: 3,
   });
 });
 
-test('a broker error brings its own sentence and a next step by its name', () => {
+test('a broker error is rendered with its message and a next step chosen by error name', () => {
   expect(text(new BrokerError('NOT_CONTROLLER'))).toBe(
     'Error: The metadata partition has no leader at the moment.\nNext: see which brokers are running: npx flotilla cluster health',
   );
 });
 
-test('a next step that the broker gave stands on its own line, ready to be copied', () => {
+test('a next step from the broker is printed on its own line for copying', () => {
   expect(text(unknownTopic('x'))).toBe(
     'Error: There is no topic "x".\nNext: create it with: npx flotilla topic create x',
   );
@@ -49,7 +49,7 @@ test('a next step that the broker gave stands on its own line, ready to be copie
   );
 });
 
-test('an error that was written for a person needs no next step', () => {
+test('an error with a user-facing message needs no next step', () => {
   expect(text(new DiskFault('locked', '/d', 'process 7 holds the lock /d'))).toBe(
     'Error: process 7 holds the lock /d.',
   );
@@ -67,7 +67,7 @@ test.each([
   new TypeError('x is not a function'),
   caught(() => invariant(false, 'a fact')),
   'a thrown string',
-])('%s, which nobody expected, says how to see more', (error) => {
+])('the unexpected error %s suggests how to get more detail', (error) => {
   expect(text(error)).toMatch(/^Error: .*\.\nNext: run the command again with FLOTILLA_DEBUG=1/);
   expect(text(error)).not.toContain('render-error.test');
 });

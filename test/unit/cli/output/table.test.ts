@@ -12,7 +12,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { head: 'SIZE', cell: (row) => row.size },
 ];
 
-test('columns are as wide as their widest cell, nothing stands behind the last one', () => {
+test('columns are as wide as their widest cell, with no trailing whitespace', () => {
   const rows = [
     { name: 'a-longer-name', size: 1 },
     { name: 'b', size: undefined },
@@ -22,15 +22,15 @@ test('columns are as wide as their widest cell, nothing stands behind the last o
   );
 });
 
-test('a table without rows still has its heads', () => {
+test('a table without rows still has its headers', () => {
   expect(renderTable(COLUMNS, [])).toBe('NAME  SIZE\n');
 });
 
-test('zero is shown, nothing is a dash', () => {
+test('zero is shown as 0, and a missing value as a dash', () => {
   expect(renderTable(COLUMNS, [{ name: '', size: 0 }])).toBe('NAME  SIZE\n-     0\n');
 });
 
-test('a cell cannot break the line or reach the terminal', () => {
+test('control characters in a cell cannot break the line or affect the terminal', () => {
   expect(renderTable(COLUMNS, [{ name: 'a\n\u001b[2Jb', size: 1 }])).toContain('a??[2Jb');
 });
 
@@ -38,7 +38,7 @@ test('JSON ends in a newline', () => {
   expect(renderJson({ a: 1 })).toBe('{\n  "a": 1\n}\n');
 });
 
-test('there may be more rows than a function takes arguments', () => {
+test('the row count may exceed the limit on function arguments', () => {
   const rows = Array.from({ length: 200_000 }, () => ({ name: 'a', size: 1 }));
   expect(renderTable(COLUMNS, rows)).toHaveLength('NAME  SIZE\n'.length + 200_000 * 8);
 });

@@ -1,9 +1,10 @@
-// Goal: who gets a password in the page can log in with it. Method: what the page makes of it is what the command makes of it.
+// Goal: a password set in the console can be used to log in. Method: compares the console's
+// credentials with the CLI's.
 import { expect, it } from 'vitest';
 import { credentialsOf, suggestedPassword } from '../../../../src/console/access/credentials.ts';
 import { credentialOf } from '../../../../src/security/passwords.ts';
 
-it('makes the same of a password as flotilla user add', async () => {
+it('derives the same credentials from a password as flotilla user add', async () => {
   const password = `${suggestedPassword()}é`;
   const made = await credentialsOf('ada', password);
   expect(made.map(({ id }) => id.mechanism)).toEqual(['SCRAM-SHA-256', 'SCRAM-SHA-512']);

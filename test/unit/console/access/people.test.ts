@@ -1,4 +1,4 @@
-// Goal: permissions are said in few words, and all of them are there. Method: examples.
+// Goal: permissions are summarized concisely and completely. Method: examples.
 import { expect, it } from 'vitest';
 import { limitsFrom, refuseKnown } from '../../../../src/console/access/limit-fields.ts';
 import {
@@ -30,7 +30,7 @@ const ACLS: readonly Acl[] = [
   { ...READ, principal: 'User:*' },
 ];
 
-it('puts together what belongs to one name', () => {
+it('groups passwords, ACLs and quotas by principal', () => {
   const people = peopleOf({
     acls: ACLS,
     users: [{ user: 'eve', mechanism: 'SCRAM-SHA-256', iterations: 4096 }],
@@ -76,11 +76,11 @@ it('reads a topic from a form', () => {
   expect(topicFrom(textOf({ name: 'a' }))).toEqual({ name: 'a' });
 });
 
-it('gives no limit of its own to what is no single user', () => {
+it('offers no per-user quota for a principal that is not a single user', () => {
   expect(['User:eve', 'User:*', 'Group:ops'].map(userOf)).toEqual(['eve', undefined, undefined]);
 });
 
-it('takes no new limit for one that is there, since its empty fields would end others', () => {
+it('rejects a new quota for an entity that has one, because its empty fields would remove limits', () => {
   const known = [{ user: 'eve' }, { user: null, clientId: 'app' }];
   expect(() => refuseKnown({ user: 'eve' }, known)).toThrow('There is such a limit already.');
   expect(() => refuseKnown({ user: null, clientId: 'app' }, known)).toThrow();
@@ -88,7 +88,7 @@ it('takes no new limit for one that is there, since its empty fields would end o
   refuseKnown({ user: 'eve', clientId: 'app' }, known);
 });
 
-it('lets nobody change the password of another with a new user', () => {
+it('rejects a new user whose name is taken, because that would change the existing password', () => {
   const users = [{ user: 'eve', mechanism: 'SCRAM-SHA-256', iterations: 4096 }] as const;
   expect(faultOfNewName(' eve ', users)).toContain('already');
   expect(faultOfNewName('eve', undefined)).toContain('not known now');

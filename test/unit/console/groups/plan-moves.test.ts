@@ -38,7 +38,7 @@ describe('the preview of a move', () => {
     );
   });
 
-  it('moves nothing instead of a partition that is gone', () => {
+  it('moves nothing if the selected partition no longer exists', () => {
     const partitions = [0, 1].map((partition) => ({ ...row(8, [5, 20]), partition }));
     const chosen = (partition: string, topic = 'orders') =>
       chosenFrom(partitions, { topic, partition }).map((one) => one.partition);
@@ -48,14 +48,14 @@ describe('the preview of a move', () => {
     expect(chosen('', 'gone')).toEqual([]);
   });
 
-  it('leaves out partitions of which nothing is known', () => {
+  it('skips partitions whose offsets are unknown', () => {
     const unknown = { ...row(8, [0, 9]), highWatermark: null };
     expect(planMoves([unknown], { kind: 'start' })).toEqual([]);
     const noTime = { kind: 'time', timestampMs: at, found: new Map() } as const;
     expect(planMoves([row(8, [0, 9])], noTime)).toEqual([]);
   });
 
-  it('says that a group without an offset begins there', () => {
+  it('says that a group without a committed offset starts at the target', () => {
     const [move] = planMoves([row(null, [0, 9])], { kind: 'end' });
     expect(effectOf(move!)).toBe('begins there');
   });

@@ -1,4 +1,5 @@
-// Goal: the leadership map finds what deserves attention, and every partition has a place that can be found again.
+// Goal: the leadership map identifies partitions that need attention, and every cell maps back to
+// its partition.
 import { expect, test } from 'vitest';
 import type { LeaderMap, LeaderRow } from '../../../../src/broker/leaders/leader-map.ts';
 import { layOutLanes, placeIn, placesOf, rowAt } from '../../../../src/console/leaders/lanes.ts';
@@ -27,7 +28,7 @@ const MAP: LeaderMap = {
   ],
 };
 
-test('each state finds its partitions, and one can be in several', () => {
+test('each state selects its partitions, and a partition can be in several states', () => {
   const rows = rowsOf(MAP);
   const found = STATES.map((state) => [
     state,
@@ -42,7 +43,7 @@ test('each state finds its partitions, and one can be in several', () => {
   expect(rows[2]!.lag).toBe(70);
 });
 
-test('filters take a part of the name, and every broker that has a copy', () => {
+test('filters match part of the topic name, and any broker that has a replica', () => {
   const rows = rowsOf(MAP);
   const names = (topic: string, broker?: number): string[] =>
     matching(rows, { topic, broker }).map((row) => `${row.topic}/${row.partition}`);
@@ -52,7 +53,7 @@ test('filters take a part of the name, and every broker that has a copy', () => 
   expect(brokersOf(rows)).toEqual([1, 2, 3]);
 });
 
-test('what did not change is the same row, and lags are no change', () => {
+test('an unchanged partition keeps its row object, and lag does not count as a change', () => {
   const [orders, payments] = MAP.topics;
   const [before] = rowsOf(MAP).slice(-1);
   const next = (row: LeaderRow): LeaderMap => ({
@@ -64,7 +65,7 @@ test('what did not change is the same row, and lags are no change', () => {
   expect(hasChanged(before!, rowsOf(next([2, 3, [1, 2, 3]]))[2]!)).toBe(true);
 });
 
-test('every copy of any number of partitions has a place, found again by a click', () => {
+test('every replica has a cell that maps back to it on a click, for any number of partitions', () => {
   for (const [partitions, brokers, width] of [
     [1, 3, 1200],
     [500, 9, 328],

@@ -8,7 +8,7 @@ function open(id: string, time = 0): Playback {
 }
 
 describe('the playback of a story', () => {
-  it('stops where the next chapter begins, and goes on from there', () => {
+  it('pauses at the start of the next chapter, and resumes from there', () => {
     const playback = open('election');
     const [, second, third] = playback.tape.chapterStarts;
     playback.toggle();
@@ -21,14 +21,14 @@ describe('the playback of a story', () => {
     expect(playback.time.value).toBe(third);
   });
 
-  it('begins anew when it plays from the end', () => {
+  it('restarts when played from the end', () => {
     const playback = open('election', Infinity);
     expect(playback.time.value).toBe(playback.tape.end);
     playback.toggle();
     expect([playback.time.value, playback.isPlaying.value]).toEqual([0, true]);
   });
 
-  it('leaps by chapters, and steps by events', () => {
+  it('jumps by chapter, and steps by event', () => {
     const playback = open('election');
     const { chapterStarts } = playback.tape;
     playback.leap(1);
@@ -40,7 +40,7 @@ describe('the playback of a story', () => {
     expect(playback.time.value).toBe(0);
   });
 
-  it('shows the change of somebody at once', () => {
+  it('shows a change by the user immediately', () => {
     const playback = open('election', 80);
     const run = playback.tape as Run;
     expect(playback.moment.value.picture.servers[0]!.role).not.toBe('stopped');
@@ -52,7 +52,7 @@ describe('the playback of a story', () => {
 });
 
 describe('the playback of the playground', () => {
-  it('goes on for as long as somebody watches', () => {
+  it('continues for as long as it plays', () => {
     const playback = open('playground');
     playback.toggle();
     for (let second = 0; second < 100; second += 1) playback.pass(1000);

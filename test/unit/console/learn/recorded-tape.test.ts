@@ -34,7 +34,7 @@ describe('a recorded tape', () => {
   const moments = [0];
   while (moments.at(-1)! < tape.end) moments.push(tape.next(moments.at(-1)!));
 
-  it('gives each event some room, and a quiet minute little', () => {
+  it('spaces out events, and compresses an idle minute', () => {
     for (const [i, moment] of moments.slice(1).entries()) {
       expect(moment - moments[i]!).toBeGreaterThanOrEqual(6);
       expect(moment - moments[i]!).toBeLessThanOrEqual(40);
@@ -71,7 +71,7 @@ describe('a recorded tape', () => {
     ]);
   });
 
-  it('shows a message on its way, and where one was lost', () => {
+  it('shows messages in flight, and lost messages', () => {
     const [under] = tape.at((moments[3]! + moments[4]!) / 2).picture.messages;
     expect(under).toMatchObject({ kind: 'RequestVote', isReply: true, share: 0.5, label: '✓' });
     const [lost] = tape.at(moments[5]! + 20).picture.messages;

@@ -21,12 +21,12 @@ function elected(): { run: Run; leader: number } {
 }
 
 describe('a run', () => {
-  it('is the same every time', () => {
+  it('is deterministic', () => {
     const [one, other] = [newRun('election'), newRun('election')];
     expect(shown(one, one.end)).toEqual(shown(other, other.end));
   });
 
-  it('keeps the past when somebody decides, and changes what follows', () => {
+  it('keeps the past after a user decision, and changes what follows', () => {
     const [run, untouched] = [newRun('election'), newRun('election')];
     run.decide(80, { kind: 'stop', server: 1 });
     expect(run.end).toBe(80);
@@ -35,7 +35,7 @@ describe('a run', () => {
     expect([run.changedAt, run.at(80).chapter]).toEqual([80, undefined]);
   });
 
-  it('comes to the same present whether it went there at once or after a step back', () => {
+  it('reaches the same state whether or not it was rewound first', () => {
     const decisions: [number, Decision][] = [
       [60, { kind: 'time-out', server: 2 }],
       [140, { kind: 'cut', between: [2, 3] }],
@@ -67,7 +67,7 @@ describe('a run', () => {
     expect(back.toReversed()).toEqual(moments);
   });
 
-  it('ends somewhere, also if somebody plays for ever', () => {
+  it('has a maximum length, however long it is played', () => {
     const run = newRun('playground');
     run.extend(Infinity);
     expect(run.isFull).toBe(true);
@@ -76,8 +76,8 @@ describe('a run', () => {
   });
 });
 
-describe('what people do to the servers', () => {
-  it('a dropped message does not arrive, and can still be seen for a moment', () => {
+describe('user actions on the servers', () => {
+  it('a dropped message does not arrive, but stays visible briefly', () => {
     const { run } = elected();
     const time = run.end;
     run.extend(time + 40);
@@ -92,7 +92,7 @@ describe('what people do to the servers', () => {
     expect([seen(moment), seen(moment + 30)]).toEqual([true, undefined]);
   });
 
-  it('a record at the leader is committed; another server takes none', () => {
+  it('a record sent to the leader is committed, and other servers reject it', () => {
     const { run, leader } = elected();
     const follower = (leader % 5) + 1;
     const before = run.at(run.end).picture.servers[0]!.log!.end;

@@ -1,4 +1,5 @@
-// Goal: each story of learn mode ends as its text says, with the core that ships. Method: plays it and looks at the end.
+// Goal: each learn mode story ends as its text says, using the production Raft core. Method: plays
+// it and checks the final state.
 import { describe, expect, it } from 'vitest';
 import { Run } from '../../../../src/console/learn/run.ts';
 import { STORIES } from '../../../../src/console/learn/stories/stories.ts';
@@ -31,13 +32,13 @@ function between(run: Run, from: number, to: number): RaftPicture[] {
 describe.each(STORIES.filter(({ chapters }) => chapters.length > 0))('the story $id', (story) => {
   const run = runOf(story.id);
 
-  it('reaches all of its chapters and an end', () => {
+  it('reaches every chapter and ends', () => {
     expect(run.chapterStarts).toHaveLength(story.chapters.length);
     expect(run.isFull).toBe(false);
     expect(run.end).toBeLessThan(1500);
   });
 
-  it('never has two leaders in a term, nor two entries committed in one place', () => {
+  it('never has two leaders in a term, or two different entries committed at one index', () => {
     const seen = new Map<string, string>();
     const broken: string[] = [];
     const expectSame = (what: string, value: string): void => {
@@ -82,13 +83,13 @@ describe('the end of the story', () => {
     expect(lastOf('split-vote').servers.some(({ role }) => role === 'leader')).toBe(true);
   });
 
-  it('log repair: all logs are that of the leader', () => {
+  it('log repair: all logs match the log of the leader', () => {
     const logs = lastOf('log-repair').servers.map(termsOf);
     expect(logs[0]).toEqual([1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8]);
     for (const log of logs) expect(log).toEqual(logs[0]);
   });
 
-  it('log repair: nextIndex goes back before it goes on', () => {
+  it('log repair: nextIndex goes back before it advances', () => {
     const run = runOf('log-repair');
     const nexts = between(run, run.chapterStarts[2]!, run.end).flatMap(({ servers }) => {
       const follower = serverOf({ servers, messages: [] }, 1).followers?.find(({ id }) => id === 5);
@@ -98,7 +99,7 @@ describe('the end of the story', () => {
     expect(nexts.at(-1)).toBe(11);
   });
 
-  it('Figure 8: the entry of term 2 is on a majority, is not committed, and goes', () => {
+  it('Figure 8: the entry of term 2 is on a majority, is not committed, and is overwritten', () => {
     const run = runOf('figure-8');
     const before = run.at(run.chapterStarts[3]! - 1).picture;
     const holders = before.servers.filter((server) => termsOf(server)[1] === 2);
@@ -137,7 +138,7 @@ describe('the end of the story', () => {
     }
   });
 
-  it('membership: a new member leads, and the old ones are no members', () => {
+  it('membership: a new member leads, and the old members are removed', () => {
     const { servers } = lastOf('membership');
     expect(servers.map(({ note }) => note)).toEqual([
       'no member',

@@ -1,5 +1,5 @@
-// Goal: people guess the language of the search field right, and an error says where it is. Method: examples, and
-// random texts that may be refused but never fail otherwise.
+// Goal: the search syntax is intuitive, and errors point to their position. Method: examples, and
+// random texts that may be rejected but must never fail in any other way.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FilterError, type Term } from '../../../../src/console/messages/filter/filter.ts';
@@ -78,7 +78,7 @@ describe('a filter', () => {
     'refused OR paid',
     'paid AND ada',
     "key:'order-17'",
-  ])('%s lets the order through', (text) => {
+  ])('%s matches the order', (text) => {
     expect(matches(text)).toBe(true);
   });
 
@@ -99,11 +99,11 @@ describe('a filter', () => {
     'time > "30 s ago"',
     '-paid',
     'refused OR key:18',
-  ])('%s keeps it back', (text) => {
+  ])('%s does not match the order', (text) => {
     expect(matches(text)).toBe(false);
   });
 
-  it('finds tombstones, and tells them from empty values', () => {
+  it('finds tombstones, and distinguishes them from empty values', () => {
     expect(matches('value = null', { ...ORDER, value: null as never })).toBe(true);
     expect(matches('value = null', { ...ORDER, value: bytes('') })).toBe(false);
     expect(matches('value = ""', { ...ORDER, value: bytes('') })).toBe(true);
@@ -116,12 +116,12 @@ describe('a filter', () => {
     ['a-b', 'a-b'],
     ['key', 'key'],
     ["don't", "don't"],
-  ])('takes %s for a text', (text, wanted) => {
+  ])('treats %s as plain text', (text, wanted) => {
     const term: Term = { isNot: false, field: { kind: 'any' }, operator: ':', wanted };
     expect(parseFilter(text, NOW)).toEqual([[term]]);
   });
 
-  it('says what is wrong, and where', () => {
+  it('reports a syntax error with its position', () => {
     expect(
       [
         'paid customer.id = 42',
@@ -153,7 +153,7 @@ describe('a filter', () => {
     `);
   });
 
-  it('refuses or takes any text, and takes quoted text as it is', () => {
+  it('either parses or cleanly rejects any text, and treats quoted text literally', () => {
     const piece = fc.constantFrom(
       ...['key', 'value', '.', ':', '=', '!=', '<', ' ', '"', "'", '\\', '-', 'OR', '4', 'offset'],
     );
@@ -180,7 +180,7 @@ describe('a filter', () => {
 });
 
 describe('a path into JSON', () => {
-  it('finds what JSON.parse finds, without reading numbers', () => {
+  it('finds the same values as JSON.parse, without converting numbers', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (object) => {
         const text = JSON.stringify(object, null, 1);
@@ -192,7 +192,7 @@ describe('a path into JSON', () => {
     );
   });
 
-  it('finds nothing in what is no JSON, however deep', () => {
+  it('finds nothing in invalid JSON, however deeply nested', () => {
     expect(valuesAt('{"a":', ['a'])).toEqual([]);
     expect(valuesAt('no', ['a'])).toEqual([]);
     expect(valuesAt('['.repeat(100_000), ['a'])).toEqual([]);

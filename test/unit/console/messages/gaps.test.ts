@@ -1,5 +1,5 @@
-// Goal: the page of a compacted topic finds the few records that are left, however far apart. Method: a log with two groups
-// of records and a billion offsets between and behind them.
+// Goal: the page of a compacted topic finds the few remaining records, however far apart they are.
+// Method: a log with two clusters of records, and a billion offsets between and after them.
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/broker/api.ts';
 import { PartitionCursor } from '../../../../src/console/messages/reader/partition-cursor.ts';

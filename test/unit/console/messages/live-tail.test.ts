@@ -1,5 +1,5 @@
-// Goal: a live tail shows what comes, counts what nobody could read, and goes on through a new leader. Method: real
-// brokers in this process.
+// Goal: a live tail shows new records, counts those that it drops, and survives a leader change.
+// Method: real in-process brokers.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/connection.ts';
 import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
@@ -58,7 +58,7 @@ function follow(topic: string, options: { filter?: string; rowsMax?: number } = 
 }
 
 describe('a live tail', () => {
-  it('gives what comes in all partitions, through a change of the leader', async () => {
+  it('delivers new records from all partitions across a leader change', async () => {
     const tailing = follow('orders');
     await produceText(client, 'orders', ['a', 'b'], 0);
     await produceText(client, 'orders', ['c'], 1);
@@ -72,7 +72,7 @@ describe('a live tail', () => {
     await tailing.done;
   });
 
-  it('keeps the last and counts the others, and a filter decides what counts', async () => {
+  it('keeps the latest matching records and counts the rest', async () => {
     const values = Array.from({ length: 500 }, (_, i) => `n${i}`);
     await produceText(client, 'orders', values, 1);
     const few = follow('orders', { rowsMax: 10, filter: 'n' });
@@ -87,7 +87,7 @@ describe('a live tail', () => {
     await filtered.done;
   });
 
-  it('says that the topic was deleted', async () => {
+  it('reports that the topic was deleted', async () => {
     await produceText(client, 'gone', ['x']);
     const tailing = follow('gone');
     const failed = expect(tailing.done).rejects.toMatchObject({

@@ -1,4 +1,7 @@
-/** A topic in memory, for its readers: batches of random sizes, a start that retention has moved, and errors by script. */
+/**
+ * An in-memory topic for testing readers, with random batch sizes, a log start advanced by
+ * retention, and scripted errors.
+ */
 import type { FetchRequest, ListOffsetsRequest } from '../../../../src/broker/api.ts';
 import type { Source, TopicSource } from '../../../../src/console/messages/reader/source.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';

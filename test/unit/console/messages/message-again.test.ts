@@ -1,4 +1,5 @@
-// Goal: a message that is sent again is the same, but for what somebody has changed. Method: examples that a form would change.
+// Goal: a resent message is identical except for the edited fields. Method: examples that a form
+// would otherwise alter.
 import { expect, it } from 'vitest';
 import { draftOf, recordAgain } from '../../../../src/console/messages/message-again.ts';
 
@@ -33,7 +34,7 @@ it.each([
   });
 });
 
-it('sends another value as it is typed', () => {
+it('sends an edited value as typed', () => {
   const draft = draftOf({ key: null, value: bytes('a'), headers: [] });
   expect(recordAgain({ ...draft.fields, value: 'b' }, draft)).toMatchObject({ value: 'b' });
   expect(recordAgain({ ...draft.fields, format: 'null' }, draft)).toMatchObject({ value: null });

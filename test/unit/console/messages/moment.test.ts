@@ -1,4 +1,4 @@
-// Goal: whoever wants to jump to a place writes it as it comes to mind. Method: examples.
+// Goal: the jump field accepts the natural ways of writing a time or position. Method: examples.
 import { describe, expect, it } from 'vitest';
 import { momentOf, placeOf } from '../../../../src/console/messages/moment.ts';
 
@@ -6,7 +6,7 @@ const NOW = new Date(2026, 2, 4, 12, 0).getTime();
 const local = (day: number, hours: number, minutes = 0, seconds = 0): number =>
   new Date(2026, 2, day, hours, minutes, seconds).getTime();
 
-describe('a moment', () => {
+describe('parsing a time', () => {
   it.each([
     ['2 h ago', NOW - 7_200_000],
     ['90min', NOW - 5_400_000],
@@ -28,7 +28,7 @@ describe('a moment', () => {
   });
 });
 
-describe('a place', () => {
+describe('parsing a position', () => {
   it.each([
     ['start', { kind: 'start' }],
     ['Newest', { kind: 'end' }],

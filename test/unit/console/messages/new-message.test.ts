@@ -1,4 +1,4 @@
-// Goal: what somebody types into the form becomes this message and no other. Method: examples.
+// Goal: the produce form builds exactly the message that the user typed. Method: examples.
 import { expect, it } from 'vitest';
 import {
   partitionFor,
@@ -42,11 +42,11 @@ it.each([
   [{ format: 'json' as const, value: '{"a"}' }, 'This is not JSON.'],
   [{ format: 'base64' as const, value: '***' }, 'This is not Base64.'],
   [{ headers: 'a: b\nno name' }, 'Line 2 has no name. Write it as trace: abc'],
-])('%j is refused', (fields, message) => {
+])('%j is rejected', (fields, message) => {
   expect(() => recordFrom({ ...FIELDS, ...fields })).toThrow(message);
 });
 
-it('puts a key where the clients put it', () => {
+it('assigns a key to the same partition as the clients do', () => {
   expect([partitionFor('order-17', 12), partitionFor('a', 12)]).toMatchInlineSnapshot(`
     [
       9,

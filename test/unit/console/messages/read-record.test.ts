@@ -1,5 +1,5 @@
-// Goal: a page in a browser reads every compression that producers use. Method: batches as the client for Node packs them,
-// unpacked with the decoders of the page.
+// Goal: the console can read every compression type that producers use. Method: compresses batches
+// with the Node client and decompresses them with the console's decoders.
 import { afterAll, expect, it } from 'vitest';
 import { compressBatch } from '../../../../src/client/codecs/batch-compression.ts';
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';

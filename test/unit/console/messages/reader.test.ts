@@ -1,5 +1,5 @@
-// Goal: whoever turns pages sees every record once, in the order of time, from any place and in both directions. Method:
-// random topics in memory; a simple sort says what is right.
+// Goal: paging shows every record once, in timestamp order, from any position and in both
+// directions. Method: random in-memory topics, checked against a simple sort.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
@@ -47,7 +47,7 @@ function timesOf(rows: readonly Row[]): number[] {
 }
 
 describe('a window', () => {
-  it('finds everything once and in order, whichever way it is turned', async () => {
+  it('returns every record once and in order, in either direction', async () => {
     const turns = fc.array(
       fc.tuple(fc.constantFrom('older', 'newer'), fc.integer({ min: 1, max: 30 })),
     );
@@ -66,7 +66,7 @@ describe('a window', () => {
     await fc.assert(property);
   });
 
-  it('forgets at the other end, and reads that again', async () => {
+  it('drops rows at the far end, and rereads them when paging back', async () => {
     const topic = topicOf(Array.from({ length: 400 }, (_, i) => ({ partition: i % 3, count: 9 })));
     const window = await windowAt(topic, { kind: 'end' });
     for (let read = 0; read < 3600; read += 300) await window.read('older', 300);
@@ -91,7 +91,7 @@ describe('a window', () => {
     expect(await window.read('newer', 10)).toBe(1);
   });
 
-  it('searches all partitions together, can be stopped, and says how far it came', async () => {
+  it('searches all partitions together, can be stopped, and reports its progress', async () => {
     const topic = topicOf(Array.from({ length: 900 }, (_, i) => ({ partition: i % 3, count: 9 })));
     const window = await windowAt(topic, { kind: 'end' }, 'value = "at 1010"');
     const stop = new AbortController();
@@ -109,7 +109,7 @@ describe('a window', () => {
     expect(window.progress('older')).toMatchObject({ looked: 8100, left: 0 });
   });
 
-  it('shows a damaged batch as one row and goes on behind it', async () => {
+  it('shows a damaged batch as one row and continues after it', async () => {
     const topic = topicOf([{ partition: 0, count: 5 }]);
     const { use } = topic.source;
     const damaged = {
@@ -136,7 +136,7 @@ describe('a window', () => {
 });
 
 describe('an export', () => {
-  it('has what the filter matches, up to where it began, in lines that produce reads', async () => {
+  it('contains the matching records up to the end offsets at its start, in the format that produce reads', async () => {
     const topic = topicOf([
       { partition: 0, count: 300 },
       { partition: 1, count: 300 },

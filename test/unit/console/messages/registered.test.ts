@@ -30,7 +30,7 @@ function registryWith(answer: ErrorName | 'found') {
   return { asked, notices, values };
 }
 
-it('asks once for a schema, and keeps the bytes as they were sent', async () => {
+it('fetches a schema once, and keeps the original bytes', async () => {
   const { asked, values } = registryWith('found');
   const [shown] = await values.show('t', [TEA, TEA]);
   expect(new TextDecoder().decode(shown!.value)).toBe('"tea"');
@@ -46,7 +46,7 @@ it('shows and searches the size of the original value', () => {
 });
 
 it.each(['UNSUPPORTED_VERSION', 'REQUEST_TIMED_OUT', 'INVALID_REQUEST', 'INVALID_CONFIG'] as const)(
-  'shows the bytes after %s, and asks no more for now',
+  'shows the raw bytes after %s, and does not retry immediately',
   async (name) => {
     const { asked, notices, values } = registryWith(name);
     expect(await values.show('t', [TEA])).toEqual([TEA]);

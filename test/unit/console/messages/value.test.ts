@@ -1,5 +1,5 @@
-// Goal: a value is shown whole and unharmed, whatever it is. Method: the lines joined again are the text, for random
-// texts and JSON; then the cases that people meet.
+// Goal: every value is displayed completely and unaltered. Method: checks that joining the lines
+// reproduces random texts and JSON, and then checks common cases.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { contentOf, previewOf } from '../../../../src/console/messages/value/content.ts';
@@ -34,7 +34,7 @@ describe('JSON', () => {
     );
   });
 
-  it('is whole when its lines are cut', () => {
+  it('is complete when its lines are wrapped', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 30, max: 60 }), (value, columns) => {
         const text = JSON.stringify(value);
@@ -45,7 +45,7 @@ describe('JSON', () => {
     );
   });
 
-  it('is what JSON.parse takes, and nothing else', () => {
+  it('is recognized exactly when JSON.parse accepts it', () => {
     const piece = fc.constantFrom(
       ...['{', '}', '[', ']', ',', ':', '"a"', '1', '-0.5e3', 'true', 'null', ' ', '01', '"\\x"'],
     );
@@ -73,7 +73,7 @@ describe('JSON', () => {
     ]);
   });
 
-  it('has its colours, also in strings that go on', () => {
+  it('is highlighted, including strings that wrap', () => {
     const lines = jsonLines(`{"a":"${'x\\"'.repeat(20)}","b":[1,true]}`, 30)!;
     const kinds = Array.from({ length: lines.count }, (_, i) =>
       lines
@@ -97,7 +97,7 @@ describe('JSON', () => {
     `);
   });
 
-  it('of megabytes is cut and not lost', () => {
+  it('of several megabytes is wrapped without losing anything', () => {
     const text = `["${'\\\\'.repeat(1_000_000)}",${'['.repeat(5000)}${']'.repeat(5000)}]`;
     const lines = jsonLines(text, 100)!;
     const [first, last] = [lines.line(1), lines.line(lines.count - 1)].map((spans) =>
@@ -109,7 +109,7 @@ describe('JSON', () => {
 });
 
 describe('a text', () => {
-  it('is whole, with its empty lines', () => {
+  it('is shown completely, including its empty lines', () => {
     fc.assert(
       fc.property(fc.array(seen), fc.integer({ min: 2, max: 40 }), (parts, columns) => {
         const text = parts.join('\n');
@@ -119,7 +119,7 @@ describe('a text', () => {
     );
   });
 
-  it('shows what cannot be seen, and leaves emoji and tabs alone', () => {
+  it('marks invisible characters, and leaves emoji and tabs alone', () => {
     const shown = (text: string): string =>
       withUnseen(text)
         .map((span) => (span.kind === 'unseen' ? `<${span.text}>` : span.text))
@@ -141,7 +141,7 @@ describe('the content of bytes', () => {
     expect(contentOf(bytes(text)).views).toEqual(views);
   });
 
-  it('is hexadecimal when it is no text', () => {
+  it('is shown as hex if it is not text', () => {
     const content = contentOf(new Uint8Array([0, 255, 65, ...bytes('B'.repeat(16))]));
     expect(content.views[0]).toBe('hex');
     expect(textsOf(content.lines('hex', 100))).toMatchInlineSnapshot(`

@@ -1,4 +1,4 @@
-// Goal: the page of a partition says and shows what its brokers say of themselves, now and in the past.
+// Goal: the partition page accurately shows the current and past state that its brokers report.
 import { expect, test } from 'vitest';
 import type { BrokerEvent } from '../../../../src/broker/diagnostics/history/event.ts';
 import type { RaftGroup, RaftServer } from '../../../../src/broker/operations/raft-group.ts';
@@ -48,7 +48,7 @@ function groupOf(...servers: RaftServer[]): RaftGroup {
 
 const headline = (...servers: RaftServer[]) => headlineOf(groupOf(...servers), String).text;
 
-test('one sentence says who leads, since when and why, or why nobody does', () => {
+test('the headline says which broker leads, since when and why, or why there is no leader', () => {
   expect(headline(AWAY, LEADER, server(3))).toBe(
     'Broker 2 has led since 5 in term 7, because broker 1 closed its connections.',
   );
@@ -64,7 +64,7 @@ test('one sentence says who leads, since when and why, or why nobody does', () =
   );
 });
 
-test('the picture has the timers, votes and logs of those that answer', () => {
+test('the diagram has the timers, votes and logs of the reachable brokers', () => {
   const candidate = server(3, {
     role: 'candidate',
     votes: [
@@ -85,7 +85,7 @@ function beat(sequence: number, atMs: number): SeenMessage {
   return { sequence, atMs, from, to, kind: 'beat', term: term(1) };
 }
 
-test('each message flies once, and old ones do not fly at all', () => {
+test('each message is animated once, and old ones are not animated', () => {
   const flights = new Flights();
   flights.add([beat(1, 1000), beat(2, 9000)], 0);
   expect(flights.at(300)).toHaveLength(1);
@@ -100,7 +100,7 @@ test('each message flies once, and old ones do not fly at all', () => {
   expect(flights.at(5300)).toHaveLength(1);
 });
 
-test('the list of messages has each once, and no heartbeat without news', () => {
+test('the message list collapses repeats and omits idle heartbeats', () => {
   const vote = { kind: 'request-vote-response', isPreVote: false, isGranted: true } as const;
   const answers = [1, 2, 3].map((sequence) => ({ ...beat(sequence, sequence), ...vote }));
   expect(listedMessages([...answers, beat(4, 4)])).toMatchObject([
@@ -108,7 +108,7 @@ test('the list of messages has each once, and no heartbeat without news', () => 
   ]);
 });
 
-test('thousands of messages become a few', () => {
+test('thousands of messages are sampled down to a few', () => {
   const flights = new Flights();
   flights.add(
     Array.from({ length: 1000 }, (_, at) => beat(at, at)),
@@ -117,7 +117,7 @@ test('thousands of messages become a few', () => {
   expect(flights.at(260).length).toBeLessThan(5);
 });
 
-test('the past goes from moment to moment', () => {
+test('the history is split into moments with the state after each', () => {
   const role = (atMs: number, id: number, more: Partial<BrokerEvent>): BrokerEvent => ({
     atMs,
     nodeId: id,

@@ -23,7 +23,7 @@ function pictureOf(...servers: ServerPicture[]): RaftPicture {
 }
 
 describe('the axis of short logs', () => {
-  it('gives every entry the same room', () => {
+  it('gives every entry the same width', () => {
     const axis = axisFor(pictureOf(server(1, shortLog([1, 1, 2], 1))), 300);
     expect([axis.kind, axis.first]).toEqual(['entries', 0]);
     expect(axis.x(2) - axis.x(1)).toBe(axis.x(1) - axis.x(0));
@@ -45,7 +45,7 @@ describe('the axis of long logs', () => {
   const ahead = { start: 0, end: 40_000_007, commit: 40_000_005, epochs };
   const behind = { start: 0, end: 40_000_002, commit: 40_000_002, epochs: epochs.slice(0, 2) };
 
-  it('shows three records beside forty million', () => {
+  it('keeps three records visible next to forty million', () => {
     const axis = axisFor(pictureOf(server(1, ahead), server(2, behind)), 300);
     const marks = [0, 40_000_000, 40_000_002, 40_000_003, 40_000_005, 40_000_007];
     const xs = marks.map((mark) => axis.x(mark));
@@ -54,13 +54,13 @@ describe('the axis of long logs', () => {
     for (const [i, x] of xs.slice(1).entries()) expect(x - xs[i]!).toBeGreaterThan(10);
   });
 
-  it('keeps the order of places that are no marks', () => {
+  it('keeps positions between marks in order', () => {
     const axis = axisFor(pictureOf(server(1, ahead)), 300);
     expect(axis.x(10_000_000)).toBeGreaterThan(axis.x(5_000_000));
     expect(axis.x(99_000_000)).toBe(300);
   });
 
-  it('joins epochs when there are many', () => {
+  it('merges epochs when there are many', () => {
     const many = Array.from({ length: 40 }, (_, i) => ({ term: i + 1, start: i * 10 }));
     const log = { start: 15, end: 400, commit: 400, epochs: many };
     const stretches = stretchesOf(log, [log]);
@@ -69,14 +69,14 @@ describe('the axis of long logs', () => {
     expect(stretches[1]).toEqual({ term: 31, from: 300, to: 310 });
   });
 
-  it('can draw a log that has nothing yet', () => {
+  it('can draw an empty log', () => {
     const axis = axisFor(pictureOf(server(1, { start: 0, end: 0, epochs: [] })), 300);
     expect(axis.x(0)).toBe(0);
   });
 });
 
 describe('the ring', () => {
-  it.each([1, 2, 3, 5, 7, 9])('of %i servers fits on a phone, and none covers another', (count) => {
+  it.each([1, 2, 3, 5, 7, 9])('of %i servers fits on a phone without overlap', (count) => {
     const ids = Array.from({ length: count }, (_, i) => i + 1);
     const ring = layOutRing(ids, 328);
     const places = [...ring.places.values()];
@@ -89,7 +89,7 @@ describe('the ring', () => {
     }
   });
 
-  it('lets a request and its answer pass each other', () => {
+  it('keeps a request and its response from overlapping', () => {
     const ring = layOutRing([1, 2, 3], 360);
     const message = { id: 1, kind: 'RequestVote', from: 1, to: 2, term: 1, share: 0.5, label: '?' };
     const there = placeOfMessage(ring, message);
@@ -97,7 +97,7 @@ describe('the ring', () => {
     expect(Math.hypot(there.x - back.x, there.y - back.y)).toBeGreaterThan(16);
   });
 
-  it('draws no arc for nothing and a closed one for a timer that has run out', () => {
+  it('draws no arc at zero, and a full circle for an expired timer', () => {
     expect(arc({ x: 0, y: 0 }, 10, 0)).toBe('');
     expect(arc({ x: 0, y: 0 }, 10, Number.NaN)).toBe('');
     expect(arc({ x: 0, y: 0 }, 10, 0.25)).toBe('M 0 -10 A 10 10 0 0 1 10 0');
@@ -105,7 +105,7 @@ describe('the ring', () => {
   });
 });
 
-describe('the words of the picture', () => {
+describe('the text descriptions of the diagram', () => {
   const leader = server(1, shortLog([1, 2], 1), {
     role: 'leader',
     term: 2,
@@ -122,7 +122,7 @@ describe('the words of the picture', () => {
   });
   const picture = pictureOf(leader, candidate);
 
-  it('say of a server what the drawing shows', () => {
+  it('describe everything that is drawn for a server', () => {
     expect(wordsOfServer(leader, picture)).toBe(
       'Server 1: leader, term 2, voted 1, log 0 to 2, committed up to 1, server two agrees up to 1, next is 2.',
     );
@@ -131,7 +131,7 @@ describe('the words of the picture', () => {
     );
   });
 
-  it('say what a message is and what became of it', () => {
+  it('describe a message and whether it was lost', () => {
     const message: MessagePicture = {
       id: 1,
       kind: 'AppendEntries',
