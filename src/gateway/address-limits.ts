@@ -1,10 +1,13 @@
-/** How many connections each address has to a door, and opens within a second. */
+/**
+ * Limits how many connections each client address may keep open to a gateway, and how many it may
+ * open per second.
+ */
 import type { Clock } from '../platform/clock.ts';
 
 export interface AddressLimitsOptions {
-  /** Behind a load balancer all clients may have one address. */
+  /** Behind a load balancer, all clients may share one address. */
   readonly connectionsPerAddressMax: number;
-  /** The most new connections from one address in a second. */
+  /** The maximum number of new connections per second from one address. */
   readonly newConnectionsPerAddressMax: number;
 }
 
@@ -23,7 +26,9 @@ export class AddressLimits {
     this.clock = clock;
   }
 
-  /** One sentence if no further connection may come from there now. */
+  /**
+   * Returns the reason to reject a new connection from this address, or undefined if it is allowed.
+   */
   refusalOf(address: string): string | undefined {
     const { connectionsPerAddressMax, newConnectionsPerAddressMax } = this.options;
     const open = this.open.get(address) ?? 0;
@@ -36,7 +41,7 @@ export class AddressLimits {
     return `Your address opened ${opened} connections within a second, the maximum; try again later.`;
   }
 
-  /** Call the returned function once, when the connection has ended. */
+  /** Counts a new connection. Call the returned function once, when the connection has ended. */
   enter(address: string): () => void {
     this.recount();
     this.open.set(address, (this.open.get(address) ?? 0) + 1);

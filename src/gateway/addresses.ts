@@ -1,12 +1,15 @@
-/** Brokers as WebSocket and HTTP clients see them: at the addresses of the listener through which they came. */
+/**
+ * Describes brokers to WebSocket and HTTP clients, using the addresses of the listener that the
+ * client connected to.
+ */
 import type { BrokerDescription, ClusterDescription } from '../broker/api.ts';
 import { addressThrough, UNNAMED_LISTENER } from '../model/listeners.ts';
 
-/** How a client came in. */
+/** How a client reached this broker. */
 export interface Way {
   /** The name of the listener. */
   readonly listener: string;
-  /** Empty, unless the URL had the path of a proxy before its own. */
+  /** Empty unless the request URL began with a proxy's path prefix. */
   readonly pathPrefix: string;
 }
 
@@ -24,7 +27,10 @@ export function clusterThrough(
   };
 }
 
-/** Port 0: it cannot be reached that way, but it belongs to the cluster all the same. */
+/**
+ * A broker that is not reachable through this listener gets port 0. It is still listed, because it
+ * belongs to the cluster.
+ */
 export function brokerThrough(
   broker: BrokerDescription,
   { listener }: Way = STRAIGHT,

@@ -1,9 +1,9 @@
-/** The bytes of requests that all sessions of a door hold at once. */
+/** Limits the total request bytes that all sessions of a gateway hold at once. */
 export class ByteBudget {
   private readonly bytesMax: number;
   private used = 0;
   private waiting = new Set<() => void>();
-  /** Called when others wait for the bytes that these holders have. */
+  /** One callback per holder, called when other sessions start waiting for bytes. */
   private readonly holders = new Set<() => void>();
 
   constructor(bytesMax: number) {
@@ -26,7 +26,7 @@ export class ByteBudget {
     for (const wake of woken) wake();
   }
 
-  /** `wanted` is called when others begin to wait for what this one holds. */
+  /** Registers a holder. `wanted` is called when other sessions start waiting for bytes. */
   enter(wanted: () => void): void {
     this.holders.add(wanted);
   }
@@ -35,7 +35,7 @@ export class ByteBudget {
     this.holders.delete(wanted);
   }
 
-  /** Calls `wake` once, when there is room again. */
+  /** Calls `wake` once, when the budget is no longer exhausted. */
   wait(wake: () => void): void {
     const isFirst = this.waiting.size === 0;
     this.waiting.add(wake);

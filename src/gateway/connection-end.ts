@@ -3,7 +3,7 @@ import { NO_ANSWER } from '../platform/network.ts';
 
 export type { ConnectionEnd } from '../group/requests.ts';
 
-/** `reason`: what a connection says when it is closed, and this side did not close it. */
+/** Classifies the close `reason` of a connection that this side did not close. */
 export function connectionEndOf(reason: string): ConnectionEnd {
   return reason.startsWith(NO_ANSWER) ? 'silent' : 'closed';
 }

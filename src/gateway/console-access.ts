@@ -1,6 +1,7 @@
 /**
- * What the console may do where `console.writes` is off: read. Its connection is known by the name in its hello, which any program
- * could leave out, so this keeps people from slips and nobody from anything else. Permissions do that (broker/guard/authorize.ts).
+ * Makes the console read-only when `console.writes` is off. The console is recognized by the client
+ * name in its hello, which any program could omit, so this only prevents mistakes and is not a
+ * security boundary. Permissions provide that (broker/guard/authorize.ts).
  */
 import type { BrokerApi, ShareApi } from '../broker/api.ts';
 import type { GroupRequestKind } from '../group/requests.ts';
@@ -8,7 +9,7 @@ import { BrokerError } from '../model/errors.ts';
 
 /** The client name that console/live/link.ts sends. */
 const CONSOLE = 'flotilla-console';
-/** The feature that tells the console that it may change something. */
+/** The feature flag that tells the console that it may make changes. */
 export const CONSOLE_WRITES = 'console-writes';
 
 const GROUP_READS: readonly GroupRequestKind[] = ['list', 'describe', 'fetch-offsets', 'inspect'];
@@ -48,7 +49,7 @@ function readOnly(broker: BrokerApi & Partial<ShareApi>): BrokerApi & ShareApi {
     alterTopicConfig: refuse,
     transferLeadership: refuse,
     initProducerId: refuse,
-    // It may create the topic of the groups.
+    // Finding a coordinator can create the offsets topic.
     findCoordinator: refuse,
   };
 }

@@ -1,4 +1,4 @@
-/** Logins that take a single message: what an `Authorization` header, a cookie or a hello carries. */
+/** Logins that take a single message, carried in an `Authorization` header, a cookie or a hello. */
 import { BrokerError } from '../model/errors.ts';
 import type { Authentication, ClientPlace } from '../model/authentication.ts';
 import type { Principal } from '../model/principal.ts';
@@ -8,7 +8,10 @@ export interface Credentials {
   readonly message: Uint8Array;
 }
 
-/** RFC 6750. What else is in a token would end the field of the message that carries it. */
+/**
+ * The token syntax of RFC 6750. Other characters could terminate the field of the SASL message that
+ * carries the token.
+ */
 const TOKEN = /^[\w.~+/-]+=*$/;
 const encoder = new TextEncoder();
 

@@ -1,20 +1,27 @@
 /**
- * Decides which web pages may connect. A browser sends the page's Origin with every WebSocket handshake and does not
- * let the page change it; other programs send none and are not meant here.
+ * Decides which web pages may connect. A browser sends the page's Origin with every WebSocket
+ * handshake, and the page cannot change it. Other programs send no Origin and are not affected.
  *
- * DNS rebinding: a foreign page can make its own name resolve to this address, and then its Origin and Host
- * agree. So a name counts only if nobody else can own it: an IP address, localhost, or one from the allow-list.
+ * With DNS rebinding, a foreign page can make its own name resolve to this address, so that its
+ * Origin and Host match. A name is therefore trusted only if nobody else can own it: an IP address,
+ * localhost, or a name on the allow-list.
  */
 import { isIP } from 'node:net';
 
 export interface HostPolicy {
-  /** `https://console.example.com`, exact; `http://localhost:*`, whatever the port; `*` allows every page. */
+  /**
+   * An exact origin (`https://console.example.com`), an origin with any port
+   * (`http://localhost:*`), or `*` for every page.
+   */
   readonly allowedOrigins: readonly string[];
   /** Where the listener is bound. */
   readonly host: string;
-  /** The hosts at which clients are told to find this broker. */
+  /** The host names that this broker advertises to clients. */
   readonly advertisedHosts?: readonly string[];
-  /** Whoever reaches the listener may ask: it wants neither TLS nor a login, which foreign pages do not have. */
+  /**
+   * True if the listener uses neither TLS nor a login, either of which would keep foreign pages
+   * out.
+   */
   readonly isOpen?: boolean;
 }
 
@@ -38,8 +45,9 @@ function covers(allowed: string, origin: string): boolean {
 }
 
 /**
- * For plain HTTP requests, with which a browser sends no Origin. Programs may use any name for a public listener: only
- * browsers ask in the name of somebody else.
+ * Checks the Host of plain HTTP requests, for which a browser sends no Origin. Other programs may
+ * use any name for a public listener, because only browsers send requests on behalf of a third
+ * party.
  */
 export function mayAsk(policy: HostPolicy, host: string | undefined, isBrowser = true): boolean {
   const isChecked = isLoopback(policy.host) || (policy.isOpen === true && isBrowser);

@@ -1,16 +1,19 @@
 /**
- * What goes out to one client. While the connection is congested, answers are held here instead of being pushed
- * into its buffer; a client that reads nothing for too long, or leaves too much unread, is given up. One that reads
- * slowly, and on and on, is not.
+ * The outgoing frames of one client. While the connection is congested, responses are held here
+ * instead of being added to its buffer. A client that reads nothing for too long, or leaves too
+ * much unread, is disconnected. A client that reads slowly but steadily is not.
  */
 import type { Clock } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
 import { SlowReaderWatch } from './slow-reader-watch.ts';
 
 export interface OutboxLimits {
-  /** Buffered and held answers together; a reader that leaves more unread is closed. */
+  /**
+   * The limit for buffered and held responses together. A client that leaves more unread is
+   * disconnected.
+   */
   readonly unsentBytesMax: number;
-  /** How long the client may take next to nothing while the connection is congested. */
+  /** How long the client may read almost nothing while the connection is congested. */
   readonly stallMsMax: number;
   /** The limit for unsent bytes. Above it, subscriptions send nothing more. */
   readonly pushBytesMax: number;
@@ -18,18 +21,24 @@ export interface OutboxLimits {
 
 interface OutboxOwner {
   giveUp(reason: string): void;
-  /** The network has taken everything; the first of it waited for so long. */
+  /**
+   * Called when everything has been written to the network, with the time that the oldest frame
+   * waited.
+   */
   tookToSend(seconds: number): void;
 }
 
 /**
- * While there is only no room for what subscriptions have to send, so many times as long: the kernel and proxies may hold some
- * megabytes, and take nothing more before a good part of them is read.
+ * Multiplies the stall timeout when only subscription pushes are waiting for space. The kernel and
+ * proxies may buffer several megabytes, and accept nothing more until much of that has been read.
  */
 const PUSH_PATIENCE = 4;
 
 type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'> & {
-  /** So many frames wait that more would congest it, however few bytes they have. */
+  /**
+   * True if so many frames are queued that more would congest the connection, however small they
+   * are.
+   */
   readonly isBackedUp?: boolean;
 };
 
@@ -44,7 +53,7 @@ export class Outbox {
   private passedBytes = 0;
   private congested = false;
   private readonly stall: SlowReaderWatch;
-  /** When the first frame was passed on that the network has not taken yet. */
+  /** When the oldest frame that is not yet written to the network was passed to the connection. */
   private sendingSinceMs: number | undefined;
 
   constructor(
@@ -71,18 +80,21 @@ export class Outbox {
     return this.heldBytes + this.connection.bufferedBytes;
   }
 
-  /** Whether there is room for pushed records, in addition to so many bytes that will come soon. */
+  /** Whether there is space for pushed records, in addition to `bytes` that are expected soon. */
   hasRoomBeside(bytes: number): boolean {
     if (this.congested || this.connection.isBackedUp === true) return false;
     return this.unsentBytes + bytes < this.limits.pushBytesMax;
   }
 
-  /** Something waits for room: from now on a client that makes none is stalled. */
+  /**
+   * Called when a push is waiting for space. From then on, a client that does not read counts as
+   * stalled.
+   */
   awaitRoom(): void {
     this.watchStall();
   }
 
-  /** Something has left the buffer. */
+  /** Called when data has left the connection's buffer. */
   written(): void {
     if (this.sendingSinceMs !== undefined && this.unsentBytes === 0) {
       this.owner.tookToSend((this.clock.monotonic() - this.sendingSinceMs) / 1000);
@@ -91,7 +103,7 @@ export class Outbox {
     if (this.stall.isRunning && this.hasRoomBeside(0)) this.stall.stop();
   }
 
-  /** Returns the bytes of the frame. */
+  /** Returns the size of the frame. */
   send(chunks: readonly Uint8Array[]): number {
     const bytes = bytesOf(chunks);
     if (this.congested) {

@@ -1,10 +1,11 @@
 /**
- * The clients of a door that are still to log in. When there are too many, the one that has waited longest goes: who means
- * to log in is known in a moment, so a crowd that never does keeps nobody out.
+ * Tracks the connections of a gateway that have not logged in yet. At the limit, the oldest one is
+ * closed. A legitimate client logs in quickly, so a flood of connections that never log in cannot
+ * lock it out.
  */
 export class PendingLogins {
   private readonly most: number;
-  /** How each is sent away, the oldest first. */
+  /** The callbacks that close each connection, oldest first. */
   private readonly waiting = new Set<() => void>();
 
   constructor(most: number) {
@@ -15,7 +16,10 @@ export class PendingLogins {
     return this.waiting.size;
   }
 
-  /** `sendAway` may be called once, until the returned function is: the client is known or gone. */
+  /**
+   * `sendAway` is called at most once. Call the returned function when the client has logged in or
+   * disconnected.
+   */
   enter(sendAway: () => void): () => void {
     const [oldest] = this.waiting;
     if (oldest !== undefined && this.waiting.size >= this.most) {
@@ -27,7 +31,7 @@ export class PendingLogins {
   }
 }
 
-/** Half of the places are for clients that the broker knows. */
+/** Reserves half of the connection limit for authenticated clients. */
 export function pendingLoginsWithin(connectionsMax: number): number {
   return Math.ceil(connectionsMax / 2);
 }

@@ -1,6 +1,6 @@
 /**
- * Lines about clients that were turned away, so that an operator sees why. Anyone can knock, again and again: a reason that
- * was told is told again only after a while, and there is a most of them.
+ * Logs why clients were rejected. Anyone can trigger a rejection repeatedly, so each kind is logged
+ * again only after an interval, and the number of kinds is limited.
  */
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
@@ -18,7 +18,7 @@ const KINDS_MAX = 100;
 const CHARACTERS_MAX = 300;
 
 export class RefusalLog {
-  /** When each kind of refusal was last logged, the oldest first. */
+  /** When each kind of rejection was last logged, oldest first. */
   private readonly toldAtMs = new Map<string, number>();
   private readonly clock: Clock;
   private readonly logger: Logger;
@@ -28,7 +28,7 @@ export class RefusalLog {
     this.logger = logger;
   }
 
-  /** `kind`: two of the same are one for the operator. */
+  /** Rejections with the same `kind` count as duplicates. */
   tell(kind: string, { remote, reason, next }: TurnedAway): void {
     const nowMs = this.clock.monotonic();
     for (const [known, atMs] of this.toldAtMs) {

@@ -1,4 +1,7 @@
 import type { Authentication } from '../model/authentication.ts';
 
-/** Where nothing else is configured: a listener that wants a login is never open to all. */
+/**
+ * The fallback if no authentication is configured, so that a listener that requires a login is
+ * never left open.
+ */
 export const REJECT_ALL_LOGINS: Authentication = { mechanisms: () => [], begin: () => undefined };

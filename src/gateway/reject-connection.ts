@@ -1,6 +1,6 @@
 import type { SessionConnection } from './session-connection.ts';
 
-/** Ends a connection that gets no session. */
+/** Closes a connection without creating a session. */
 export function rejectConnection(
   connection: SessionConnection,
   reason: string,

@@ -1,8 +1,9 @@
 /**
- * Who asks over HTTP, or for a WebSocket: by the `Authorization` header, or by the cookie of `/v1/login` (login-route.ts).
+ * Authenticates HTTP requests and WebSocket upgrades by the `Authorization` header, or by the
+ * cookie from `/v1/login` (login-route.ts).
  *
- * Browsers send a cookie whoever asks. So it counts only for pages of the broker's own address and of the origins that
- * `allowed.origins` names.
+ * Browsers send a cookie regardless of which page makes the request. So the cookie is accepted only
+ * from pages at the broker's own address and from the origins in `allowed.origins`.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../model/errors.ts';
@@ -11,20 +12,26 @@ import type { Principal } from '../model/principal.ts';
 import { bearer, logInAtOnce, plain, type Credentials } from './one-step-login.ts';
 import { mayConnect, type HostPolicy } from './origin.ts';
 
-/** What a listener wants to know of its clients. */
+/** A listener's authentication requirements. */
 export interface LoginPolicy extends HostPolicy {
   /** The name of the listener. */
   readonly listener: string;
-  /** Undefined: it asks nobody. */
+  /** Undefined if the listener requires no login. */
   readonly authentication: Authentication | undefined;
-  /** Nobody on the way can read along. */
+  /** True if the listener uses TLS. */
   readonly isEncrypted: boolean;
 }
 
-/** The prefix makes browsers refuse one that another host of the domain has set. */
+/**
+ * The `__Host-` prefix makes browsers reject a cookie of this name from another host in the same
+ * domain.
+ */
 export const COOKIE = '__Host-flotilla';
 
-/** Undefined if the request shows nobody, or nobody is asked. Rejects with a BrokerError. */
+/**
+ * Resolves with undefined if the request has no credentials or the listener requires none. Rejects
+ * with a BrokerError.
+ */
 export async function principalOf(
   request: IncomingMessage,
   policy: LoginPolicy,
@@ -36,7 +43,8 @@ export async function principalOf(
   const header = headerOf(headers);
   if (header !== undefined) return ask(header);
   const cookie = cookieOf(headers, policy);
-  // The page may have no other way to get rid of an old one, and may log in without it.
+  // Ignore an invalid cookie. The page may be unable to remove a stale one, and can still log in
+  // another way.
   return cookie && ask(cookie).catch(nobodyIfRefused);
 }
 
@@ -67,20 +75,21 @@ export function howToLogIn(request: IncomingMessage, policy: LoginPolicy): strin
 }
 
 /**
- * The values of WWW-Authenticate. Browsers are not told of Basic: they would ask for a password in a window of their own,
- * above whatever the page does.
+ * The values of WWW-Authenticate. Basic is not offered to browsers, because they would show their
+ * own password dialog on top of the page.
  */
 export function challengesOf(request: IncomingMessage, policy: LoginPolicy): string[] {
   const offered = policy.authentication?.mechanisms(placeOf(request, policy)) ?? [];
   const takesBasic = offered.includes('PLAIN') && !isBrowser(request.headers);
   const basic = takesBasic ? ['Basic realm="flotilla", charset="UTF-8"'] : [];
-  // There must be one.
+  // A 401 response needs at least one challenge.
   return offered.includes('OAUTHBEARER') || basic.length === 0 ? ['Bearer', ...basic] : basic;
 }
 
 /**
- * Every browser says which languages it wants, and no page can keep it from that. So does Node's `fetch`, which also sends one
- * of the headers `Sec-Fetch-*` alone: browsers send all of them or none, and pages cannot set them.
+ * Every browser sends Accept-Language, and pages cannot suppress it. Node's `fetch` sends it too,
+ * but with only one of the `Sec-Fetch-*` headers. Browsers send all of those or none, and pages
+ * cannot set them.
  */
 export function isBrowser(headers: IncomingHttpHeaders): boolean {
   const isNode = headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;
@@ -91,7 +100,7 @@ function placeOf({ socket }: IncomingMessage, { listener, isEncrypted }: LoginPo
   return { host: socket.remoteAddress ?? '', door: 'http', listener, isEncrypted };
 }
 
-/** `*` lets every page connect, but none of them in the name of whoever looks at it. */
+/** `*` lets every page connect, but does not let it use the visitor's credentials. */
 export function isTrustedPage(
   { origin, host }: IncomingHttpHeaders,
   { allowedOrigins, ...policy }: HostPolicy,

@@ -1,12 +1,15 @@
-/** The broker as one client may use it. The client may become another principal while its session goes on. */
+/**
+ * One client's view of the broker, with permission checks. The principal can change during the
+ * session.
+ */
 import type { BrokerApi } from '../broker/api.ts';
 import { accessOf, ALLOW_ALL, type Access, type Authorizer } from '../broker/guard/access.ts';
 import type { Principal } from '../model/principal.ts';
 
 export interface SessionAccessModules<Broker extends BrokerApi> {
-  /** Does everything that it is asked. */
+  /** The broker without permission checks. */
   readonly broker: Broker;
-  /** Undefined: every client may do everything. */
+  /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
 }
 
@@ -22,7 +25,8 @@ export class SessionAccess<Broker extends BrokerApi> {
   ) {
     const { broker, authorizer = ALLOW_ALL } = modules;
     this.principal = principal;
-    // A certificate is checked before there is a session, and other logins tell it themselves.
+    // A certificate is verified before the session exists, so it is audited here. Other logins
+    // write their own audit events.
     if (principal.shownBy === 'certificate') {
       authorizer.audit?.tell('authenticated', principal, { mechanism: 'certificate' });
     }

@@ -1,6 +1,6 @@
 import type { Connection } from '../platform/network.ts';
 
-/** Any `Connection` will do; one that knows WebSocket close codes gets one. */
+/** Any `Connection` fits this type. WebSocket connections also use the close code. */
 export type SessionConnection = Omit<Connection, 'close'> & {
   close(reason: string, code?: number): void;
 };

@@ -1,13 +1,17 @@
 /**
- * Lets the clients of a door share fetches. Readers at the same place of a partition share one fetch. So a hundred
- * readers at the end of a log cause one long poll, one hop to the leader, and one copy of each batch.
+ * Lets the clients of a gateway share fetches. Consumers at the same offset of a partition share
+ * one fetch, so a hundred consumers at the end of a log cause one long poll, one hop to the leader,
+ * and one copy of each batch.
  */
 import type { BrokerApi, FetchRequest, FetchResult } from '../broker/api.ts';
 import { BrokerError } from '../model/errors.ts';
 import { showTopicPartition } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 
-/** How late an answer may be. Finding a leader and the hop to it take less, so anything later waits for a disk that hangs. */
+/**
+ * The grace period beyond a fetch's wait time. Finding and reaching the leader takes less, so a
+ * later response means a stalled disk.
+ */
 const LATE_MS = 5000;
 
 export class SharedFetches {
@@ -39,7 +43,10 @@ export function fetchKey(request: FetchRequest): string {
   return `${readUncommitted} ${takesMarkers} ${partition} ${offset} ${lastFetchedEpoch} ${bytesMax} ${waitMsMax} ${topicId} ${topic}`;
 }
 
-/** While the disk of this broker hangs, another one may have become the leader. A reader gets there by asking again. */
+/**
+ * Fetches with a timeout. While this broker's disk is stalled, another broker may have become the
+ * leader, and the consumer reaches it by retrying.
+ */
 export function fetchInTime(
   broker: Pick<BrokerApi, 'fetch'>,
   clock: Clock,

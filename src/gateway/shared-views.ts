@@ -1,6 +1,6 @@
 /**
- * Lets the clients of a door share what they watch: those with the same rights, who came in the same way, get the same
- * view, computed once for all of them. It is kept as text, and once for everybody who has it.
+ * Lets the clients of a gateway share the views that they watch. A view is computed once for all
+ * clients with the same permissions and listener, and stored once as text.
  */
 import type { Access } from '../broker/guard/access.ts';
 import type { BrokerApi } from '../broker/api.ts';
@@ -12,42 +12,42 @@ import { View } from './view.ts';
 
 /** A client that watches a view. */
 export interface Viewer {
-  /** Does what this client may ask for. */
+  /** Enforces this client's permissions. */
   readonly broker: BrokerApi;
   readonly access: Access;
   readonly principal: Principal;
   readonly way: Way;
 }
 
-/** The views of HTTP. */
+/** Provides the views of the HTTP API. */
 export interface ViewSource {
-  /** One path for all paths that mean the same view. */
+  /** Normalizes a path, so that equivalent paths have the same name. */
   nameOf(path: string): string;
-  /** Gives the JSON that `GET name` answers with; rejects with a BrokerError. */
+  /** Returns the JSON that `GET name` responds with. Rejects with a BrokerError. */
   show(name: string, viewer: Viewer): Promise<string>;
 }
 
-/** The latest of its name and viewers. */
+/** The most recent view for one name and one set of equivalent viewers. */
 interface Latest {
   readonly sinceMs: number;
   readonly view: Promise<View>;
-  /** Undefined while it is computed. */
+  /** Undefined while the view is being computed. */
   forget: Timer | undefined;
-  /** Undefined also if there is none. */
+  /** Undefined while the view is being computed, or if that failed. */
   kept: View | undefined;
 }
 
 const VIEW_CHARACTERS_MAX = 8 * 1024 * 1024;
-/** The most characters that all kept views have together. */
+/** The maximum total size of all retained views, in characters. */
 const CHARACTERS_MAX = 64 * 1024 * 1024;
-/** The time that a view is kept for others that may want it. */
+/** How long a view is cached for other viewers. */
 const KEPT_MS = 3000;
 
 export class SharedViews {
   private readonly source: ViewSource;
   private readonly clock: Clock;
   private readonly latest = new Map<string, Latest>();
-  /** How many have it: those who watch it, and `latest`. */
+  /** The reference count of each view: its watchers, plus one if it is in `latest`. */
   private readonly holders = new Map<View, number>();
   private characters = 0;
 
@@ -56,7 +56,7 @@ export class SharedViews {
     this.clock = clock;
   }
 
-  /** A view that somebody else has looked at, if it is at most so old. */
+  /** Returns a cached view if it is at most `ageMsMax` old, and otherwise computes a new one. */
   look(path: string, viewer: Viewer, ageMsMax: number): Promise<View> {
     const { name: user, host, shownBy, grants } = viewer.principal;
     const { listener, pathPrefix } = viewer.way;
@@ -77,7 +77,10 @@ export class SharedViews {
     return latest.view;
   }
 
-  /** For one that `look` has just given; throws a BrokerError if nobody else has it and there is no room. Ends with `letGo`. */
+  /**
+   * Retains a view that `look` has just returned, until `letGo`. Throws a BrokerError if no other
+   * client holds it and the cache is full.
+   */
   keep(view: View): void {
     const isOnlyLatest = (this.holders.get(view) ?? 0) <= 1;
     if (isOnlyLatest && this.characters > CHARACTERS_MAX) {
@@ -89,7 +92,7 @@ export class SharedViews {
     this.hold(view);
   }
 
-  /** Instead of one that was kept before. */
+  /** Retains `after` in place of `before`. */
   replace(before: View, after: View): void {
     if (before === after) return;
     this.hold(after);
@@ -109,7 +112,7 @@ export class SharedViews {
     this.holders.set(view, count + 1);
   }
 
-  /** One that is being computed is new, however long that takes. */
+  /** A view that is still being computed has age 0, however long that takes. */
   private ageOf({ sinceMs, forget }: Latest): number {
     return forget === undefined ? 0 : this.clock.monotonic() - sinceMs;
   }

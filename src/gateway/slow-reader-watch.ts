@@ -1,11 +1,14 @@
-/** Gives up a client that takes next to nothing of what waits for it. One that reads slowly but steadily stays. */
+/**
+ * Disconnects a client that reads almost none of the data waiting for it. A client that reads
+ * slowly but steadily stays connected.
+ */
 import type { Clock, Timer } from '../platform/clock.ts';
 
-/** On the slowest lines this takes ten seconds. */
+/** This takes ten seconds on the slowest links. */
 const PROGRESS_BYTES_MIN = 64 * 1024;
 
 interface WatchedReader {
-  /** Only differences count. */
+  /** A running total of the bytes read. Only the differences between calls matter. */
   takenBytes(): number;
   giveUp(reason: string): void;
 }
@@ -24,7 +27,7 @@ export class SlowReaderWatch {
     return this.timer !== undefined;
   }
 
-  /** Does nothing if it runs already. */
+  /** Does nothing if the watch is already running. */
   start(stallMsMax: number): void {
     if (this.isRunning) return;
     const before = this.reader.takenBytes();

@@ -1,4 +1,4 @@
-/** Makes one client wait that has used more than its quota allows. */
+/** Throttles a client that has exceeded its quota. */
 import type { ClientQuotas } from '../broker/guard/quotas/client-quotas.ts';
 import type { Principal } from '../model/principal.ts';
 import type { QuotaLimit } from '../model/quotas.ts';
@@ -6,13 +6,13 @@ import type { Clock, Timer } from '../platform/clock.ts';
 
 export interface ThrottleModules {
   readonly clock: Clock;
-  /** Undefined: there are none. */
+  /** Undefined if there are no quotas. */
   readonly quotas?: ClientQuotas | undefined;
 }
 
 export interface ThrottledClient {
   readonly principal: () => Principal;
-  /** The wait is over. */
+  /** Called when the throttle time has passed. */
   readonly proceed: () => void;
 }
 
@@ -23,7 +23,7 @@ export class Throttle {
   private readonly client: ThrottledClient;
   private timer: Timer | undefined;
   private untilMs = 0;
-  /** Answers held back: at most as many as the client may have in flight. */
+  /** Delayed responses. There are at most as many as the client may have requests in flight. */
   private readonly held = new Set<() => void>();
   private isStopped = false;
   private holdsNothing = false;
@@ -37,7 +37,10 @@ export class Throttle {
     return this.timer !== undefined;
   }
 
-  /** Returns for how many milliseconds the client is to wait; 0 if it is within its quota. */
+  /**
+   * Records usage and returns the throttle time in milliseconds, or 0 if the client is within its
+   * quota.
+   */
   use(clientId: string, used: Used): number {
     const { clock, quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
@@ -59,7 +62,7 @@ export class Throttle {
     return waitMs;
   }
 
-  /** How much one answer to the client may have of what `limit` counts. */
+  /** The largest amount of `limit` that a single response to this client may use. */
   atOnce(clientId: string, limit: QuotaLimit): number {
     const { quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
@@ -67,7 +70,7 @@ export class Throttle {
     return quotas.atOnce({ user, clientId, grants }, limit);
   }
 
-  /** For a protocol in which the client is not told: its answer comes later. */
+  /** Delays the response, for protocols that cannot report a throttle time. */
   hold(clientId: string, used: Used, answer: () => void): void {
     const waitMs = this.isStopped ? 0 : this.use(clientId, used);
     if (waitMs === 0 || this.holdsNothing) return answer();
@@ -80,7 +83,10 @@ export class Throttle {
     this.held.add(release);
   }
 
-  /** For a client that is about to lose its connection: what is held is let go, and nothing is held any more. */
+  /**
+   * Sends all delayed responses and stops delaying new ones. Called when the connection is about to
+   * close.
+   */
   letGo(): void {
     this.holdsNothing = true;
     for (const release of [...this.held]) release();

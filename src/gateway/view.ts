@@ -1,8 +1,9 @@
 import { changeBetween, type Json } from '../base/json-change.ts';
 
 /**
- * A JSON view at one moment. It may be kept for long and for many, so it is kept as text; its objects take several times as
- * much, and are there only while it is compared with the next one.
+ * A snapshot of a JSON view. It may be retained for a long time and for many clients, so it is
+ * stored as text. The parsed objects take several times as much memory, and exist only while it is
+ * compared with the next snapshot.
  */
 export class View {
   readonly json: string;
@@ -14,7 +15,10 @@ export class View {
     this.json = json;
   }
 
-  /** The change as JSON (base/json-change.ts), or the whole view if that is shorter. All viewers of the same version share one search. */
+  /**
+   * The change as JSON (base/json-change.ts), or the whole view if that is shorter. The diff is
+   * computed once for all viewers of the same version.
+   */
   changeSince(before: View): string {
     const known = this.changes.get(before);
     if (known !== undefined) return known;

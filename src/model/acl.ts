@@ -1,6 +1,6 @@
-/** Kafka's access control entries: who may, or may not, do what to which resource. Kafka's names with its numbers. */
+/** Kafka's access control entries (ACLs), with Kafka's names and numeric codes. */
 
-/** `all` is every other one. */
+/** `all` includes every other operation. */
 export const ACL_OPERATIONS = {
   all: 2,
   read: 3,
@@ -35,7 +35,7 @@ export type AclResource = keyof typeof ACL_RESOURCES;
 export type AclPattern = keyof typeof ACL_PATTERNS;
 export type AclPermission = keyof typeof ACL_PERMISSIONS;
 
-/** What there is to do with a resource. */
+/** The operations that apply to each kind of resource. */
 export const OPERATIONS_ON = {
   topic: [
     'read',
@@ -62,7 +62,7 @@ export const OPERATIONS_ON = {
 
 export interface Acl {
   readonly resource: AclResource;
-  /** `*` with the pattern `literal` is every resource of this kind. */
+  /** `*` with the pattern `literal` matches every resource of this kind. */
   readonly name: string;
   readonly pattern: AclPattern;
   /** `User:alice`, or `User:*` for everyone. */
@@ -73,9 +73,9 @@ export interface Acl {
   readonly permission: AclPermission;
 }
 
-/** What is left out is any. */
+/** An omitted field matches any value. */
 export type AclFilter = Partial<Omit<Acl, 'pattern'>> & {
-  /** `match`: whatever counts for the resource with this name. */
+  /** `match` selects all entries that apply to the resource with this name. */
   readonly pattern?: AclPattern | 'match';
 };
 
@@ -84,7 +84,7 @@ export const WILDCARD = '*';
 export const CLUSTER_NAME = 'kafka-cluster';
 export const USER_PREFIX = 'User:';
 
-/** Writes a user as Kafka writes a principal. */
+/** Formats a user name as a Kafka principal. */
 export function showUser(name: string): string {
   return `${USER_PREFIX}${name}`;
 }

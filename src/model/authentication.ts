@@ -1,42 +1,45 @@
-/** How a client shows who it is, behind every door: messages of SASL, whose mechanisms have Kafka's names. */
+/**
+ * The authentication interfaces for all listeners. Logins are SASL exchanges, and the mechanisms
+ * have Kafka's names.
+ */
 import type { Principal } from './principal.ts';
 
-/** Where the client comes in. */
+/** Where the client connects from, and to which listener. */
 export interface ClientPlace extends Pick<Principal, 'host' | 'door' | 'listener'> {
-  /** Some mechanisms show a secret to everybody on the way. */
+  /** Matters because some mechanisms send a secret in clear text. */
   readonly isEncrypted: boolean;
 }
 
 export interface Authentication {
-  /** The mechanisms that a client may choose from at this place, the best first. */
+  /** The mechanisms that are offered to this client, best first. */
   mechanisms(client: ClientPlace): readonly string[];
   /** Undefined if the client may not use this mechanism. */
   begin(mechanism: string, client: ClientPlace): SaslExchange | undefined;
-  /** Calls `gone` when the client may not stay, since its user was removed. Gives a function that ends this. */
+  /** Calls `gone` when the client's user is deleted. Returns a function that unsubscribes. */
   onUserGone?(principal: Principal, gone: () => void): () => void;
 }
 
-/** One attempt. It ends with a principal or a rejection, and is not used again. */
+/** One login attempt. It ends with a principal or a rejection, and is not reused. */
 export interface SaslExchange {
   /**
-   * Rejects with a BrokerError SASL_AUTHENTICATION_FAILED, whose message the client may read: it does not say whether
-   * there is such a user.
+   * Rejects with a BrokerError SASL_AUTHENTICATION_FAILED. Its message is safe to send to the
+   * client, because it does not reveal whether the user exists.
    */
   answer(message: Uint8Array): Promise<SaslAnswer>;
-  /** What the client claimed to be, for the log only. */
+  /** The identity that the client claimed, for logging only. */
   readonly claim?: LoginClaim;
 }
 
 export interface LoginClaim {
   /** The name that the client gives for itself. */
   readonly user?: string;
-  /** Why it was refused, if it must not hear that. */
+  /** The reason for the rejection, if it must not be revealed to the client. */
   readonly cause?: string;
 }
 
 export interface SaslAnswer {
-  /** The answer to the client; may be empty. */
+  /** The reply to the client, which may be empty. */
   readonly reply: Uint8Array;
-  /** Once the client has shown who it is. It is this principal until `expiresAtMs`. */
+  /** Set once the client has authenticated. Valid until `expiresAtMs`. */
   readonly principal?: Principal;
 }

@@ -1,11 +1,12 @@
 import type { Offset } from './ids.ts';
 
 /**
- * How what a reader gets next follows what it has got. It is always told; nothing is left out in silence.
+ * How a reader's next records follow the ones that it already has. This is always reported, so
+ * records are never skipped silently.
  *
- * - `gap`: retention removed the records of [from, to) before they were read.
- * - `truncated`: records that the reader saw from `from` on are not in the log any more. With an intact majority this
- *   happens only when a topic was deleted and made again under its name.
+ * - `gap`: retention removed the records in [from, to) before they were read.
+ * - `truncated`: the records that the reader saw at or after `from` are no longer in the log.
+ *   With an intact majority, this happens only when a topic is deleted and recreated.
  */
 export type Continuity =
   | { readonly kind: 'contiguous' }

@@ -1,6 +1,6 @@
 /**
- * docs/errors.md, made from the table so that it cannot say anything else.
- * `npx tsx config/tooling/generate-error-doc.ts` writes it; a test compares.
+ * Generates docs/errors.md from the error table, so that the two cannot diverge. `npx tsx
+ * config/tooling/generate-error-doc.ts` writes the file, and a test checks that it is up to date.
  */
 import { ERRORS } from './errors.ts';
 

@@ -1,21 +1,24 @@
 /**
- * The errors a client can see: Kafka's names and codes, one table for every door. docs/errors.md is made from it.
+ * The errors that a client can see, with Kafka's names and codes. All listeners use this table, and
+ * docs/errors.md is generated from it.
  */
 import type { Offset } from './ids.ts';
 import type { ProduceTrace } from './produce-trace.ts';
 
-/** `maybe`: it may have happened, or happen yet. */
+/** `maybe` means that the write may have happened or may still happen. */
 export type Written = 'no' | 'maybe' | 'yes';
 
 interface ErrorRow {
   readonly code: number;
-  /** The same request may succeed later without anyone changing it. */
+  /** The same request may succeed later without any intervention. */
   readonly retriable: boolean;
   /**
-   * Whether the write happened that this error answers. It says nothing of earlier attempts at the same write.
+   * Whether the write that got this error happened. It says nothing about earlier attempts at the
+   * same write.
    *
-   * NOT_LEADER_OR_FOLLOWER is a `no` also when the leader lost its office after the append: it waits until the committed
-   * log shows that the batch is not in it (partition/pending-acks.ts). If it cannot wait for that, it says REQUEST_TIMED_OUT.
+   * NOT_LEADER_OR_FOLLOWER is `no` even if the leader lost leadership after the append, because it
+   * waits until the committed log shows that the batch is not in it (partition/pending-acks.ts). If
+   * it cannot wait that long, it returns REQUEST_TIMED_OUT.
    */
   readonly written: Written;
   readonly message: string;
@@ -36,7 +39,7 @@ export const ERRORS = {
   },
   CORRUPT_MESSAGE: {
     code: 2,
-    // It may have been damaged on its way.
+    // The batch may have been corrupted in transit.
     retriable: true,
     written: 'no',
     message: 'The record batch has a wrong checksum or is inconsistent.',
@@ -92,14 +95,15 @@ export const ERRORS = {
   COORDINATOR_NOT_AVAILABLE: {
     code: 15,
     retriable: true,
-    // Kafka clients are told so of a time-out, too (gateway/kafka/error-codes.ts).
+    // Kafka clients also get this error for a timeout (gateway/kafka/error-codes.ts).
     written: 'maybe',
     message: 'The group or transactional id has no coordinator at the moment.',
   },
   NOT_COORDINATOR: {
     code: 16,
     retriable: true,
-    // What the coordinator had decided when it lost its office may be committed (broker/coordinator/active-group-coordinator.ts).
+    // A decision that the coordinator made just before it lost leadership may still be committed
+    // (broker/coordinator/active-group-coordinator.ts).
     written: 'maybe',
     message: 'This broker does not coordinate the group or transactional id.',
   },
@@ -588,24 +592,33 @@ export const ERRORS = {
 
 export type ErrorName = keyof typeof ERRORS;
 
-/** The offsets [startOffset, endOffset) of a log that does not have the one that was asked for. */
+/** The range [startOffset, endOffset) of a log that does not contain the requested offset. */
 export interface LogRange {
   readonly startOffset: Offset;
   readonly endOffset: Offset;
-  /** The reader's last record is not in this log: what it saw from here on is gone. */
+  /**
+   * Set if the reader's last record is not in this log. The records that it saw from this offset on
+   * are gone.
+   */
   readonly truncatedTo?: Offset;
 }
 
-/** What a broker operation throws. The message is one sentence for a person, with the next step where there is one. */
+/**
+ * The error that broker operations throw. The message is one human-readable sentence, and includes
+ * the next step if there is one.
+ */
 export class BrokerError extends Error {
   override readonly name = 'BrokerError';
 
   readonly errorName: ErrorName;
-  /** The offsets that the log has, with OFFSET_OUT_OF_RANGE of a fetch. */
+  /** The log's offset range, set when a fetch fails with OFFSET_OUT_OF_RANGE. */
   readonly logRange: LogRange | undefined;
-  /** With INVALID_RECORD: which records of the batch are at fault, from 0 on; the first of them if they are many. */
+  /**
+   * For INVALID_RECORD, the zero-based indexes of the invalid records in the batch. If there are
+   * many, only the first ones are listed.
+   */
   declare faultyRecords?: readonly number[];
-  /** With a produce request that wanted a trace: how far its batch came. */
+  /** For a produce request that asked for a trace, how far its batch got. */
   declare trace?: ProduceTrace;
 
   constructor(errorName: ErrorName, detail?: string, logRange?: LogRange) {

@@ -1,7 +1,8 @@
 /**
- * A gap stands for batches of one term that compaction removed (docs/raft.md). Markers are never removed. So a gap spans
- * offsets, and it ends where a batch ended, at ordinal 0. The log of each replica has gaps of its own: a position that
- * is a boundary in one log may lie inside a gap of another.
+ * A gap replaces batches of one term that compaction removed (docs/raft.md). Markers are never
+ * removed, so a gap always spans offsets and ends where a batch ended, at ordinal 0. Each replica
+ * has its own gaps, so a position that is an entry boundary in one log may lie inside a gap in
+ * another.
  */
 import type { LogEntry } from './log-entry.ts';
 import {
@@ -27,8 +28,8 @@ export function spansGap(prev: Position, end: Position): boolean {
 }
 
 /**
- * What an entry has in `(from, to]`: all of it, or the part of a gap. Undefined if nothing of it lies there, or if `from`
- * or `to` would split a batch.
+ * The part of an entry that lies in `(from, to]`: the whole entry, or part of a gap. Undefined if
+ * none of it is in the range, or if `from` or `to` would split a batch.
  */
 export function partOf(entry: LogEntry, from: Position, to: Position): LogEntry | undefined {
   if (isAtOrBefore(from, entry.prev) && isAtOrBefore(entry.end, to)) return entry;
@@ -37,7 +38,7 @@ export function partOf(entry: LogEntry, from: Position, to: Position): LogEntry 
   return isBefore(part.prev, part.end) ? part : undefined;
 }
 
-/** Removes what lies after `to` from the end of `entries`, which follow each other. Returns how many entries are gone. */
+/** Truncates the contiguous `entries` at `to`. Returns the number of entries removed. */
 export function cutEntries(entries: LogEntry[], to: Position): number {
   const before = entries.length;
   let last = entries.at(-1);
@@ -50,7 +51,7 @@ export function cutEntries(entries: LogEntry[], to: Position): number {
   return before - entries.length;
 }
 
-/** Adds an entry behind the others. Two gaps of one term become one. */
+/** Appends an entry, and merges adjacent gaps of the same term. */
 export function joinGaps(entries: LogEntry[], entry: LogEntry): void {
   const last = entries.at(-1);
   const shouldContinue =

@@ -1,22 +1,22 @@
-/** What the grants of a token leave of the rights of its user. They never add any. */
+/** Applies a token's grants, which restrict its user's permissions and never extend them. */
 import type { AclOperation } from './acl.ts';
 import type { Grant } from './principal.ts';
 
-/** `name`: of a topic, group or transactional id. */
+/** `name` is the name of a topic, a group or a transactional id. */
 interface Target {
   readonly kind: 'topic' | 'any-topic' | 'group' | 'transactional-id' | 'cluster';
   readonly name?: string;
 }
 
-/** Some rights include the right to see that a resource exists, as with ACLs. */
+/** As with ACLs, some operations imply permission to describe the resource. */
 const SHOWS: Partial<Record<AclOperation, readonly AclOperation[]>> = {
   describe: ['read', 'write', 'delete', 'alter'],
   'describe-configs': ['alter-configs'],
 };
-/** The others are about whole topics, so a grant for some keys does not allow them. */
+/** The operations that a grant with a key prefix can allow. The others affect whole topics. */
 const BY_KEY: ReadonlySet<AclOperation> = new Set<AclOperation>(['read', 'write', 'describe']);
 
-/** `grants`: undefined where there is nothing narrower. */
+/** `grants` is undefined if the principal is not restricted. */
 export function isGranted(
   grants: readonly Grant[] | undefined,
   operation: AclOperation,
@@ -25,7 +25,7 @@ export function isGranted(
   return grants === undefined || grants.some((grant) => covers(grant, operation, target));
 }
 
-/** With what the key of a record must begin: with one of them. Undefined: every key will do. */
+/** The prefixes of which a record's key must match one. Undefined if all keys are allowed. */
 export function keyPrefixesOf(
   grants: readonly Grant[] | undefined,
   operation: 'read' | 'write',
@@ -40,7 +40,7 @@ export function keyPrefixesOf(
   return grants && prefixes;
 }
 
-/** The highest of them. Undefined: there is one without. */
+/** The highest rate of all grants, or undefined if any of them is unlimited. */
 export function grantedRate(grants: readonly Grant[] = []): number | undefined {
   const rates = grants.map(({ bytesPerSecond = Infinity }) => bytesPerSecond);
   const highest = Math.max(...rates);
@@ -52,7 +52,7 @@ function covers(grant: Grant, operation: AclOperation, { kind, name = '' }: Targ
   const wanted: readonly string[] = [operation, 'all', ...(SHOWS[operation] ?? [])];
   if (!operations.some((granted) => wanted.includes(granted))) return false;
   if (kind !== 'group' && keyPrefix !== undefined && !BY_KEY.has(operation)) return false;
-  // A grant that names nothing is about everything.
+  // A grant that names no resource applies to all resources.
   if (topic === undefined && group === undefined && transactionalId === undefined) return true;
   if (kind === 'transactional-id') return matches(transactionalId, name);
   if (kind === 'topic') return matches(topic, name);

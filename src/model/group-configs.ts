@@ -1,7 +1,7 @@
 /** The configs of a group as administrators see them. */
 import type { ConfigEntry } from './topics.ts';
 
-/** A value, and who says so. */
+/** A config value and its source. */
 interface GroupConfigValue {
   readonly name: string;
   readonly value: string;
@@ -10,6 +10,6 @@ interface GroupConfigValue {
 
 export interface GroupConfigEntry
   extends GroupConfigValue, Pick<ConfigEntry, 'documentation' | 'hasEffect'> {
-  /** All that have a say, the one that counts first. */
+  /** The values from all sources, in order of precedence. */
   readonly synonyms: readonly GroupConfigValue[];
 }

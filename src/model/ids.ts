@@ -6,7 +6,7 @@ import { isUuidText } from '../base/uuid.ts';
 export type NodeId = Brand<number, 'NodeId'>;
 /** Raft's term, Kafka's leader epoch: 0 to 2^31-1, since it is an int32 on the wire. */
 export type Term = Brand<number, 'Term'>;
-/** A record's place in its partition; the first is 0. */
+/** A record's index in its partition, starting at 0. */
 export type Offset = Brand<number, 'Offset'>;
 /** 22 characters of base64url. */
 export type Uuid = Brand<string, 'Uuid'>;

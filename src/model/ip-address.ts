@@ -1,11 +1,15 @@
-/** One form for each address. Node shortens those of IPv6, Java writes them out, and people do either. */
+/**
+ * Normalizes IP addresses. Node abbreviates IPv6 addresses, Java writes them in full, and people do
+ * either.
+ */
 
 const GROUPS = 8;
 const MAPPED = '0:0:0:0:0:ffff:';
 
 /**
- * IPv6 as Java has it, such as `0:0:0:0:0:0:0:1`, without the name of an interface. IPv4 as it is, also where a socket for both
- * kinds shows it as `::ffff:10.0.0.1`. What is no address stays.
+ * Formats IPv6 as Java does, such as `0:0:0:0:0:0:0:1`, without an interface name. IPv4 is returned
+ * in dotted form, even if a dual-stack socket reports it as `::ffff:10.0.0.1`. Text that is not an
+ * address is returned unchanged.
  */
 export function usualAddress(text: string): string {
   if (!text.includes(':')) return text;

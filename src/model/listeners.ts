@@ -1,15 +1,16 @@
 /**
- * The addresses at which clients reach a broker. A broker may have several listeners, for instance one inside a network
- * of containers and one for the machine around it; a client is told those of the listener through which it came.
+ * The addresses at which clients reach a broker. A broker may have several listeners, for example
+ * one inside a container network and one for the host machine. A client is given the addresses of
+ * the listener that it connected to.
  */
 
 /** `kafka`: Kafka's protocol over TCP. `http`: HTTP and WebSocket. */
 export type ListenerKind = 'kafka' | 'http';
 
-/** The longest name of a host that DNS allows. */
+/** The longest host name that DNS allows. */
 export const HOST_LENGTH_MAX = 255;
 
-/** The name of the only listener of a broker whose settings name none. */
+/** The default listener names, for a broker without named listeners. */
 export const UNNAMED_LISTENER: Readonly<Record<ListenerKind, string>> = {
   kafka: 'PLAINTEXT',
   http: 'HTTP',
@@ -27,14 +28,17 @@ export interface BrokerAddresses {
   readonly host: string;
   readonly httpPort: number;
   readonly kafkaPort?: number;
-  /** Undefined if the broker has an older version, with one listener for each door at the ports above. */
+  /**
+   * Undefined if the broker runs an older version, which has one listener of each kind at the ports
+   * above.
+   */
   readonly listeners?: readonly AdvertisedListener[];
 }
 
 /**
- * Where a client that came through the listener `name` of one broker reaches another. Undefined: nowhere, because that
- * one has no such listener. A broker with no named listeners has one address for everybody, so that a cluster serves
- * all its clients while its brokers get named ones, one after the other.
+ * The address of `broker` for a client that connected to the listener `name` on another broker, or
+ * undefined if `broker` has no such listener. A broker without named listeners has one address for
+ * all clients, so that the cluster keeps serving them while named listeners are rolled out.
  */
 export function addressThrough(
   broker: BrokerAddresses,
@@ -51,7 +55,7 @@ export function addressThrough(
   );
 }
 
-/** Whatever version the broker has. */
+/** Also works for brokers of older versions. */
 export function listenersOf(
   broker: BrokerAddresses,
   door: ListenerKind,

@@ -1,6 +1,6 @@
 import type { TopicPartition } from './topic-partition.ts';
 
-/** What lies in the data directory of a broker: all of its replicas, whether they lead or not. */
+/** The contents of a broker's data directory: all of its replicas, leaders and followers alike. */
 export interface LogDirectory {
   readonly path: string;
   readonly logs: readonly (TopicPartition & {

@@ -1,4 +1,4 @@
-/** The entries of a log, in the terms that raft/, storage/ and the peer protocol share. */
+/** The log entry types that raft/, storage/ and the peer protocol share. */
 import type { NodeId, Term, Uuid } from './ids.ts';
 import type { Position } from './position.ts';
 
@@ -8,18 +8,18 @@ export interface ReplicaId {
   readonly directoryId: Uuid;
 }
 
-/** `oldVoters` is there only in a joint configuration, which needs both majorities. */
+/** `oldVoters` is set only in a joint configuration, which needs both majorities. */
 export interface Configuration {
   readonly voters: readonly ReplicaId[];
   readonly learners: readonly ReplicaId[];
   readonly oldVoters?: readonly ReplicaId[];
 }
 
-/** What a change of the configuration asks for; how it gets there is up to the leader. */
+/** The target of a configuration change. The leader decides on the steps to reach it. */
 export type Membership = Pick<Configuration, 'voters' | 'learners'>;
 
 interface EntryBounds {
-  /** Where the entry before it ends. */
+  /** The end of the previous entry. */
   readonly prev: Position;
   readonly end: Position;
   readonly term: Term;
@@ -28,19 +28,22 @@ interface EntryBounds {
 export type LogEntry =
   | (EntryBounds & {
       readonly kind: 'batch';
-      /** A whole record batch v2 whose baseOffset and leader epoch are already set. Nobody changes it from here on. */
+      /**
+       * A whole record batch v2 whose baseOffset and leader epoch are already set. It is immutable
+       * from then on.
+       */
       readonly bytes: Uint8Array;
     })
   | (EntryBounds & { readonly kind: 'term-start' })
   | (EntryBounds & { readonly kind: 'configuration'; readonly configuration: Configuration })
-  /** Stands for batches of one term that compaction removed; see gap.ts. */
+  /** Replaces batches of one term that compaction removed; see gap.ts. */
   | (EntryBounds & { readonly kind: 'gap' });
 
 /** Everything up to `position` is committed and dropped; `term` is that of the entry that ended there. */
 export interface LogBase {
   readonly position: Position;
   readonly term: Term;
-  /** The latest at or before `position`. */
+  /** The latest configuration at or before `position`. */
   readonly configuration: Configuration;
 }
 

@@ -18,7 +18,7 @@ export function position(nextOffset: number, ordinal: number): Position {
   return { nextOffset: offset(nextOffset), ordinal };
 }
 
-/** Negative, zero or positive, as `Array.prototype.sort` wants it. */
+/** Returns a negative number, zero or a positive number, as `Array.prototype.sort` expects. */
 export function comparePositions(a: Position, b: Position): number {
   return a.nextOffset === b.nextOffset ? a.ordinal - b.ordinal : a.nextOffset - b.nextOffset;
 }

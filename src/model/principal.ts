@@ -1,33 +1,36 @@
-/** Says who a client is, behind every door. */
+/** A client's identity, on any listener. */
 import type { ListenerKind } from './listeners.ts';
 
 export interface Principal {
   /** The user's name without Kafka's prefix `User:`. */
   readonly name: string;
   /**
-   * How the client showed that it is this one. `none`: the listener asks nobody. `silence`: it asked for a certificate, and
-   * the client has shown none.
+   * How the client authenticated. `none` means that the listener requires no authentication.
+   * `silence` means that the listener requested a certificate and the client presented none.
    */
   readonly shownBy: 'none' | 'silence' | 'certificate' | 'password' | 'token' | 'broker';
   /** The address of the client. */
   readonly host: string;
   readonly door: ListenerKind;
-  /** The name of the listener through which it came. */
+  /** The name of the listener that the client connected to. */
   readonly listener: string;
   /** Wall clock, ms since 1970. Undefined if it does not expire. */
   readonly expiresAtMs?: number;
-  /** Only what one of these grants is allowed, and only if the principal itself may do it. Undefined: no narrower. */
+  /**
+   * If set, an operation is allowed only if one of these grants covers it and the principal itself
+   * may perform it.
+   */
   readonly grants?: readonly Grant[];
 }
 
-/** Narrows what a token may do to less than its issuer may. */
+/** Restricts a token to a subset of its issuer's permissions. */
 export interface Grant {
   readonly operations: readonly string[];
   /** A name, or a prefix that ends with `*`. */
   readonly topic?: string;
   readonly group?: string;
   readonly transactionalId?: string;
-  /** Records with other keys are left out of reads and refused in writes. */
+  /** Records with other keys are omitted from reads and rejected in writes. */
   readonly keyPrefix?: string;
   /** For reads and for writes, shared by all connections of the user with the same grants. */
   readonly bytesPerSecond?: number;
@@ -41,8 +44,9 @@ export function anonymous(client: Pick<Principal, 'host' | 'door' | 'listener'>)
 }
 
 /**
- * Who a client is when it connects: the user that its certificate names, if the listener asked for one. `ANONYMOUS`: it
- * asked in vain.
+ * A client's principal when it connects: the user that its certificate names, if the listener
+ * requested one. `certifiedName` is `ANONYMOUS` if the client presented no certificate despite the
+ * request.
  */
 export function newcomer(
   client: Pick<Principal, 'host' | 'door' | 'listener'>,

@@ -1,26 +1,32 @@
 /**
- * Where the time of one batch went. Times are milliseconds since the request reached the leader, on the leader's
- * monotonic clock, so the clocks of the brokers need not agree. What is not there has not happened, or not yet.
+ * The latency breakdown of one batch. Times are milliseconds since the request reached the leader,
+ * on the leader's monotonic clock, so the brokers' clocks need not agree. A missing time means that
+ * the step has not happened.
  */
 import type { NodeId } from './ids.ts';
 
 export interface ProduceTrace {
   readonly leader: NodeId;
-  /** It was checked, has its offsets, and waits for its turn to be written. */
+  /** When the batch had been validated, assigned its offsets and queued for writing. */
   readonly queuedMs?: number;
   /** When the batch was in the leader's log file, not synced yet. */
   readonly appendedMs?: number;
   readonly syncedMs?: number;
   readonly committedMs?: number;
-  /** The leader answered. */
+  /** When the leader responded. */
   readonly answeredMs: number;
-  /** All voters of the partition, the leader among them, in the order of their ids. */
+  /** All voters of the partition, including the leader, sorted by id. */
   readonly replicas: readonly TracedReplica[];
   /** The replica that acknowledged last, or that has not done so. */
   readonly slowest?: NodeId;
-  /** An earlier attempt had written the batch, so the times are only those of this attempt. */
+  /**
+   * True if an earlier attempt had already written the batch. The times cover only this attempt.
+   */
   readonly isRepeated?: boolean;
-  /** The broker that the client is connected to, if it does not lead the partition, and how long that one waited. */
+  /**
+   * Set if the request was forwarded: the broker that forwarded it, and how long that broker
+   * waited.
+   */
   readonly forwarded?: { readonly by: NodeId; readonly tookMs: number };
 }
 
@@ -30,7 +36,7 @@ export interface TracedReplica {
   readonly acknowledgedMs?: number;
 }
 
-/** How far a batch came that was not committed, in a sentence. */
+/** Describes in one sentence how far an uncommitted batch got. */
 export function howFar({ leader, queuedMs, replicas }: ProduceTrace): string {
   if (queuedMs === undefined) return `Broker ${leader} has not written it.`;
   const synced = replicas.filter(({ acknowledgedMs }) => acknowledgedMs !== undefined);

@@ -1,6 +1,6 @@
-/** How much a user or a program may use of each broker, with Kafka's names. */
+/** Per-broker quotas for users and client ids, with Kafka's names. */
 
-/** Bytes a second, and percent of a broker's thread. */
+/** In bytes per second, and in percent of a broker's thread. */
 export const QUOTA_LIMITS = [
   'producer_byte_rate',
   'consumer_byte_rate',
@@ -9,7 +9,10 @@ export const QUOTA_LIMITS = [
 
 export type QuotaLimit = (typeof QUOTA_LIMITS)[number];
 
-/** Null is each one that has no quota of its own. What is left out does not matter; one of them is there. */
+/**
+ * Null selects the default, which applies to each user or client id without its own quota. An
+ * omitted field is ignored, and at least one field is set.
+ */
 export interface QuotaEntity {
   readonly user?: string | null;
   readonly clientId?: string | null;
@@ -20,7 +23,7 @@ export interface Quota extends QuotaEntity {
 }
 
 export interface QuotaChange extends QuotaEntity {
-  /** Null takes a limit away. */
+  /** Null removes a limit. */
   readonly limits: Partial<Readonly<Record<QuotaLimit, number | null>>>;
 }
 

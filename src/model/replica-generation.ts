@@ -1,12 +1,17 @@
 /**
- * A broker's first replica of a partition goes by the broker's directory id. If the replica leaves and another one comes
- * later, or its log is lost, the successor forgot what the first one promised. So it needs an id of its own, or its votes and
- * acknowledgements would count as those of the first one. That id holds a number which rises in the whole cluster.
+ * A broker's first replica of a partition is identified by the broker's directory id. If that
+ * replica is removed and later re-created, or its log is lost, the successor does not remember what
+ * the first one promised. It therefore needs its own id, or its votes and acknowledgements would
+ * count as those of the first one. That id encodes a number that increases across the whole
+ * cluster.
  */
 import { uuidToBytes, uuidToText } from '../base/uuid.ts';
 import { uuid, type Uuid } from './ids.ts';
 
-/** The first 9 bytes of such an id, 12 characters of its text. A directory id is drawn or hashed, and never begins so. */
+/**
+ * The first 9 bytes of a successor's id, which are 12 characters of its text. Directory ids are
+ * random or hashed, and never start with this prefix.
+ */
 const PREFIX = new TextEncoder().encode('successor');
 const PREFIX_CHARACTERS = 12;
 const NUMBER_AT = 10;
@@ -22,11 +27,14 @@ export function replicaOfGeneration(generation: number): Uuid {
 
 const PREFIX_TEXT = replicaOfGeneration(0).slice(0, PREFIX_CHARACTERS);
 
-/** Every acknowledgement asks for one, and decoding an id takes some microseconds. */
+/**
+ * A cache, because every acknowledgement needs the generation and decoding an id takes several
+ * microseconds.
+ */
 const decoded = new Map<Uuid, number>();
 const DECODED_MAX = 10_000;
 
-/** 0 for a replica that goes by its broker's directory id. */
+/** Returns 0 for a replica that is identified by its broker's directory id. */
 export function generationOf(directoryId: Uuid): number {
   if (!directoryId.startsWith(PREFIX_TEXT)) return 0;
   const known = decoded.get(directoryId);

@@ -12,7 +12,7 @@ export interface ReplicaState {
   readonly syncedEnd: readonly [number, number];
   readonly commitIndex: readonly [number, number];
   readonly highWatermark: Offset;
-  /** The reason, if the state is 'failed'. */
+  /** The reason, if the role is 'failed'. */
   readonly fault?: string;
   /** Set only on the leader. */
   readonly followers?: readonly FollowerProgress[];
@@ -28,10 +28,13 @@ export interface FollowerProgress {
   readonly lag: number;
   readonly lastContactMs: number | undefined;
   readonly isInSync: boolean;
-  /** Since it last had all that the leader had then. Not there: never in this term. */
+  /**
+   * The time since the follower was last caught up with the leader. Undefined if that has not
+   * happened in this term.
+   */
   readonly lastCaughtUpMs?: number;
   /** Whether the replica gets a copy but does not vote. */
   readonly isLearner?: boolean;
-  /** A learner's: bytes of entries that it got from this leader and has synced. */
+  /** For a learner, the bytes of entries that it has received from this leader and synced. */
   readonly copiedBytes?: number;
 }

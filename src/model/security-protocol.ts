@@ -1,4 +1,4 @@
-/** What protects the connections of a listener, in Kafka's words. */
+/** Kafka's security protocols for listeners. */
 
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 

@@ -1,8 +1,8 @@
 /**
- * The terms of a log as runs `(from, to]` over positions: all that consensus needs to know of the entries
- * of a log. Memory is O(terms). For a real (position, term) of any log the answer of `termAt` is exact,
- * because a leader only appends and leads a term at most once; a position in the middle of a batch
- * gets an answer too, and is never asked about.
+ * The terms of a log as runs `(from, to]` of positions, which is all that consensus needs to know
+ * about the entries. Memory is O(terms). `termAt` is exact for any (position, term) that occurs in
+ * some log, because a leader only appends and leads a term at most once. It also returns a term for
+ * a position in the middle of a batch, but is never called with one.
  *
  *   base (0,0)^0 | (0,0]..(3,0] term 1 | (3,0]..(3,1] term 4 |   termAt (0,0) = 0, (3,0) = 1, (3,1) = 4
  */
@@ -20,13 +20,16 @@ export interface PositionAndTerm {
 type OwnRun = { -readonly [Key in keyof TermRun]: TermRun[Key] };
 
 export class TermRuns {
-  /** Fields, because every step of every replica asks for them. */
+  /** Cached in fields, because every step of every replica reads them. */
   private end: Position;
   private endTerm: Term;
   /** Every offset above this one is in the last run. -1 if there is no run. */
   private lastRunFrom = -1;
   private start: PositionAndTerm;
-  /** The last one ends at `end`, whatever it says: an append touches only this object. */
+  /**
+   * The last run's `to` may be stale, and `end` is authoritative. That way an append touches only
+   * this object.
+   */
   private stored: OwnRun[] = [];
 
   constructor(base: PositionAndTerm, runs: readonly TermRun[]) {
@@ -113,8 +116,8 @@ export class TermRuns {
   }
 
   /**
-   * The last run whose term is at most `term` and which begins before `position`: where the search for a
-   * common boundary looks next. Undefined when only the base is left.
+   * The last run whose term is at most `term` and which begins before `position`. The search for a
+   * common boundary tries it next. Undefined when only the base is left.
    */
   lastRunAtOrBelow(position: Position, term: Term): TermRun | undefined {
     const { runs } = this;

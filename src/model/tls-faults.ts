@@ -1,4 +1,4 @@
-/** Sentences for the codes that Node and OpenSSL give to failed TLS connections. */
+/** Readable messages for the error codes of failed TLS connections in Node and OpenSSL. */
 
 const FOREIGN = 'comes from an authority (CA) that is not trusted here';
 
@@ -19,22 +19,30 @@ const CERTIFICATE_FAULTS: Readonly<Record<string, string>> = {
 /** The part of Node's TLS errors that says what is wrong with a certificate. */
 export interface TlsError {
   readonly code?: string;
-  /** The certificate of the other side, if it does not name the host. */
+  /** The peer's certificate, if it does not match the host name. */
   readonly cert?: { readonly subjectaltname?: string };
 }
 
-/** The end of a sentence about the certificate of the other side. Undefined if the error means something else. */
+/**
+ * Completes a sentence about the peer's certificate. Returns undefined if the error is about
+ * something else.
+ */
 export function certificateFault({ code = '', cert }: TlsError): string | undefined {
   const names = cert?.subjectaltname;
   if (names !== undefined) return `is for ${names}, and not for this host`;
   return Object.hasOwn(CERTIFICATE_FAULTS, code) ? CERTIFICATE_FAULTS[code] : undefined;
 }
 
-/** In codes and, where something was being written, only in messages. */
+/**
+ * Matches error codes and also messages, because a failed write reports the cause only in its
+ * message.
+ */
 const NO_TLS =
   /http[ _]request|wrong[ _]version[ _]number|packet[ _]length|record[ _]type|record[ _]layer|unknown[ _]protocol/i;
 
-/** Whether the other side says something that is not TLS. `words`: code and message of an error. */
+/**
+ * Whether the peer sent something other than TLS. `words` holds the code and message of an error.
+ */
 export function isNotTls(words: string): boolean {
   return NO_TLS.test(words);
 }
@@ -76,7 +84,10 @@ const HANDSHAKE_FAULTS: readonly (readonly [code: RegExp, sentence: Sentence])[]
   [/HANDSHAKE_TIMEOUT/, (caller) => `A ${caller} did not finish the TLS handshake in time.`],
 ];
 
-/** Why a broker could not complete the handshake with a caller. Undefined if the caller merely went away. */
+/**
+ * Explains why a broker's TLS handshake with a caller failed. Returns undefined if the caller
+ * merely disconnected.
+ */
 export function handshakeFault(code: string, caller: Caller): string | undefined {
   const known = HANDSHAKE_FAULTS.find(([pattern]) => pattern.test(code));
   if (known !== undefined) return known[1](caller);

@@ -5,7 +5,10 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** Names one Raft group for good: a topic that is deleted and made again has another id. */
+/**
+ * Identifies one Raft group permanently, because a topic that is deleted and recreated gets a new
+ * id.
+ */
 export interface PartitionId {
   readonly topicId: Uuid;
   readonly partition: number;
@@ -13,7 +16,10 @@ export interface PartitionId {
 
 export type PartitionKey = `${Uuid}:${number}`;
 
-/** Every message asks for one of the same few, and a text that was just put together is slow to find in a Map. */
+/**
+ * Caches the keys. Every message needs one of the same few, and a freshly concatenated string is
+ * slow to look up in a Map.
+ */
 const keys = new Map<Uuid, PartitionKey[]>();
 const TOPICS_KEPT_MAX = 10_000;
 const PARTITIONS_KEPT_MAX = 10_000;
@@ -34,19 +40,19 @@ export function showTopicPartition(tp: TopicPartition): string {
 }
 
 export const TOPIC_NAME_LENGTH_MAX = 249;
-/** Kafka's name for it; its single partition is the metadata partition. */
+/** Uses Kafka's name. Its single partition is the metadata partition. */
 export const METADATA_TOPIC = '__cluster_metadata';
 
-/** Where consumer groups keep their members and offsets; Kafka's name for it. */
+/** Stores the members and offsets of consumer groups. Uses Kafka's name. */
 export const GROUPS_TOPIC = '__consumer_offsets';
 
-/** Where the coordinators of transactions keep their state; Kafka's name for it. */
+/** Stores the state of the transaction coordinators. Uses Kafka's name. */
 export const TRANSACTIONS_TOPIC = '__transaction_state';
 
-/** Where scheduled records wait for their time. */
+/** Stores scheduled records until they are due. */
 export const SCHEDULE_TOPIC = '__flotilla_scheduled';
 
-/** Kept for the broker, as in Kafka. */
+/** Internal topics, reserved for the broker as in Kafka. */
 const OWN_TOPICS: ReadonlySet<string> = new Set([
   METADATA_TOPIC,
   GROUPS_TOPIC,
@@ -54,12 +60,18 @@ const OWN_TOPICS: ReadonlySet<string> = new Set([
   SCHEDULE_TOPIC,
 ]);
 
-/** Other names that begin with "__" are for everyone: Debezium, Confluent's and Spring's tools use some. */
+/**
+ * Other names that begin with "__" are not reserved, because Debezium and tools from Confluent and
+ * Spring use some.
+ */
 export function isOwnTopic(name: string): boolean {
   return OWN_TOPICS.has(name);
 }
 
-/** Undefined when the name is legal, else what is wrong with it, as the end of a sentence. */
+/**
+ * Returns undefined for a legal name, and otherwise the end of a sentence that says what is wrong
+ * with it.
+ */
 export function topicNameFault(name: string): string | undefined {
   if (name.length === 0) return 'is empty';
   if (name === '.' || name === '..') return 'is not allowed, because it refers to a directory';

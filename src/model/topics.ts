@@ -1,7 +1,10 @@
 /** Descriptions of topics and their configuration, for clients and between brokers. */
 import type { Uuid } from './ids.ts';
 
-/** The brokers that somebody wants to hold a partition; not checked. The first is the preferred leader. */
+/**
+ * A manual replica assignment for one partition, not yet validated. The first broker is the
+ * preferred leader.
+ */
 export type PlacedByHand = readonly number[];
 
 export interface CreateTopicRequest {
@@ -9,11 +12,11 @@ export interface CreateTopicRequest {
   /** Default: the broker's settings (num.partitions, default.replication.factor). */
   readonly partitionCount?: number;
   readonly replicationFactor?: number;
-  /** Replicas chosen by hand, in place of the two numbers. */
+  /** A manual replica assignment, instead of `partitionCount` and `replicationFactor`. */
   readonly placed?: readonly PlacedByHand[];
   readonly configs?: Readonly<Record<string, string>>;
   readonly validateOnly?: boolean;
-  /** Because somebody reads or writes it: only where auto.create.topics.enable says so. */
+  /** True if a read or write triggered the creation, which requires auto.create.topics.enable. */
   readonly isAutomatic?: boolean;
 }
 
@@ -32,7 +35,7 @@ export interface CreatedTopic {
   readonly warnings: readonly string[];
 }
 
-/** A value, and who says so. */
+/** A config value and its source. */
 export interface ConfigSynonym {
   readonly name: string;
   readonly value: string;
@@ -41,8 +44,8 @@ export interface ConfigSynonym {
 
 export interface ConfigEntry extends ConfigSynonym {
   readonly documentation: string;
-  /** False: accepted for Kafka's sake, without effect here. */
+  /** False if the config is accepted only for compatibility with Kafka and has no effect. */
   readonly hasEffect: boolean;
-  /** All that have a say, the one that counts first; left out: nobody but the entry itself. */
+  /** The values from all sources, in order of precedence. Omitted if the entry is the only one. */
   readonly synonyms?: readonly ConfigSynonym[];
 }

@@ -1,4 +1,6 @@
-/** The nouns of transactions that partitions, groups and the coordinator share (docs/transactions.md). */
+/**
+ * The transaction types that partitions, groups and the coordinator share (docs/transactions.md).
+ */
 
 export interface ProducerIdentity {
   /** 0 to 2^53 - 1. */
@@ -9,12 +11,12 @@ export interface ProducerIdentity {
 
 export type TransactionOutcome = 'commit' | 'abort';
 
-/** What a write says about the transaction that it belongs to. */
+/** The transaction that a write claims to belong to. */
 export interface TransactionClaim {
   readonly transactionalId: string;
   /** The write adds its partition to the transaction (KIP-890). Otherwise the client has added it before. */
   readonly addsPartition: boolean;
-  /** The client may use the sequence numbers of an aborted batch again, as kafkajs does. */
+  /** The client may reuse the sequence numbers of an aborted batch, as kafkajs does. */
   readonly reusesSequences?: boolean;
 }
 
@@ -30,7 +32,7 @@ export interface TransactionMarker extends ProducerIdentity {
   readonly transactionNumber: number | undefined;
 }
 
-/** A transaction that has records in a partition, and no marker there. */
+/** A transaction that has records in a partition, but no marker yet. */
 export interface OpenTransaction extends ProducerIdentity {
   readonly firstOffset: number;
   /** When this replica saw the first batch, by its own clock. */

@@ -1,19 +1,22 @@
-/** The users of a cluster. Of a password it keeps enough to check it, and not enough to log in with. */
+/**
+ * The users of a cluster. The stored credentials are sufficient to verify a password, but not to
+ * log in.
+ */
 import type { BrokerError } from './errors.ts';
 
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 export type ScramMechanism = (typeof SCRAM_MECHANISMS)[number];
 
-/** The length of its hash. */
+/** The hash length of each mechanism. */
 export const SCRAM_KEY_BYTES: Readonly<Record<ScramMechanism, number>> = {
   'SCRAM-SHA-256': 32,
   'SCRAM-SHA-512': 64,
 };
 
 /**
- * Kafka's limits and default. Each login with PLAIN costs them. Were users to have different numbers, one could tell
- * them from those that there are not.
+ * Kafka's limits and default. Each PLAIN login has to compute this many iterations. If users had
+ * different counts, an attacker could tell existing users from nonexistent ones.
  */
 export const SCRAM_ITERATIONS = { min: 4096, usual: 4096, max: 16_384 } as const;
 
@@ -35,14 +38,14 @@ export interface UserCredential extends UserId {
   readonly credential: ScramCredential;
 }
 
-/** What can be told of a user. */
+/** The non-secret part of a user's credential. */
 export interface UserEntry extends UserId {
   readonly iterations: number;
 }
 
 export interface UsersChange {
   readonly set: readonly UserCredential[];
-  /** What is not there is an error. */
+  /** Removing a credential that does not exist is an error. */
   readonly removed: readonly UserId[];
 }
 
@@ -52,16 +55,21 @@ export interface UserRefusal {
   readonly error: BrokerError;
 }
 
-/** What logins need of them. */
+/** The user store, as authentication uses it. */
 export interface Users {
   find(id: UserId): ScramCredential | undefined;
-  /** The credential of any user, if there is one. */
+  /** The credential of an arbitrary user, if there is one. */
   sample(mechanism: ScramMechanism): ScramCredential | undefined;
   /** A secret that all brokers share and nobody else knows. */
   readonly secret: Uint8Array;
-  /** Calls `removed` when the user has no password any more. Gives a function that ends this. */
+  /**
+   * Calls `removed` when the user no longer has any password. Returns a function that unsubscribes.
+   */
   onRemoved(user: string, removed: () => void): () => void;
-  /** Resolves when everything is known that was decided before the call. Rejects with a BrokerError. */
+  /**
+   * Resolves when all changes committed before the call have been applied. Rejects with a
+   * BrokerError.
+   */
   caughtUp(): Promise<void>;
 }
 

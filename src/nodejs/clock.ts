@@ -1,14 +1,17 @@
 import type { Clock, Timer } from '../platform/clock.ts';
 import { startLongTimer } from '../platform/long-timer.ts';
 
-/** Those of Node itself. A test that replaces the global ones by fakes would stop the brokers beside it. */
+/**
+ * Captures Node's real timers. Otherwise a test that installs fake timers would freeze the brokers
+ * in its process.
+ */
 const { setTimeout, clearTimeout, Date, performance } = globalThis;
 const monotonic = performance.now.bind(performance);
 
 export class NodeClock implements Clock {
   private readonly late: ((ms: number) => void) | undefined;
 
-  /** `late` hears of each timer how long after its time it fired. */
+  /** `late` is called for each timer with how many milliseconds late it fired. */
   constructor(late?: (ms: number) => void) {
     this.late = late;
   }

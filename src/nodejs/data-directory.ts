@@ -1,4 +1,7 @@
-/** Who else on this machine can read the data directory. It holds all records, and what the passwords of users are checked by. */
+/**
+ * Checks which other users of this machine can read the data directory, which holds all records and
+ * the users' credentials.
+ */
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { shellWord } from '../base/shell-word.ts';
@@ -8,13 +11,19 @@ const FOR_OWNER = 0o700;
 const READ_OR_ENTER_AS_OTHER = 0o005;
 const ENTER_AS_OTHER = 0o001;
 
-/** For its owner alone. One that is there already stays as it is: somebody may have opened it to a group for backups. */
+/**
+ * Creates the directory for its owner only. An existing directory is left unchanged, because an
+ * operator may have given a group access for backups.
+ */
 export async function makeDataDirectory(disk: NodeDisk, path: string): Promise<void> {
   await disk.makeDirectory(dirname(path));
   await mkdir(path, FOR_OWNER).catch(() => disk.makeDirectory(path));
 }
 
-/** Whether every user of the machine can reach what is in it. False where the system does not say. */
+/**
+ * Whether every user of the machine can access the directory's contents. False if that cannot be
+ * determined.
+ */
 export async function isOpenToAll(path: string): Promise<boolean> {
   if (process.platform === 'win32') return false;
   try {

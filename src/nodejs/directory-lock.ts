@@ -1,14 +1,15 @@
 /**
- * A lock between processes that a `kill -9` releases, without flock, which Node does not offer. Everyone who
- * wants the lock first announces itself by a file in the lock's directory (lock-announcement.ts), then looks at the
- * others: a live one means "locked", dead ones are removed. Two that come at once both announce before they
- * look, so at least one of them sees the other: never do both get it (but both may be refused).
+ * An inter-process lock that is released by `kill -9`. Node does not offer flock, so each contender
+ * first announces itself with a file in the lock directory (lock-announcement.ts), and then checks
+ * the other files. A live process means that the lock is held, and the files of dead processes are
+ * removed. Two simultaneous contenders both announce before they check, so at least one sees the
+ * other. They never both get the lock, although both may fail.
  *
- * Processes of the same pid namespace are looked up by pid. Those of another container or machine are watched for some
- * seconds (lock-heartbeat.ts). One that was stopped for longer, as by `docker pause`, loses its lock, and is told so when
- * it goes on.
+ * Processes in the same pid namespace are looked up by pid. Those in another container or on
+ * another machine are watched for a few seconds (lock-heartbeat.ts). A process that is suspended
+ * for longer, for example by `docker pause`, loses its lock and is notified when it resumes.
  *
- * On Windows pids are soon used again, but a file can be opened so that nobody else can open it.
+ * Windows reuses pids quickly, so there the lock is a file that is opened exclusively.
  */
 import { constants } from 'node:fs';
 import { mkdir, open, readdir, unlink, writeFile } from 'node:fs/promises';
@@ -22,11 +23,17 @@ import { LockHeartbeat, type SignTimes, type Watched } from './lock-heartbeat.ts
 /** libuv's UV_FS_O_EXLOCK on Windows, a share mode of 0. Node passes the number on and has no name for it. */
 const OPEN_FOR_NOBODY_ELSE = 0x1000_0000;
 
-/** Called when another process may have the lock now. Nothing that it protects may be written any more. */
+/**
+ * Called when another process may now hold the lock. Nothing that the lock protects may be written
+ * after that.
+ */
 export type LockLost = (reason: string) => void;
 
 export interface DirectoryLock extends DiskLock {
-  /** Call this right before each write. Throws if the lock is lost. A lock that cannot be lost does not have it. */
+  /**
+   * Call this right before each write. Throws if the lock has been lost. Absent for locks that
+   * cannot be lost.
+   */
   readonly confirm?: () => void;
 }
 
@@ -45,7 +52,8 @@ export async function lockByAnnouncement(
   { lost, ...times }: { readonly lost?: LockLost | undefined } & SignTimes = {},
 ): Promise<DirectoryLock> {
   const start = (await processes.startOf(process.pid)) ?? UNKNOWN;
-  // An older version treats an unknown process as the holder, and would not understand another start.
+  // Older versions would not understand this start time in the file name, but they treat a process
+  // with an unknown start time as the holder.
   const [named, written] = processes.isStartInName ? [start, ''] : [UNKNOWN, start];
   const own = await nextName(named, processes);
   const announce = async (): Promise<void> => {
@@ -86,8 +94,9 @@ export async function lockByAnnouncement(
 }
 
 /**
- * An older version in another container removes every announcement before it finds out that it cannot use the directory.
- * Whoever stays there has one of its own.
+ * Checks whether this process can keep the lock after its announcement disappeared. An older
+ * version in another container removes all announcements before it finds out that it cannot use the
+ * directory. A process that really took the lock would have its own announcement.
  */
 async function canStay(path: string, own: string, announce: () => Promise<void>): Promise<boolean> {
   try {
@@ -101,7 +110,7 @@ async function canStay(path: string, own: string, announce: () => Promise<void>)
   }
 }
 
-/** `openFile`: as that of node:fs/promises. */
+/** `openFile` works like `open` in node:fs/promises. */
 export async function lockByOpenFile(
   path: string,
   openFile: (path: string, flags: number) => Promise<{ close(): Promise<void> }> = open,
@@ -139,7 +148,10 @@ interface Senses {
   readonly sign: LockHeartbeat;
 }
 
-/** Says which live process announced itself too; removes what dead ones left behind. */
+/**
+ * Describes any other live process that has announced itself, and removes the announcements of dead
+ * ones.
+ */
 async function otherHolder(
   path: string,
   own: string,
@@ -172,7 +184,7 @@ function sentenceOf({ pid, isCertain }: Holder, path: string): string {
     : `process ${pid} seems to hold the lock ${path}, which may be removed if that process is no broker`;
 }
 
-/** Two may clear away the same dead announcement: that it is gone already is fine. */
+/** Two processes may remove the same stale announcement, so a missing file is not an error. */
 async function remove(path: string, name: string): Promise<void> {
   try {
     await unlink(`${path}/${name}`);

@@ -13,7 +13,7 @@ const KINDS: Readonly<Record<string, DiskFaultKind>> = {
   ENFILE: 'too-many-files',
 };
 
-/** Translates an error of the operating system into the kinds that the floors above distinguish. */
+/** Translates an operating system error into the kinds that the layers above distinguish. */
 export function diskFaultOf(error: unknown, path: string): DiskFault {
   if (error instanceof DiskFault) return error;
   const { code, message } = error as NodeJS.ErrnoException;

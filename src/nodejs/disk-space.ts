@@ -26,14 +26,17 @@ export interface DiskSpace {
   readonly free: number;
 }
 
-/** `f_type` of FUSE, and so of virtiofs, which brings directories of the host into Docker Desktop and Colima. */
+/**
+ * `f_type` of FUSE, and therefore of virtiofs, which mounts host directories in Docker Desktop and
+ * Colima.
+ */
 const FUSE = 0x65735546;
 /** Local file systems count in units of at most a page. */
 const FUSE_UNIT_BYTES_MAX = 65_536;
 
 /**
- * Blocks are counted in `f_frsize`, which older versions of Node do not tell. It differs from `bsize` on FUSE only, up to
- * 256 times: if it is not known there, so is the space.
+ * Blocks are counted in units of `f_frsize`, which older versions of Node do not report. It differs
+ * from `bsize` only on FUSE, by a factor of up to 256, so without it the space on FUSE is unknown.
  */
 export function spaceOf(space: StatsFs & { readonly frsize?: number }): DiskSpace | undefined {
   const { blocks, bavail, bfree, bsize, frsize, type } = space;
@@ -42,7 +45,7 @@ export function spaceOf(space: StatsFs & { readonly frsize?: number }): DiskSpac
   return { size: blocks * unit, available: bavail * unit, free: bfree * unit };
 }
 
-/** Undefined when the system does not say. */
+/** Returns undefined if the system does not report it. */
 export async function diskSpace(path: string): Promise<DiskSpace | undefined> {
   try {
     return spaceOf(await statfs(path));
@@ -51,13 +54,13 @@ export async function diskSpace(path: string): Promise<DiskSpace | undefined> {
   }
 }
 
-/** What this process can still write. Undefined when the system does not say. */
+/** The bytes that this process can still write, or undefined if the system does not report it. */
 export async function freeBytes(path: string): Promise<number | undefined> {
   const space = await diskSpace(path);
   return process.getuid?.() === 0 ? space?.free : space?.available;
 }
 
-/** No sample when the system does not say. */
+/** Returns no sample if the system does not report the space. */
 async function sampleOf(directory: string, kind: 'available' | 'size'): Promise<GaugeSample[]> {
   const space = await diskSpace(directory);
   return space === undefined ? [] : [{ labels: {}, value: space[kind] }];

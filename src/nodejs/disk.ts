@@ -9,11 +9,17 @@ import { lockDirectory, type LockLost } from './directory-lock.ts';
 import { freeBytes } from './disk-space.ts';
 import { NodeFile } from './file.ts';
 
-/** Whoever may enter the data directory as its group, such as a backup, can read everything in it. Others can read nothing. */
+/**
+ * Members of the group, such as a backup job, can read everything if they may enter the data
+ * directory. Other users can read nothing.
+ */
 const FILE_MODE = 0o640;
 const DIRECTORY_MODE = 0o750;
 
-/** The real disk. File data goes through plain descriptors, the hot path; directories through fs/promises. */
+/**
+ * The real disk. File data, the hot path, uses plain descriptors. Directory operations use
+ * fs/promises.
+ */
 export class NodeDisk implements Disk {
   private readonly platform: NodeJS.Platform;
   private confirmLock: (() => void) | undefined;
@@ -36,8 +42,8 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * On Linux, O_DSYNC writes as if fdatasync followed, in one call instead of two. Elsewhere it may promise less than
-   * fdatasync does: macOS leaves the data in the cache of the disk.
+   * On Linux, O_DSYNC acts like a write followed by fdatasync, in one system call instead of two.
+   * Elsewhere it may guarantee less than fdatasync: macOS leaves the data in the disk's cache.
    */
   open(path: string, mode: OpenMode): Promise<DiskFile> {
     const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC } = constants;
@@ -70,7 +76,10 @@ export class NodeDisk implements Disk {
     await asDiskFault(path, rmdir(path));
   }
 
-  /** Windows syncs nothing that is not open for writing, and no directory can be: there a file is synced with its name. */
+  /**
+   * Windows can only sync what is open for writing, which a directory cannot be. There, syncing a
+   * file also persists its name.
+   */
   async syncDirectory(path: string): Promise<void> {
     if (this.platform === 'win32') return;
     const handle = await asDiskFault(
@@ -88,7 +97,7 @@ export class NodeDisk implements Disk {
     return freeBytes(path);
   }
 
-  /** With `lost`, this disk begins no change once the lock is lost. */
+  /** If `lost` is given, this disk starts no further changes once the lock is lost. */
   async lock(path: string, lost?: LockLost): Promise<DiskLock> {
     const lock = await lockDirectory(path, this.platform, lost);
     if (lost !== undefined) this.confirmLock = lock.confirm;
@@ -111,7 +120,10 @@ function kindOf(entry: Dirent): DirectoryEntry['kind'] {
   return entry.isDirectory() ? 'directory' : 'other';
 }
 
-/** Not `recursive`: under /proc, where nothing can be made, Node's own loop never ends. */
+/**
+ * Avoids the `recursive` option, because Node's implementation loops forever under /proc, where
+ * nothing can be created.
+ */
 async function makeDirectories(path: string): Promise<void> {
   try {
     await mkdir(path, DIRECTORY_MODE);

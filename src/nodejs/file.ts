@@ -11,7 +11,10 @@ export type FileSyncs = 'when-told' | 'after-write' | 'by-system';
 
 type Done<T> = (error: NodeJS.ErrnoException | null, value?: T) => void;
 
-/** A file descriptor. It is closed only when nothing is under way: its number could by then be another file's. */
+/**
+ * An open file. It is closed only when no operation is in flight, because its descriptor could
+ * otherwise be reused for another file.
+ */
 export class NodeFile implements DiskFile {
   private underWay = 0;
   private closing: Promise<void> | undefined;
@@ -48,7 +51,7 @@ export class NodeFile implements DiskFile {
 
   write(position: number, chunks: readonly Uint8Array[]): Promise<void> {
     return this.use(async () => {
-      // The system would sync each of several calls.
+      // With O_DSYNC, each of several writev calls would be synced separately.
       const isLong = this.syncs === 'by-system' && chunks.length > WRITE_CHUNKS_MAX;
       await this.writeAll(position, isLong ? [Buffer.concat(chunks)] : chunks);
       if (this.syncs === 'after-write') await this.syncNow();
@@ -85,13 +88,13 @@ export class NodeFile implements DiskFile {
       if (count === 0) break;
       filled += count;
     }
-    // A short answer must not keep a long buffer alive.
+    // A short read must not keep a large buffer alive.
     return filled * 2 < length
       ? new Uint8Array(buffer.subarray(0, filled))
       : buffer.subarray(0, filled);
   }
 
-  /** A write may take less than it was given, so it goes on from there until all is taken or it fails. */
+  /** Continues after short writes until everything is written or an error occurs. */
   private async writeAll(position: number, chunks: readonly Uint8Array[]): Promise<void> {
     let rest = chunks.filter((chunk) => chunk.length > 0);
     let at = position;

@@ -7,7 +7,10 @@ type Collect = (options?: { readonly type: 'minor' }) => void;
 
 let collect: Collect | undefined;
 
-/** Node offers it only to programs that were started with a flag, or to contexts that are made while that is set. */
+/**
+ * Returns V8's `gc` function. Node exposes it only with a startup flag, or in contexts that are
+ * created while that flag is set.
+ */
 export function garbageCollector(): Collect {
   if (collect !== undefined) return collect;
   setFlagsFromString('--expose-gc');
@@ -18,8 +21,9 @@ export function garbageCollector(): Collect {
 }
 
 /**
- * Returns a function that says whether V8 is marking the whole heap. Node reports the start and the end of that at the end of
- * the turn in which they happen. It watches for as long as this thread lives.
+ * Returns a function that says whether V8 is marking the whole heap. Node reports the start and end
+ * of marking at the end of the event loop turn in which they happen. The observer runs for the
+ * lifetime of this thread.
  */
 export function watchMarking(): () => boolean {
   let isMarking = false;

@@ -1,6 +1,7 @@
 /**
- * When somebody last touched a file, by several clocks. Each of them can deceive: the wall clock of a machine jumps, and the one
- * that counts from its start differs between machines. So a file is old only if all that apply say so.
+ * Determines when a file was last touched, using several clocks. Each can mislead: a wall clock can
+ * jump, and uptime differs between machines. So a file counts as old only if all applicable clocks
+ * agree.
  */
 import { open, utimes } from 'node:fs/promises';
 
@@ -10,7 +11,10 @@ export interface Touch {
   readonly mtimeMs: number;
   /** The time by the clock of the file system, which no process can set. */
   readonly ctimeMs: number;
-  /** Since the start of that machine. If nobody has touched the file since it was made: much more. */
+  /**
+   * The uptime of the machine that touched the file. If the file has never been touched, this is
+   * its much larger creation time.
+   */
   readonly atimeMs: number;
 }
 
@@ -18,7 +22,10 @@ export async function touch(path: string): Promise<void> {
   await utimes(path, Number(process.hrtime.bigint()) / 1e9, new Date());
 }
 
-/** Undefined when it is gone. Network file systems ask their server again when a file is opened, and not before. */
+/**
+ * Returns undefined if the file is gone. It opens the file, because network file systems only
+ * refresh their cached attributes on open.
+ */
 export async function lastTouch(path: string): Promise<Touch | undefined> {
   try {
     const handle = await open(path);
@@ -33,7 +40,10 @@ export async function lastTouch(path: string): Promise<Touch | undefined> {
   }
 }
 
-/** Whether one touch came at least `ms` before the other. Without doubt: false may mean that nobody knows. */
+/**
+ * Whether `one` definitely came at least `ms` before `other`. False can also mean that it is
+ * unknown.
+ */
 export function isLongBefore(
   one: Touch,
   other: Touch,

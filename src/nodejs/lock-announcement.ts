@@ -1,16 +1,16 @@
 /**
- * How a process that wants the lock of a directory announces itself there: by the name of a file, `PID.START.N`. START
- * tells it from a later process with the same pid (process-start.ts). The last ten digits of N are its pid namespace, and
- * those before them count its announcements.
+ * A process that wants a directory lock announces itself with a file named `PID.START.N`. START
+ * distinguishes it from a later process with the same pid (process-start.ts). The last ten digits
+ * of N are its pid namespace, and the digits before them count its announcements.
  *
- * Older versions take any number for N, and put no namespace there.
+ * Older versions accept any number for N, and do not include a namespace.
  */
 import type { Processes } from './process-start.ts';
 
 export interface Announcement {
   readonly pid: number;
   readonly start: string;
-  /** Undefined when an older version made it. */
+  /** Undefined if an older version wrote the announcement. */
   readonly namespace: string | undefined;
 }
 
@@ -25,7 +25,7 @@ export async function nextName(start: string, processes: Processes): Promise<str
   return `${process.pid}.${start}.${announcements}${namespace}`;
 }
 
-/** Undefined for a file that is no announcement. */
+/** Returns undefined for a file that is not an announcement. */
 export function announcementOf(name: string): Announcement | undefined {
   const [, pid, start, digits] = NAME.exec(name) ?? [];
   if (pid === undefined || start === undefined || digits === undefined) return undefined;
@@ -33,18 +33,24 @@ export function announcementOf(name: string): Announcement | undefined {
   return { pid: Number(pid), start, namespace };
 }
 
-/** Whether one of the two can look up the pid of the other. For announcements of older versions, nobody knows better. */
+/**
+ * Whether the two processes can look up each other's pid. For announcements of older versions this
+ * is unknown, and assumed to be true.
+ */
 export function seeEachOther(one: Announcement, other: Announcement): boolean {
   if (one.namespace === undefined || other.namespace === undefined) return true;
   return one.namespace === other.namespace && isOfSameBoot(one, other);
 }
 
-/** Whether both can be processes of one machine that has not restarted in between. */
+/** Whether both processes may have run on the same machine without a reboot in between. */
 export function isOfSameBoot(one: Announcement, other: Announcement): boolean {
   return bootOf(one) === bootOf(other);
 }
 
-/** What `startOf` on Linux begins with. Elsewhere the names have no start. */
+/**
+ * The boot id, with which `startOf` begins on Linux. On other systems, file names contain no start
+ * time.
+ */
 function bootOf({ start }: Announcement): string {
   return start.split('-', 1)[0]!;
 }

@@ -1,20 +1,21 @@
 /**
- * A process in another container or on another machine cannot be looked up by its pid. So whoever holds a lock, or wants
- * it, touches a file of its own every second, and others can see whether it does.
+ * A process in another container or on another machine cannot be looked up by its pid. So each
+ * process that holds or wants a lock touches its own file every second, as a heartbeat that the
+ * others can see.
  */
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isGone, isLongBefore, lastTouch, touch } from './last-touch.ts';
 
 const BEAT_MS = 1000;
-/** Whoever is late by so many signs counts as dead. */
+/** A process that misses this many heartbeats is considered dead. */
 const ROUNDS = 5;
-/** Nobody touches a file that is as old as that, so it need not be watched. */
+/** A file that has not been touched for this long is abandoned, and need not be watched. */
 export const SILENT_MS = 10_000;
 
 export interface Watched {
   readonly path: string;
-  /** Whether its owner can be a process of this machine. If that has restarted since, it cannot. */
+  /** Whether the file's owner may be a process of this machine since its last reboot. */
   readonly isSameMachine: boolean;
 }
 
@@ -24,8 +25,9 @@ export interface SignTimes {
 }
 
 /**
- * What happens when somebody has removed the file. `wasStopped`: this process did not run for so long that others took it
- * for dead. Then it is called before anything else can be written.
+ * Called when the file has been removed. `wasStopped` means that this process was suspended for so
+ * long that others considered it dead. In that case the call happens before anything else can be
+ * written.
  */
 export type WhenGone = (wasStopped: boolean) => Promise<void>;
 
@@ -56,25 +58,29 @@ export class LockHeartbeat {
     clearInterval(this.timer);
   }
 
-  /** After a pause, other timers and callbacks may run before the next sign is due. This gives it now. */
+  /**
+   * Sends an overdue heartbeat now, because after a suspension other timers and callbacks may run
+   * before the heartbeat timer.
+   */
   catchUp(): void {
     if (!this.hasEnded && this.wasStopped(performance.now())) this.beat();
   }
 
-  /** Gives false when the file is gone. */
+  /** Sends a heartbeat. Returns false if the file is gone. */
   async give(): Promise<boolean> {
     try {
       await touch(this.path);
       return true;
     } catch (error) {
-      // Any other fault is one of the disk, which whoever writes to it will meet too.
+      // Any other error is a disk problem, which other writes will run into as well.
       return !isGone(error);
     }
   }
 
   /**
-   * Gives the first of these files whose owner gives signs. Clocks may jump, so any change is one. Time is counted in
-   * signs that this process gives meanwhile: a slow disk or a machine that sleeps makes all of them late.
+   * Returns the first of these files whose owner is sending heartbeats. Clocks may jump, so any
+   * change of the timestamp counts as one. Time is measured in this process's own heartbeats,
+   * because a slow disk or a sleeping machine delays all heartbeats alike.
    */
   async findLiving(files: readonly Watched[]): Promise<string | undefined> {
     const paths = await this.withoutSilent(files);

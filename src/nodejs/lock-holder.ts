@@ -1,4 +1,4 @@
-/** Which process of this machine holds the lock of a directory, by its announcement there. */
+/** Finds the local process that holds a directory lock, from its announcement. */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { asDiskFault } from './disk-fault.ts';
 import { isGone } from './last-touch.ts';
@@ -8,7 +8,7 @@ import { linuxProcesses, UNKNOWN, unixProcesses, type Processes } from './proces
 
 export interface Holder {
   readonly pid: number;
-  /** Otherwise it may be another process, which has got the pid since. */
+  /** If false, it may be a different process that has reused the pid. */
   readonly isCertain: boolean;
 }
 
@@ -16,7 +16,7 @@ export function processesOf(platform = process.platform): Processes {
   return platform === 'linux' ? linuxProcesses : unixProcesses();
 }
 
-/** `elsewhere`: in another container or on another machine. */
+/** `elsewhere` means a process in another container or on another machine. */
 export async function lockHolder(
   path: string,
   processes = processesOf(),
@@ -50,7 +50,7 @@ export async function holderHere(
   return running === announced ? { pid, isCertain: true } : undefined;
 }
 
-/** Undefined when the announcement is gone meanwhile. */
+/** Returns undefined if the announcement has been removed in the meantime. */
 async function readStart(path: string): Promise<string | undefined> {
   try {
     return (await readFile(path, 'utf8')) || UNKNOWN;

@@ -1,7 +1,8 @@
 /**
- * Where log lines go. A slow reader does not stop the event loop: a pipe is given what it has room for, and everything else
- * is written in the background. A log that cannot be written, as on a full disk or into a pipe that nobody reads, never keeps
- * the process alive: what is left at exit has a short time.
+ * Writes log lines without letting a slow reader block the event loop. A pipe gets non-blocking
+ * writes, and other destinations are written in the background. A log that cannot be written, such
+ * as on a full disk or to a pipe that nobody reads, never keeps the process alive: the remaining
+ * lines get only a short time at exit.
  */
 import { constants, fstatSync, openSync, write, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,13 +19,16 @@ const NOTHING = new Uint8Array();
 
 export class LogOutput {
   private readonly fd: number;
-  /** A write to it returns at once and says what it took, so that nothing is in doubt at exit. */
+  /**
+   * Writes to a pipe return immediately with the number of bytes written, so none is pending at
+   * exit.
+   */
   private readonly isPipe: boolean;
   private lines: string[] = [];
   private waiting = 0;
   private isWriting = false;
   private rest: Uint8Array = NOTHING;
-  /** Undefined unless the system has a write. */
+  /** When the pending background write started, or undefined if there is none. */
   private handedOverMs: number | undefined;
 
   /** A file descriptor or a path. */
@@ -42,10 +46,11 @@ export class LogOutput {
     if (!this.isWriting) void this.writeAll();
   }
 
-  /** For the end of the process: writes what it can, and returns soon. */
+  /** Called at exit. Writes as much as it can within a short time. */
   finish(exitCode: number): void {
     const giveUpMs = performance.now() + LAST_LINES_MS_MAX;
-    // It is not known how much of this the system has taken, but the process ends only with it.
+    // It is unknown how much of the pending write has completed, but the process cannot exit
+    // normally before it finishes.
     if (this.handedOverMs !== undefined) {
       // Supervisors such as systemd treat SIGTERM as a clean stop, and would not restart a broker that has crashed.
       const signal = exitCode === 0 ? 'SIGTERM' : 'SIGKILL';
@@ -62,7 +67,7 @@ export class LogOutput {
 
   private async writeAll(): Promise<void> {
     this.isWriting = true;
-    // What else is logged in this turn goes into the same write.
+    // Other lines that are logged in this turn of the event loop go into the same write.
     await Promise.resolve();
     while (this.takeLines()) {
       while (this.rest.length > 0) {
@@ -89,7 +94,7 @@ export class LogOutput {
     else await sleep(FULL_PIPE_MS, undefined, { ref: false });
   }
 
-  /** False when a pipe is full. */
+  /** Returns false if the pipe is full. */
   private writeNow(): boolean {
     try {
       this.rest = this.rest.subarray(writeSync(this.fd, this.rest));
@@ -103,7 +108,7 @@ export class LogOutput {
 
 const outputs = new Set<LogOutput>();
 
-/** One listener for all of them: Node warns of more than ten. */
+/** Uses one exit listener for all outputs, because Node warns about more than ten. */
 function finishAtExit(output: LogOutput): void {
   if (outputs.size === 0) {
     process.on('exit', (exitCode) => {
@@ -114,8 +119,9 @@ function finishAtExit(output: LogOutput): void {
 }
 
 /**
- * Opens the pipe behind a descriptor once more, to write to it without ever waiting in the system. To change the descriptor
- * itself would change it for other processes, too. Undefined for anything else, and where the system cannot do it.
+ * Reopens the pipe behind a descriptor in non-blocking mode. Changing the mode of the descriptor
+ * itself would also affect other processes. Returns undefined if it is not a pipe or the system
+ * does not support this.
  */
 function withoutBlocking(fd: number): number | undefined {
   try {

@@ -5,13 +5,13 @@ import { LogOutput } from './log-output.ts';
 
 export interface LoggerOptions {
   readonly level: 'debug' | 'info' | 'warn' | 'error' | 'silent';
-  /** Lines for a person; wanted on a terminal only. */
+  /** Human-readable lines, intended for terminals. */
   readonly pretty: boolean;
   /** A file descriptor or a path. Default: standard output. */
   readonly to?: number | string;
 }
 
-/** One JSON object a line: level, time, event, and the fields. */
+/** Writes one JSON object per line, with level, time, event and the fields. */
 export function createLogger(options: LoggerOptions): Logger {
   const settings = {
     level: options.level,
@@ -26,7 +26,7 @@ export function createLogger(options: LoggerOptions): Logger {
   );
 }
 
-/** Loaded only when it is used: it costs a start 20 ms. */
+/** Loads pino-pretty lazily, because it adds 20 ms to startup. */
 function prettyStream({ to = 1 }: LoggerOptions): NodeJS.WritableStream {
   const load = createRequire(import.meta.url);
   const { build } = load('pino-pretty') as typeof import('pino-pretty');

@@ -1,6 +1,6 @@
 /**
- * How long the event loop keeps others waiting, for /metrics. The timers of the broker tell how late they fire. Node's own
- * monitor would wake an idle broker a hundred times a second.
+ * Measures event loop lag for /metrics, from how late the broker's timers fire. Node's own monitor
+ * would wake an idle broker a hundred times a second.
  */
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 const NANOS = 1e9;
 const NANOS_PER_MS = 1e6;
 
-/** Names and texts are those of prom-client. */
+/** The names and help texts are those of prom-client. */
 const FIGURES: readonly (readonly [string, string, (lags: RecordableHistogram) => number])[] = [
   ['min', 'The minimum recorded event loop delay.', (lags) => lags.min],
   ['max', 'The maximum recorded event loop delay.', (lags) => lags.max],
@@ -22,13 +22,13 @@ const FIGURES: readonly (readonly [string, string, (lags: RecordableHistogram) =
 export class LoopLag {
   private readonly lags = createHistogram();
 
-  /** A timer fired so many milliseconds after it was due. */
+  /** Records that a timer fired `ms` late. */
   noteLate(ms: number): void {
-    // The histogram takes no zero.
+    // The histogram does not accept zero.
     this.lags.record(Math.max(1, Math.round(ms * NANOS_PER_MS)));
   }
 
-  /** In the text format of Prometheus. The next call tells of what happens from now on. */
+  /** Renders the Prometheus text format and resets the histogram. */
   async render(): Promise<string> {
     const { lags } = this;
     const startMs = performance.now();

@@ -1,32 +1,35 @@
 /**
- * Frees the batches of a load that is over. V8 collects garbage only when something new needs the room, so an idle broker
- * would keep all that its logs let go of last, often more than 100 MB.
+ * Frees batch memory after a burst of load. V8 collects garbage only when an allocation needs
+ * space, so an idle broker would keep whatever its logs released last, often more than 100 MB.
  */
 import { garbageCollector } from './garbage-collector.ts';
 
 export interface MemoryReturnModules {
-  /** Batches and frames in memory, in use or not. */
+  /** The bytes of batches and frames in memory, live or garbage. */
   readonly heldBytes: () => number;
-  /** All objects of the heap. */
+  /** The size of the JavaScript heap. */
   readonly heapBytes: () => number;
   readonly collect: () => void;
 }
 
 const LOOK_MS = 10_000;
-/** Logs that take no entries keep theirs in memory for up to 20 s. */
+/** An idle log keeps its entries in memory for up to 20 s. */
 const QUIET_LOOKS = 3;
-/** A broker that takes records changes by more than this between two looks. */
+/** On a broker that is receiving records, memory changes by more than this between two checks. */
 const STILL_BYTES = 1024 * 1024;
-/** Everything waits for a collection, so it has to be worth it ... */
+/** A collection pauses everything, so it must be able to free at least this much. */
 const WORTH_BYTES = 16 * 1024 * 1024;
-/** ... and short. It takes about 2 ms for each MB of the heap, and after 600 ms other brokers elect new leaders. */
+/**
+ * A collection must also be short. It takes about 2 ms per MB of heap, and after 600 ms other
+ * brokers elect new leaders.
+ */
 const HEAP_BYTES_MAX = 100 * 1024 * 1024;
 
 export class MemoryReturn {
   private readonly modules: MemoryReturnModules;
   private before = 0;
   private quietLooks = 0;
-  /** What the last collection left. */
+  /** The bytes that remained after the last collection. */
   private usedBytes = 0;
   private hasCollected = false;
 
@@ -34,7 +37,7 @@ export class MemoryReturn {
     this.modules = modules;
   }
 
-  /** Called at intervals. */
+  /** Called periodically. */
   look(): void {
     const heldBytes = this.modules.heldBytes();
     const isQuiet = Math.abs(heldBytes - this.before) < STILL_BYTES;

@@ -4,11 +4,17 @@ import type { Counter, GaugeSample, Histogram, Meter } from '../platform/meter.t
 import { LoopLag } from './loop-lag.ts';
 
 const NAME = /^[a-z][a-z0-9_]*$/;
-/** The monitor of prom-client for the event loop would wake an idle broker a hundred times a second (loop-lag.ts). */
+/**
+ * Effectively disables prom-client's event loop monitor, which would wake an idle broker a hundred
+ * times a second (loop-lag.ts).
+ */
 const NEVER_MS = 0x7fff_ffff;
 const LOOP_LAG = /^nodejs_eventloop_lag_/;
 
-/** A registry of its own per broker. A counter or histogram asked for twice is the same one; a gauge has one reader. */
+/**
+ * Each broker has its own registry. Requesting a counter or histogram twice returns the same one,
+ * and a gauge has exactly one reader.
+ */
 export class PromMeter implements Meter {
   private readonly registry = new Registry();
   private readonly counters = new Map<string, Sums>();
@@ -76,12 +82,15 @@ export class PromMeter implements Meter {
   }
 }
 
-/** Each produced batch is counted in seven of these. Those of prom-client put the labels into a text each time. */
+/**
+ * A fast counter. Each produced batch updates seven of these, and prom-client's counters serialize
+ * the labels on every update.
+ */
 class Sums implements Counter {
   private readonly name: string;
   private readonly help: string;
   private readonly labels: readonly string[];
-  /** Sums by the values of their labels. */
+  /** The sums, keyed by label values. */
   private readonly series = new Map<string, Sum>();
   /** The sum of a counter without labels, which starts at 0. */
   private readonly only: Sum | undefined;
@@ -125,12 +134,15 @@ interface Sum {
   value: number;
 }
 
-/** Each committed batch is counted in several of these, and prom-client's take twenty times as long. */
+/**
+ * A fast histogram. Each committed batch updates several of these, and prom-client's histograms
+ * take twenty times as long.
+ */
 class Buckets implements Histogram {
   private readonly name: string;
   private readonly help: string;
   private readonly bounds: readonly number[];
-  /** One more than there are bounds: the last one is for all that is greater. */
+  /** Has one more element than `bounds`, for the +Inf bucket. */
   private readonly counts: Float64Array;
   private sum = 0;
 
@@ -169,8 +181,8 @@ interface Gauge {
 }
 
 /**
- * Some gauges have a series for each partition. Those of prom-client keep each in a map by its labels, which took ten times as
- * long, and a broker does nothing else meanwhile.
+ * Some gauges have a series per partition. prom-client keeps each series in a map keyed by its
+ * labels, which took ten times as long, and rendering blocks the broker.
  */
 function renderGauge({ name, help, labels }: Gauge, samples: readonly GaugeSample[]): string {
   let text = `# HELP ${name} ${help}\n# TYPE ${name} gauge\n`;

@@ -2,7 +2,10 @@ import type { Crc32c } from '../base/crc32c.ts';
 import type { Logger } from '../platform/logger.ts';
 import { installCheckedCrc32c } from '../base/checked-crc32c.ts';
 
-/** Installs the native checksum, unless it is missing or disagrees with the pure one. Says which it became. */
+/**
+ * Installs the native checksum, unless it is missing or disagrees with the JavaScript one. Returns
+ * which one is in use.
+ */
 export async function useNativeCrc32c(
   logger: Logger,
   load: () => Promise<{ readonly crc32c: Crc32c }> = () => import('@node-rs/crc32'),

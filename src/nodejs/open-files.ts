@@ -1,10 +1,13 @@
-/** Each connection takes a file descriptor, and so does each open file. A process has only so many for both. */
+/** Keeps connections within the file descriptor limit, which they share with open files. */
 import { readFile } from 'node:fs/promises';
 import { listenersOf } from '../config/listeners.ts';
 import type { BrokerConfig } from '../config/values.ts';
 import type { Logger } from '../platform/logger.ts';
 
-/** With fewer connections if clients could take the file descriptors that the partitions need. */
+/**
+ * Lowers the connection limit if clients could otherwise use up the descriptors that partitions
+ * need.
+ */
 export async function withinOpenFiles(config: BrokerConfig, logger: Logger): Promise<BrokerConfig> {
   const filesMax = await openFilesMax();
   const listeners = listenersOf(config, 'http').length + listenersOf(config, 'kafka').length;
@@ -16,14 +19,17 @@ export async function withinOpenFiles(config: BrokerConfig, logger: Logger): Pro
   return { ...config, connectionsMax };
 }
 
-/** Undefined where the system does not tell it without much work. */
+/** Returns undefined on systems where the limit is not easy to read. */
 export async function openFilesMax(path = '/proc/self/limits'): Promise<number | undefined> {
   const limits = await readFile(path, 'utf8').catch(() => '');
   const [, soft] = /^Max open files\s+(\d+)/m.exec(limits) ?? [];
   return soft === undefined ? undefined : Number(soft);
 }
 
-/** Each listener has a limit of its own. All together may take half, and the other half is for partitions and brokers. */
+/**
+ * The connection limit per listener. All listeners together may use half of the descriptors, which
+ * leaves the other half for partitions and peers.
+ */
 export function connectionsWithin(
   filesMax: number | undefined,
   { connectionsMax, listeners }: { readonly connectionsMax: number; readonly listeners: number },

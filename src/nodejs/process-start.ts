@@ -1,24 +1,31 @@
-/** When a process began, as text: it tells a process from a later one that has got the same pid. */
+/**
+ * Reads a process's start time as text, which distinguishes it from a later process with the same
+ * pid.
+ */
 import { execFile } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { readFile, readlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
 export interface Processes {
-  /** Undefined when there is no such process, or only a zombie; UNKNOWN when it may not be looked at. */
+  /**
+   * Returns undefined if there is no such process or it is a zombie, and UNKNOWN if it cannot be
+   * inspected.
+   */
   startOf(pid: number): Promise<string | undefined>;
   /**
-   * Whether an announcement has the start in its name. Where older versions put one there that depends on time zone and
-   * language, it stands in the file instead.
+   * Whether an announcement has the start time in its file name. On systems where older versions
+   * put a value there that depends on time zone and locale, the start time is in the file's
+   * contents instead.
    */
   readonly isStartInName: boolean;
-  /** Digits, the same for all processes that this one can look up by pid. */
+  /** A string of digits that is the same for all processes that this one can look up by pid. */
   namespace(): Promise<string>;
 }
 
 export const UNKNOWN = 'unknown';
 
-/** Gives what `ps` prints. */
+/** Returns the output of `ps`. */
 export type RunPs = (args: readonly string[], env: NodeJS.ProcessEnv) => Promise<string>;
 
 export const linuxProcesses: Processes = {
@@ -27,7 +34,7 @@ export const linuxProcesses: Processes = {
   namespace: namespaceFromProc,
 };
 
-/** macOS, and whatever else has a `ps` as POSIX and BSD know it. */
+/** For macOS and other systems with a POSIX or BSD `ps`. */
 export function unixProcesses(ps: RunPs = runPs): Processes {
   return {
     startOf: (pid) => ifAlive(pid, (one) => startFromPs(one, ps)),
@@ -49,12 +56,15 @@ async function ifAlive(
   try {
     return await startOf(pid);
   } catch {
-    // It is there, but we may not look at it: to refuse is the safe answer.
+    // The process exists but cannot be inspected. It is safest to assume that it holds the lock.
     return UNKNOWN;
   }
 }
 
-/** Clock ticks from boot to start, and which boot: proc(5), field 22; the name before field 3 may hold anything. */
+/**
+ * The boot id and the start time in clock ticks since boot (proc(5), field 22). The command name
+ * before field 3 may contain any character.
+ */
 async function startFromProc(pid: number): Promise<string | undefined> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
   const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -65,7 +75,7 @@ async function startFromProc(pid: number): Promise<string | undefined> {
 
 const NAMESPACES = 2 ** 32;
 
-/** Where it cannot be read, every process counts as one of another namespace. */
+/** If the namespace cannot be read, a random one makes every other process count as foreign. */
 async function namespaceFromProc(): Promise<string> {
   const link = await readlink('/proc/self/ns/pid').catch(() => '');
   return /^pid:\[(\d{1,10})\]$/.exec(link)?.[1] ?? `${randomInt(NAMESPACES)}`;

@@ -38,7 +38,8 @@ function parseAll(text: string, references: Files): protobuf.Root {
   try {
     root.resolveAll();
   } catch {
-    // It has worked out the features of all fields before it fails at an unknown type, which affects only that field.
+    // protobufjs resolves the features of all fields before it fails on an unknown type, which
+    // affects only that field.
   }
   return root;
 }

@@ -2,7 +2,10 @@ import { randomFillSync } from 'node:crypto';
 import { uniformInteger } from '../base/uniform-integer.ts';
 import type { Random } from '../platform/random.ts';
 
-/** From the operating system's generator, a block at a time: a call of its own for 4 bytes costs 20 times more. */
+/**
+ * Reads from the operating system's generator a block at a time, because a separate call for 4
+ * bytes costs 20 times as much.
+ */
 export class NodeRandom implements Random {
   private readonly block = new Uint32Array(256);
   private used = 256;

@@ -1,6 +1,6 @@
 /**
- * Installs the codecs with which brokers and commands read compressed batches. They cover all of Kafka's and need no
- * optional package.
+ * Installs the codecs with which brokers and commands read compressed batches. They cover all of
+ * Kafka's compression types and need no optional package.
  */
 import * as zlib from 'node:zlib';
 import { plainBytes } from '../base/plain-bytes.ts';
@@ -9,7 +9,7 @@ import { compressSnappy, decompressSnappy } from '../record/codecs/snappy.ts';
 import { decompressZstd, joined, zstdFrames } from '../record/codecs/zstd.ts';
 import { type Decompress, installCodec, TooManyBytes } from '../record/compression.ts';
 
-/** Node has had it since 22.15. */
+/** Node has had zstd since 22.15. */
 const { zstdCompressSync, zstdDecompressSync } = zlib as typeof zlib & {
   readonly zstdCompressSync?: (bytes: Uint8Array) => Buffer;
   readonly zstdDecompressSync?: typeof zlib.gunzipSync;

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { textOf } from '../base/marked-text.ts';
 
-/** Secrets, keys and settings, as people save them. */
+/** Reads a text file that a person may have saved, such as a secret, a key or settings. */
 export async function readTextFile(path: string): Promise<string> {
   return textOf(await readFile(path));
 }

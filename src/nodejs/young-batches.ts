@@ -1,22 +1,26 @@
 /**
- * Frees batches while they are young. V8 collects its new objects when their space is full, but the bytes of a batch lie
- * outside of that space. So with large batches it hardly fills, and Node 24 marks the whole heap instead, for about every
- * 60 MB of them. A look through the new objects costs a small part of that, and this asks for one in time.
+ * Frees batches while they are in V8's young generation. V8 runs a minor collection when the young
+ * space is full, but the bytes of a batch are stored outside that space. With large batches it
+ * therefore hardly fills, and Node 24 instead marks the whole heap about every 60 MB. A minor
+ * collection costs a fraction of that, so this module triggers one in time.
  */
 import { getHeapStatistics } from 'node:v8';
 import { garbageCollector, watchMarking } from './garbage-collector.ts';
 
 export interface YoungBatchesModules {
-  /** Batches and frames in memory, in use or not. */
+  /** The bytes of batches and frames in memory, live or garbage. */
   readonly heldBytes: () => number;
-  /** V8 has begun to collect the whole heap, in small steps. */
+  /** True while V8 is incrementally marking the whole heap. */
   readonly isMarking: () => boolean;
   readonly collectYoung: () => void;
 }
 
-/** More than a log keeps and has in flight, because what survives two collections is old. */
+/**
+ * More than a log caches and has in flight, because objects that survive two collections are
+ * promoted to the old generation.
+ */
 const COLLECT_BYTES = 16 * 1024 * 1024;
-/** So much should come between two looks. */
+/** The target allocation between two checks. */
 const LOOK_BYTES = COLLECT_BYTES / 8;
 const LOOK_MS_MIN = 5;
 const LOOK_MS_MAX = 500;
@@ -24,7 +28,10 @@ const LOOK_MS_MAX = 500;
 export class YoungBatches {
   private readonly modules: YoungBatchesModules;
   private before = 0;
-  /** The least that was held since the last collection. V8 frees the memory on another thread, some time after it. */
+  /**
+   * The minimum held since the last collection. V8 frees the memory on another thread, some time
+   * after a collection.
+   */
   private least = 0;
   private waitMs = LOOK_MS_MAX;
 
@@ -32,14 +39,15 @@ export class YoungBatches {
     this.modules = modules;
   }
 
-  /** Returns the milliseconds until the next look: an idle broker should sleep. */
+  /** Returns the milliseconds until the next check, which grow so that an idle broker can sleep. */
   look(): number {
     const heldBytes = this.modules.heldBytes();
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    // Node 24 would do the rest of the marking in one pause. It would also miss the shapes of short-lived objects, such as
-    // cursors, and throw away all compiled code that uses them.
+    // Do not collect during marking, because Node 24 would finish the marking in one pause. It
+    // would also miss the shapes of short-lived objects, such as cursors, and discard all compiled
+    // code that uses them.
     if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();
       this.least = heldBytes;
@@ -52,7 +60,7 @@ export class YoungBatches {
   }
 }
 
-/** For as long as this thread lives. */
+/** Runs for the lifetime of this thread. */
 export function freeBatchesYoung(): void {
   const batches = new YoungBatches({
     heldBytes: () => getHeapStatistics().external_memory,

@@ -1,21 +1,26 @@
 /**
- * Keeps the space for new objects small. Under load V8 lets it grow to 32 MB, and in Node 24 to 128 MB, because a broker's
- * batches survive for a while in any case. That saves no CPU time, and batches that nobody needs stay longer.
+ * Keeps V8's young generation small. Under load V8 grows it to 32 MB, and in Node 24 to 128 MB,
+ * because a broker's batches always survive for a while. That saves no CPU time, and keeps dead
+ * batches in memory for longer.
  *
- * The size can only be given when the process starts, and nobody should need a flag for that. But V8 reads the factor by
- * which the space grows after each collection, so this sets it to 1 while the space is large enough. It hears of
- * collections between turns, so within a long turn the space can still double.
+ * The size can only be set at process start, and users should not need a flag for that. But V8
+ * reads the growth factor after each collection, so this module sets it to 1 while the space is
+ * large enough. Collections are reported between turns of the event loop, so the space can still
+ * double within a long turn.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** What fits between two collections. The space has two halves of that size, and a little of each is not for objects. */
+/**
+ * The allocation between two collections. The space consists of two semi-spaces of this size, and a
+ * small part of each is overhead.
+ */
 const HALF_BYTES = 4 * 1024 * 1024;
 const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;
 
 /**
- * For as long as the process lives, unless its flags give a size. V8 shrinks the space of an idle process, and then it may grow
- * again.
+ * Applies for the lifetime of the process, unless its flags set a size. V8 shrinks the space of an
+ * idle process, after which it may grow again.
  */
 export function limitYoungSpace(): void {
   const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');

@@ -1,28 +1,31 @@
 /**
- * Writes protobuf from the last field to the first. So the length of a message is known when its turn comes, and nothing
- * is written twice or kept until then. For what is sent with every batch: the Writer of protobufjs makes an object of
- * each number.
+ * Writes protobuf from the last field to the first. A message's length is then known when it has to
+ * be written, so nothing is written twice or buffered. It is used for the messages that accompany
+ * every batch, because the protobufjs Writer allocates an object for each number.
  */
 import { smallBytes } from '../base/small-bytes.ts';
 
 const BITS_7 = 0x80;
 const BITS_31 = 0x8000_0000;
-/** So few are copied sooner than a view is made. */
+/** Copying this many bytes in a loop is faster than creating a view. */
 const FEW_BYTES = 48;
 const BUFFER_BYTES = 4096;
 const BUFFER_BYTES_KEPT = 64 * 1024;
 
 export class BackwardWriter {
   private buffer = new Uint8Array(BUFFER_BYTES);
-  /** Everything from here on is written. */
+  /** The written bytes extend from this index to the end of the buffer. */
   private at = BUFFER_BYTES;
 
-  /** The bytes so far. Taken before a message is written, it says to `message` where that one ends. */
+  /**
+   * The number of bytes written so far. Read it before writing a message's fields, and pass it to
+   * `message` as `end`.
+   */
   get length(): number {
     return this.buffer.length - this.at;
   }
 
-  /** Nothing if the value is 0, as in proto3. Tags are below 128 here. */
+  /** Writes nothing if the value is 0, as in proto3. Tags must be below 128. */
   uint(tag: number, value: number): void {
     if (value === 0) return;
     this.varint(value);
@@ -35,7 +38,7 @@ export class BackwardWriter {
     this.byte(tag);
   }
 
-  /** Everything written since there were `end` bytes becomes one message. */
+  /** Wraps everything written since `length` was `end` in one message. */
   message(tag: number, end: number): void {
     this.varint(this.length - end);
     this.byte(tag);
@@ -52,7 +55,9 @@ export class BackwardWriter {
     this.at = this.buffer.length;
   }
 
-  /** A copy, behind as many bytes for the caller to fill. The writer is empty afterwards. */
+  /**
+   * Returns a copy with `bytesBefore` leading bytes for the caller to fill, and resets the writer.
+   */
   finish(bytesBefore = 0): Uint8Array<ArrayBuffer> {
     const { buffer, length } = this;
     const written = smallBytes(bytesBefore + length);
@@ -68,7 +73,7 @@ export class BackwardWriter {
     this.buffer[this.at] = value;
   }
 
-  /** A safe integer that is not negative. */
+  /** `value` must be a non-negative safe integer. */
   private varint(value: number): void {
     if (value < BITS_7) return this.byte(value);
     const size = varintBytes(value);

@@ -1,7 +1,8 @@
 /**
- * The frames of `flotilla.v1` (flotilla.proto), both ways. What comes in is read in two steps: the envelope says
- * which request it is, so that a fault in the body can be answered under its correlation id and a large frame is
- * decoded only when it may be large.
+ * Encodes and decodes the frames of `flotilla.v1` (flotilla.proto). An incoming frame is read in
+ * two steps, starting with the envelope, which identifies the request. That way an error in the
+ * body can be reported under its correlation id, and a large frame is decoded only if its request
+ * kind may be that large.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { flotilla } from './generated/flotilla.js';
@@ -15,10 +16,10 @@ export type Request = Omit<flotilla.v1.ClientFrame.$Properties, 'correlationId' 
 export type Response = Omit<flotilla.v1.ServerFrame.$Properties, 'correlationId' | 'response'>;
 
 export const SUBPROTOCOL = 'flotilla.v1';
-/** The only one so far; within `flotilla.v1` fields are added, never changed. */
+/** The only version so far. Within `flotilla.v1`, fields are added but never changed. */
 export const PROTOCOL_VERSION = 1;
 
-/** In the order of their field numbers, from 2 on; a response has the number of its request. */
+/** In field number order, starting at 2. A response has the same field number as its request. */
 export const REQUEST_KINDS = [
   'hello',
   'describeCluster',
@@ -65,14 +66,14 @@ function tagOf(kind: RequestKind): number {
 
 export type Envelope =
   | { readonly kind: RequestKind; readonly correlationId: number }
-  /** Well-formed, but nothing that can be carried out. */
+  /** A well-formed frame without an executable request. */
   | { readonly kind: 'refused'; readonly correlationId: number; readonly why: RefusedFrame };
 
 export type RefusedFrame = 'no-request' | 'many-requests' | 'unknown-request';
 
 /**
- * Walks the fields of a ClientFrame without looking into them. Throws MalformedBytes when it has no walkable
- * fields or no correlation id: then nobody can be answered.
+ * Scans the top-level fields of a ClientFrame without decoding them. Throws MalformedBytes if the
+ * fields cannot be scanned or there is no correlation id, because no response is possible then.
  */
 export function readEnvelope(frame: Uint8Array): Envelope {
   return guarded('a frame', () => {
@@ -87,7 +88,7 @@ export function readEnvelope(frame: Uint8Array): Envelope {
         continue;
       }
       reader.skipType(tag & 7, 0, number);
-      // More than two would say no more than two do, and a hostile frame could have millions.
+      // Two are enough to reject the frame, and a hostile frame could have millions.
       if (requests.length < 2) requests.push((tag & 7) === WIRE_BYTES ? number : 0);
     }
     if (correlationId === 0) throw new MalformedBytes('a frame without correlation id');
@@ -108,7 +109,10 @@ export function decodeServerFrame(frame: Uint8Array): ServerFrame {
   return guarded('a response', () => ServerFrame.decode(new Reader(frame)));
 }
 
-/** How long a whole response is, as its first bytes say if it has records; 0 if they do not. */
+/**
+ * The total length of a response with records, read from its first bytes. Returns 0 if they do not
+ * contain it.
+ */
 export function announcedBytes(start: Uint8Array): number {
   const reader = new Reader(start);
   try {
@@ -170,8 +174,8 @@ interface FrameStart {
 }
 
 /**
- * What the generated code would write, but with the records as chunks of their own behind it: copying them costs
- * 48 us for 64 KiB, the header alone 0.7 us.
+ * Writes the same bytes as the generated code, but leaves the records as separate chunks. Copying
+ * 64 KiB of records costs 48 us, whereas the header alone costs 0.7 us.
  */
 function withRecords(start: FrameStart, records: readonly Uint8Array[]): Uint8Array[] {
   const size = records.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -188,7 +192,7 @@ function withRecords(start: FrameStart, records: readonly Uint8Array[]): Uint8Ar
   return [prefix, ...records];
 }
 
-/** Below this a copy costs less than a chunk of its own. */
+/** Below this size, copying is cheaper than a separate chunk. */
 const CHUNK_BYTES_MIN = 8 * 1024;
 const WRITER_BYTES_KEPT = 64 * 1024;
 
@@ -200,7 +204,8 @@ function encoded(write: () => unknown): Uint8Array {
   try {
     write();
   } catch (error) {
-    // A message that was left half written would lead the next frame, and a broker closes the connection over it.
+    // A half-written message would end up at the start of the next frame, and the broker would
+    // close the connection.
     writer = Writer.create();
     throw error;
   }
@@ -209,7 +214,7 @@ function encoded(write: () => unknown): Uint8Array {
   return bytes;
 }
 
-/** protobufjs throws RangeError, Error or TypeError; to us they are one. */
+/** Converts the RangeError, Error or TypeError of protobufjs to MalformedBytes. */
 export function guarded<T>(what: string, read: () => T): T {
   try {
     return read();

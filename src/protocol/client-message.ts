@@ -1,7 +1,7 @@
 /**
- * A message of a client as it arrived: whole, or in the pieces in which it was sent. Our own clients send the records of
- * a produce request as a piece of their own; so neither side joins megabytes only to take them apart again
- * (measured: about 0.3 ms per MiB on each side).
+ * A client's message as it arrived, whole or in fragments. Flotilla's clients send the records of a
+ * produce request as a separate fragment, so that neither side concatenates megabytes only to split
+ * them again (measured: about 0.3 ms per MiB on each side).
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
@@ -35,7 +35,10 @@ export function wholeMessage(bytes: Uint8Array): ClientMessage {
   };
 }
 
-/** Any pieces are legal; what was not cut exactly before the records is joined. */
+/**
+ * Any fragmentation is legal. Fragments are concatenated unless the only split is right before the
+ * records.
+ */
 export function messageInPieces(pieces: readonly Uint8Array[]): ClientMessage {
   if (pieces.length !== 2) return wholeMessage(join(pieces));
   const [head, records] = pieces as [Uint8Array, Uint8Array];
@@ -60,7 +63,7 @@ interface ProduceStart {
   readonly header: Uint8Array;
 }
 
-/** Undefined unless `head` is the start of a produce frame of which exactly the records are missing. */
+/** Returns undefined unless `head` is a produce frame that lacks exactly its records. */
 function startOfProduce(head: Uint8Array, recordBytes: number): ProduceStart | undefined {
   try {
     return guarded('a head', () => readStart(new Reader(head), head, recordBytes));

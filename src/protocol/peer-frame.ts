@@ -1,11 +1,11 @@
 /**
- * One frame between brokers: a protobuf header, and behind it the bulk bytes that the header speaks of, as they lie
- * in memory.
+ * A frame between brokers: a protobuf header, followed by the payloads that it describes, exactly
+ * as they are in memory.
  *
  *   [uint32 header length][uint32 crc32c of the header][header][payload ...]
  *
- * The header names offset, length and term of every batch, which the batch's own CRC does not cover; so these are
- * under a checksum on the wire too. All numbers are big-endian.
+ * The header holds the offset, length and term of every batch. The batch's own CRC does not cover
+ * these, so the header has its own checksum. All numbers are big-endian.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { crc32c } from '../base/crc32c.ts';
@@ -15,29 +15,32 @@ import { flotilla } from './generated/peer.js';
 const { PeerFrame } = flotilla.peer.v1;
 
 const PREFIX_BYTES = 8;
-/** A header has some tens of bytes for each partition, so two brokers never need this much in one turn. */
+/**
+ * A header takes a few dozen bytes per partition, so two brokers never need this much in one turn
+ * of the event loop.
+ */
 export const PEER_HEADER_BYTES_MAX = 8 * 1024 * 1024;
 
 export type PeerHeader = flotilla.peer.v1.PeerFrame.$Properties;
 
 export interface SplitFrame {
   readonly header: flotilla.peer.v1.PeerFrame;
-  /** A view of the frame behind the header. */
+  /** A view of the bytes that follow the header. */
   readonly payload: Uint8Array;
 }
 
 const writer = new BackwardWriter();
 
 /**
- * The chunks are the frame; the payloads go out as they are. `writeMessages` writes the field `messages`, the last of
- * them first, in place of that of the header.
+ * Returns the frame as chunks, without copying the payloads. `writeMessages` writes the `messages`
+ * field in reverse order, and is used instead of `header.messages`.
  */
 export function joinFrame(
   header: PeerHeader | undefined,
   payloads: readonly Uint8Array[],
   writeMessages?: (writer: BackwardWriter) => void,
 ): Uint8Array[] {
-  // What was left half written would lead this frame.
+  // A half-written earlier header would otherwise end up in this frame.
   writer.reset();
   if (header !== undefined) writer.raw(PeerFrame.encode(header).finish());
   writeMessages?.(writer);
@@ -48,13 +51,13 @@ export function joinFrame(
   return [start, ...payloads];
 }
 
-/** Throws MalformedBytes, whatever the bytes are. */
+/** Throws only MalformedBytes, whatever the input. */
 export function splitFrame(frame: Uint8Array): SplitFrame {
   const { encoded, payload } = openFrame(frame);
   return { header: decodeHeader(encoded), payload };
 }
 
-/** Opens a frame and leaves its header to `decodeHeader`. */
+/** Verifies and splits a frame, but leaves decoding the header to `decodeHeader`. */
 export function openFrame(frame: Uint8Array): {
   readonly encoded: Uint8Array;
   readonly payload: Uint8Array;

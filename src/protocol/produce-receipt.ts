@@ -1,13 +1,13 @@
 /**
- * The answer to a produce request, one for each batch. Its bytes are those of `encodeResponse`, which looks for each of the
- * thirty kinds of answers first.
+ * A fast encoder for produce responses, of which there is one per batch. It writes the same bytes
+ * as `encodeResponse`, which first checks for each of the thirty kinds of response.
  */
 import { BackwardWriter } from './backward-writer.ts';
 import { CORRELATION_ID_TAG, encodeResponse, PRODUCE_TAG } from './client-frame.ts';
 import type { flotilla } from './generated/flotilla.js';
 
 const VARINT = 0;
-/** Field numbers of ProduceResponse with the wire type of a number. */
+/** The tags of the ProduceResponse fields, all with the varint wire type. */
 const TAGS = {
   baseOffset: (1 << 3) | VARINT,
   lastOffset: (2 << 3) | VARINT,

@@ -1,4 +1,4 @@
-/** What our code and the generated declarations need of protobuf-runtime.js. */
+/** The parts of protobuf-runtime.js that Flotilla and the generated declarations use. */
 export class Reader {
   constructor(bytes: Uint8Array);
   readonly pos: number;
@@ -9,7 +9,7 @@ export class Reader {
   uint32(): number;
   skip(length?: number): this;
   skipType(wireType: number, depth?: number, fieldNumber?: number): this;
-  /** A safe integer, or a RangeError; likewise the next two. */
+  /** Returns a safe integer or throws a RangeError, as do the next two methods. */
   uint64(): number;
   int64(): number;
   sint64(): number;
@@ -23,8 +23,8 @@ export class Writer {
   sint64(value: number): this;
   /** Writes bytes without tag and length. */
   raw(bytes: Uint8Array): this;
-  /** Empties it; the buffer is kept. */
+  /** Empties the writer and keeps its buffer. */
   reset(): this;
-  /** A copy. */
+  /** Returns a copy of the written bytes. */
   finish(): Uint8Array;
 }

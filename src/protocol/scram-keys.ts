@@ -1,6 +1,6 @@
 /**
- * What SCRAM keeps of a salted password (RFC 5802, section 3). Web Crypto has it wherever this code runs, browsers
- * included.
+ * Derives the keys that SCRAM stores from a salted password (RFC 5802, section 3). It uses Web
+ * Crypto, which is available everywhere this code runs, including browsers.
  */
 import type { ScramCredential, ScramMechanism } from '../model/users.ts';
 

@@ -1,4 +1,7 @@
-/** The mechanisms that a broker offers, with what they have in common: how long a refusal and a login last. */
+/**
+ * Combines the SASL mechanisms that a broker offers, and adds what they share: the delay of a
+ * failed login and the login lifetime.
+ */
 import type {
   Authentication,
   ClientPlace,
@@ -18,9 +21,9 @@ import { PlainExchange } from './plain-exchange.ts';
 import { ScramExchange } from './scram-exchange.ts';
 
 export interface AuthenticationSettings {
-  /** The best first. */
+  /** In order of preference. */
   readonly mechanisms: readonly SaslMechanism[];
-  /** How long a login lasts. 0: as long as the connection, or the token. */
+  /** The lifetime of a login. 0 means as long as the connection or the token. */
   readonly loginMsMax: number;
 }
 
@@ -31,7 +34,10 @@ export interface AuthenticationModules {
   readonly checkToken?: CheckToken | undefined;
 }
 
-/** Whoever tries passwords has to wait, and cannot measure how soon a refusal was certain. Kafka's own default. */
+/**
+ * Delaying failed logins slows down password guessing and hides how quickly the check failed. This
+ * is Kafka's default.
+ */
 const REFUSAL_MS = 100;
 
 export function createAuthentication(
@@ -51,7 +57,7 @@ export function createAuthentication(
       const ready = mechanism === 'OAUTHBEARER' ? () => Promise.resolve() : usersKnown;
       return new Attempt(exchange, { ...modules, ...settings, client, ready });
     },
-    // Tokens have an end of their own, and their users may have no password.
+    // Tokens have their own expiry, and their users may have no password.
     onUserGone: ({ name, shownBy }, gone) =>
       shownBy === 'password' ? modules.users.onRemoved(name, gone) : () => undefined,
   };
@@ -84,7 +90,7 @@ function once(work: () => Promise<void>): () => Promise<void> {
 
 interface AttemptModules extends AuthenticationModules, AuthenticationSettings {
   readonly client: ClientPlace;
-  /** Resolves when the broker knows its users, which it does not right after its start. */
+  /** Resolves when the broker has loaded its users, which takes a moment after startup. */
   readonly ready: () => Promise<void>;
 }
 
@@ -117,7 +123,7 @@ class Attempt implements SaslExchange {
   }
 
   private principalOf({ name, expiresAtMs = Infinity, ...shown }: Identity): Principal {
-    // It stands for everybody who did not log in.
+    // ANONYMOUS is reserved for clients that did not log in.
     if (name === ANONYMOUS || !isUserName(name)) throw refused('No user can have this name.');
     const { client, clock, loginMsMax } = this.modules;
     const { host, door, listener } = client;

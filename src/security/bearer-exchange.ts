@@ -5,7 +5,7 @@ import { refused, textOf, type Identity, type MechanismExchange, type Step } fro
 /** Rejects with a BrokerError that names the cause. */
 export type CheckToken = (token: string) => Promise<Identity>;
 
-/** Stands between header and pairs, and twice at the end. */
+/** Separates the header and the key-value pairs, and appears twice at the end. */
 const SEPARATOR = '\u0001';
 /** The header, with an optional authorization id. */
 const HEADER = /^[ny],(?:a=([^,]*))?,$/i;

@@ -1,6 +1,7 @@
 /**
- * What stands in for the password of a user that there is not, so that an attempt looks and lasts like one with a wrong
- * password: the same salt each time and on every broker, in the shape that other users' salts have.
+ * Generates a fake credential for a nonexistent user, so that the attempt looks the same and takes
+ * as long as one with a wrong password. The salt is the same each time and on every broker, and has
+ * the same format as real users' salts.
  */
 import { hkdfSync } from 'node:crypto';
 import {

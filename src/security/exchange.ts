@@ -1,9 +1,9 @@
-/** The server's side of a mechanism, before doors and principals come into it. */
+/** The server side of a SASL mechanism, independent of listeners and principals. */
 import type { LoginClaim } from '../model/authentication.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Grant, Principal } from '../model/principal.ts';
 
-/** What a client has shown. */
+/** The identity that a client has proved. */
 export interface Identity {
   readonly name: string;
   readonly shownBy: Principal['shownBy'];
@@ -12,7 +12,7 @@ export interface Identity {
 }
 
 export interface Step {
-  /** The answer to the client; may be empty. */
+  /** The reply to the client, which may be empty. */
   readonly reply: Uint8Array;
   readonly identity?: Identity;
 }
@@ -23,12 +23,12 @@ export interface MechanismExchange {
   readonly claim: LoginClaim;
 }
 
-/** The client may read it. */
+/** The message is sent to the client. */
 export function refused(why: string): BrokerError {
   return new BrokerError('SASL_AUTHENTICATION_FAILED', why);
 }
 
-/** Unknown users and wrong passwords get the same error, so that nobody can try out names. */
+/** Unknown users and wrong passwords get the same error, which prevents user enumeration. */
 export function wrongPassword(): BrokerError {
   return refused('The user name or the password is wrong.');
 }

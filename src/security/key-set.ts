@@ -1,7 +1,8 @@
 /**
- * The public keys with which tokens are signed: a JSON Web Key Set from a file or a URL. It is read again from time to
- * time, and when a token names a key that is not in it. Such a key may have been published a moment ago, and clients take a
- * refusal as final; so the token waits for a reading that begins after it came. Strangers send tokens too, and share that reading.
+ * The public keys that verify tokens: a JSON Web Key Set from a file or a URL. It is reloaded
+ * periodically, and when a token names an unknown key. That key may have been published a moment
+ * ago, and clients treat a rejection as fatal, so the token waits for a reload that starts after it
+ * arrived. Anyone can send tokens, so all waiting tokens share that reload.
  */
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -34,9 +35,12 @@ type Keys = ReturnType<typeof createLocalJWKSet>;
 const BYTES_MAX = 1024 * 1024;
 const KEYS_MAX = 1000;
 const ANSWER_MS_MAX = 5000;
-/** The shortest time between two attempts, whatever the tokens say. */
+/** The minimum time between two reloads, whatever keys the tokens name. */
 const AGAIN_MS = 1000;
-/** Between two attempts when the keys are only old: logins wait for them. */
+/**
+ * The minimum time between two reloads when the keys are merely stale, because logins wait for each
+ * reload.
+ */
 const REFRESH_AGAIN_MS = 30_000;
 
 export class KeySet {
@@ -45,7 +49,7 @@ export class KeySet {
   private keys: Keys | undefined;
   private readAtMs = -Infinity;
   private triedAtMs = -Infinity;
-  /** Resolves with whether it succeeded, like the next one. */
+  /** This promise and the next resolve with whether the reload succeeded. */
   private reading: Promise<boolean> | undefined;
   private nextReading: Promise<boolean> | undefined;
 
@@ -76,14 +80,14 @@ export class KeySet {
     }
   }
 
-  /** Starts the next read of the keys: a caller that comes after a read has begun needs another one. */
+  /** Starts the next reload. A caller that arrives after a reload has begun needs another one. */
   private async readNext(): Promise<boolean> {
     await this.reading;
     const pauseMs = AGAIN_MS - this.passedSince(this.triedAtMs);
     if (pauseMs > 0) {
       await new Promise<void>((resolve) => void this.modules.clock.setTimer(pauseMs, resolve));
     }
-    // Another one may have begun meanwhile.
+    // Another reload may have begun in the meantime.
     await this.reading;
     this.nextReading = undefined;
     return this.readNow();
@@ -106,7 +110,7 @@ export class KeySet {
     throw unreadable();
   }
 
-  /** What was read before stays when it fails. */
+  /** Keeps the previous keys if it fails. */
   private async read(): Promise<boolean> {
     const { url } = this.settings;
     try {
@@ -119,7 +123,7 @@ export class KeySet {
     } catch (error) {
       const from = showUrl(url);
       const reason = error instanceof Error ? reasonOf(error) : String(error);
-      // Some errors repeat the address.
+      // Some errors quote the URL, which may contain a password.
       this.modules.logger.warn('token-keys-not-read', {
         from,
         reason: reason.replaceAll(url, from),
@@ -129,7 +133,7 @@ export class KeySet {
   }
 }
 
-/** Clients try again. */
+/** A retriable error. */
 function unreadable(): BrokerError {
   return new BrokerError(
     'NETWORK_EXCEPTION',

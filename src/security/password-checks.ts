@@ -1,6 +1,7 @@
 /**
- * Checks passwords that clients send as they are. The arithmetic takes a thread of Node's for milliseconds, and the disk
- * needs these threads too: one check runs at a time, and each address may have only so many waiting.
+ * Checks passwords that clients send in clear text. Hashing occupies a thread of Node's pool for
+ * milliseconds, and disk I/O needs the same threads. So only one check runs at a time, and the
+ * number of waiting checks per address is limited.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { BrokerError } from '../model/errors.ts';
@@ -20,7 +21,10 @@ export class PasswordChecks {
   private last: Promise<unknown> = Promise.resolve();
   private waiting = 0;
   private readonly waitingOf = new Map<string, number>();
-  /** Hashes of correct passwords, under a key that only this process has: many clients may return at once, or log in with each request. */
+  /**
+   * Caches hashes of correct passwords, under a key that only this process has, because many
+   * clients may reconnect at once or log in with every request.
+   */
   private readonly remembered = new Set<string>();
   private readonly memoryKey = randomBytes(32);
 
@@ -38,7 +42,7 @@ export class PasswordChecks {
     const memory = this.memoryOf(password, credential.storedKey);
     if (this.remembered.has(memory)) return 'right';
     const isRight = await this.inTurn(address, async () => {
-      // Another client with the same password may have had its turn meanwhile.
+      // Another client's check of the same password may have finished in the meantime.
       if (this.remembered.has(memory)) return true;
       const salted = await saltedPassword(mechanism, password, credential);
       const { storedKey } = await scramKeysOf(mechanism, salted);
@@ -55,7 +59,7 @@ export class PasswordChecks {
     return SCRAM_MECHANISMS.find((one) => this.users.sample(one) !== undefined) ?? first;
   }
 
-  /** A new password has another stored key, so the old one is forgotten. */
+  /** The cache key includes the stored key, so changing the password invalidates the entry. */
   private memoryOf(password: string, storedKey: Uint8Array): string {
     return createHmac('sha256', this.memoryKey).update(storedKey).update(password).digest('base64');
   }

@@ -1,4 +1,7 @@
-/** Salts passwords for SCRAM (RFC 5802): slowly, so that nobody can try many against what the cluster keeps. */
+/**
+ * Salts and hashes passwords for SCRAM (RFC 5802). This is deliberately slow, to make brute-forcing
+ * the stored credentials expensive.
+ */
 import { pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import {

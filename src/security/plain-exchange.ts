@@ -3,7 +3,7 @@ import type { LoginClaim } from '../model/authentication.ts';
 import { refused, textOf, wrongPassword, type MechanismExchange, type Step } from './exchange.ts';
 import type { PasswordChecks } from './password-checks.ts';
 
-/** Authorization id, name and password, with a zero between them. */
+/** The authorization id, name and password, separated by NUL. */
 const MESSAGE = /^([^\0]*)\0([^\0]+)\0([^\0]+)$/;
 
 export class PlainExchange implements MechanismExchange {

@@ -12,7 +12,7 @@ interface Begun {
   readonly isKnown: boolean;
   readonly header: string;
   readonly nonce: string;
-  /** The client's first message without its header, and the answer. */
+  /** The client's first message without its header, followed by the server's reply. */
   readonly messages: string;
 }
 
@@ -60,7 +60,7 @@ export class ScramExchange implements MechanismExchange {
     if (authorizationId !== undefined && unescaped(authorizationId) !== user) {
       throw refused('A user can only log in as itself; leave out the authorization id.');
     }
-    // Both are always made: nobody can measure which of them is used.
+    // Always compute both, so that timing does not reveal whether the user exists.
     const decoy = decoyOf(users, { user, mechanism });
     const known = users.find({ user, mechanism });
     const credential = known ?? decoy;
@@ -77,7 +77,7 @@ export class ScramExchange implements MechanismExchange {
     const { mechanism } = this;
     const { user, credential, isKnown, header, nonce, messages } = begun;
     const [, withoutProof, binding, givenNonce, proof] = FINAL.exec(text) ?? [];
-    // librdkafka writes its own nonce once more before that of the exchange, and Kafka accepts this.
+    // librdkafka repeats its own nonce before the combined nonce, and Kafka accepts this.
     const hasNonce = givenNonce?.endsWith(nonce) === true;
     const isForThis = hasNonce && binding === Buffer.from(header).toString('base64');
     if (withoutProof === undefined || !isForThis) {
@@ -91,7 +91,7 @@ export class ScramExchange implements MechanismExchange {
   }
 }
 
-/** Whether it shows that the client knows the password. */
+/** Whether the proof shows that the client knows the password. */
 function isProof(
   mechanism: ScramMechanism,
   { storedKey }: ScramCredential,
@@ -111,7 +111,7 @@ function hmac(mechanism: ScramMechanism, key: Uint8Array, data: string): Buffer 
   return createHmac(DIGESTS[mechanism], key).update(data).digest();
 }
 
-/** `=2C` is a comma, `=3D` an equals sign, and there is no other one. */
+/** `=2C` is a comma and `=3D` an equals sign. No other escape is valid. */
 function unescaped(name: string): string {
   if (/=(?!2C|3D)/.test(name)) throw refused('The user name is not written as SCRAM wants it.');
   return name.replaceAll('=2C', ',').replaceAll('=3D', '=');

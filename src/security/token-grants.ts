@@ -1,6 +1,7 @@
 /**
- * The claim `flotilla_grants` of a token: what it leaves of the rights of its user (model/grants.ts). A grant that is not
- * understood refuses the token, because it may be meant to take something away.
+ * Parses a token's `flotilla_grants` claim, which restricts its user's permissions
+ * (model/grants.ts). A token with an unrecognized grant is rejected, because the grant may be meant
+ * to restrict something.
  */
 import { ACL_OPERATIONS } from '../model/acl.ts';
 import { BrokerError } from '../model/errors.ts';

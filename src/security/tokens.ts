@@ -1,4 +1,4 @@
-/** Checks JSON Web Tokens (RFC 7519): who issued them, for whom, until when, and who has one. */
+/** Verifies JSON Web Tokens (RFC 7519): their issuer, audience, expiry and subject. */
 import { errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey } from 'jose';
 import type { BrokerConfig } from '../config/values.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -8,7 +8,7 @@ import { refused, type Identity } from './exchange.ts';
 import { GRANTS_CLAIM, readGrants } from './token-grants.ts';
 import { KeySet, type KeySetModules } from './key-set.ts';
 
-/** Checked before: what OAUTHBEARER needs is set. */
+/** Config validation has already ensured that the settings for OAUTHBEARER are present. */
 export type TokenConfig = Pick<
   BrokerConfig,
   | 'saslOauthbearerJwksEndpointUrl'
@@ -19,13 +19,13 @@ export type TokenConfig = Pick<
   | 'saslOauthbearerClockSkewSeconds'
 >;
 
-/** Signed with a private key. A set of public keys must never be taken for shared secrets. */
+/** Only asymmetric algorithms, so that a public key can never be used as a shared secret. */
 const ALGORITHMS = [
   ...['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'],
   ...['ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'],
 ];
 
-/** Reads the keys at once: an operator learns from the log that the address is wrong. */
+/** Loads the keys immediately, so that a wrong URL shows up in the log at startup. */
 export function openTokens(config: TokenConfig, modules: KeySetModules): CheckToken {
   const keys = new KeySet(
     {

@@ -1,6 +1,7 @@
 /**
- * Which certificates can stand for a broker. An authority also gives certificates to users and to other servers, and some
- * give every certificate the usages of both. So the one of a broker must name a host of the cluster, too.
+ * Decides which certificates identify a broker. A CA also issues certificates to users and other
+ * servers, and some CAs give every certificate both client and server usage. So a broker's
+ * certificate must also name a host of the cluster.
  */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -10,12 +11,12 @@ const FOR_CLIENTS = '1.3.6.1.5.5.7.3.2';
 /** `*.example.org` */
 const ANY_BELOW = '*.';
 
-/** The types of Node leave out that a certificate may have neither. */
+/** Node's types omit that a certificate may lack both fields. */
 type Described = Partial<Pick<X509Certificate, 'subject' | 'keyUsage'>>;
 
 /**
- * Gives a sentence if a certificate is not that of a broker, which is called and calls others. `names`: those of
- * `peer.ssl.names`, if it has any.
+ * Returns the reason if the certificate is not valid for a broker, which acts as both server and
+ * client. `names` is `peer.ssl.names`, if that is set.
  */
 export function examineBroker(
   certificate: X509Certificate,
@@ -39,7 +40,7 @@ export function isFor(certificate: X509Certificate, name: string): boolean {
   if (!name.startsWith(ANY_BELOW)) return certificate.checkHost(name) !== undefined;
   const end = name.slice(1).toLowerCase();
   const names = certificate.subjectAltName ?? '';
-  // Node puts what could be taken for several names between quotes.
+  // Node quotes a name that could be mistaken for several names.
   const hosts = names.includes('"') ? [] : names.split(', ');
   return hosts.some((host) => host.startsWith('DNS:') && host.toLowerCase().endsWith(end));
 }

@@ -1,4 +1,4 @@
-/** TLS for all listeners of a broker, as its settings have it. */
+/** Sets up TLS for all listeners of a broker from its settings. */
 import type { X509Certificate } from 'node:crypto';
 import { parseNameMapping } from '../config/principal-names.ts';
 import type { BrokerConfig } from '../config/values.ts';
@@ -14,7 +14,7 @@ import { TlsFiles } from './tls-files.ts';
 
 export interface BrokerTlsModules {
   readonly logger: Logger;
-  /** Tells of a client or broker that was turned away. Anyone may cause this again and again. */
+  /** Reports a rejected client or broker. Anyone can trigger this repeatedly. */
   readonly refused: (remote: string | undefined, reason: string) => void;
 }
 
@@ -45,7 +45,7 @@ export class BrokerTls {
     return new BrokerTls(config, files, modules);
   }
 
-  /** When the certificate ends, in ms since 1970. */
+  /** When the certificate expires, in ms since 1970. */
   get endsAtMs(): number {
     return this.files.endsAtMs;
   }
@@ -63,7 +63,7 @@ export class BrokerTls {
     });
   }
 
-  /** The network of the brokers, as `peer.ssl` wants it. */
+  /** The inter-broker network, configured according to `peer.ssl`. */
   forPeers(plain: TcpNetwork): Network {
     const { peerSsl, peerSslNames } = this.config;
     if (peerSsl === 'off') return plain;

@@ -1,6 +1,7 @@
 /**
- * The subject of a certificate as Kafka names its user, so that permissions and mapping rules can be taken over. Kafka leaves
- * it to Java (`X500Principal.getName`): RFC 2253, with the few attributes that it has names for, and the others as numbers.
+ * Formats a certificate's subject as Kafka does, so that existing ACLs and mapping rules can be
+ * reused. Kafka uses Java's `X500Principal.getName`, which follows RFC 2253: a few attributes have
+ * keywords, and the others appear as numeric OIDs.
  */
 import type { X509Certificate } from 'node:crypto';
 
@@ -19,7 +20,7 @@ const KEYWORDS: Readonly<Record<string, string>> = {
 const TEXTS: ReadonlySet<number> = new Set([12, 19, 20, 22, 27, 28, 30]);
 const VERSION_TAG = 0xa0;
 
-/** A value in DER: its tag, and the places of its content. */
+/** A DER value: its tag, its whole encoding and its content. */
 interface Item {
   readonly tag: number;
   readonly whole: Buffer;
@@ -30,7 +31,7 @@ export function kafkaNameOf({ raw }: Pick<X509Certificate, 'raw'>): string {
   const [certificate] = itemsOf(raw);
   const [contents] = itemsOf(certificate!.content);
   const fields = itemsOf(contents!.content).filter(({ tag }) => tag !== VERSION_TAG);
-  // Before it: serial number, algorithm, issuer, validity.
+  // The subject follows the serial number, algorithm, issuer and validity.
   const subject = fields[4]!;
   return itemsOf(subject.content)
     .toReversed()
@@ -72,7 +73,7 @@ function idOf(bytes: Buffer): string {
     numbers.push(number);
     number = 0;
   }
-  // The first one holds two.
+  // The first number encodes two components of the OID.
   const [both = 0, ...others] = numbers;
   const first = Math.min(2, Math.floor(both / 40));
   return [first, both - 40 * first, ...others].join('.');

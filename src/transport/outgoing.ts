@@ -1,9 +1,9 @@
 import { joinNeighbours } from '../base/join-neighbours.ts';
 
-/** Up to here, copying into one buffer is cheaper than a chunk of its own in the writev. */
+/** Up to this size, copying into one buffer is cheaper than a separate chunk in the writev. */
 const SMALL_CHUNK_BYTES = 4 * 1024;
 
-/** Joins bytes into fewer chunks: small ones are copied together, large ones stay where they are. */
+/** Reduces the number of chunks by concatenating small ones. Large ones are not copied. */
 export function coalesce(given: readonly Uint8Array[]): Uint8Array[] {
   const chunks = joinNeighbours(given);
   const result: Uint8Array[] = [];

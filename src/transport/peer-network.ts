@@ -1,9 +1,10 @@
 /**
- * Mutual TLS between brokers. Each shows a certificate of the trusted authorities. The one that connects checks that it names
- * the host it wanted, as every TLS client does. The one that is called does not know its caller's host, so it wants the
- * certificate of a broker (broker-certificate.ts).
+ * Mutual TLS between brokers. Each side presents a certificate from a trusted CA. The connecting
+ * broker checks that the certificate names the host that it dialed, like any TLS client. The
+ * accepting broker does not know its caller's host, so it requires a broker certificate instead
+ * (broker-certificate.ts).
  *
- * While a cluster changes over (`accept`), brokers try TLS first, and then without.
+ * While a cluster migrates to TLS (`accept`), brokers try TLS first and fall back to plaintext.
  */
 import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from 'node:tls';
@@ -16,14 +17,17 @@ import { faultOf, listenOn, SOCKET_OPTIONS, type TcpNetwork } from './tcp-networ
 import type { TlsFiles } from './tls-files.ts';
 
 export interface PeerNetworkModules {
-  /** Makes the connections without TLS, and frames for all. */
+  /** Creates plaintext connections, and provides the framing for all connections. */
   readonly plain: TcpNetwork;
   readonly tls: ServerTls;
   readonly files: TlsFiles;
   readonly logger: Logger;
-  /** `peer.ssl.names` says who a broker is, and `tls` has looked. */
+  /**
+   * True if `peer.ssl.names` identifies the brokers, in which case `tls` has already checked the
+   * name.
+   */
   readonly hasNames: boolean;
-  /** Anyone may cause this again and again. */
+  /** Reports a rejected caller. Anyone can trigger this repeatedly. */
   readonly refused: (remote: string | undefined, reason: string) => void;
 }
 
@@ -33,7 +37,7 @@ const TLS_HANDSHAKE = 0x16;
 export class PeerNetwork implements Network {
   private readonly mode: 'accept' | 'required';
   private readonly modules: PeerNetworkModules;
-  /** Why there was no TLS at the last attempt, by address. */
+  /** Why the last TLS attempt failed, by address. */
   private readonly withoutTls = new Map<string, string>();
 
   constructor(mode: 'accept' | 'required', modules: PeerNetworkModules) {
@@ -63,7 +67,7 @@ export class PeerNetwork implements Network {
     } catch (error) {
       const { kind, message } = error as NetworkFault;
       if (this.mode === 'required' || kind !== 'not-secured') throw error;
-      // Each client that is passed on needs a connection, too.
+      // Warn only once per reason, because each relayed client also opens a connection.
       if (this.withoutTls.get(at) !== message) {
         this.modules.logger.warn('peer-without-tls', { peer: at, reason: message });
       }
@@ -72,7 +76,9 @@ export class PeerNetwork implements Network {
     }
   }
 
-  /** Undefined if the names are known already, or if a caller needs no certificate. */
+  /**
+   * Returns undefined if the names have already been checked, or if callers need no certificate.
+   */
   private hostsOf(socket: TLSSocket): Connection['isFor'] {
     const { hasNames } = this.modules;
     const certificate = socket.getPeerX509Certificate();
@@ -80,7 +86,10 @@ export class PeerNetwork implements Network {
     return (host) => isFor(certificate, host);
   }
 
-  /** Tells TLS from plain greetings by the first byte: 22 for TLS, 0 for the length of a greeting. */
+  /**
+   * Distinguishes TLS from a plaintext handshake by the first byte, which is 22 for TLS and 0 for a
+   * frame's length prefix.
+   */
   private sort(socket: Socket, tlsServer: Server, acceptPlain: () => void): void {
     const hangUp = (): void => void socket.destroy();
     socket.on('error', hangUp);
@@ -139,12 +148,15 @@ export class PeerNetwork implements Network {
   }
 }
 
-/** `reached`: the other side has answered. `known`: its certificate is good, and it looks at ours. */
+/**
+ * `reached` means that the TCP connection is open. `known` means that the peer's certificate is
+ * valid and the peer is checking ours.
+ */
 type Progress = 'calling' | 'reached' | 'known';
 
 /**
- * With TLS 1.3, the handshake ends for the caller before the other side has looked at its certificate. The ticket for a
- * next session comes only after that.
+ * With TLS 1.3, the client's handshake completes before the server has checked the client
+ * certificate. The session ticket arrives only after that check.
  */
 function onAccepted(socket: TLSSocket, accepted: () => void): void {
   let isOpen = false;
@@ -152,7 +164,8 @@ function onAccepted(socket: TLSSocket, accepted: () => void): void {
   const look = (): void => {
     if (!isOpen || !(hasTicket || socket.getProtocol() === 'TLSv1.2')) return;
     socket.removeAllListeners('session');
-    // In a turn of its own: what is written while the ticket is read gets lost.
+    // Wait for the next turn of the event loop, because data written while the ticket is being read
+    // is lost.
     setImmediate(() => {
       if (!socket.destroyed) accepted();
     });

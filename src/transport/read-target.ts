@@ -1,17 +1,18 @@
 /**
- * Sockets that read to where their reader says. By itself Node gives every read 64 KiB of its own, which a frame of
- * 1 MB then has to be joined from: receiving that way took 1.0 ms of CPU per MB, this way 0.45, and the garbage
- * collector, which counts those buffers, has less to do.
+ * Lets a socket read directly into a buffer that its reader provides. By default Node allocates 64
+ * KiB for every read, and a 1 MB frame then has to be concatenated from them. That took 1.0 ms of
+ * CPU per MB, compared with 0.45 ms here. It also leaves less work for the garbage collector, which
+ * accounts for those buffers.
  */
 import { plainBytes } from '../base/plain-bytes.ts';
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 
 export interface Reader {
-  /** Where the next bytes are to lie; undefined: anywhere. */
+  /** The buffer for the next bytes, or undefined if any buffer will do. */
   room(): Uint8Array | undefined;
-  /** `count` bytes were read into the place from `room`. */
+  /** Called when `count` bytes were read into the buffer from `room`. */
   filled(count: number): void;
-  /** The bytes were read to another place. The receiver may keep the piece. */
+  /** Called when bytes were read into another buffer. The receiver may keep the piece. */
   received(piece: Uint8Array): void;
 }
 
@@ -19,7 +20,7 @@ export interface Reader {
 const ANYWHERE = Buffer.allocUnsafeSlow(64 * 1024);
 
 export class ReadTarget {
-  /** The socket option that reads into this target. Pass it when the socket is made. */
+  /** The socket option that reads into this target. Pass it when creating the socket. */
   readonly onread: OnReadOpts = {
     buffer: () => this.reader?.room() ?? ANYWHERE,
     callback: (count, buffer) => this.read(count, buffer),
@@ -47,14 +48,15 @@ interface WithHandleOption {
   readonly onread: OnReadOpts;
 }
 
-/** The handle of a socket has no public name; it has had this one since Node 0.10. */
+/** A socket's handle has no public property. This private one has existed since Node 0.10. */
 interface WithHandle {
   _handle?: object | null;
 }
 
 /**
- * Replaces a socket that a server has just accepted by one that reads into `target`, because only a new socket can be
- * told where to read to. The accepted socket must be paused and not in use. Undefined if Node does not allow this.
+ * Replaces a newly accepted socket with one that reads into `target`, because `onread` can only be
+ * set when a socket is created. The accepted socket must be paused and unused. Returns undefined if
+ * Node does not allow this.
  */
 export function readingTo(target: ReadTarget, accepted: Socket): Socket | undefined {
   const old = accepted as WithHandle;
@@ -66,7 +68,7 @@ export function readingTo(target: ReadTarget, accepted: Socket): Socket | undefi
   if ((socket as WithHandle)._handle !== handle) return undefined;
   old._handle = null;
   socket.pause();
-  // The server counts the sockets that it made.
+  // The server counts its own sockets, so the original must be closed too.
   socket.once('close', () => accepted.destroy());
   return socket;
 }

@@ -1,6 +1,6 @@
 /**
- * TLS for the servers of a broker, whatever they serve: with the present certificate, and with the names that clients show
- * in theirs.
+ * TLS for any server of a broker. It keeps the server on the current certificate, and maps client
+ * certificates to user names.
  */
 import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
@@ -12,23 +12,26 @@ import type { TlsFiles } from './tls-files.ts';
 export interface ServerTlsOptions {
   readonly caller: Caller;
   readonly clientAuth: 'none' | 'requested' | 'required';
-  /** The user for a distinguished name, such as `CN=alice,O=Example`. Undefined: none, and the client is refused. */
+  /**
+   * Maps a distinguished name, such as `CN=alice,O=Example`, to a user. If it returns undefined,
+   * the client is rejected.
+   */
   readonly userOf?: (distinguishedName: string) => string | undefined;
-  /** Undefined: as OpenSSL writes the subject. */
+  /** Formats the subject. Defaults to OpenSSL's format. */
   readonly nameOf?: (certificate: X509Certificate) => string;
-  /** Further conditions. Gives a sentence if the certificate does not meet them. */
+  /** An additional check. Returns the reason if the certificate fails it. */
   readonly examine?: (certificate: X509Certificate) => string | undefined;
-  /** The time for the handshake. Default: 10 s. */
+  /** The handshake timeout. Default: 10 s. */
   readonly handshakeMsMax?: number;
-  /** Anyone may cause this again and again. */
+  /** Reports a rejected caller. Anyone can trigger this repeatedly. */
   readonly refused: (remote: string | undefined, reason: string) => void;
 }
 
 const HANDSHAKE_MS_MAX = 10_000;
-/** A name goes into the metadata and from broker to broker. */
+/** Limited because user names are stored in the metadata and sent between brokers. */
 const USER_CHARACTERS_MAX = 1000;
 
-/** What Node does not tell of: the socket below. */
+/** Adds Node's undocumented reference to the underlying socket. */
 type Wrapped = TLSSocket & { readonly _parent?: Socket };
 
 export class ServerTls {
@@ -41,7 +44,7 @@ export class ServerTls {
     this.policy = policy;
   }
 
-  /** The options to make the server with. */
+  /** The options for creating the server. */
   get options(): TlsOptions {
     const { clientAuth, handshakeMsMax = HANDSHAKE_MS_MAX } = this.policy;
     return {
@@ -49,12 +52,16 @@ export class ServerTls {
       minVersion: 'TLSv1.2',
       handshakeTimeout: handshakeMsMax,
       requestCert: clientAuth !== 'none',
-      // Tells the client that a certificate is missing. With `requested`, `refusalOf` decides.
+      // With `required`, the TLS layer tells the client that a certificate is missing. With
+      // `requested`, `refusalOf` decides.
       rejectUnauthorized: clientAuth === 'required',
     };
   }
 
-  /** Guards a server. Call it before the server accepts connections. */
+  /**
+   * Installs the certificate checks and renewal on a server. Call it before the server accepts
+   * connections.
+   */
   guard(server: Server): void {
     keepPlace(server);
     server.once(
@@ -62,13 +69,13 @@ export class ServerTls {
       this.files.onRenewed(() => server.setSecureContext(this.options)),
     );
     server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-      // Node only tells of it, and leaves the connection open for ever.
+      // Node only reports the timeout, and would leave the connection open forever.
       if (error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
       const code = String(socket.authorizationError ?? error.code);
       const reason = handshakeFault(code, this.policy.caller);
       if (reason !== undefined) this.policy.refused(remoteOf(socket), reason);
     });
-    // Before the server's own listener, which begins to read.
+    // Must run before the server's own listener, which starts reading.
     server.prependListener('secureConnection', (socket) => {
       const refusal = this.refusalOf(socket);
       if (refusal === undefined) return;
@@ -77,7 +84,10 @@ export class ServerTls {
     });
   }
 
-  /** The user that the client's certificate names. `ANONYMOUS`: it was asked for one, and has shown none. */
+  /**
+   * The user that the client's certificate names, or `ANONYMOUS` if a certificate was requested and
+   * none was presented.
+   */
   userOf(socket: Socket): string | undefined {
     return this.users.get(socket);
   }
@@ -88,7 +98,7 @@ export class ServerTls {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) {
       if (clientAuth === 'required') return `A ${caller} showed no certificate.`;
-      // Or whoever leaves out the certificate could do more than with it.
+      // Otherwise a client could gain permissions by omitting its certificate.
       if (userOf !== undefined) this.users.set(socket, ANONYMOUS);
       return undefined;
     }
@@ -112,8 +122,9 @@ export class ServerTls {
 }
 
 /**
- * Whoever connects and does not begin with TLS has a place until its time is up. When all are taken, the one that has waited
- * longest goes, so a crowd of them keeps nobody out.
+ * A connection that does not complete its handshake occupies a slot until it times out. When all
+ * slots are taken, the oldest such connection is closed, so a flood of them cannot lock out other
+ * clients.
  */
 function keepPlace(server: Server): void {
   const connected = new Set<Socket>();
@@ -136,7 +147,10 @@ function keepPlace(server: Server): void {
   });
 }
 
-/** Mostly as Kafka has it (kafka-name.ts): `CN=alice,O=Example`. Node gives one part a line, the most general first. */
+/**
+ * Mostly the same as Kafka's format (kafka-name.ts): `CN=alice,O=Example`. Node returns one
+ * component per line, the most general first.
+ */
 function distinguishedName({ subject }: X509Certificate): string {
   return (subject ?? '')
     .split('\n')

@@ -14,7 +14,7 @@ import {
 import { coalesce } from './outgoing.ts';
 import type { ReadTarget } from './read-target.ts';
 
-/** What the other side has shown with a certificate. */
+/** What the peer's certificate has proved. */
 export type ShownByCertificate = Pick<Connection, 'certifiedName' | 'isFor'>;
 
 export interface TcpConnectionOptions extends ShownByCertificate {
@@ -24,11 +24,14 @@ export interface TcpConnectionOptions extends ShownByCertificate {
   readonly sentFrameBytesMax?: number;
   /** The time within which a frame must be complete or make progress. Default: no limit. */
   readonly frameMsMax?: number;
-  /** Beside `frameMsMax`: what the large frames of several connections share. */
+  /**
+   * Memory that the large frames of several connections share. Only used together with
+   * `frameMsMax`.
+   */
   readonly frameRoom?: FrameRoom;
-  /** `send` says stop from here on ... */
+  /** At or above this many buffered bytes, `send` returns false. */
   readonly highMarkBytes: number;
-  /** ... and `drained` is called at this. */
+  /** `drained` is called when the buffer has fallen to this size. */
   readonly lowMarkBytes: number;
 }
 
@@ -36,8 +39,9 @@ export interface TcpConnectionOptions extends ShownByCertificate {
 const LINGER_MS = 1000;
 
 /**
- * Frames over a socket. What is sent during one turn of the event loop leaves in one writev at its end. The socket
- * is paused until `handle`, so nothing is lost or early.
+ * Sends and receives frames over a socket. Everything sent during one turn of the event loop leaves
+ * in one writev at its end. The socket is paused until `handle` is called, so no frame is lost or
+ * delivered early.
  */
 export class TcpConnection implements Connection {
   readonly remote: Address;
@@ -48,9 +52,9 @@ export class TcpConnection implements Connection {
   private wantsDrained = false;
   private isPaused = false;
   private isDelivering = false;
-  /** False while large frames of others have taken all room. */
+  /** False while large frames on other connections use all of the shared frame memory. */
   private hasRoom = true;
-  /** Why it is closed; undefined while it is open. */
+  /** Why the connection was closed, or undefined while it is open. */
   private closeReason: string | undefined;
   private errorReason: string | undefined;
 
@@ -59,12 +63,12 @@ export class TcpConnection implements Connection {
   private readonly assembler: FrameAssembler;
   private readonly watch: FrameWatch | undefined;
 
-  /** `reads`: what the socket was made with, if anything. */
+  /** `reads` is the read target that the socket was created with, if any. */
   constructor(socket: Socket, options: TcpConnectionOptions, reads?: ReadTarget) {
     this.socket = socket;
     this.options = options;
     this.assembler = new FrameAssembler(options.frameBytesMax, (bytes) =>
-      // Zeroing what is overwritten at once would be wasted.
+      // The buffer is overwritten immediately, so it need not be zeroed.
       plainBytes(Buffer.allocUnsafeSlow(bytes)),
     );
     this.watch = this.watchFrames(options);
@@ -140,24 +144,27 @@ export class TcpConnection implements Connection {
   resume(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    // Not in the caller's turn: a frame that arrives inside of `resume` would surprise it.
+    // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
     queueMicrotask(() => {
       this.deliver();
       this.readOn();
     });
   }
 
-  /** Bytes that were sent before still go out, if the peer takes them soon. */
+  /** Bytes that were already sent are still delivered if the peer reads them soon. */
   close(reason: string): void {
     if (this.closeReason !== undefined) return;
     this.flush();
     this.socket.end();
-    // The socket must be read to its end to see that the peer closes too; the bytes are dropped.
+    // The socket must be read to its end to see the peer's close. The bytes are discarded.
     this.socket.resume();
     this.ended(reason);
   }
 
-  /** The connection is closed if the sender ignores the `false` from `send` until this much waits. */
+  /**
+   * The connection is closed if the sender ignores the `false` from `send` until this many bytes
+   * are buffered.
+   */
   private get bufferedBytesMax(): number {
     return this.options.highMarkBytes + 2 * this.sentFrameBytesMax;
   }
@@ -272,7 +279,7 @@ export class TcpConnection implements Connection {
     this.watch?.ended();
     this.unsent = [];
     this.unsentBytes = 0;
-    // Always from a turn of its own: `send` may be what found the connection unusable.
+    // Always notify asynchronously, because this may be called from inside `send`.
     queueMicrotask(() => this.handlers?.closed(reason));
     if (this.socket.destroyed) return;
     const linger = setTimeout(() => this.socket.destroy(), LINGER_MS);

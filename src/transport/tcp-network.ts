@@ -28,7 +28,7 @@ export interface TcpNetworkOptions extends TcpConnectionOptions {
   /** The limit for one listener. Further connections are closed at once. */
   readonly connectionsMax: number;
   readonly logger?: Logger;
-  /** TLS for connections to this side. Undefined: plain TCP. */
+  /** TLS for incoming connections. Undefined means plain TCP. */
   readonly tls?: ServerTls;
 }
 
@@ -42,7 +42,7 @@ const DEFAULTS: TcpNetworkOptions = {
 
 export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 
-/** Frames with a uint32 length before them, over TCP or, for clients, over TLS. */
+/** Frames with a uint32 length prefix, over TCP or, for clients, over TLS. */
 export class TcpNetwork implements Network {
   readonly options: TcpNetworkOptions;
 
@@ -69,7 +69,7 @@ export class TcpNetwork implements Network {
     return server;
   }
 
-  /** Makes a connection of a socket that another server has accepted. */
+  /** Wraps a socket that another server has accepted. */
   connectionOn(socket: Socket, shown: ShownByCertificate = {}): Connection {
     return new TcpConnection(socket, { ...this.options, ...shown });
   }
@@ -117,7 +117,7 @@ export async function listenOn(
     logger?.warn('connection-limit-reached', { remote: dropped?.remoteAddress });
   });
   await started(server, address);
-  // For instance no file descriptor left for the next connection: those that are there go on.
+  // For example, the process is out of file descriptors. Existing connections are unaffected.
   server.on('error', (error) => logger?.warn('accept-failed', { reason: error.message }));
   const { address: host, port } = server.address() as AddressInfo;
   return { address: { host, port }, close: () => stopped(server) };

@@ -1,6 +1,7 @@
 /**
- * The PEM files of a broker. They are looked at again and again, because whoever renews certificates writes files and tells
- * nobody. New ones are used once they fit together and have stopped changing; until then the old ones stay.
+ * A broker's PEM files. They are polled, because certificate renewal tools write the files without
+ * notifying anyone. New files are used once they match each other and have stopped changing. Until
+ * then, the old ones remain in use.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -11,7 +12,7 @@ import type { Logger } from '../platform/logger.ts';
 export interface TlsPaths {
   readonly certificate: string;
   readonly key: string;
-  /** The authorities whose certificates are trusted. Undefined: no certificate is asked for. */
+  /** The trusted CAs. If undefined, no client certificate is requested. */
   readonly ca: string | undefined;
 }
 
@@ -22,34 +23,40 @@ export interface TlsMaterial {
   readonly ca?: string;
 }
 
-/** One sentence that names the file. */
+/** The message is one sentence that names the file. */
 export class TlsFilesFault extends Error {
   override readonly name = 'TlsFilesFault';
 }
 
 export interface TlsFilesModules {
   readonly logger: Logger;
-  /** Further conditions. Gives a sentence if the certificate does not meet them. */
+  /** An additional check. Returns the reason if the certificate fails it. */
   readonly examine?: ((certificate: X509Certificate) => string | undefined) | undefined;
-  /** Whether those who trust the same authorities must accept the certificate. */
+  /** Whether the certificate must be accepted by peers that trust the same CAs. */
   readonly isForPeers?: boolean;
 }
 
 const LOOK_MS = 2000;
 const SOON_MS = 14 * 24 * 3600 * 1000;
-/** Certificates that live for hours are renewed late. */
+/**
+ * Warn only within this fraction of the lifetime, because short-lived certificates are renewed
+ * shortly before they expire.
+ */
 const SOON_PART = 0.2;
 const AGAIN_MS = 24 * 3600 * 1000;
 
 export class TlsFiles {
-  /** In use. */
+  /** The material that is currently in use. */
   material: TlsMaterial;
   private readonly paths: TlsPaths;
   private readonly modules: TlsFilesModules;
   private readonly renewed = new Set<() => void>();
-  /** What the last look found. */
+  /** The result of the last poll: the file contents or an error message. */
   private seen: TlsMaterial | string;
-  /** One that comes early is looked at again when it is valid. */
+  /**
+   * The last rejected files. A certificate that was not valid yet is checked again once it becomes
+   * valid.
+   */
   private refused: { readonly found: TlsMaterial | string; readonly wasValid: boolean } | undefined;
   private told = { event: '', atMs: 0 };
   private timer: NodeJS.Timeout | undefined;
@@ -75,12 +82,12 @@ export class TlsFiles {
     return files;
   }
 
-  /** When the certificate ends, in ms since 1970. */
+  /** When the certificate expires, in ms since 1970. */
   get endsAtMs(): number {
     return Date.parse(leafOf(this.material).validTo);
   }
 
-  /** Gives a function that ends it. */
+  /** Returns a function that unsubscribes. */
   onRenewed(listener: () => void): () => void {
     this.renewed.add(listener);
     return () => this.renewed.delete(listener);
@@ -104,7 +111,7 @@ export class TlsFiles {
     this.tellOfEnd();
     const isSettled = isSame(found, this.seen);
     this.seen = found;
-    // Files are written one after the other, and not at once.
+    // Wait until two polls agree, because the files are not replaced atomically.
     if (!isSettled || isSame(found, this.material)) return;
     const wasValid = isValidNow(found);
     const { refused } = this;
@@ -233,7 +240,7 @@ function check(
   }
 }
 
-/** `between`: the authorities that came with the certificate. */
+/** `between` holds the intermediate CAs that came with the certificate. */
 function comesFrom(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
@@ -274,12 +281,12 @@ function certificatesIn(path: string, text: string): X509Certificate[] {
       return blocks.map((block) => new X509Certificate(block));
     }
   } catch {
-    // Said below.
+    // The error is thrown below.
   }
   throw new TlsFilesFault(`${path} does not contain whole certificates in PEM.`);
 }
 
-/** False, too, for what is no certificate. */
+/** Also false if it is not a certificate. */
 function isValidNow(found: TlsMaterial | string): boolean {
   if (typeof found === 'string') return false;
   try {

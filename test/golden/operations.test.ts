@@ -1,6 +1,7 @@
-// Goal: brokers and clients of two versions understand each other's questions to the cluster. Method: every operation with many
-// fields set and with few. The bytes that it asks with, those that it is answered with, and what the client makes of them, are
-// compared with test/golden/operations/*.txt. UPDATE_GOLDEN=1 rewrites the files; commit only a difference that old brokers read.
+// Goal: brokers and clients of different versions understand each other's admin operations. Method:
+// every operation, with many fields set and with few. The request bytes, the response bytes and the
+// client's decoded result are compared with test/golden/operations/*.txt. UPDATE_GOLDEN=1 rewrites
+// the files; commit only changes that old brokers can read.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
@@ -581,7 +582,7 @@ function hex(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('hex') || 'nothing';
 }
 
-describe('the bytes of', () => {
+describe('the wire format of', () => {
   it.each(Object.entries(CLIENTS))('%s', async (name, cases) => {
     const played = [
       ...(await Promise.all(cases.map(playClient))),
@@ -594,7 +595,7 @@ describe('the bytes of', () => {
   });
 });
 
-describe('a broker reads and writes the same bytes in', () => {
+describe('a broker decodes and re-encodes the same bytes for', () => {
   it.each(Object.values<Operation>(operations))('$name', ({ name, request, answer }) => {
     const text = readFileSync(new URL(`operations/${name}.txt`, import.meta.url), 'utf8');
     for (const [, asked, answered] of text.matchAll(/^asked (.*)\nanswered (.*)$/gm)) {

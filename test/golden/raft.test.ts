@@ -9,7 +9,7 @@ const directory = new URL('raft/', import.meta.url);
 const files = readdirSync(directory).filter((name) => name.endsWith('.txt'));
 
 describe('golden traces of the Raft core', () => {
-  it('there are some', () => {
+  it('at least one trace exists', () => {
     expect(files.length).toBeGreaterThanOrEqual(15);
   });
 

@@ -13,12 +13,12 @@ import {
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABA';
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
 
-test('the keys of the internal topic', () => {
+test('the keys of the internal topic keep their byte format', () => {
   expect(Buffer.from(pendingKey(TOPIC_ID, 'a')).toString()).toBe(`p:${TOPIC_ID}:a`);
   expect(Buffer.from(claimKey(TOPIC_ID, 12)).toString()).toBe(`c:${TOPIC_ID}:12`);
 });
 
-test('a pending record', () => {
+test('a pending record keeps its byte format', () => {
   const bytes = bytesOf('08e807 1002 1a0174 2203722f30 2a0f 0a0161 1002 1a00 220107 2a030a0168');
   const fields = { dueMs: 1000, topic: 't', token: 'r/0' };
   const headers = [{ key: 'h', value: null }];
@@ -28,7 +28,7 @@ test('a pending record', () => {
   expect(messageOf(decodeStored(bytes))).toEqual(message);
 });
 
-test('a claim', () => {
+test('a claim keeps its byte format', () => {
   const bytes = bytesOf('0a0174 1002 1809 2202abcd');
   const claim = { topic: 't', partition: 2, fromOffset: 9, batch: bytesOf('abcd') };
   expect(new Uint8Array(encodeClaim(claim))).toEqual(bytes);

@@ -1,5 +1,5 @@
-// Goal: imports go down, or stay inside of their folder. Method: every relative import of every file
-// under src/ against the table in src/layers.json.
+// Goal: imports go to a lower layer or stay within their folder. Method: every relative import of
+// every file under src/ is checked against src/layers.json.
 import { readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -78,20 +78,20 @@ function circles(all: readonly Import[]): string[][] {
   return found;
 }
 
-describe('the layers', () => {
-  it('were read: an empty check would prove nothing', () => {
+describe('the layer check', () => {
+  it('finds imports, so it cannot pass vacuously', () => {
     expect(files.length).toBeGreaterThanOrEqual(30);
     expect(imports.length).toBeGreaterThanOrEqual(60);
   });
 
-  it('name every folder of src/, and every folder that they name could exist', () => {
+  it('lists every folder of src/ exactly once', () => {
     const present = readdirSync(`${ROOT}src`).filter((name) => name !== 'layers.json');
     const named = [...Object.keys(table.layers), ...Object.keys(table.side)];
     expect(present.filter((name) => !named.includes(name))).toEqual([]);
     expect(new Set(named).size).toBe(named.length);
   });
 
-  it('hold for every import', () => {
+  it('passes for every import', () => {
     const faults = imports.flatMap((one) => {
       const why = fault(one, table);
       return why === undefined ? [] : [`${one.from} imports ${one.to}: ${why}`];
@@ -114,21 +114,21 @@ describe('the layers', () => {
     ['src/sim/a.ts', 'src/client/b.ts', undefined],
     ['src/sim/a.ts', 'src/broker/b.ts', undefined],
     ['src/raft/a.ts', 'src/raft/b.ts', undefined],
-  ])('would judge %s importing %s: %s', (from, to, verdict) => {
+  ])('gives the right result when %s imports %s: %s', (from, to, verdict) => {
     expect(fault({ from, to }, table)).toBe(verdict);
   });
 
-  it('have no files that import each other in a loop, types included', () => {
+  it('finds no import cycles, including type imports', () => {
     expect(circles(imports)).toEqual([]);
   });
 
-  it('would find a loop', () => {
+  it('detects an import cycle', () => {
     const links = ['a b', 'b c', 'c d', 'd b', 'd e', 'e f', 'a f'];
     const asImports = links.map((link) => link.split(' ')).map(([from, to]) => ({ from, to }));
     expect(circles(asImports as Import[])).toEqual([['b', 'c', 'd']]);
   });
 
-  it('see every way to import', () => {
+  it('recognizes every import syntax', () => {
     const text = `
       import { a } from './a.ts';
       import type { B } from '../raft/b.ts';

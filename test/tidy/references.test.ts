@@ -1,5 +1,6 @@
-// Goal: no link and no citation leads to something that is not there. Method: the links of every page against the files
-// and headings of this repository; the documents and sources that text and comments name, likewise.
+// Goal: no link or file reference is broken. Method: the links of every page are checked against
+// the files and headings of this repository, as are the documents and source files that text and
+// comments mention.
 import { existsSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -107,7 +108,7 @@ function deadSources({ path, text }: SourceFile): string[] {
 }
 
 describe('references', () => {
-  it('were read: an empty check would prove nothing', () => {
+  it('are found, so the check cannot pass vacuously', () => {
     expect(pages.length).toBeGreaterThan(10);
     expect(pages.flatMap(({ text }) => linksOf(text)).length).toBeGreaterThan(50);
     expect(code.length).toBeGreaterThan(500);
@@ -117,16 +118,16 @@ describe('references', () => {
     expect(pages.flatMap((page) => deadLinks(page, pages))).toEqual([]);
   });
 
-  it('to documents lead to one in this repository', () => {
+  it('to documents point to existing files', () => {
     expect([...pages, ...code].flatMap(deadCitations)).toEqual([]);
   });
 
-  it('to sources lead to one in this repository', () => {
+  it('to source files point to existing files', () => {
     expect(pages.flatMap(deadPaths)).toEqual([]);
     expect(code.flatMap(deadSources)).toEqual([]);
   });
 
-  it('that are dead are seen', () => {
+  it('that are broken are detected', () => {
     const text = '# A b\n[1](gone.md) [2](#a-b) [3](#gone) GONE.md `raft/gone.ts` `raft/raft.ts`';
     const image = { path: 'docs/raft.md', text: '<img alt="A" src="gone.png">' };
     expect(deadLinks(image, [image])).toEqual(['docs/raft.md: gone.png']);

@@ -1,4 +1,5 @@
-// Goal: what the compiler and the linter do not see, and reviewers forget. Method: the text of every source file.
+// Goal: enforce conventions that the compiler and the linter do not check and reviewers forget.
+// Method: scan the text of every source file.
 import { describe, expect, it } from 'vitest';
 import { readJson, sourceFiles, topFolder, withoutComments } from './sources.ts';
 
@@ -22,7 +23,10 @@ const PURE = [
   'transaction',
   'share',
 ];
-/** With all that they import: the sessions of the doors and the core of the client. The rest of their folders is not pure. */
+/**
+ * The gateway sessions and the core of the client, including everything that they import. The rest
+ * of their folders is not pure.
+ */
 const PURE_FILES = ['client/kafka.ts', 'gateway/kafka', 'gateway/ws/session.ts'];
 /** What of a pure folder is a program: it reads files and starts processes. */
 const PROGRAMS = /^src\/sim\/(?:main\.ts|command\/)/;
@@ -40,22 +44,22 @@ function hits(files: typeof all, pattern: RegExp, strip = withoutComments): stri
 }
 
 describe('the sources', () => {
-  it('were read: an empty check would prove nothing', () => {
+  it('are found, so the check cannot pass vacuously', () => {
     expect(source.length).toBeGreaterThanOrEqual(30);
     expect(all.length).toBeGreaterThan(source.length);
   });
 
-  it('export by name only', () => {
+  it('use only named exports', () => {
     const configured = all.filter(({ path }) => !path.endsWith('.config.ts'));
     expect(hits(configured, /\bexport default\b/)).toEqual([]);
   });
 
-  it('leave nothing for later', () => {
+  it('contain no markers for unfinished work', () => {
     const others = all.filter(({ path }) => path !== 'test/tidy/source.test.ts');
     expect(hits(others, /\b(?:TODO|FIXME|XXX)\b/, (text) => text)).toEqual([]);
   });
 
-  it('have kebab-case names, and none that says nothing', () => {
+  it('have kebab-case file names, and no generic ones', () => {
     const names = source.map(({ path }) => path.split('/').at(-1)!);
     expect(names.filter((name) => !/^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.d)?\.tsx?$/.test(name))).toEqual(
       [],
@@ -89,13 +93,13 @@ describe('the pure folders', () => {
     expect(folders.sort()).toEqual([...PURE, ...PURE_FILES].sort());
   });
 
-  it('are all below the doors', () => {
+  it('are all in layers below the gateways', () => {
     const { layers } = readJson('src/layers.json') as { layers: Record<string, number> };
     const below = Object.keys(layers).filter((folder) => layers[folder]! <= 6);
     expect(below.filter((folder) => !PURE.includes(folder))).toEqual([]);
   });
 
-  it('take time, chance and bytes from nowhere but their arguments', () => {
+  it('get time, randomness and bytes only from their arguments', () => {
     const pure = source.filter(
       ({ path }) => PURE.includes(topFolder(path)) && !PROGRAMS.test(path),
     );

@@ -1,4 +1,7 @@
-/** Keeps plain HTTP connections to the limits of an address. WebSockets have limits of their own (ws/gateway.ts). */
+/**
+ * Applies the per-address limits to plain HTTP connections. WebSockets are limited separately
+ * (ws/gateway.ts).
+ */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { AddressLimits } from '../address-limits.ts';
@@ -14,10 +17,13 @@ export class AddressBounds {
     this.refusals = refusals;
   }
 
-  /** With TLS, those count that have begun it: the others have little time. */
+  /**
+   * With TLS, a connection counts only after its handshake. Until then, a short timeout limits it.
+   */
   guard(server: Server, isEncrypted: boolean): void {
     server.on(isEncrypted ? 'secureConnection' : 'connection', (socket: Socket) => {
-      // It is here again, with a request whose offer of an upgrade was ignored.
+      // The socket is emitted a second time after its upgrade offer was ignored
+      // (other-upgrades.ts).
       if (this.counted.has(socket)) return;
       const remote = socket.remoteAddress ?? '';
       const reason = this.limits.refusalOf(remote);

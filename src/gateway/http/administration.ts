@@ -1,4 +1,6 @@
-/** The paths for whoever administers the cluster: who may do what, and the settings and the disk of a broker. */
+/**
+ * The administrative routes: permissions, users and quotas, and a broker's settings and disk usage.
+ */
 import {
   brokerDisk,
   brokerSettings,
@@ -47,7 +49,10 @@ function forBroker(
   };
 }
 
-/** What the client may do, so that a page can leave out the rest. Each request is checked all the same. */
+/**
+ * The operations that the client may perform, so that a page can hide the others. Each request is
+ * still authorized.
+ */
 export function allowedOn(
   access: Access,
   resource: Exclude<Resource, { kind: 'any-topic' }>,
@@ -59,7 +64,7 @@ export function allowedOn(
 function rightsOf(access: Access): object {
   return {
     cluster: allowedOn(access, { kind: 'cluster' }),
-    /** Of some name. */
+    /** True if the client may create a topic with at least one name. */
     createsTopics:
       access.allows('create', { kind: 'cluster' }) ||
       access.allows('create', { kind: 'any-topic' }),

@@ -1,4 +1,4 @@
-/** What HTTP answers with. */
+/** Helpers that build HTTP responses. */
 import type { BrokerError, ErrorName } from '../../model/errors.ts';
 
 export interface HttpAnswer {
@@ -23,7 +23,7 @@ const STATUS_OF: Partial<Record<ErrorName, number>> = {
   REQUEST_TIMED_OUT: 504,
 };
 
-/** Undefined is shown as null, so that every field is always there. */
+/** Serializes undefined as null, so that every field is always present. */
 export function jsonText(value: object): string {
   return JSON.stringify(value, (_key, field: unknown) => field ?? null);
 }

@@ -1,9 +1,12 @@
-/** Answers what is no HTTP as Node does by itself, and tells the log of clients that come with TLS to a listener without. */
+/**
+ * Responds to malformed HTTP as Node does by default, and logs clients that send a TLS handshake to
+ * a plaintext listener.
+ */
 import type { Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { RefusalLog } from '../refusal-log.ts';
 
-/** What Node's parser says of it. */
+/** An error from Node's HTTP parser. */
 interface BadRequest extends Error {
   readonly code?: string;
   readonly rawPacket?: Uint8Array;
@@ -26,7 +29,7 @@ export function answerBadRequests(server: Server, refusals: RefusalLog): void {
         next: 'use http or ws there, or give the listener SSL in listener.security.protocol.map',
       });
     }
-    // In the midst of another answer it would be taken for a part of that.
+    // If another response has already started, the client would read this one as part of it.
     if (socket.writable && socket._httpMessage?.headersSent !== true) {
       socket.write(`HTTP/1.1 ${STATUS[code] ?? '400 Bad Request'}\r\nConnection: close\r\n\r\n`);
     }

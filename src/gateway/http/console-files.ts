@@ -1,6 +1,7 @@
 /**
- * The files of the console, as `npm run build` leaves them in dist/console. They are read when the first page asks, and
- * then stay in memory, packed. A broker without them has its plain front page.
+ * Loads the console's files, which `npm run build` writes to dist/console. They are read on the
+ * first page request, and then cached in memory together with a gzipped copy. Without them, the
+ * broker serves a plain front page.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -13,7 +14,7 @@ export interface ConsoleFile {
 }
 
 export interface ConsoleFiles {
-  /** What the page loads at its start, by name. */
+  /** The names of the files that the page loads at startup. */
   readonly start: ConsoleStart;
   readonly byName: ReadonlyMap<string, ConsoleFile>;
 }
@@ -24,12 +25,15 @@ export interface ConsoleStart {
   readonly icon: string;
   /** The script of the page that `flotilla sim open` serves. */
   readonly recording: string;
-  /** What the script imports. */
+  /** The modules that the script imports. */
   readonly modules: readonly string[];
 }
 
 const START = 'start.json';
-/** From the bundled command, from dist/gateway/http and from src/gateway/http. */
+/**
+ * The console directory relative to the bundled command, to dist/gateway/http and to
+ * src/gateway/http.
+ */
 const PLACES = ['../console/', '../../console/', '../../../dist/console/'];
 const TYPES: Readonly<Record<string, string>> = {
   js: 'text/javascript; charset=utf-8',

@@ -1,12 +1,17 @@
-/** The page of the console, and what stands in its place without scripts: the links to everything that HTTP shows. */
+/**
+ * The console's HTML page. Without scripts, it falls back to a list of links to the HTTP endpoints.
+ */
 import type { Way } from '../addresses.ts';
 import { consoleFiles, type ConsoleFiles, type ConsoleStart } from './console-files.ts';
 import { errorAnswer, type HttpAnswer } from './answers.ts';
 
-/** Names of files contain a hash of what is in them. */
+/** File names contain a content hash, so the files can be cached forever. */
 const FOR_EVER = 'public, max-age=31536000, immutable';
 
-/** The page loads and reaches nothing but its own broker, and nothing in it is written where a text could take its place. */
+/**
+ * The page may only load from and connect to its own broker, and may not pass plain strings to DOM
+ * APIs that could execute them.
+ */
 const PAGE_POLICY = [
   "default-src 'none'",
   ...["script-src 'self'", "style-src 'self'", "connect-src 'self'", "img-src 'self'"],
@@ -51,7 +56,10 @@ export async function consoleFile(name: string, acceptsGzip: boolean): Promise<H
   };
 }
 
-/** All addresses also work behind a proxy that takes its path off, if the page's own URL ends with a slash. */
+/**
+ * The links also work behind a proxy that strips its path prefix, as long as the page's own URL
+ * ends with a slash.
+ */
 function pageOf({ pathPrefix }: Way, start: ConsoleStart | undefined): string {
   const base = pathPrefix === '' ? '' : `${pathPrefix}/`;
   const links = LINKS.map((path) => `<li><a href="${base}${path.slice(1)}">${path}</a></li>`);

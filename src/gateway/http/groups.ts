@@ -1,7 +1,7 @@
 /**
- * A consumer group as /v1/groups/<id> shows it: its members, and how far behind each of its partitions is. Where nothing is
- * committed, a member that is assigned the partition has all of its records before it: `offset` is null, and they all count.
- * In a share group, `offset` is that of the first record that is not finished.
+ * The response of /v1/groups/<id>: a consumer group's members and the lag of each partition. If an
+ * assigned partition has no committed offset, `offset` is null and all of its records count as lag.
+ * In a share group, `offset` is the offset of the first unfinished record.
  */
 import type { BrokerApi } from '../../broker/api.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/explanation.ts';
@@ -49,7 +49,10 @@ function found<T>(value: T | undefined): T {
   );
 }
 
-/** In a classic group, subscriptions and assignments are in the words of the members' protocol, so they are left out. */
+/**
+ * In a classic group, subscriptions and assignments are encoded in the members' own protocol, so
+ * they are omitted.
+ */
 function membersOf({ group, signs }: GroupView): object[] {
   const signsOf = new Map(signs?.members.map((member) => [member.memberId, member]));
   return group.members.map(({ memberId, groupInstanceId, clientId, clientHost, details }) => {

@@ -1,8 +1,10 @@
 /**
- * `/v1/login`, for pages that want to keep their token out of reach of their scripts: POST takes it in an `Authorization`
- * header and sets it as a cookie, which then comes with every request and WebSocket of the page. DELETE removes the cookie.
+ * `/v1/login` lets a page keep its token out of reach of its scripts. POST takes the token from an
+ * `Authorization` header and sets it as a cookie, which the browser then sends with every request
+ * and WebSocket of the page. DELETE removes the cookie.
  *
- * Pages of other origins need a preflight to send that header, so only those that `allowed.origins` names get so far.
+ * Cross-origin pages need a preflight to send that header, so only origins listed in
+ * `allowed.origins` can log in.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../../model/errors.ts';
@@ -19,7 +21,7 @@ import { errorAnswer, failureAnswer, json, type HttpAnswer } from './answers.ts'
 export const LOGIN_PATH = '/v1/login';
 
 const METHODS = 'POST, DELETE';
-/** Browsers drop a cookie of more than 4096 bytes without a word. */
+/** Browsers silently drop a cookie larger than 4096 bytes. */
 const TOKEN_BYTES_MAX = 3800;
 const SECONDS = 1000;
 
@@ -85,13 +87,13 @@ async function logIn(
   return { ...answer, headers: { 'Set-Cookie': cookie(token, lifetimeMs) } };
 }
 
-/** Makes the login cookie. Without a lifetime it ends with the browser. */
+/** Builds the login cookie. Without a lifetime, it is a session cookie. */
 function cookie(token: string, lifetimeMs: number | undefined): string {
   const age = lifetimeMs === undefined ? '' : ` Max-Age=${Math.floor(lifetimeMs / SECONDS)};`;
   return `${COOKIE}=${token}; Path=/;${age} Secure; HttpOnly; SameSite=Strict`;
 }
 
-/** Only a trusted page gets an answer, so its origin may be repeated. */
+/** Only trusted pages get this far, so it is safe to echo the origin. */
 function corsFor({ origin }: IncomingHttpHeaders): Readonly<Record<string, string>> {
   if (origin === undefined) return {};
   return {

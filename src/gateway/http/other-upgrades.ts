@@ -1,12 +1,13 @@
 /**
- * Java's HttpClient and `curl --http2` offer HTTP/2 in an `Upgrade` header with every plain request. A server may ignore
- * an upgrade that it does not know (RFC 9110, 7.8), but Node hands over every such connection once the server takes any.
- * This gives the request back to the server without the offer, so that it is answered like any other.
+ * Java's HttpClient and `curl --http2` offer HTTP/2 in an `Upgrade` header with every plaintext
+ * request. A server may ignore an unknown upgrade (RFC 9110, 7.8), but once a server has an upgrade
+ * handler, Node passes every such connection to it. This module hands the request back to the
+ * server without the offer, so that it is handled like any other.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-/** Headers that belong to the offer. */
+/** The headers that make up the upgrade offer. */
 const OF_THE_OFFER: ReadonlySet<string> = new Set(['upgrade', 'http2-settings']);
 
 export function asksForWebSocket({ headers }: IncomingMessage): boolean {
@@ -17,7 +18,7 @@ export function asksForWebSocket({ headers }: IncomingMessage): boolean {
 export class OtherUpgrades {
   private readonly server: Server;
   private readonly isEncrypted: boolean;
-  /** The last answer of each connection, while it is written. */
+  /** The latest response on each connection, while it is being written. */
   private readonly answers = new WeakMap<Duplex, ServerResponse>();
 
   constructor(server: Server, isEncrypted: boolean) {
@@ -31,7 +32,7 @@ export class OtherUpgrades {
     });
   }
 
-  /** `head` is what came behind the headers. */
+  /** `head` holds the bytes that followed the headers. */
   answerWithoutUpgrade(request: IncomingMessage, stream: Duplex, head: Uint8Array): void {
     const giveBack = (): void => {
       if (stream.destroyed) return;
@@ -39,10 +40,11 @@ export class OtherUpgrades {
       stream.unshift(Buffer.concat([headersWithoutOffer(request), head]));
       this.server.emit(this.isEncrypted ? 'secureConnection' : 'connection', stream);
     };
-    // Node would never write an answer that had to wait for one from before the connection was given back.
+    // Wait for the previous response. Node would never write a response that is queued behind one
+    // from before the connection was handed back.
     const before = this.answers.get(stream);
     if (before === undefined) return giveBack();
-    // Node does not listen to it any more, or not yet.
+    // Node has no error listener on the socket until it is handed back.
     stream.on('error', ignore);
     before.once('close', giveBack);
   }

@@ -1,4 +1,4 @@
-/** What a path of HTTP leads to. */
+/** The types of HTTP routes. */
 import type { BrokerApi } from '../../broker/api.ts';
 import type { Access } from '../../broker/guard/access.ts';
 import type { Schema, SchemaQuery } from '../../schema/schema.ts';
@@ -7,16 +7,16 @@ import type { HttpAnswer } from './answers.ts';
 
 export interface RouteModules {
   readonly broker: BrokerApi;
-  /** The client's rights, for routes that do not ask the broker. */
+  /** The client's permissions, for routes that do not call the broker. */
   readonly access: Access;
   /** Says why the broker is not ready, one sentence each. Empty if it is ready. */
   readonly readiness: () => readonly string[];
   readonly metricsText: () => Promise<string>;
-  /** Asks the schema registry. Undefined if there is none. */
+  /** Queries the schema registry. Undefined if none is configured. */
   readonly schemas?: ((query: SchemaQuery) => Promise<Schema>) | undefined;
-  /** How the request came in. */
+  /** How the request reached this broker. */
   readonly way: Way;
-  /** What stands behind the path and its question mark. */
+  /** The query string, without the question mark. */
   readonly query?: string;
   readonly acceptsGzip?: boolean;
 }
@@ -24,9 +24,9 @@ export interface RouteModules {
 export type Route = (modules: RouteModules) => Promise<HttpAnswer> | HttpAnswer;
 
 export interface NamedRoute {
-  /** The path with a word for each name. */
+  /** The path with a placeholder for each parameter. */
   readonly shown: string;
   readonly path: RegExp;
-  /** Undefined if the names are none. */
+  /** Returns undefined if the parameters are invalid. */
   readonly routeTo: (name: string, partition: string) => Route | undefined;
 }

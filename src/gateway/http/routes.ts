@@ -1,4 +1,7 @@
-/** What an operator or a script reads over HTTP. Nothing here changes anything, and no path reaches a file. */
+/**
+ * The HTTP routes for operators and scripts. All of them are read-only, and no path maps to the
+ * file system.
+ */
 import type { BrokerApi } from '../../broker/api.ts';
 import type { Access } from '../../broker/guard/access.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -68,7 +71,8 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
   [
     '/v1/leaders',
     async ({ broker }) => {
-      // It may have 10,000 rows, and has its nulls already: that takes a quarter of the time of `json`.
+      // The response can have 10,000 rows and already uses null for missing values. Plain
+      // `JSON.stringify` takes a quarter of the time of `json`.
       const body = JSON.stringify(await leaderMap(broker));
       return { ...json(200, {}), body: `${body}\n` };
     },
@@ -88,7 +92,10 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
 
 const CONSOLE = '/console/';
 
-/** For whoever starts brokers and watches them, and the page where somebody logs in. */
+/**
+ * True for the paths that need no login: the health probes, and the console, which contains the
+ * login page.
+ */
 export function isOpenToEverybody(path: string): boolean {
   return ['/', '/livez', '/readyz'].includes(path) || path.startsWith(CONSOLE);
 }
@@ -192,12 +199,15 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
   },
 ];
 
-/** The description of a group has room for the name of an error only, and not for what helps. */
+/**
+ * Checks the permission up front, because a group description can only carry an error name, not a
+ * helpful message.
+ */
 function checkGroup(access: Access, name: string): void {
   access.check('describe', { kind: 'group', name });
 }
 
-/** Everything that `findRoute` finds. */
+/** All paths that `findRoute` recognizes. */
 export const PATHS: readonly string[] = [
   ...ROUTES.keys(),
   ...NAMED_ROUTES.map(({ shown }) => shown),
@@ -214,7 +224,7 @@ export function findRoute(path: string): Route | undefined {
   return undefined;
 }
 
-/** The parts of a query that change the answer. For everything else, all queries get the same one. */
+/** Reduces a query string to the parameters that affect the response. */
 export function queryThatCounts(path: string, query: string): string {
   const asked = new URLSearchParams(query);
   if (path === '/v1/topics' && asked.has('summary')) return 'summary';
@@ -240,7 +250,7 @@ async function showHistory(
   return json(200, await ask(broker, atMs));
 }
 
-/** Undefined also for what is no URL encoding of anything. */
+/** Also returns undefined if the text is not valid URL encoding. */
 function decoded(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   try {

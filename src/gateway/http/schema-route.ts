@@ -17,7 +17,8 @@ export const SCHEMA_ROUTE: NamedRoute = {
       const id = name.includes('-') ? name : Number(name);
       const subject = new URLSearchParams(query).get('subject');
       if (subject === null) return json(200, await schemas({ id }));
-      // A subject opens its context of the registry, with the broker's credentials.
+      // A subject gives access to its registry context with the broker's credentials, so the client
+      // must be allowed to read the topic.
       access.check('read', { kind: 'topic', name: topicOf(subject) });
       return json(200, await schemas({ id, subject }));
     },

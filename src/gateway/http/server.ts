@@ -48,18 +48,21 @@ import { findRoute, isOpenToEverybody } from './routes.ts';
 import { viewsOf } from './views.ts';
 
 export interface HttpListener extends Address {
-  /** Its clients are told the addresses of the listeners with this name. */
+  /**
+   * Clients of this listener are given the addresses of the other brokers' listeners with the same
+   * name.
+   */
   readonly name?: string;
-  /** Undefined: PLAINTEXT. */
+  /** Defaults to PLAINTEXT. */
   readonly protocol?: SecurityProtocol;
-  /** Undefined: without TLS. */
+  /** Undefined for a listener without TLS. */
   readonly tls?: HttpTls | undefined;
 }
 
-/** What makes HTTP into HTTPS, and `ws:` into `wss:`. */
+/** The TLS configuration of an HTTPS and `wss:` listener. */
 export interface HttpTls {
   readonly options: TlsOptions;
-  /** Called before the server accepts anybody. */
+  /** Called before the server accepts connections. */
   guard(server: TlsServer): void;
   /** The user that the client's certificate names. */
   userOf(socket: Socket): string | undefined;
@@ -68,20 +71,20 @@ export interface HttpTls {
 export interface HttpGatewayOptions {
   /** Port 0 picks a free one. */
   readonly listeners: readonly HttpListener[];
-  /** Does everything that it is asked. */
+  /** The broker without permission checks. */
   readonly broker: BrokerApi;
-  /** Undefined: every client may do everything. */
+  /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer;
-  /** Undefined: every client may use as much as it likes. */
+  /** If undefined, clients are not throttled. */
   readonly quotas?: ClientQuotas;
-  /** Checks logins, for the listeners whose protocol wants one. */
+  /** Checks logins on the listeners whose security protocol requires them. */
   readonly authentication?: Authentication;
-  /** Undefined if this listener does not offer the subprotocol of Kafka's clients. */
+  /** Undefined if the gateway does not offer the Kafka subprotocol. */
   readonly kafka?: KafkaOverWebSocket;
   /** Why this broker is not ready, one sentence each; empty when it is. */
   readonly readiness: () => readonly string[];
   readonly metricsText: () => Promise<string>;
-  /** Asks the schema registry. Undefined if there is none. */
+  /** Queries the schema registry. Undefined if none is configured. */
   readonly schemas?: (query: SchemaQuery) => Promise<Schema>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -89,17 +92,23 @@ export interface HttpGatewayOptions {
   readonly limits?: Partial<HttpGatewayLimits>;
   /** The origins of other web pages that may connect. See gateway/origin.ts. */
   readonly allowedOrigins?: readonly string[];
-  /** Where clients are told to find this broker. */
+  /** The host names that this broker advertises to clients. */
   readonly advertisedHosts?: readonly string[];
-  /** `/flotilla`: what a proxy may have left before the path. Without it everything is there as well. */
+  /**
+   * A prefix such as `/flotilla` that a proxy may leave in the path. All paths also work without
+   * it.
+   */
   readonly pathPrefix?: string;
   readonly serverVersion?: string;
-  /** Whether the listener's console may change something. */
+  /** Whether the console may make changes. */
   readonly consoleWrites?: boolean;
   readonly listen?: ListenForHttp;
 }
 
-/** Brings connections to the server by other means than its own listening; resolves with where they come in. */
+/**
+ * Replaces the server's own `listen` with another source of connections. Resolves with the address
+ * at which they arrive.
+ */
 export type ListenForHttp = (server: Server) => Promise<Address>;
 
 export interface HttpGatewayLimits extends SessionLimits, GatewayLimits {
@@ -112,16 +121,22 @@ export interface HttpGateway {
   readonly address: Address;
   /** The addresses in the order of the options. */
   readonly addresses: readonly Address[];
-  /** Answers what is in flight, as long as `drainMs` allows, and tells the clients. */
+  /** Finishes the requests in flight, for at most `drainMs`, and notifies the clients. */
   close(): Promise<void>;
 }
 
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MS_MAX = 10_000;
 const REQUEST_MS_MAX = 15_000;
-/** Load balancers keep idle connections for 60 s, and must be the first to close them: otherwise their next request may be lost. */
+/**
+ * Load balancers keep idle connections for 60 s and must be the side that closes them. Otherwise
+ * their next request may be lost.
+ */
 const KEEP_ALIVE_MS = 65_000;
-/** Beside the WebSockets, so that /livez answers while they are at their limit. */
+/**
+ * Allowed in addition to the WebSocket limit, so that /livez still responds when that limit is
+ * reached.
+ */
 const PLAIN_CONNECTIONS_MAX = 256;
 
 /** Rejects with a NetworkFault. */
@@ -143,7 +158,8 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     };
     addresses.guard(server, tls !== undefined);
     if (tls === undefined) answerBadRequests(server, refusals);
-    // For instance out of file descriptors: the connection is lost, the broker is not.
+    // For example, the process is out of file descriptors. The connection is lost, but the broker
+    // keeps running.
     server.on('error', (error) => options.logger.warn('http-accept-failed', { error }));
     const otherUpgrades = new OtherUpgrades(server, tls !== undefined);
     server.on('upgrade', (request, stream, head) => {
@@ -182,7 +198,7 @@ interface OpenListener {
   readonly tls: HttpTls | undefined;
 }
 
-/** All of them or none. */
+/** Opens all listeners. If one fails, closes those already opened. */
 async function openListeners(
   options: HttpGatewayOptions,
   limits: HttpGatewayLimits,
@@ -220,7 +236,7 @@ async function openListeners(
 function serverFor({ tls }: HttpListener): Server {
   const options = {
     maxHeaderSize: HEADER_BYTES_MAX,
-    // How often its time limits are looked after; 30 s by default.
+    // How often Node checks the header and request timeouts. The default is 30 s.
     connectionsCheckingInterval: 2000,
   };
   if (tls === undefined) return createServer(options);
@@ -229,9 +245,12 @@ function serverFor({ tls }: HttpListener): Server {
   return server;
 }
 
-/** The rest of the broker knows nothing of the prefix. Gives what was taken off. */
+/**
+ * Strips the prefix from the request URL, so that the rest of the broker never sees it. Returns the
+ * stripped prefix.
+ */
 function takePrefixOff(request: IncomingMessage, prefix = ''): string {
-  // Clients send a whole URL to proxies, and servers must take it, too (RFC 9112, 3.2.2).
+  // Clients send absolute URLs to proxies, and servers must accept them too (RFC 9112, 3.2.2).
   const url = (request.url ?? '').replace(/^https?:\/\/[^/?]*/i, '') || '/';
   request.url = url;
   const rest = url.slice(prefix.length);
@@ -348,7 +367,7 @@ async function answerQuestion(
   const principal = shown ?? newcomer({ host, door: 'http', listener }, certifiedName);
   const access = accessOf(options.authorizer ?? ALLOW_ALL, () => principal);
   const broker = guardedApi(options.broker, access);
-  // They name topics.
+  // The reasons can contain topic names.
   const maySeeReasons = !isUnauthenticated && access.allows('describe', { kind: 'cluster' });
   const readiness = maySeeReasons ? options.readiness : () => hideReasons(options.readiness());
   const query = (request.url ?? '').slice(path.length + 1);
@@ -356,7 +375,7 @@ async function answerQuestion(
   return route({ ...options, broker, access, readiness, way: entrance, query, acceptsGzip });
 }
 
-/** `gzip;q=0` refuses it. */
+/** `gzip;q=0` means that the client does not accept gzip. */
 function takesGzip(acceptEncoding: string): boolean {
   const coding = /\bgzip\b\s*(?:;\s*q=([\d.]+))?/i.exec(acceptEncoding);
   return coding !== null && Number(coding[1] ?? 1) > 0;

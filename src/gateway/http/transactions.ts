@@ -1,4 +1,7 @@
-/** The open transactions as /v1/transactions shows them, each with what to do about it and whether this client may. */
+/**
+ * The response of /v1/transactions: each open transaction, with advice and with whether this client
+ * may abort it.
+ */
 import { transactionalIdOf, type Access } from '../../broker/guard/access.ts';
 import {
   viewTransactions,

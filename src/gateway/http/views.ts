@@ -1,4 +1,4 @@
-/** The JSON views of HTTP for clients that watch them over their WebSocket. */
+/** Makes the JSON views of the HTTP API available to clients that watch them over a WebSocket. */
 import { BrokerError } from '../../model/errors.ts';
 import type { ViewSource } from '../shared-views.ts';
 import type { RouteModules } from './route.ts';

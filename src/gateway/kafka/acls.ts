@@ -1,4 +1,7 @@
-/** Permissions as Kafka's requests have them: numbers for words, and in filters also for any word. */
+/**
+ * Converts ACLs to and from Kafka's wire format, which uses numeric codes. Filters also have a code
+ * that matches any value.
+ */
 import {
   ACL_OPERATIONS,
   ACL_PATTERNS,
@@ -16,7 +19,7 @@ const ANY = 1;
 /** The pattern type MATCH: every entry that applies to this name. */
 const MATCH = 2;
 
-/** Throws a BrokerError for a number that is no word. */
+/** Throws a BrokerError for an unknown code. */
 export function aclOf(wire: Creation): Acl {
   const { resourceName: name, principal, host } = wire;
   if (name === '') throw refused('a resource without a name');
@@ -46,7 +49,7 @@ export function aclFilterOf(wire: RequestBody<'DescribeAcls'>): AclFilter {
     operation: anyOr(ACL_OPERATIONS, wire.operation, 'operation'),
     permission: anyOr(ACL_PERMISSIONS, wire.permissionType, 'permission type'),
   };
-  // An empty name is any, too.
+  // An empty name also matches any name.
   return Object.fromEntries(Object.entries(filter).filter(([, value]) => value));
 }
 

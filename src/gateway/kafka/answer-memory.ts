@@ -1,18 +1,19 @@
 /**
- * The memory for records on their way to the clients of a door: being read, waiting to be sent, and read ahead. All
- * connections share it. When it is used up, what was read ahead is dropped first; then each fetch still gets a little.
+ * Limits the memory for fetched records: those being read, waiting to be sent, or read ahead. All
+ * connections of a gateway share it. When it runs out, read-ahead data is dropped first. After
+ * that, each fetch still gets a small minimum.
  */
 import type { ReadRoom } from '../../broker/local-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { KafkaLimits } from './limits.ts';
 
-/** What a connection has sent may still go out for so long after its end. */
+/** How long a closed connection may keep sending its buffered data. */
 const LINGER_MS = 1000;
 
 export class AnswerMemory {
   private readonly bytesMax: number;
   private used = 0;
-  /** Drop what was read ahead and nobody waits for. Oldest first. */
+  /** Callbacks that drop read-ahead data that no fetch is waiting for, oldest first. */
   private readonly spare = new Set<() => void>();
 
   constructor(bytesMax: number) {
@@ -27,7 +28,10 @@ export class AnswerMemory {
     return this.used >= this.bytesMax;
   }
 
-  /** Returns the free bytes, and frees others if they are fewer than `wanted`. */
+  /**
+   * Drops read-ahead data until `wanted` bytes are free or none is left. Returns the number of free
+   * bytes.
+   */
   roomFor(wanted: number): number {
     for (const drop of this.spare) {
       if (this.used + wanted <= this.bytesMax) break;
@@ -42,7 +46,7 @@ export class AnswerMemory {
     this.used += bytes;
   }
 
-  /** Offers memory: from now on `drop` may be called, once. */
+  /** Marks memory as reclaimable. From now on, `drop` may be called once. */
   offer(drop: () => void): void {
     this.spare.add(drop);
   }
@@ -56,29 +60,34 @@ export interface ConnectionAnswersModules {
   readonly memory: AnswerMemory;
   readonly limits: KafkaLimits;
   readonly clock: Clock;
-  /** A fetch got less than it could, because the clients of the door have used up their memory. */
+  /**
+   * Called when a fetch gets fewer bytes than it could have, because the shared memory is
+   * exhausted.
+   */
   readonly cutShort: () => void;
 }
 
-/** The part of one connection. */
+/** Tracks one connection's share of the memory. */
 export class ConnectionAnswers {
   private readonly modules: ConnectionAnswersModules;
-  /** Bytes reserved for fetches that have no answer yet. */
+  /** Bytes reserved for fetches that have no response yet. */
   private reading = 0;
-  /** Bytes of answers that the network has not taken. */
+  /** Response bytes that have not been written to the network yet. */
   private waiting = 0;
 
   constructor(modules: ConnectionAnswersModules) {
     this.modules = modules;
   }
 
-  /** `bytes`: all that waits now. */
+  /** Sets the total number of bytes that are waiting to be sent. */
   wait(bytes: number): void {
     this.modules.memory.change(bytes - this.waiting);
     this.waiting = bytes;
   }
 
-  /** For one fetch, which may have `most` bytes at once. Close it when there is an answer. */
+  /**
+   * Opens a reservation of at most `most` bytes for one fetch. Close it when the response is ready.
+   */
   openRoom(most: () => number): FetchRoom {
     let own = 0;
     const resize = (bytes: number): number => {

@@ -9,8 +9,9 @@ const HANDLERS: { readonly [Name in ApiName]?: Handler<Name> } = handlers;
 export const SERVED: readonly ApiName[] = API_NAMES.filter((name) => Object.hasOwn(HANDLERS, name));
 
 /**
- * The frame of the answer, its size included; undefined when there is none. Rejects with Disconnect. `throttle` is told the
- * size of the answer, and says for how many milliseconds the client is to wait.
+ * Returns the response frame including its size prefix, or undefined if the request has no
+ * response. Rejects with Disconnect. `throttle` receives the response size and returns how many
+ * milliseconds the client must wait.
  */
 export async function answerRequest(
   request: KafkaRequest,

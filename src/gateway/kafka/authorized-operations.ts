@@ -1,4 +1,4 @@
-/** What a client may do, as the bits of Kafka's answers. */
+/** Encodes the operations that a client may perform as the bit field in Kafka's responses. */
 import type { Access, Operation, Resource } from '../../broker/guard/access.ts';
 import { ACL_OPERATIONS, OPERATIONS_ON } from '../../model/acl.ts';
 

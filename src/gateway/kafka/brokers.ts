@@ -1,4 +1,7 @@
-/** Brokers as Kafka's clients see them: those that run, under the names by which this client reaches them. */
+/**
+ * Describes brokers to Kafka clients: only the live ones, at the addresses that this client can
+ * reach.
+ */
 import type { BrokerDescription, ClusterDescription } from '../../broker/api.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { addressThrough } from '../../model/listeners.ts';
@@ -14,7 +17,10 @@ export interface KafkaNode {
 /** Undefined if this client cannot reach that broker. */
 export type Naming = (broker: BrokerDescription) => KafkaNode | undefined;
 
-/** Over TCP: each at its own address, which depends on the listener through which the client came. */
+/**
+ * Over TCP, each broker has its own address, which depends on the listener that the client
+ * connected to.
+ */
 export function byAddress(listener: string): Naming {
   return (broker) => {
     const address = addressThrough(broker, 'kafka', listener);
@@ -23,7 +29,7 @@ export function byAddress(listener: string): Naming {
   };
 }
 
-/** Behind one URL, which leads to all of them. */
+/** Over a WebSocket, one URL leads to all brokers, so they are identified by name. */
 export const byName: Naming = ({ nodeId, rack = null }) => ({
   nodeId,
   host: nameOfBroker(nodeId),
@@ -31,14 +37,17 @@ export const byName: Naming = ({ nodeId, rack = null }) => ({
   rack,
 });
 
-/** Kafka lists no broker that is down either: a client would ask it in vain. */
+/** Like Kafka, omits brokers that are down, because a client could not connect to them. */
 export function kafkaNodes({ brokers, nodeId }: ClusterDescription, nodeOf: Naming): KafkaNode[] {
   return brokers
     .filter((broker) => broker.isConnected || broker.nodeId === nodeId)
     .flatMap((broker) => nodeOf(broker) ?? []);
 }
 
-/** Every broker passes administration on. So while the leader of the metadata is not known, any broker will do. */
+/**
+ * Every broker forwards admin requests, so any broker can act as the controller while the metadata
+ * leader is unknown.
+ */
 export function controllerIdOf(cluster: ClusterDescription, nodes: readonly KafkaNode[]): number {
   const isListed = nodes.some(({ nodeId }) => nodeId === cluster.controller);
   return isListed ? cluster.controller! : cluster.nodeId;

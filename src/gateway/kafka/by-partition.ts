@@ -1,7 +1,10 @@
-/** Flat lists of partitions, as the broker has them, and lists of topics with partitions, as Kafka's messages have them. */
+/**
+ * Converts between the broker's flat lists of partitions and the per-topic lists in Kafka's
+ * messages.
+ */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 
-/** Finds what the broker says of each partition, in whatever order it says it. */
+/** Indexes the broker's results by partition, so that their order does not matter. */
 export function byPartition<T extends TopicPartition>(
   all: readonly T[],
 ): (topic: string, partition: number) => T | undefined {

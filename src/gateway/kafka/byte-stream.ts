@@ -1,6 +1,7 @@
 /**
- * Turns messages with a byte stream into the connection of frames that a session needs. A message may contain a part of
- * a frame or several frames. Large answers are also sent in several messages.
+ * Adapts messages that carry a byte stream to the framed connection that a session needs. A message
+ * may contain part of a frame or several frames. Large responses are split into several messages
+ * too.
  */
 import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-assembler.ts';
 import type { FrameRoom } from '../../base/frame-room.ts';
@@ -13,7 +14,7 @@ import type { SessionConnection } from '../session-connection.ts';
 
 export interface ByteStreamLimits {
   readonly frameBytesMax: number;
-  /** Within which a frame that has begun must be whole, or get on. */
+  /** A partly received frame must complete or make progress within this time. */
   readonly frameMsMax: number;
   /** Shared with the other connections of Kafka clients. */
   readonly frameRoom: FrameRoom;
@@ -28,7 +29,7 @@ export class ByteStream implements SessionConnection {
   private isPaused = false;
   private isDelivering = false;
   private isClosed = false;
-  /** False while large frames of others have taken all room. */
+  /** False while large frames on other connections use all of the shared frame memory. */
   private hasRoom = true;
 
   constructor(messages: SessionConnection, clock: Clock, limits: ByteStreamLimits) {
@@ -101,7 +102,7 @@ export class ByteStream implements SessionConnection {
   resume(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    // Not in the caller's turn: a frame that arrives inside of `resume` would surprise it.
+    // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
     void Promise.resolve().then(() => {
       this.deliver();
       this.readOn();

@@ -15,17 +15,16 @@ import type { ShareSessions } from './share-sessions.ts';
 
 export { Disconnect } from './disconnect.ts';
 
-/** The facts known about the client. */
 export interface ClientFacts {
   readonly host: string;
   /** The name from its ApiVersions request. Empty before that, and for clients that do not send it. */
   softwareName: string;
-  /** Fetches so far. */
+  /** The number of Fetch requests so far. */
   fetches: number;
 }
 
 export interface CallContext {
-  /** Does only what the client may do. */
+  /** Enforces the client's permissions. */
   readonly broker: LocalBroker;
   readonly access: Access;
   readonly limits: KafkaLimits;
@@ -35,34 +34,40 @@ export interface CallContext {
   readonly diskSpace?:
     (() => Promise<{ readonly size: number; readonly available: number } | undefined>) | undefined;
   readonly client: ClientFacts;
-  /** For this request. */
+  /** The workarounds that apply to this request. */
   readonly workarounds: Workarounds;
   readonly login: Login;
-  /** The APIs that the door announces. */
+  /** The APIs that the listener advertises. */
   readonly served: readonly ApiName[];
   /** How this client reaches a broker. */
   readonly nodeOf: Naming;
-  /** The requests of this connection that are passed on to leaders. */
+  /** The requests of this connection that are forwarded to leaders. */
   readonly retried: RetriedRequests;
   readonly reads: ReadAhead;
   readonly transactions: ConnectionTransactions;
   readonly fetchSession: ClientFetchSession;
-  /** Those of all connections. */
+  /** The share sessions of all connections. */
   readonly shareSessions: ShareSessions;
   /** Wall clock, ms since 1970. */
   readonly now: () => number;
-  /** The client went away. */
+  /** Aborted when the client disconnects. */
   readonly gone: AbortSignal;
-  /** The client went away or the broker stops, so waits for records end. */
+  /**
+   * Aborted when the client disconnects or the broker shuts down, which ends any wait for records.
+   */
   readonly leaving: AbortSignal;
-  /** For the records of a fetch, considering those under way and not sent yet. It is given back with the answer. */
+  /**
+   * Reserves memory for the records of a fetch, allowing for responses in progress or not yet sent.
+   * The memory is released with the response.
+   */
   openRoom(): ReadRoom;
 }
 
 /**
- * Calls the broker before it returns, so that the requests of a connection reach it in the order in which they came.
- * Refusals are part of the answer. The result is undefined if there is no answer (acks=0). Throw `Disconnect` to close
- * the connection, as Kafka does when an answer cannot express an error.
+ * A handler calls the broker before it returns, so that the requests of a connection reach the
+ * broker in order. Errors are reported in the response. The result is undefined if there is no
+ * response (acks=0). Throw `Disconnect` to close the connection, as Kafka does when a response
+ * cannot express an error.
  */
 export type Handler<Name extends ApiName> = (
   request: KafkaRequest<Name>,

@@ -30,7 +30,7 @@ export interface Workarounds {
   readonly commitsEarliest?: true;
   /** The client does not look for a new coordinator, so its transactional requests are forwarded. */
   readonly followsCoordinator?: true;
-  /** The client fails for good if its connection closes during an EndTxn (late-requests.ts). */
+  /** The client fails permanently if its connection closes during an EndTxn (late-requests.ts). */
   readonly neverRepeatsEndTxn?: true;
   /** The client reuses the sequence numbers of a failed send, so a batch that repeats an aborted one is not a retry. */
   readonly reusesSequences?: true;
@@ -104,7 +104,10 @@ export const KAFKAJS_VERSIONS: Versions = {
   ListPartitionReassignments: 0,
 };
 
-/** sarama uses Metadata 6 when it is configured for Kafka 2.0. It then never sends these in the versions of kafkajs. */
+/**
+ * sarama uses Metadata 6 when it is configured for Kafka 2.0. It then never sends these requests in
+ * the same versions as kafkajs.
+ */
 const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
   'ApiVersions',
   'Produce',
@@ -113,7 +116,9 @@ const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
   'OffsetCommit',
 ]);
 
-/** Of releases 1.35 and 2.15, for the requests that have a workaround. */
+/**
+ * The versions that @platformatic/kafka 1.35 and 2.15 use for the requests that have a workaround.
+ */
 export const PLATFORMATIC_VERSIONS: Versions = {
   Produce: 11,
   Fetch: 17,
@@ -124,17 +129,17 @@ export const PLATFORMATIC_VERSIONS: Versions = {
   EndTxn: 4,
 };
 
-/** Its bindings have names of their own. */
+/** Bindings of librdkafka report their own software names. */
 const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
 const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
 const KAFKA_PYTHON_FETCH_VERSION = 4;
-/** Of its `Reader` and `Conn`, which begin every connection with ApiVersions 0. */
+/** Used by kafka-go's `Reader` and `Conn`, which begin every connection with ApiVersions 0. */
 const KAFKA_GO_FETCH_VERSION = 10;
 
-/** What the requests of one connection reveal about its client. */
+/** Identifies the client of one connection from its requests. */
 export class ClientRecognizer {
   private first: Pick<KafkaRequest, 'correlationId'> | undefined;
-  /** Of ApiVersions. Undefined on a connection without one. */
+  /** The version of the connection's ApiVersions request, or undefined if it sent none. */
   private handshakeVersion: number | undefined;
   private matchesKafkajs = true;
   private matchesSarama = false;
@@ -176,12 +181,14 @@ export class ClientRecognizer {
 
 function isKafkajsRequest(request: KafkaRequest): boolean {
   if (request.version !== KAFKAJS_VERSIONS[request.name]) return false;
-  // sarama's default.
+  // sarama's default client id.
   if (request.clientId === 'sarama') return false;
   return request.name !== 'Fetch' || isKafkajsFetch(request.body);
 }
 
-/** kafkajs knows neither fetch sessions nor leader epochs, and sends -1 for the log start offset. */
+/**
+ * kafkajs supports neither fetch sessions nor leader epochs, and sends -1 for the log start offset.
+ */
 function isKafkajsFetch({ sessionEpoch, topics }: RequestBody<'Fetch'>): boolean {
   return (
     sessionEpoch === -1 &&
@@ -200,12 +207,13 @@ function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
 }
 
 /**
- * Other clients that use Metadata 6 can be told of one leader too: those that cannot be distinguished from kafkajs until
- * they send another request, and during a rolling upgrade all that ask an older broker. These are the reads that they send.
+ * Other clients that use Metadata 6 can also be given the single-leader view: those that cannot be
+ * distinguished from kafkajs until they send another request, and, during a rolling upgrade, all
+ * that ask an older broker. This matches the read requests that such clients send.
  */
 function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
   if (name === 'Fetch') {
-    // Leader epochs came with Metadata 7.
+    // Leader epochs were added in Metadata 7.
     const hasEpochs = body.topics.some(({ partitions }) =>
       partitions.some(({ currentLeaderEpoch }) => currentLeaderEpoch >= 0),
     );

@@ -1,4 +1,4 @@
-/** Configs as Kafka's messages have them. */
+/** Helpers for Kafka's config requests. */
 import type { Access } from '../../broker/guard/access.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import type { LocalBroker, TopicConfigDecision } from '../../broker/local-api.ts';
@@ -7,16 +7,19 @@ import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { ConfigEntry } from '../../model/topics.ts';
 import { isNamedTwice } from './names.ts';
 
-/** Kafka's: kinds of what has configs. */
+/** Kafka's config resource types. */
 export const TOPIC = 2;
 export const BROKER = 4;
 export const GROUP = 32;
-/** Loggers and metrics of clients: Kafka's tools ask for their configs, of which there are none here. */
+/**
+ * The resource types for loggers and client metrics. Kafka's tools ask for their configs, but
+ * Flotilla has none.
+ */
 export const WITHOUT_CONFIGS: readonly number[] = [8, 16];
 
 export type AnyConfigEntry = ConfigEntry | GroupConfigEntry;
 
-/** Kafka's: who set the value. */
+/** Kafka's config source codes. */
 export const CONFIG_SOURCES: Readonly<Record<AnyConfigEntry['source'], number>> = {
   group: 8,
   topic: 1,
@@ -40,7 +43,10 @@ export function noSuchConfigs(type: number): BrokerError {
   );
 }
 
-/** Kafka refuses both changes of a resource that a request names twice. Throws a BrokerError. */
+/**
+ * Like Kafka, rejects both changes if a request names a resource twice. The returned function
+ * throws a BrokerError.
+ */
 export function refuseRepeats(
   resources: readonly { readonly resourceType: number; readonly resourceName: string }[],
 ): (type: number, name: string) => void {
@@ -51,7 +57,10 @@ export function refuseRepeats(
   };
 }
 
-/** For changes that start from the present configs. The last one may have gone through another broker, and must not be lost here. */
+/**
+ * Applies a change that depends on the current configs. The previous change may have gone through
+ * another broker, and must not be overwritten.
+ */
 export async function changeFromNewest(
   broker: LocalBroker,
   name: string,
@@ -62,19 +71,19 @@ export async function changeFromNewest(
   broker.own.checkTopicConfig(name, decide(await broker.describeTopicConfig(name)));
 }
 
-/** Configs of a broker are asked for at that broker. */
+/** A broker's configs must be requested from that broker. */
 export async function checkOwnName(name: string, broker: BrokerApi): Promise<void> {
   const { nodeId } = await broker.describeCluster();
   if (name === String(nodeId)) return;
   throw new BrokerError('INVALID_REQUEST', `This is broker ${nodeId}; ask broker ${name} itself.`);
 }
 
-/** The configs of topics and groups are guarded by the broker. */
+/** The broker itself authorizes changes to topic and group configs. */
 export function checkAlteration(type: number, access: Access): void {
   if (type !== TOPIC && type !== GROUP) access.check('alter-configs', { kind: 'cluster' });
 }
 
-/** Settings of a broker do not change while it runs. */
+/** Broker settings cannot be changed at runtime. */
 export function refuseUnlessTopic(type: number): void {
   if (type === TOPIC) return;
   if (type !== BROKER) throw noSuchConfigs(type);

@@ -1,4 +1,4 @@
-/** What ConsumerGroupDescribe and ShareGroupDescribe have in common. */
+/** Helpers shared by ConsumerGroupDescribe and ShareGroupDescribe. */
 import type { Access } from '../../broker/guard/access.ts';
 import type { AssignedTopic } from '../../group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -14,7 +14,10 @@ export function assignmentOf(topics: readonly AssignedTopic[]) {
   return { topicPartitions: topics.map((one) => ({ ...one, topicName: one.topic })) };
 }
 
-/** As in Kafka, a client that may not describe one of the group's topics sees nothing of the group. */
+/**
+ * As in Kafka, a client that may not describe one of the group's topics cannot describe the group
+ * at all.
+ */
 export function refuseHidden({ hasHiddenTopics }: { readonly hasHiddenTopics?: true }): void {
   if (hasHiddenTopics !== true) return;
   throw new BrokerError(
@@ -27,7 +30,10 @@ export function operationsIf(isWanted: boolean, name: string, access: Access) {
   return isWanted ? { authorizedOperations: operationsOn({ kind: 'group', name }, access) } : {};
 }
 
-/** Asks once for each id, a few at a time: a request may name many, and the same again and again. */
+/**
+ * Calls `ask` once per distinct group id, a few at a time, because a request may contain many ids
+ * and duplicates.
+ */
 export async function forEachGroup<Answer>(
   groupIds: readonly string[],
   ask: (groupId: string) => Promise<Answer>,

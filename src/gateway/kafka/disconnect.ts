@@ -1,6 +1,6 @@
 import { CLOSE } from '../close-codes.ts';
 
-/** Ends the connection of a client that the protocol has no answer for. */
+/** Thrown to close the connection when the protocol has no response for the situation. */
 export class Disconnect extends Error {
   override readonly name = 'Disconnect';
   /** The close code for a client behind a WebSocket. */
@@ -12,5 +12,5 @@ export class Disconnect extends Error {
   }
 }
 
-/** Nothing is wrong with the client: it has not learned to log in again, and connects instead. */
+/** Not a client error: a client that does not support re-authentication simply reconnects. */
 export class LoginExpired extends Disconnect {}

@@ -1,15 +1,16 @@
-/** Kafka's codes for what the broker refuses, in the words that clients of each kind of request understand. */
+/** Maps broker errors to the Kafka error codes that clients expect for each kind of request. */
 import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
 
 export const NO_ERROR = 0;
-/** A message may repeat what the client has sent. */
+/** Error messages are truncated, because they may quote client input. */
 const SHOWN_CHARACTERS_MAX = 1000;
 
 type Words = Partial<Record<ErrorName, ErrorName>>;
 
 /**
- * For reads and writes of a partition. A client that is told to look for the leader does so and tries again. A Java
- * consumer treats LEADER_NOT_AVAILABLE as an unexpected error, and no client expects throttling errors here.
+ * For partition reads and writes. On NOT_LEADER_OR_FOLLOWER, a client refreshes its metadata and
+ * retries. The Java consumer treats LEADER_NOT_AVAILABLE as an unexpected error, and no client
+ * expects throttling errors here.
  */
 const PARTITION_WORDS: Words = {
   LEADER_NOT_AVAILABLE: 'NOT_LEADER_OR_FOLLOWER',
@@ -27,8 +28,8 @@ const GROUP_WORDS: Words = {
 };
 
 /**
- * Of the errors that pass, clients know only some in answer to each request. Others end Java's consumer, and crash kafkajs's,
- * which then starts again.
+ * For each request, clients handle only some of the transient errors. The others are fatal to the
+ * Java consumer, and make the kafkajs consumer crash and restart.
  */
 const GROUP_WORDS_OF = {
   FindCoordinator: {
@@ -41,7 +42,7 @@ const GROUP_WORDS_OF = {
     REBALANCE_IN_PROGRESS: 'NOT_COORDINATOR',
   },
   SyncGroup: {
-    // As in Kafka: the member joins again, and its join may wait.
+    // As in Kafka, the member rejoins, because a join can wait for the coordinator to load.
     COORDINATOR_LOAD_IN_PROGRESS: 'REBALANCE_IN_PROGRESS',
     COORDINATOR_NOT_AVAILABLE: 'NOT_COORDINATOR',
   },
@@ -50,7 +51,7 @@ const GROUP_WORDS_OF = {
   OffsetFetch: { COORDINATOR_NOT_AVAILABLE: 'COORDINATOR_LOAD_IN_PROGRESS' },
 } satisfies Readonly<Record<string, Words>>;
 
-/** For changes of the metadata. Without a leader of the metadata partition there is no controller. */
+/** For metadata changes. While the metadata partition has no leader, there is no controller. */
 const ADMIN_WORDS: Words = {
   LEADER_NOT_AVAILABLE: 'NOT_CONTROLLER',
   NOT_LEADER_OR_FOLLOWER: 'NOT_CONTROLLER',
@@ -61,7 +62,7 @@ export interface Refusal {
   readonly errorMessage: string;
 }
 
-/** Throws what is not a BrokerError again. */
+/** Rethrows anything that is not a BrokerError. */
 export function partitionRefusal(error: unknown): Refusal {
   return refusalIn(PARTITION_WORDS, error);
 }
@@ -71,7 +72,10 @@ export function groupRefusal(error: unknown, request?: keyof typeof GROUP_WORDS_
   return refusalIn(GROUP_WORDS, error, words);
 }
 
-/** A broker that has announced the request may not have the metadata yet that allows it. Clients would give up for good. */
+/**
+ * A broker may advertise the API before it has the metadata that enables it. Clients treat
+ * UNSUPPORTED_VERSION as fatal, so they get a retriable error instead.
+ */
 export function heartbeatRefusal(error: unknown, isAnnounced: boolean): Refusal {
   const words: Words = isAnnounced ? { UNSUPPORTED_VERSION: 'COORDINATOR_LOAD_IN_PROGRESS' } : {};
   return refusalIn(GROUP_WORDS, error, words);
@@ -81,25 +85,25 @@ export function adminRefusal(error: unknown): Refusal {
   return refusalIn(ADMIN_WORDS, error);
 }
 
-/** The code for an error in the answer for one partition, member or group. */
+/** The error code for one partition, member or group in a response. */
 export function groupErrorCode(name: ErrorName | undefined): number {
   return name === undefined ? NO_ERROR : ERRORS[GROUP_WORDS[name] ?? name].code;
 }
 
-/** A BrokerError that came as data. */
+/** Rebuilds a BrokerError from its serialized name and message. */
 export function errorNamed({ name, message }: { name: string; message: string }): BrokerError {
   const isKnown = Object.hasOwn(ERRORS, name);
   return new BrokerError(isKnown ? (name as ErrorName) : 'UNKNOWN_SERVER_ERROR', message);
 }
 
-/** Code and message for one part of an answer about a group. */
+/** The error code and message for one entry of a group response. */
 export function outcomeOf(
   error: Parameters<typeof errorNamed>[0] | undefined,
 ): Refusal | { readonly errorCode: number } {
   return error === undefined ? { errorCode: NO_ERROR } : groupRefusal(errorNamed(error));
 }
 
-/** `next` has words for what comes out of `words`. */
+/** Maps the error through `words`, and then maps the result through `next`. */
 function refusalIn(words: Words, error: unknown, next: Words = {}): Refusal {
   if (!(error instanceof BrokerError)) throw error;
   const { errorName, message } = error;

@@ -1,6 +1,7 @@
 /**
- * The partitions that one client reads, so that it need not name them in every Fetch, and an answer has only what is new
- * (KIP-227). The client numbers its requests; after one that is not the next, it begins anew.
+ * An incremental fetch session (KIP-227). It remembers the partitions that a client reads, so that
+ * requests and responses contain only what has changed. The client numbers its requests with an
+ * epoch, and must start a new session if one is out of sequence.
  */
 import type {
   FollowedPartition,
@@ -16,11 +17,11 @@ import type { RequestBody } from '../../protocol/kafka/registry.ts';
 import { unknownTopicId } from './topic-ids.ts';
 
 type Body = RequestBody<'Fetch'>;
-/** Names a topic: by its name, or by its id from version 13 on. */
+/** Identifies a topic by name, or by id from version 13. */
 type TopicKey = Pick<Body['topics'][number], 'topic' | 'topicId'>;
 type AskedPartition = Body['topics'][number]['partitions'][number];
 
-/** A topic in an answer. */
+/** A topic in a response. */
 export interface ToldTopic extends TopicKey {
   /** Undefined if this broker does not know the id. */
   readonly name: string | undefined;
@@ -28,11 +29,14 @@ export interface ToldTopic extends TopicKey {
 }
 
 interface KeptPartition {
-  /** Undefined while this broker does not know the id of the topic ... */
+  /** Undefined while this broker does not know the topic id. */
   followed: FollowedPartition | undefined;
-  /** ... then the client's words are kept. */
+  /** The client's request for this partition, kept until the topic id is known. */
   asked: AskedPartition | undefined;
-  /** What the client has been told of the log. -1: nothing, or an error. */
+  /**
+   * The offsets last reported to the client. -1 if none were reported, or if the last response was
+   * an error.
+   */
   highWatermark: number;
   logStartOffset: number;
 }
@@ -45,11 +49,11 @@ interface KeptTopic extends TopicKey {
 const EPOCH_MAX = 2 ** 31 - 1;
 
 export class FetchSession {
-  /** 0: the client has not been told of it. */
+  /** 0 until the session id has been sent to the client. */
   id = 0;
-  /** The number of the next request. */
+  /** The epoch that the next request must have. */
   epoch = 1;
-  /** How many partitions it has. */
+  /** The number of partitions. */
   size = 0;
   isReading = false;
   isOver = false;
@@ -72,7 +76,7 @@ export class FetchSession {
     this.epoch = this.epoch === EPOCH_MAX ? 1 : this.epoch + 1;
   }
 
-  /** Partitions that are new, or where the client is elsewhere now. */
+  /** Adds new partitions, and updates those whose fetch position has changed. */
   follow(topics: Body['topics']): void {
     for (const topic of topics) {
       const kept = this.topics.get(this.keyOf(topic)) ?? this.add(topic);
@@ -94,11 +98,11 @@ export class FetchSession {
     }
   }
 
-  /** What is new to the client. */
+  /** Returns only the partitions that have something new for the client. */
   async read(limits: ReadLimits): Promise<readonly ToldTopic[]> {
     this.isReading = true;
     for (const topic of this.unknown) this.lookUp(topic);
-    // An id that is not known is an answer as well.
+    // An unknown topic id is reported at once, so do not wait for records.
     const waitMsMax = this.unknown.size > 0 ? 0 : limits.waitMsMax;
     const found = await this.reader.read({ ...limits, waitMsMax });
     this.isReading = false;
@@ -117,7 +121,7 @@ export class FetchSession {
     return [...told.values()];
   }
 
-  /** Ends the session and a read under way. */
+  /** Ends the session and any read in progress. */
   end(): void {
     this.isOver = true;
     this.reader.stop();
@@ -160,7 +164,7 @@ export class FetchSession {
   }
 }
 
-/** What a client asks of one partition, in the broker's words. */
+/** Converts one partition of a Fetch request to the broker's read request. */
 export function readOf(asked: AskedPartition, topic: string, isolation: Isolation): PartitionRead {
   const { currentLeaderEpoch, lastFetchedEpoch } = asked;
   return {
@@ -175,7 +179,7 @@ export function readOf(asked: AskedPartition, topic: string, isolation: Isolatio
   };
 }
 
-/** The answer for this topic. */
+/** Returns the topic's partition list in the response, and adds the topic if necessary. */
 function tell(topic: KeptTopic, told: Map<KeptTopic, ToldTopic>): ToldTopic['partitions'] {
   let answer = told.get(topic);
   if (answer === undefined) {

@@ -1,4 +1,7 @@
-/** The fetch sessions of all clients of a door. Their number has a limit, and those go first that Kafka lets go first. */
+/**
+ * The fetch session cache that all clients of a gateway share. It is bounded, and evicts sessions
+ * in the same order as Kafka.
+ */
 import type { OwnReplicas } from '../../broker/local-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Isolation } from '../../partition/reader.ts';
@@ -7,7 +10,7 @@ import { FetchSession } from './fetch-session.ts';
 
 export interface FetchSessionLimits {
   readonly fetchSessionsMax: number;
-  /** The most partitions that all sessions may have together. */
+  /** The maximum number of partitions in all sessions together. */
   readonly fetchSessionPartitionsMax: number;
 }
 
@@ -17,14 +20,17 @@ interface Entry {
   readonly createdMs: number;
 }
 
-/** One that is used or newer stays, unless a larger one needs the place. */
+/**
+ * A session is evicted only if it has been idle for this long, or if it is older than this and a
+ * larger session needs its slot.
+ */
 const KEPT_MS = 120_000;
 const ID_MAX = 2 ** 31 - 1;
 
 export class FetchSessions {
   private readonly limits: FetchSessionLimits;
   private readonly clock: Clock;
-  /** The one that was used longest ago comes first. */
+  /** In least recently used order. */
   private readonly entries = new Map<FetchSession, Entry>();
   private partitions = 0;
   private lastId = 0;
@@ -38,7 +44,10 @@ export class FetchSessions {
     return this.entries.size;
   }
 
-  /** It is used now, and may have grown. Returns false if there is no room for it: then it is over. */
+  /**
+   * Marks the session as used and updates its size. Returns false if it does not fit, in which case
+   * the session is over.
+   */
   keep(session: FetchSession): boolean {
     const nowMs = this.clock.monotonic();
     const { size } = session;
@@ -58,7 +67,10 @@ export class FetchSessions {
     this.entries.delete(session);
   }
 
-  /** Ends one that nobody has used for long, or that is smaller than the newcomer and not new. */
+  /**
+   * Evicts a long-idle session, or else one that is smaller than the new session and was not
+   * created recently.
+   */
   private evict(newSize: number): boolean {
     const beforeMs = this.clock.monotonic() - KEPT_MS;
     const [oldest] = this.entries;
@@ -76,10 +88,13 @@ export class FetchSessions {
   }
 }
 
-/** A client that never goes on with its sessions gets no more of them. */
+/** A client that abandons this many sessions in a row without using them gets no more. */
 const UNUSED_MAX = 3;
 
-/** The session of one connection. A new one takes the place of the one before, and all end with the connection. */
+/**
+ * The fetch session of one connection. A new session replaces the previous one, and a session ends
+ * with its connection.
+ */
 export class ClientFetchSession {
   private readonly sessions: FetchSessions;
   private current: FetchSession | undefined;
@@ -89,7 +104,7 @@ export class ClientFetchSession {
     this.sessions = sessions;
   }
 
-  /** Undefined: the client gets none. */
+  /** Returns undefined if the client gets no session. */
   begin(own: OwnReplicas, hasTopicIds: boolean, isolation: Isolation): FetchSession | undefined {
     if (this.current?.epoch === 1) this.unused += 1;
     this.end();
@@ -98,7 +113,10 @@ export class ClientFetchSession {
     return this.current;
   }
 
-  /** The session of a request that goes on with it. Throws a BrokerError, after which the client begins anew. */
+  /**
+   * Returns the session for an incremental fetch. Throws a BrokerError that makes the client start
+   * a new session.
+   */
   next(id: number, epoch: number, hasTopicIds: boolean): FetchSession {
     const { current } = this;
     if (current === undefined || current.isOver || id === 0 || current.id !== id) {
@@ -113,7 +131,7 @@ export class ClientFetchSession {
     return current;
   }
 
-  /** Returns the id to tell the client, 0 if the session is over. */
+  /** Returns the session id for the response, or 0 if the session has ended. */
   answered(session: FetchSession): number {
     if (session !== this.current) return 0;
     if (!session.isOver && session.size > 0 && this.sessions.keep(session)) return session.id;

@@ -1,11 +1,12 @@
 /**
- * Where compaction or an aborted transaction has left no record, an answer ends with a header without records, behind which a client goes on. Three
- * clients do not:
- * - kafkajs ignores it, and would ask for the same place for ever. It goes on behind a control record, which no application
- *   sees.
- * - kafka-python before 2.1 fails at it, and hands control records to its application. It goes on behind a batch whose only
- *   record lies before the wanted offset.
- * - kafka-go's Reader goes back to offset 1 and reads everything again. It skips an earlier record as kafka-python does.
+ * Where compaction or an aborted transaction has left no records, a response ends with an empty
+ * batch header, which tells the client to skip ahead. Three clients cannot handle that:
+ * - kafkajs ignores the header and would fetch the same offset forever. It does skip past a
+ *   control record, which applications never see.
+ * - kafka-python before 2.1 fails on the header, and passes control records to the application.
+ *   It does skip past a batch whose only record precedes the fetch offset.
+ * - kafka-go's Reader goes back to offset 1 and reads everything again. Like kafka-python, it
+ *   skips an earlier record.
  */
 import type { ReadOutcome } from '../../broker/local-api.ts';
 import { isResult } from '../../broker/replicas/several-reads.ts';
@@ -24,9 +25,9 @@ import type { Workarounds } from './client-workarounds.ts';
 
 const OFFSET_DELTA_MAX = 2 ** 31 - 1;
 
-/** Version 0 of the key, type 1: the transaction is committed. */
+/** Key version 0, type 1 (commit). */
 const COMMIT_KEY = Uint8Array.of(0, 0, 0, 1);
-/** Version 0 of the value, coordinator epoch 0. */
+/** Value version 0, coordinator epoch 0. */
 const COMMIT_VALUE = new Uint8Array(6);
 
 /** `from` is the offset that the client asked for. */
@@ -40,7 +41,7 @@ export function withPassableEnd(
   if (batches.every((batch) => recordsCountAt(batch) > 0)) return outcome;
   const passable = emptyBatchAs === 'control-record' ? controlBatch : earlierBatch;
   if (passable === earlierBatch) {
-    // Behind other records, kafka-python would not skip the made-up one.
+    // kafka-python would not skip the synthetic record if it followed real records.
     const withRecords = batches.filter((batch) => recordsCountAt(batch) > 0);
     if (withRecords.length > 0) return { ...outcome, batches: withRecords };
   }
@@ -92,7 +93,7 @@ function batchOfOne(
     baseSequence: NONE,
   });
   stampBatch(batch, Math.max(baseOffset, 0), leaderEpoch);
-  // Before the first record there is only offset -1.
+  // For a fetch at offset 0, the earlier record needs offset -1.
   if (baseOffset < 0) batch.fill(0xff, 0, 8);
   return batch;
 }

@@ -1,4 +1,7 @@
-/** A listener for Kafka clients over TCP. Sockets, sizes and pieces of frames are the network's affair, so this runs in the simulator as well. */
+/**
+ * A TCP listener for Kafka clients. The network layer handles sockets and framing, so this also
+ * runs in the simulator.
+ */
 import { UNNAMED_LISTENER } from '../../model/listeners.ts';
 import type { Address, Network } from '../../platform/network.ts';
 import { byAddress } from './brokers.ts';
@@ -7,13 +10,16 @@ import type { KafkaSessions } from './sessions.ts';
 
 export interface KafkaGateway {
   readonly address: Address;
-  /** Accepts no new clients. The sessions take care of the connected ones. */
+  /** Stops accepting connections. Existing connections are closed by their sessions. */
   close(): Promise<void>;
 }
 
 export interface KafkaListener
   extends Address, Pick<KafkaClientWay, 'authentication' | 'isEncrypted'> {
-  /** Its clients are told the addresses of the listeners with this name. */
+  /**
+   * Clients of this listener are given the addresses of the other brokers' listeners with the same
+   * name.
+   */
   readonly name?: string;
 }
 

@@ -1,4 +1,7 @@
-/** Members of groups and their offsets, from Kafka's words into the broker's: where Kafka has null, a field is left out. */
+/**
+ * Converts group members and offsets from Kafka's requests to the broker's types. A null field
+ * becomes an omitted one.
+ */
 import type { MemberIdentity, OffsetToCommit } from '../../group/requests.ts';
 import type { RequestBody } from '../../protocol/kafka/registry.ts';
 
@@ -33,5 +36,5 @@ export function offsetsOf(
   }));
 }
 
-/** For requests of administrators. kafkajs sends some of them only once. */
+/** Options for admin requests, some of which kafkajs never retries. */
 export const PATIENT = { isPatient: true };

@@ -1,6 +1,6 @@
 /**
- * The APIs of Kafka's that this door serves, a line each: who answers it, under the name that the API has in
- * protocol/kafka. What is not here is not announced.
+ * The Kafka APIs that the gateway serves. Each line exports a handler under the API's name in
+ * protocol/kafka. APIs that are not listed here are not advertised.
  */
 export { produce as Produce } from './handlers/produce.ts';
 export { fetch as Fetch } from './handlers/fetch.ts';

@@ -1,16 +1,21 @@
 /**
- * Clients that send EndTxn below version 5 use one epoch for many transactions, and their requests do not say which
- * transaction they belong to. A client that gives up on a connection repeats its request on another one, and goes on. If the
- * first copy arrives after that, it would end the next transaction halfway, or add aborted records to it (KAFKA-17754).
+ * Clients that send EndTxn below version 5 use one epoch for many transactions, and their requests
+ * do not say which transaction they belong to. A client that gives up on a connection retries its
+ * request on another one and continues. If the first copy arrives after that, it would end the next
+ * transaction halfway, or add aborted records to it (KAFKA-17754).
  *
- * There are two guards. A connection remembers the number of the transaction that it last added to, and the coordinator
- * rejects its EndTxn once a later transaction has begun. The listener also remembers each producer's newest connection,
- * which covers writes, and an EndTxn on a connection that has added nothing.
+ * There are two guards. A connection remembers the number of the transaction that it last added to,
+ * and the coordinator rejects its EndTxn once a later transaction has begun. The listener also
+ * remembers each producer's newest connection, which covers writes, and an EndTxn on a connection
+ * that has added nothing.
  */
 import type { ProducerIdentity } from '../../model/transactions.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 
-/** For all connections together. A late request is seconds old, so only recent producers matter. */
+/**
+ * The limit for all connections together. A late request is seconds old, so only recent producers
+ * matter.
+ */
 const PRODUCERS_MAX = 20_000;
 const PRODUCERS_OF_CONNECTION_MAX = 1000;
 const COORDINATOR_CHECK_MS = 2000;
@@ -84,7 +89,9 @@ export class ConnectionTransactions {
     return this.newest.adding.hasNewer(keyOf(producer), this.connection);
   }
 
-  /** Notes the write, unless its producer has already written on a newer connection. */
+  /**
+   * Records the write, and returns true if its producer has already written on a newer connection.
+   */
   isLateWrite(producer: ProducerIdentity): boolean {
     // The write is not authorized yet, so it must not affect the connections of other users.
     const key = `${keyOf(producer)} ${this.modules.user()}`;
@@ -93,9 +100,10 @@ export class ConnectionTransactions {
   }
 
   /**
-   * For a client that never repeats an EndTxn. If its coordinator moves away in one transaction and returns in another, the
-   * number here is outdated, and a valid EndTxn would look late. Closing the connection in between makes the client open a new
-   * one, and discards whatever is still on its way.
+   * For a client that never retries an EndTxn. If its coordinator moves away during one transaction
+   * and returns during another, the remembered transaction number is stale, and a valid EndTxn
+   * would look late. Closing the connection in between makes the client open a new one, and
+   * discards any requests still in flight.
    */
   closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
     const { clock, drain } = this.modules;
@@ -114,7 +122,10 @@ export class ConnectionTransactions {
     schedule();
   }
 
-  /** For such a client too: its transaction has ended on this connection, so no copy of that request is left. */
+  /**
+   * For a client that never retries an EndTxn: its transaction has ended on this connection, so no
+   * copy of that request can still arrive.
+   */
   forget(producer: ProducerIdentity): void {
     this.numbers.delete(keyOf(producer));
     this.stopChecking();

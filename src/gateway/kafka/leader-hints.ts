@@ -1,6 +1,6 @@
 /**
- * KIP-951: an answer that says "I do not lead it" says who does, so that the client need not ask. Looked up only when there
- * is such an answer.
+ * Leader hints (KIP-951): a response with a not-leader error names the current leader, which saves
+ * the client a Metadata request. The leader is looked up only for such errors.
  */
 import { ERRORS } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -22,7 +22,7 @@ export class LeaderHints {
     this.isWanted = isWanted && !at.workarounds.failsOnLeaderHints;
   }
 
-  /** Undefined when `errorCode` calls for none, or none is known. */
+  /** Returns undefined if `errorCode` needs no hint or the leader is unknown. */
   async of(tp: TopicPartition, errorCode: number): Promise<LeaderHint | undefined> {
     const isAsking =
       errorCode === ERRORS.NOT_LEADER_OR_FOLLOWER.code ||
@@ -39,7 +39,7 @@ export class LeaderHints {
     return { leaderId: node.nodeId, leaderEpoch: partition.leaderEpoch };
   }
 
-  /** Where those are that were named. */
+  /** The endpoints of the leaders named in hints so far. */
   get endpoints(): readonly KafkaNode[] {
     return [...this.hinted.values()];
   }

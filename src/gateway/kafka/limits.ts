@@ -1,4 +1,4 @@
-/** What one client of the Kafka door may cost. */
+/** Resource limits for clients of the Kafka listener. */
 import { SETTINGS } from '../../config/settings.ts';
 import type { AddressLimitsOptions } from '../address-limits.ts';
 import { pendingLoginsWithin } from '../pending-logins.ts';
@@ -12,42 +12,54 @@ export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits, S
   /** The limit for a frame with a produce request. */
   readonly frameBytesMax: number;
   /**
-   * The limit for every other request, because decoding can turn 2 bytes into an object of 40 or more. No valid request
-   * of groups or topics is that large.
+   * The limit for every other request, because decoding can turn 2 bytes into an object of 40 or
+   * more. No valid group or topic request is that large.
    */
   readonly requestBytesMax: number;
-  /** A connection that has sent no request by then is closed. */
+  /** A connection that sends no request within this time is closed. */
   readonly firstRequestMsMax: number;
-  /** Connections that have not logged in where they must. */
+  /** The maximum number of connections that have yet to log in. */
   readonly pendingLoginsMax: number;
-  /** A client that has to log in has done so by then. */
+  /** The time within which a client must log in, if the listener requires it. */
   readonly loginMsMax: number;
-  /** For a frame of a client that has not logged in. Tokens are smaller. */
+  /** The frame size limit before login. Tokens are smaller than this. */
   readonly unauthenticatedFrameBytesMax: number;
   /** The most bytes that a client may send before it has logged in. */
   readonly unauthenticatedBytesMax: number;
   /** Kafka's connections.max.idle.ms. */
   readonly idleMsMax: number;
-  /** At this number of requests, the broker reads no more until it has answered one. */
+  /** At this many requests in flight, the broker stops reading until it has responded to one. */
   readonly requestsInFlightMax: number;
   readonly bytesInFlightMax: number;
   readonly fetchBytesMax: number;
-  /** Shared by the fetches of a connection; beyond it each still gets `fetchBytesLeast`. */
+  /**
+   * Shared by the fetches of a connection. When it is exhausted, each fetch still gets
+   * `fetchBytesLeast`.
+   */
   readonly fetchBytesInFlight: number;
   readonly fetchBytesLeast: number;
-  /** Shared by the answers to all clients of the door, and what was read ahead for them. Beyond it, the same. */
+  /**
+   * Shared by the responses and read-ahead data of all Kafka clients. When it is exhausted, each
+   * fetch still gets `fetchBytesLeast`.
+   */
   readonly answerBytesOfAllMax: number;
   readonly waitMsMax: number;
   readonly produceTimeoutMsMax: number;
-  /** Topics that one Metadata request may bring about. */
+  /** The maximum number of topics that one Metadata request may auto-create. */
   readonly autoCreatedTopicsMax: number;
-  /** Buffered and held answers together; a reader that leaves more unread is closed. */
+  /**
+   * The limit for buffered and held responses together. A client that leaves more unread is
+   * disconnected.
+   */
   readonly unsentBytesMax: number;
   /** How long the connection may stay congested. */
   readonly stallMsMax: number;
 }
 
-/** What has a setting has its default here, for tests and simulations; a broker brings its own values. */
+/**
+ * Limits that have a setting use its default here, for tests and simulations. A real broker passes
+ * its configured values.
+ */
 export const KAFKA_LIMITS: KafkaLimits = {
   connectionsPerAddressMax: SETTINGS['max.connections.per.ip'].default,
   newConnectionsPerAddressMax: SETTINGS['max.connection.creation.rate.per.ip'].default,

@@ -1,11 +1,11 @@
 /**
- * How a client of the Kafka door shows who it is, if its listener asks.
+ * SASL authentication of a Kafka client, on listeners that require it.
  *
- *   stranger --SaslHandshake--> choosing --SaslAuthenticate, as often as the mechanism wants--> known
- *   known --SaslHandshake, SaslAuthenticate--> known for longer (KIP-368)
- *   any of them --refused--> refused; the connection ends with the answer
+ *   unauthenticated --SaslHandshake--> in exchange --SaslAuthenticate, one or more--> authenticated
+ *   authenticated --SaslHandshake, SaslAuthenticate--> re-authenticated (KIP-368)
+ *   any state --failure--> rejected; the connection closes after the response
  *
- * After version 0 of the handshake, the messages are frames of their own, without a header.
+ * After a v0 handshake, the SASL messages are raw frames without a request header.
  */
 import { frameHeader } from '../../base/frame-assembler.ts';
 import { BrokerError, ERRORS } from '../../model/errors.ts';
@@ -21,11 +21,11 @@ import type { KafkaLimits } from './limits.ts';
 export interface LoginModules {
   readonly clock: Clock;
   readonly limits: Pick<KafkaLimits, 'unauthenticatedBytesMax'>;
-  /** Undefined: everybody is known from the start. */
+  /** Undefined if the listener requires no login. */
   readonly authentication: Authentication | undefined;
-  /** The client is this principal from now on. */
+  /** Called when the client has authenticated as this principal. */
   readonly become: (principal: Principal) => void;
-  /** The user of the client was removed. */
+  /** Called when the client's user has been deleted. */
   readonly removed: () => void;
 }
 
@@ -55,7 +55,7 @@ export class Login {
   private readonly modules: LoginModules;
   private attempt: Attempt | undefined;
   private known: Known | undefined;
-  /** Why the connection is to end once everything is answered. */
+  /** If set, the connection is closed for this reason once all responses are sent. */
   private refusal: string | undefined;
   private unauthenticatedBytes = 0;
   private endWatch: (() => void) | undefined;
@@ -77,12 +77,14 @@ export class Login {
     return this.refusal;
   }
 
-  /** The next frame is a message of the mechanism. */
+  /** True if the next frame is a raw SASL message. */
   get takesBareMessage(): boolean {
     return this.attempt?.isBare ?? false;
   }
 
-  /** Throws a Disconnect if the client may not ask this now. `bytes`: of the request. */
+  /**
+   * Throws a Disconnect if the client may not send this request now. `bytes` is the request size.
+   */
   check(api: ApiName | undefined, bytes: number): void {
     if (this.modules.authentication === undefined) return;
     this.count(bytes);
@@ -110,7 +112,8 @@ export class Login {
       if (authentication !== undefined) this.refusal = why;
       return { errorCode: ERRORS[error].code, mechanisms };
     };
-    // As in Kafka, a listener that asks nobody says so and goes on.
+    // As in Kafka, a listener without authentication returns an error but keeps the connection
+    // open.
     if (authentication === undefined)
       return refuse('ILLEGAL_SASL_STATE', 'no login is needed here');
     if (this.attempt !== undefined) return refuse('ILLEGAL_SASL_STATE', 'a handshake in a login');
@@ -142,14 +145,14 @@ export class Login {
       return { errorCode: NO_ERROR, authBytes, sessionLifetimeMs };
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
-      // To an answer with an error clients give up. They connect again when the connection closes.
+      // Clients treat an error response as fatal, but reconnect if the connection closes.
       if (error.retriable) throw new Disconnect(error.message, CLOSE.tryAgainLater);
       this.refusal = error.message;
       return refusalOf(error);
     }
   }
 
-  /** Rejects when the client is refused: there is no frame that could say so. */
+  /** Rejects if authentication fails, because a raw SASL frame cannot carry an error. */
   async answerBare(message: Uint8Array): Promise<Uint8Array[]> {
     const reply = await this.answer(this.attempt!, message);
     return [frameHeader(reply.length), reply];
@@ -181,7 +184,7 @@ export class Login {
     become(principal);
   }
 
-  /** 0: for ever, as in Kafka. */
+  /** 0 means that the login never expires, as in Kafka. */
   private lifetimeMs(): number {
     const leftMs = this.known!.untilMs - this.modules.clock.monotonic();
     return leftMs === Infinity ? 0 : Math.max(1, Math.floor(leftMs));

@@ -1,7 +1,8 @@
 /**
- * From 2.10 on, librdkafka forgets a broker that Metadata does not list. If that broker coordinated a group, a producer then
- * waits for it for ever in `send_offsets_to_transaction` (librdkafka#5511). Kafka lists a dead broker until its session ends, and
- * the producer finds the next coordinator in that time. So these clients get the same time here.
+ * From 2.10, librdkafka forgets a broker that Metadata does not list. If that broker coordinated a
+ * group, a producer then waits for it forever in `send_offsets_to_transaction` (librdkafka#5511).
+ * Kafka lists a dead broker until its session expires, which gives the producer time to find the
+ * new coordinator. Flotilla gives these clients the same amount of time.
  */
 import type { ClusterDescription } from '../../broker/api.ts';
 import type { KafkaNode } from './brokers.ts';

@@ -1,7 +1,8 @@
 /**
- * What AddRaftVoter and RemoveRaftVoter need to know. Flotilla chooses the voters of the metadata partition itself
- * (broker/metadata/metadata-members.ts), and would undo within a second what an operator changes by hand. So both requests change
- * nothing: they say whether the wish is fulfilled already, and else which command or setting leads there.
+ * Helpers for AddRaftVoter and RemoveRaftVoter. Flotilla chooses the voters of the metadata
+ * partition itself (broker/metadata/metadata-members.ts), and would undo a manual change within a
+ * second. So neither request changes anything. The response says whether the desired state already
+ * holds, and otherwise which command or setting achieves it.
  */
 import type { PartitionDescription } from '../../broker/api.ts';
 import { listBrokers } from '../../broker/operations.ts';
@@ -11,7 +12,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
 import type { CallContext } from './call.ts';
 
-/** Kafka's codes that only these two requests have. */
+/** Kafka error codes that only these two requests use. */
 export const INCONSISTENT_CLUSTER_ID = 104;
 export const DUPLICATE_VOTER = 126;
 export const VOTER_NOT_FOUND = 127;
@@ -27,7 +28,7 @@ export interface AskedVoter {
   readonly isVoter: boolean;
 }
 
-/** Rejects with LEADER_NOT_AVAILABLE while nobody knows the voters. */
+/** Rejects with LEADER_NOT_AVAILABLE while the voters are unknown. */
 export async function findVoter(id: number, { broker }: CallContext): Promise<AskedVoter> {
   const { brokers } = await broker.ask(listBrokers, {});
   const described = await broker.describePartition({ topic: METADATA_TOPIC, partition: 0 });
@@ -37,7 +38,7 @@ export async function findVoter(id: number, { broker }: CallContext): Promise<As
   return { entry, isVoter: entry !== undefined && voters.has(entry.nodeId) };
 }
 
-/** Undefined while no leader can be asked. */
+/** Returns undefined while no leader is reachable. */
 export function votersOf({ leader, replicas }: PartitionDescription): Set<NodeId> | undefined {
   const leading = replicas.find(({ nodeId }) => nodeId === leader);
   if (leading?.isReachable !== true || leading.followers === undefined) return undefined;

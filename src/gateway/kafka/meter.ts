@@ -1,16 +1,16 @@
 import { answerHistogram, type Meter } from '../../platform/meter.ts';
 import type { ApiName } from '../../protocol/kafka/registry.ts';
 
-/** The numbers of the Kafka door. */
+/** The metrics of the Kafka listener. */
 export interface KafkaMeter {
   received(bytes: number): void;
   sent(bytes: number): void;
-  /** The network has taken what was sent, after so long. */
+  /** Records how long it took to write responses to the network. */
   tookToSend(seconds: number): void;
   requested(api: ApiName): void;
-  /** A fetch got less, because the memory for answers is used up. */
+  /** Called when a fetch gets fewer bytes because the response memory is exhausted. */
   cutShort(): void;
-  /** Called when the broker ends the connection. */
+  /** Called when the broker closes a connection. */
   ended(): void;
 }
 

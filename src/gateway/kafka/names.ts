@@ -1,4 +1,7 @@
-/** Kafka answers once for a topic that a request names several times. */
+/**
+ * Removes duplicates. Like Kafka, the broker responds once for a topic that a request names several
+ * times.
+ */
 export function onceEach<T extends { readonly name: string | null }>(named: readonly T[]): T[] {
   const seen = new Set<string>();
   return named.filter(({ name }) => {
@@ -9,7 +12,7 @@ export function onceEach<T extends { readonly name: string | null }>(named: read
   });
 }
 
-/** Kafka refuses a request that names the same thing twice, for that thing. */
+/** Detects duplicate names in a request. Kafka rejects the entries for those names. */
 export function isNamedTwice(names: readonly string[]): (name: string) => boolean {
   const once = new Set<string>();
   const twice = new Set<string>();

@@ -1,19 +1,19 @@
 /**
- * Reads from this broker's own replicas where it can, so that records do not cross the network a second time. While their
- * disk hangs, the leader is asked.
+ * Reads from this broker's own replicas where possible, so that records do not cross the network a
+ * second time. Falls back to the leader while the local disk is stalled.
  */
 import type { FetchRequest, FetchResult } from '../../broker/api.ts';
 import type { LocalBroker } from '../../broker/local-api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 
-/** A disk that works takes less; the leader answers in a few milliseconds. */
+/** A healthy disk is faster than this, and the leader responds within a few milliseconds. */
 const OWN_MS_MAX = 500;
 
 export class NearbyReads {
   private readonly broker: LocalBroker;
   private readonly clock: Clock;
-  /** Partitions with an own read that took too long and is not over. */
+  /** Partitions with a local read that has timed out and is still running. */
   private readonly hanging = new Set<string>();
 
   constructor(broker: LocalBroker, clock: Clock) {
@@ -25,7 +25,10 @@ export class NearbyReads {
     return (await this.ownRead(request)) ?? this.broker.fetch(request);
   }
 
-  /** Undefined if this broker knows of no records there, or does not get them soon. */
+  /**
+   * Resolves with undefined if the local replica has no records at that offset, or the read is too
+   * slow.
+   */
   private ownRead(request: FetchRequest): Promise<FetchResult | undefined> {
     const key = showTopicPartition(request);
     if (this.hanging.has(key)) return Promise.resolve(undefined);

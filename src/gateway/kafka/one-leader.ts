@@ -1,8 +1,9 @@
 /**
- * kafkajs loses records when a partition moves during a `send`. It only remembers which brokers have answered, so
- * records that now belong to one of these count as sent. It also distributes records without a key again at every
- * attempt, and loses them in the same way. Neither can happen if one broker leads everything. So Metadata names one
- * broker as the leader, and that broker passes requests on to the real leaders.
+ * kafkajs loses records when a partition's leader changes during a `send`. It only remembers which
+ * brokers have responded, so records that now belong to one of those count as sent. It also
+ * repartitions keyless records on every attempt, and loses them in the same way. Neither can happen
+ * if one broker leads everything. So Metadata names a single broker as the leader, and that broker
+ * forwards requests to the real leaders.
  */
 import type { ClusterDescription } from '../../broker/api.ts';
 import type { LocalBroker } from '../../broker/local-api.ts';
@@ -12,9 +13,10 @@ import { kafkaNodes, type KafkaNode } from './brokers.ts';
 import type { CallContext } from './call.ts';
 
 /**
- * The leader that kafkajs is told of for every partition; undefined: the real ones. The same whichever broker answers,
- * as long as it runs: producers of one application keep their order, and its consumers their long polls. Clients of
- * another id may have another one, which spreads the work.
+ * Returns the broker that kafkajs sees as the leader of every partition, or undefined to report the
+ * real leaders. All brokers choose the same one for as long as it is up, so an application's
+ * producers keep their order and its consumers keep their long polls. Other client ids may get
+ * another broker, which spreads the load.
  */
 export function oneLeaderFor(
   clientId: string | null,
@@ -25,13 +27,14 @@ export function oneLeaderFor(
   broker: Pick<LocalBroker, 'isLeaderProxy'>,
 ): NodeId | undefined {
   const connected = cluster.brokers.filter(({ isConnected }) => isConnected);
-  // A broker of an older build names the real leaders, and refuses requests for partitions that it does not lead.
+  // A broker running an older build reports the real leaders, and rejects requests for partitions
+  // that it does not lead.
   if (connected.some(({ nodeId }) => broker.isLeaderProxy(nodeId) === false)) return undefined;
   const proxies = nodes.filter(({ nodeId }) => broker.isLeaderProxy(nodeId) === true);
   return greatestOf(proxies, ({ nodeId }) => weightOf(clientId ?? '', nodeId))?.nodeId;
 }
 
-/** Whether a read that the client sent to this broker is to be forwarded to the leader of its partition. */
+/** Whether this broker should forward the client's read to the partition leader. */
 export async function isForwarded(clientId: string | null, at: CallContext): Promise<boolean> {
   const { broker, nodeOf, workarounds } = at;
   if (workarounds.forwardsReads !== 'if-misdirected') return workarounds.forwardsReads === 'always';
@@ -40,7 +43,7 @@ export async function isForwarded(clientId: string | null, at: CallContext): Pro
   return oneLeaderFor(clientId, { cluster, nodes }, broker) === cluster.nodeId;
 }
 
-/** Each broker has its own weight. So if a broker leaves or joins, only its clients get another one. */
+/** Rendezvous hashing: when a broker leaves or joins, only its own clients are reassigned. */
 function weightOf(clientId: string, nodeId: NodeId): number {
   return murmur2(new TextEncoder().encode(`${nodeId} ${clientId}`)) >>> 0;
 }

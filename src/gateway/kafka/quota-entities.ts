@@ -1,4 +1,4 @@
-/** The clients that a quota is for, as Kafka's messages name them: a list of types with names. */
+/** Converts quota entities to and from Kafka's format, a list of entity types with names. */
 import { BrokerError } from '../../model/errors.ts';
 import type { QuotaEntity } from '../../model/quotas.ts';
 
@@ -32,7 +32,7 @@ export function quotaEntityOf(parts: readonly Part[]): QuotaEntity {
   if (Object.keys(entity).length < parts.length) {
     throw new BrokerError('INVALID_REQUEST', 'A quota names the same type twice.');
   }
-  // In this order, whichever the client has: the entry's key is made of it.
+  // Use a fixed field order regardless of the request, because the entry's key is derived from it.
   const { user, clientId } = entity;
   return {
     ...(user === undefined ? {} : { user }),

@@ -1,10 +1,11 @@
 /**
- * The long poll of one connection over partitions that several brokers lead. Each partition has a poll of its own at its
- * leader, and what it brings waits here for the next fetch: a poll that brought nothing in time goes on, so a fetch that
- * ends leaves no waits behind that the next one would repeat.
+ * Serves one connection's long poll over partitions with different leaders. Each partition has its
+ * own poll at its leader, and the results are buffered here for the next fetch. A poll outlives the
+ * fetch that started it, so the next fetch reuses it instead of starting a duplicate.
  *
- * Held are at most the bytes that a fetch may bring, and not for long. When the clients of the door have used up their
- * memory, what was read ahead is dropped, and partitions with records are read one after the other.
+ * The buffer holds at most one fetch's worth of bytes, and only for a limited time. When the
+ * gateway's response memory is exhausted, the buffer is dropped and partitions with records are
+ * read one at a time.
  */
 import type { FetchResult } from '../../broker/api.ts';
 import type { PartitionRead, ReadOutcome, ReadRequest } from '../../broker/local-api.ts';
@@ -18,28 +19,37 @@ import type { SharedFetches } from '../shared-fetches.ts';
 import type { AnswerMemory } from './answer-memory.ts';
 
 export interface ReadAheadModules {
-  /** Readers at the same place share their polls. */
+  /** Consumers at the same offset share their polls. */
   readonly fetches: Pick<SharedFetches, 'fetch'>;
-  /** The client may have lost the right to what was read for it. */
+  /**
+   * Checked again on each fetch, because the client may have lost permission to read buffered
+   * records.
+   */
   readonly mayRead: (tp: TopicPartition) => boolean;
   readonly clock: Clock;
   readonly memory: AnswerMemory;
-  /** The bytes that one fetch may read when the memory is used up. */
+  /** The bytes that one fetch may read when the memory is exhausted. */
   readonly bytesLeast: number;
 }
 
-/** A leader that is cut off without a word is noticed after this. */
+/**
+ * The length of a poll, which bounds the time to notice a leader that has silently become
+ * unreachable.
+ */
 const POLL_MS = 5000;
-/** Existing records need a round trip to arrive. */
+/** The minimum wait, because even existing records take a round trip to arrive. */
 const WAIT_MS_MIN = 100;
-/** The pause after a poll that brought nothing. */
+/** The pause after an empty poll. */
 const PAUSE_MS = 50;
-/** Records that take longer hold up no other partition: a disk may hang. */
+/**
+ * A partition whose records take longer than this, for example because of a stalled disk, does not
+ * hold up the others.
+ */
 const SOON_MS = 500;
 /** Records that were read ahead are dropped if the client does not fetch for this long. */
 const KEPT_MS = 10_000;
 
-/** A moment later somebody leads. */
+/** Transient errors, which end when a leader is available again. */
 const PASSING: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_LEADER_OR_FOLLOWER',
   'LEADER_NOT_AVAILABLE',
@@ -60,14 +70,14 @@ type LogState = Omit<FetchResult, 'batches'>;
 
 interface Place {
   readonly tp: TopicPartition & Isolation;
-  /** Where the reader is ... */
+  /** The consumer's fetch offset. */
   offset: number;
-  /** ... from there on, what was read for it ... */
+  /** The buffered batches, starting at `offset`. */
   batches: readonly Uint8Array[];
-  /** ... and where the next poll begins. */
+  /** The offset at which the next poll starts. */
   next: number;
   bytes: number;
-  /** The limit of a poll. A partition that has so much is not polled. */
+  /** The byte limit of a poll. A partition with this much buffered is not polled. */
   bytesMax: number;
   isPolled: boolean;
   polledAtMs: number;
@@ -83,15 +93,16 @@ export class ReadAhead {
   private places = new Map<string, Place>();
   private readonly waiting = new Set<() => void>();
   private forget: Timer | undefined;
-  /** Fetches under way. */
+  /** The number of fetches in progress. */
   private readers = 0;
-  /** The bytes that all places hold together. */
+  /** The bytes buffered for all partitions. */
   private heldBytes = 0;
   /** The `maxWaitMs` of the last fetch. */
   private waitMsMax = POLL_MS;
   private readonly drop = (): void => {
     for (const [key, place] of this.places) {
-      // Another place: what a poll brings that is under way would leave a gap here.
+      // Replace the entry instead of emptying it. Otherwise the result of a poll in flight would
+      // leave a gap in the buffer.
       if (place.bytes > 0) this.places.set(key, placeAt({ ...place.tp, ...place }, place.state));
     }
     this.count();
@@ -131,7 +142,10 @@ export class ReadAhead {
     return this.take(places, request);
   }
 
-  /** What is given belongs to the fetch from now on. The rest is dropped if others need the room. */
+  /**
+   * Hands buffered batches, and their share of the memory, to the fetch. The rest is dropped if
+   * other clients need the memory.
+   */
   private take(places: readonly Place[], request: ReadRequest): readonly ReadOutcome[] {
     const { memory } = this.modules;
     const { room, bytesMax } = request;
@@ -162,8 +176,8 @@ export class ReadAhead {
   }
 
   /**
-   * Records that were read ahead are used if the reader is where they begin, and still may read them. Partitions that
-   * it no longer reads are forgotten.
+   * Keeps buffered records if they start at the fetch offset and the client may still read them.
+   * Forgets partitions that the client no longer fetches.
    */
   private placesOf(partitions: readonly PartitionRead[], share: number): readonly Place[] {
     const kept = new Map<string, Place>();
@@ -183,7 +197,9 @@ export class ReadAhead {
     return partitions.map((read) => kept.get(showTopicPartition(read))!);
   }
 
-  /** Without room, records are asked for in one place at a time, in turn. */
+  /**
+   * When the memory is exhausted, partitions with records are polled one at a time, round-robin.
+   */
   private pollAll(places: readonly Place[], first: number): void {
     const { memory, clock } = this.modules;
     const { isUsedUp } = memory;
@@ -204,13 +220,13 @@ export class ReadAhead {
     if (place.isPolled || place.refusal !== undefined || isFull(place)) return;
     place.isPolled = true;
     place.polledAtMs = this.modules.clock.monotonic();
-    // The first poll does not wait: the client learns from the first answer where the log ends.
+    // The first poll does not wait, so that the first response tells the client where the log ends.
     const waitMsMax = place.state === undefined ? 0 : this.pollMsOf(place);
     const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax };
     this.modules.fetches.fetch(request).then(
       (result) => {
         this.arrived(place, result);
-        // One that ends early would be a loop.
+        // Pause after an empty poll that returned early, to avoid a busy loop.
         const isEarly = this.modules.clock.monotonic() < place.polledAtMs + waitMsMax;
         if (result.batches.length === 0 && isEarly) this.pause(place);
         else this.polled(place);
@@ -239,7 +255,7 @@ export class ReadAhead {
   private arrived(place: Place, result: FetchResult): void {
     const isNeeded = this.readers > 0 && this.heldBytes === 0;
     if (this.modules.memory.isUsedUp && !isNeeded) {
-      // Its high watermark says that there are records.
+      // Keep only the high watermark, which shows that there are records.
       add(place, { ...result, batches: [] });
       return;
     }
@@ -298,7 +314,7 @@ function add(place: Place, { batches, ...state }: FetchResult): void {
   place.next = endOf(batches) ?? place.next;
 }
 
-/** Whether a poll would bring records at once, as far as is known. */
+/** Whether a poll is known to return records immediately. */
 function isBehind({ state, next, tp }: Place): boolean {
   return state !== undefined && endFor(state, tp) > next;
 }
@@ -312,8 +328,9 @@ function isFull({ bytes, bytesMax }: Place): boolean {
 }
 
 /**
- * Until when a fetch waits for polls that are about to return, whatever its limits are: the first one of a partition, and while
- * there are no records at all, one that is known to bring some.
+ * The time until which a fetch waits, regardless of its limits, for polls that are about to return.
+ * These are the first poll of a partition and, while nothing is buffered, any poll that is known to
+ * return records.
  */
 function dueMs(places: readonly Place[], startMs: number): number {
   const hasRecords = places.some(({ bytes }) => bytes > 0);
@@ -326,7 +343,7 @@ function dueMs(places: readonly Place[], startMs: number): number {
   return untilMs;
 }
 
-/** If a partition has reached its limit, waiting makes the answer no larger. */
+/** Once a partition has reached its limit, there is no point in waiting for a larger response. */
 function isEnough(places: readonly Place[], { bytesMin, bytesMax }: ReadRequest): boolean {
   if (places.some((place) => place.refusal !== undefined || isFull(place))) return true;
   const bytes = places.reduce((sum, place) => sum + place.bytes, 0);
@@ -348,7 +365,10 @@ function takeFrom(
   return outcomes;
 }
 
-/** `isFirst`: nothing was given before, so a batch that is larger than the room is given nevertheless. */
+/**
+ * `isFirst` means that the response is still empty, so the first batch is returned even if it
+ * exceeds `room`.
+ */
 function takeFromOne(
   place: Place,
   read: PartitionRead,
@@ -365,7 +385,7 @@ function takeFromOne(
   let count = batches.findIndex((batch) => (left -= batch.length) < 0);
   if (count === -1) count = batches.length;
   if (count === 0 && isFirst) count = Math.min(batches.length, 1);
-  // Another fetch of this connection has taken it meanwhile.
+  // If the offsets differ, another fetch on this connection has already taken these batches.
   const given = place.offset === read.offset ? batches.slice(0, count) : [];
   place.offset = endOf(given) ?? place.offset;
   place.batches = batches.slice(given.length);

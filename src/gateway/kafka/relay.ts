@@ -1,6 +1,7 @@
 /**
- * Connects a client to another broker, for which its requests are meant. Bytes pass unchanged in both directions. If
- * one side does not read, only the other side waits, and not for ever.
+ * Relays a client's connection to the broker that it asked for. Bytes pass unchanged in both
+ * directions. If one side stops reading, only the other side is blocked, and only for a limited
+ * time.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Tunnel } from '../../host/peers/tunnel.ts';
@@ -10,11 +11,11 @@ import { SlowReaderWatch } from '../slow-reader-watch.ts';
 
 export interface RelayOptions {
   readonly stallMsMax: number;
-  /** `opened` rejects when there is no way to the broker. */
+  /** Rejects if the broker is unreachable. */
   readonly opened: Promise<void>;
 }
 
-/** Two connections that end together. */
+/** Joins two connections. When one closes, so does the other. */
 export class Relay {
   private readonly client: SessionConnection;
   private readonly tunnel: Tunnel;
@@ -29,7 +30,7 @@ export class Relay {
     this.client = client;
     this.tunnel = tunnel;
     this.stall = new SlowReaderWatch(clock, {
-      // While the tunnel is paused, the buffer shrinks by what the client takes.
+      // While the tunnel is paused, the buffer shrinks by exactly what the client reads.
       takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
     });
@@ -38,12 +39,12 @@ export class Relay {
     client.pause();
     opened.then(
       () => client.resume(),
-      // The tunnel has ended, which the client was told.
+      // The tunnel has closed, and its handler has already closed the client's connection.
       () => undefined,
     );
   }
 
-  /** The other broker answers the requests in flight and then ends the tunnel. */
+  /** The other broker finishes the requests in flight and then closes the tunnel. */
   drain(): void {
     this.tunnel.drain();
   }

@@ -1,13 +1,13 @@
 /**
- * The answers of one connection, in the order of its requests: one that is ready early waits for those before it. The
- * session bounds how many and how large they are.
+ * Sends the responses of one connection in request order: a response that is ready early waits for
+ * those before it. The session limits their number and size.
  */
 type Chunks = readonly Uint8Array[];
 
 interface Place {
-  /** Undefined until there is an answer. */
+  /** Undefined until the response is ready. */
   answer: Chunks | 'none' | undefined;
-  /** The size of the answer while it waits. */
+  /** The size of the response while it is held back. */
   heldBytes: number;
 }
 
@@ -20,17 +20,20 @@ export class Replies {
     this.send = send;
   }
 
-  /** Requests without an answer, and those whose answer waits. */
+  /** The number of requests whose response has not been sent yet. */
   get openCount(): number {
     return this.places.length;
   }
 
-  /** The size of all answers that wait. */
+  /** The total size of the responses that are held back. */
   get heldBytes(): number {
     return this.held;
   }
 
-  /** Returns the function that answers the next request. Call it once, with 'none' if the request gets no answer. */
+  /**
+   * Returns the function that responds to the next request. Call it once, with 'none' if the
+   * request has no response.
+   */
   open(): (answer: Chunks | 'none') => void {
     const place: Place = { answer: undefined, heldBytes: 0 };
     this.places.push(place);

@@ -1,9 +1,10 @@
 /**
- * Requests of one connection, to leaders wherever they are. A write that was certainly not carried out, because the leader
- * changed, is made again for a while: the client sees no error, and does not repeat what else was in its request. So is one
- * whose outcome is unknown, when its batch has a sequence: then it is written once.
+ * Forwards the requests of one connection to their leaders. A write that definitely failed because
+ * the leader changed is retried for a while, so the client sees no error and does not resend the
+ * rest of its request. A write with an unknown outcome is also retried if its batch has a sequence
+ * number, because the leader then deduplicates it.
  *
- * The batches of a partition keep their order. While one is made again, those that come later wait behind it.
+ * The batches of a partition stay in order: while one is being retried, later ones wait behind it.
  */
 import type { BrokerApi, ProduceReceipt, ProduceRequest } from '../../broker/api.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
@@ -14,15 +15,18 @@ import { BATCH_HEADER_BYTES, NONE, producerIdAt } from '../../record/batch-heade
 export interface RetriedRequestsModules {
   readonly broker: Pick<BrokerApi, 'produce'>;
   readonly clock: Clock;
-  /** The client went away. From then on it is up to the client to send again. */
+  /** Aborted when the client disconnects. From then on, retrying is up to the client. */
   readonly gone: AbortSignal;
 }
 
-/** Several elections. The answers behind it on the connection wait as long, so there is an end to it. */
+/**
+ * Long enough for several elections, but bounded because later responses on the connection have to
+ * wait.
+ */
 const RETRY_MS_MAX = 5000;
 const PAUSE_MS = 20;
 
-/** What a change of leader is answered with. It is over soon. */
+/** The transient errors that a leader change causes. */
 const LEADER_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_LEADER_OR_FOLLOWER',
   'LEADER_NOT_AVAILABLE',
@@ -30,13 +34,13 @@ const LEADER_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'REQUEST_TIMED_OUT',
 ]);
 
-/** The writes of a partition, in the order in which they came. */
+/** The writes to one partition, in arrival order. */
 interface Lane {
-  /** Resolves when all of them are done. */
+  /** Resolves when all writes have finished. */
   last: Promise<void>;
-  /** How many are not. */
+  /** The number of unfinished writes. */
   open: number;
-  /** How many of these are made again. */
+  /** The number of writes that are being retried. */
   repeated: number;
 }
 
@@ -47,14 +51,16 @@ interface Failure {
 
 export class RetriedRequests {
   private readonly modules: RetriedRequestsModules;
-  /** For each partition with writes that are not done. */
+  /** One queue for each partition with unfinished writes. */
   private readonly lanes = new Map<string, Lane>();
 
   constructor(modules: RetriedRequestsModules) {
     this.modules = modules;
   }
 
-  /** Calls the broker before it returns, unless an earlier write to the partition is made again. */
+  /**
+   * Calls the broker before it returns, unless an earlier write to the partition is being retried.
+   */
   write(request: ProduceRequest): Promise<ProduceReceipt> {
     const name = showTopicPartition(request);
     const lane = this.lanes.get(name) ?? { last: Promise.resolve(), open: 0, repeated: 0 };
@@ -74,12 +80,14 @@ export class RetriedRequests {
   private async writeBehind(lane: Lane, request: ProduceRequest): Promise<ProduceReceipt> {
     const { last: before, open } = lane;
     if (lane.repeated > 0) return this.repeat(lane, before, request, mustWait(request));
-    // The log changes only the header of a batch.
+    // Save the header for a retry. It is the only part of a batch that the log modifies.
     const header = request.records.slice(0, BATCH_HEADER_BYTES);
     try {
       return await this.modules.broker.produce(request);
     } catch (error) {
-      // The next leader misses what the last one has lost. It is about to be written again, and clients give up for less.
+      // The new leader sees a sequence gap if the old leader lost an earlier batch. That batch is
+      // about to be retried, so retry this one too instead of returning an error that clients may
+      // treat as fatal.
       const isAhead = open > 0 && isGap(error);
       if (!isAhead && !this.mayRepeat(request, error)) throw error;
       const records = request.records.slice();
@@ -89,7 +97,10 @@ export class RetriedRequests {
     }
   }
 
-  /** Repeats the request when those before it are done. Throws `error` if there is no time left by then. */
+  /**
+   * Retries the request after the earlier writes have finished. Throws `error` if no time is left
+   * by then.
+   */
   private async repeat(
     lane: Lane,
     before: Promise<void>,
@@ -107,8 +118,8 @@ export class RetriedRequests {
   }
 
   /**
-   * Repeats a request that does no harm when it runs twice, such as a question for an offset. kafkajs sends some of
-   * these only once.
+   * Retries an idempotent request, such as an offset lookup. kafkajs never retries some of these
+   * itself.
    */
   async ask<T>(question: () => Promise<T>, passing = LEADER_CHANGES): Promise<T> {
     const mayRepeat = (error: unknown): boolean => isPassing(error, passing);
@@ -121,14 +132,17 @@ export class RetriedRequests {
     }
   }
 
-  /** After one attempt of unknown outcome, no later refusal says that the batch is not in the log. */
+  /**
+   * After an attempt with an unknown outcome, a later rejection does not prove that the batch is
+   * not in the log, so the first such error is reported.
+   */
   private async attemptUntil(
     untilMs: number,
     request: ProduceRequest,
     error: unknown,
   ): Promise<ProduceReceipt> {
     let doubt = isUnknown(error) ? error : undefined;
-    // The next attempt has the bytes as they came.
+    // Each attempt gets a copy, so that the next one still has the original bytes.
     const attempt = () =>
       this.modules.broker.produce({ ...request, records: request.records.slice() });
     const mayRepeat = (refusal: unknown) => {
@@ -162,7 +176,7 @@ export class RetriedRequests {
     throw last;
   }
 
-  /** Ends early when the client goes away, so that no timer outlives its connection. */
+  /** Ends early when the client disconnects, so that no timer outlives the connection. */
   private pause(): Promise<void> {
     const { clock, gone } = this.modules;
     if (gone.aborted) return Promise.resolve();

@@ -1,13 +1,13 @@
 /**
- * One client of the Kafka door: frames in, frames out, without their sizes. It knows nothing of sockets, so the
- * simulator and the tests run this same code.
+ * The session of one Kafka connection. It receives and sends frames without their size prefix and
+ * knows nothing about sockets, so the simulator and the tests run the same code.
  *
- *   open --drain--> draining
- *   either of them --close, fault, slow reader, silence, stop--> ended; a draining one also when its requests are answered
+ *   open --drain--> draining --all requests answered--> ended
+ *   open or draining --close, error, slow reader, idle timeout, stop--> ended
  *
- * Requests reach the broker in the order in which they came and are worked on together; answers go out in that same
- * order. What the protocol has no answer for ends the connection, as in Kafka. When too much is in flight or the
- * client does not read, the session stops reading.
+ * Requests reach the broker in arrival order and are processed concurrently. Responses are sent in
+ * the same order. As in Kafka, an error that the protocol cannot express closes the connection. The
+ * session stops reading when too much is in flight or the client does not read its responses.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { topicOf, type Authorizer } from '../../broker/guard/access.ts';
@@ -60,17 +60,17 @@ import type { ShareSessions } from './share-sessions.ts';
 import { Silence } from './silence.ts';
 
 export interface KafkaSessionModules {
-  /** Does everything that it is asked. */
+  /** The broker without permission checks. */
   readonly broker: LocalBroker;
-  /** Undefined: every client may do everything. */
+  /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
-  /** Undefined: every client may use as much as it likes. */
+  /** If undefined, clients are not throttled. */
   readonly quotas?: ClientQuotas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /** Shared by the sessions of a door, as are the next seven. */
+  /** This field and the next seven are shared by all sessions of a gateway. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: AnswerMemory;
@@ -78,36 +78,36 @@ export interface KafkaSessionModules {
   readonly shareSessions: ShareSessions;
   readonly lateRequests: LateRequests;
   readonly pendingLogins: PendingLogins;
-  /** Logs refused requests. */
+  /** Logs rejected requests. */
   readonly refusals: Pick<RefusalLog, 'tell'>;
   readonly autoCreatesTopics: boolean;
   readonly diskSpace?: CallContext['diskSpace'] | undefined;
 }
 
-/** How a client came in. */
+/** How a client reached this broker. */
 export interface KafkaClientWay {
   readonly nodeOf: Naming;
   /** The name of the listener. */
   readonly listener: string;
-  /** Asks the client who it is. Undefined: the listener asks nobody. */
+  /** Undefined if the listener requires no login. */
   readonly authentication?: Authentication | undefined;
-  /** Nobody on the way can read along. */
+  /** True if the connection uses TLS. */
   readonly isEncrypted?: boolean | undefined;
 }
 
-/** Something that is worked on. */
+/** A request in progress. */
 interface Task {
   /** The size of the request. */
   readonly bytes: number;
-  /** 1 if it only waits for records or other members. */
+  /** 1 if the request only waits for records or for other group members, otherwise 0. */
   readonly waits: number;
-  /** The memory that a fetch has for its answer. */
+  /** The memory that a fetch has reserved for its response. */
   readonly room?: () => FetchRoom | undefined;
   readonly failed: (error: unknown) => void;
 }
 
 const SIZE_BYTES = 4;
-/** Key, version and correlation id: less is no request. */
+/** The API key, version and correlation id. A shorter frame cannot be a request. */
 const HEADER_BYTES_MIN = 8;
 
 export class KafkaSession implements ConnectionHandlers {
@@ -133,7 +133,10 @@ export class KafkaSession implements ConnectionHandlers {
   private drainReason = STOPPING;
   private isPaused = false;
   private requests = 0;
-  /** How many of these only wait for records or other members. Nothing is lost if they end without an answer. */
+  /**
+   * How many of the requests only wait for records or for other group members. These can safely end
+   * without a response.
+   */
   private waits = 0;
   private requestBytes = 0;
   private readonly silence: Silence;
@@ -220,7 +223,8 @@ export class KafkaSession implements ConnectionHandlers {
   frame(frame: Uint8Array): void {
     if (this.state !== 'open') return;
     this.modules.meter.received(frame.length + SIZE_BYTES);
-    // The connection ends as soon as the client has read why.
+    // After a failed login, ignore further requests. The connection closes once the error has been
+    // sent.
     if (this.login.refusedBecause !== undefined) return;
     this.silence.hear();
     try {
@@ -228,19 +232,20 @@ export class KafkaSession implements ConnectionHandlers {
       else this.read(frame);
     } catch (error) {
       if (!(error instanceof MalformedBytes) && !(error instanceof Disconnect)) throw error;
-      // Writes before it were allowed. Without their answers the client would make them again.
+      // Drain instead of closing. Earlier writes were authorized, and without their responses the
+      // client would resend them.
       if (error instanceof LoginExpired) return this.drain(error.message);
       this.refused(error);
       this.end(error.message, error instanceof Disconnect ? error.code : CLOSE.protocolError);
     }
   }
 
-  /** The protocol has no answer for it: who looks for the cause finds it in the log, as in Kafka's. */
+  /** The protocol has no response for this error, so the cause is logged, as Kafka does. */
   refused(why: Error): void {
     const { remote } = this.connection;
     const { message: reason } = why;
     if (this.login.isUnauthenticated) {
-      // Anyone can cause it, again and again.
+      // Rate-limit the log, because anyone can trigger this repeatedly.
       return this.modules.refusals.tell(`${remote.host} ${reason}`, {
         remote: remote.host,
         reason,
@@ -268,7 +273,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.leave(connectionEndOf(reason));
   }
 
-  /** Nothing more is read; the connection ends as soon as what was read is answered. */
+  /** Stops reading, and closes the connection once the requests already read have been answered. */
   drain(reason = STOPPING): void {
     if (this.state !== 'open') return;
     this.state = 'draining';
@@ -284,7 +289,7 @@ export class KafkaSession implements ConnectionHandlers {
 
   private read(frame: Uint8Array): void {
     if (frame.length < HEADER_BYTES_MIN) throw new MalformedBytes('a request without a header');
-    // Before anything is decoded: strangers get no further.
+    // Check the login first, so that other requests from unauthenticated clients are never decoded.
     this.login.check(apiNameOf((frame[0]! << 8) | frame[1]!), frame.length);
     const isProduce = frame[0] === 0 && frame[1] === APIS.Produce.key;
     const { frameBytesMax, requestBytesMax } = this.modules.limits;
@@ -302,7 +307,10 @@ export class KafkaSession implements ConnectionHandlers {
     this.updateFlow();
   }
 
-  /** KIP-511: who asks which versions there are learns it even by asking in a version that there is not. */
+  /**
+   * An ApiVersions request in an unsupported version gets a response that lists the supported ones
+   * (KIP-511).
+   */
   private answerUnknown({ key, version, correlationId }: UnknownRequest): void {
     if (key !== APIS.ApiVersions.key) {
       throw new Disconnect(`a request of API ${key} in version ${version}, which is not supported`);
@@ -337,7 +345,10 @@ export class KafkaSession implements ConnectionHandlers {
     });
   }
 
-  /** Answers at once and reads nothing more until the time is over, as Kafka does (KIP-219). */
+  /**
+   * Like Kafka, responds immediately and then stops reading until the throttle time has passed
+   * (KIP-219).
+   */
   private throttleFor(
     { name, clientId }: KafkaRequest,
     { bytes, answerBytes, takenMs }: { bytes: number; answerBytes: number; takenMs: number },
@@ -470,7 +481,7 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   private stopWhenDrained(): void {
-    // What is answered may have to wait behind a fetch, which ends now.
+    // A finished response may still be held behind a fetch, which is about to end.
     const isAnswered = this.requests === this.waits && this.replies.heldBytes === 0;
     if (this.state === 'draining' && isAnswered) this.stop();
   }

@@ -1,4 +1,7 @@
-/** All Kafka clients of a broker, whichever way they came: a session for each connection, and what they share. */
+/**
+ * Manages all Kafka clients of a broker, over TCP or WebSocket: one session per connection, and the
+ * state that the sessions share.
+ */
 import type { Authorizer } from '../../broker/guard/access.ts';
 import type { ClientQuotas } from '../../broker/guard/quotas/client-quotas.ts';
 import type { LocalBroker } from '../../broker/local-api.ts';
@@ -27,7 +30,7 @@ export interface KafkaSessionsOptions {
   readonly limits?: Partial<KafkaLimits>;
   /** The limit for the requests of all clients together. */
   readonly bytesInFlightOfAllMax: number;
-  /** How long requests in flight may take before a planned stop. */
+  /** How long a graceful shutdown waits for requests in flight. */
   readonly drainMs: number;
 }
 
@@ -98,7 +101,10 @@ export class KafkaSessions {
     return this.modules.limits;
   }
 
-  /** Counts and serves a client that no other listener has counted. */
+  /**
+   * Applies the per-address limits and then serves the client. For connections that no other
+   * listener has counted.
+   */
   admit(connection: SessionConnection, way: KafkaClientWay): void {
     const { host } = connection.remote;
     const refusal = this.addresses.refusalOf(host);
@@ -129,7 +135,7 @@ export class KafkaSessions {
     return session;
   }
 
-  /** Accepts no new clients, and answers the requests in flight for up to `drainMs`. */
+  /** Stops accepting clients, and finishes the requests in flight for up to `drainMs`. */
   async close(): Promise<void> {
     this.isClosing = true;
     if (this.sessions.size === 0) return;

@@ -1,4 +1,7 @@
-/** What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and answers by topic id. */
+/**
+ * Helpers shared by ShareFetch and ShareAcknowledge: the member, its acknowledgements, and
+ * responses by topic id.
+ */
 import { checkGroupId } from '../../group/validate.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -15,7 +18,10 @@ type Batch = Body['topics'][number]['partitions'][number]['acknowledgementBatche
 
 const MEMBER_ID_LENGTH_MAX = 255;
 
-/** Call this before a session is looked up: who may not read the group must not take or end one. */
+/**
+ * Call this before looking up a session, so that a client that may not read the group cannot take
+ * over or close one.
+ */
 export function memberOf({ groupId, memberId }: Body, { access }: CallContext): ShareMember {
   if (groupId === null || groupId === '') {
     throw new BrokerError('INVALID_REQUEST', 'The request has no group id.');
@@ -35,7 +41,7 @@ export interface NamedPartition extends SessionPartition {
   readonly batches: Batch[];
 }
 
-/** Each partition once, also if the request names it twice. */
+/** Merges the entries of a partition that the request names more than once. */
 export function partitionsIn({ topics }: Body): NamedPartition[] {
   const named = new Map<string, NamedPartition>();
   for (const { topicId, partitions } of topics) {
@@ -56,13 +62,16 @@ export function hasAcknowledgements({ topics }: Body): boolean {
 }
 
 export interface Acknowledged {
-  /** 0 if the broker was not asked. */
+  /** 0 if the broker was not called. */
   readonly lockMs: number;
-  /** By `keyOfPartition`. */
+  /** Keyed by `keyOfPartition`. */
   readonly errors: ReadonlyMap<string, BrokerError>;
 }
 
-/** Resolves when the acknowledgements are stored. What goes wrong is said of each partition: clients wait for that. */
+/**
+ * Resolves when the acknowledgements are stored. Errors are reported per partition, because clients
+ * wait for a result for each.
+ */
 export async function acknowledge(
   named: readonly NamedPartition[],
   { session, mayRenew }: { readonly session: ShareSession; readonly mayRenew: boolean },
@@ -115,10 +124,10 @@ function translated({ firstOffset, lastOffset, acknowledgeTypes }: Batch): Ackno
   };
 }
 
-/** Without a hint both are -1: 0 would name a broker. */
+/** Both fields are -1 when there is no hint, because 0 is a valid broker id. */
 export const NO_LEADER: LeaderHint = { leaderId: -1, leaderEpoch: -1 };
 
-/** The words for the error of a partition, and who leads it if that is the trouble. */
+/** The error code and message for a partition, with a leader hint if the error calls for one. */
 export async function told(
   error: BrokerError,
   { topicId, partition }: SessionPartition,

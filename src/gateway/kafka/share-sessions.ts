@@ -1,7 +1,8 @@
 /**
- * The share sessions of a door (KIP-932): one for each group and member. A session knows the partitions that its member
- * fetches here, and counts its requests. When it ends, as it does with the connection that opened it, the broker gives back
- * the records that the member holds.
+ * The share sessions of a gateway (KIP-932), one per group and member. A session tracks the
+ * partitions that its member fetches from this broker, and the epoch of its requests. It ends at
+ * the latest with the connection that opened it, and the broker then releases the member's acquired
+ * records.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -14,7 +15,7 @@ const EPOCH_MAX = 0x7fff_ffff;
 export interface ShareSessionLimits {
   /** group.share.max.share.sessions */
   readonly shareSessionsMax: number;
-  /** Of one session. */
+  /** Per session. */
   readonly shareSessionPartitionsMax: number;
   readonly shareSessionPartitionsOfAllMax: number;
 }
@@ -31,14 +32,14 @@ export function keyOfPartition({ topicId, partition }: SessionPartition): string
 export interface ShareSession {
   readonly member: ShareMember;
   readonly partitions: ReadonlyMap<string, SessionPartition>;
-  /** Stands for the session in calls of the broker. */
+  /** Identifies the session in calls to the broker, and is aborted when the session ends. */
   readonly signal: AbortSignal;
 }
 
 interface Entry extends ShareSession {
   readonly partitions: Map<string, SessionPartition>;
   readonly life: AbortController;
-  /** Of the connection that opened it. */
+  /** Aborted when the connection that opened the session closes. */
   readonly gone: AbortSignal;
   nextEpoch: number;
 }
@@ -57,7 +58,10 @@ export class ShareSessions {
     return this.entries.size;
   }
 
-  /** A member that begins again on the same connection keeps its records, as in Kafka: it may still acknowledge them. */
+  /**
+   * As in Kafka, a member that reopens its session on the same connection keeps its records and may
+   * still acknowledge them.
+   */
   open(member: ShareMember, gone: AbortSignal): ShareSession {
     const before = this.entries.get(memberKey(member));
     if (before?.gone === gone) {
@@ -87,7 +91,10 @@ export class ShareSessions {
     return entry;
   }
 
-  /** Counts a request. The caller ends the session after one with `CLOSING_EPOCH`. */
+  /**
+   * Checks and advances the session epoch. After a request with `CLOSING_EPOCH`, the caller ends
+   * the session.
+   */
   next(member: ShareMember, epoch: number): ShareSession {
     const entry = this.entries.get(memberKey(member));
     if (epoch === OPENING_EPOCH) throw new BrokerError('INVALID_SHARE_SESSION_EPOCH');
@@ -98,7 +105,10 @@ export class ShareSessions {
     return entry;
   }
 
-  /** A partition in both lists is removed: a client names it to acknowledge its last records. */
+  /**
+   * A partition in both lists is removed. A client lists it as added only to acknowledge its last
+   * records.
+   */
   change(
     session: ShareSession,
     added: readonly SessionPartition[],

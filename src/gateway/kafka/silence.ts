@@ -1,4 +1,7 @@
-/** Ends the connection of a client that does not begin in time, or later says nothing for long. */
+/**
+ * Closes the connection of a client that does not log in or send its first request in time, or that
+ * stays idle for too long.
+ */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { CLOSE } from '../close-codes.ts';
 import type { KafkaLimits } from './limits.ts';
@@ -11,7 +14,7 @@ export interface SilenceModules {
 export interface SilentClient {
   /** Whether the client still has to log in. */
   readonly isUnauthenticated: boolean;
-  /** One that waits for an answer need not send anything. */
+  /** A client that is waiting for a response is not idle. */
   readonly isWaiting: () => boolean;
   readonly end: (reason: string, code?: number) => void;
 }
@@ -19,7 +22,7 @@ export interface SilentClient {
 export class Silence {
   private readonly modules: SilenceModules;
   private readonly client: SilentClient;
-  /** -1: nothing yet. */
+  /** When the last frame arrived, or -1 before the first. */
   private heardMs = -1;
   private timer: Timer;
 
@@ -41,7 +44,7 @@ export class Silence {
     if (isFirst && !this.client.isUnauthenticated) this.begun();
   }
 
-  /** Called after the login: the client may now be silent for as long as any. */
+  /** Called after the login. From then on, the normal idle timeout applies. */
   begun(): void {
     this.watch(this.modules.limits.idleMsMax);
   }

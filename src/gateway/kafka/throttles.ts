@@ -1,6 +1,7 @@
 /**
- * The only settings of a broker that change while it runs: `kafka-reassign-partitions --throttle` sets them before a move, and
- * deletes them when it verifies that the move is over.
+ * Replication throttles, the only broker settings that can change at runtime.
+ * `kafka-reassign-partitions --throttle` sets them before a reassignment, and deletes them when it
+ * verifies that the reassignment is complete.
  */
 import type { LocalBroker } from '../../broker/local-api.ts';
 import { SETTINGS } from '../../config/settings.ts';
@@ -16,7 +17,10 @@ export function areThrottles(type: number, configs: readonly { readonly name: st
   return type === BROKER && configs.length > 0 && configs.every(({ name }) => THROTTLES.has(name));
 }
 
-/** What the leader sends is limited, so the follower's rate counts for nothing beside it. Null: deleted. */
+/**
+ * Throttling happens on the leader, so a follower rate that accompanies the leader rate is ignored.
+ * Null deletes a setting.
+ */
 export async function changeThrottles(
   changes: Readonly<Record<string, string | null>>,
   broker: Pick<LocalBroker, 'limitCopies'>,

@@ -1,4 +1,4 @@
-/** Topics that clients name by their ids. */
+/** Helpers for requests that identify topics by id. */
 import type { BrokerApi } from '../../broker/api.ts';
 import type { Access } from '../../broker/guard/access.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -7,18 +7,25 @@ import { uuid, type Uuid } from '../../model/ids.ts';
 export const NO_ID = uuid('AAAAAAAAAAAAAAAAAAAAAA');
 
 /**
- * For a topic that was deleted or that this broker has not heard of yet. The client then asks for the metadata again.
+ * For a topic that was deleted or that this broker does not know yet. The client then refreshes its
+ * metadata.
  */
 export function unknownTopicId(): BrokerError {
   return new BrokerError('UNKNOWN_TOPIC_ID');
 }
 
-/** Ids are no secret, as in Kafka. But who may not see a topic does not learn its name from one. */
+/**
+ * As in Kafka, topic ids are not secret, but a client that may not describe a topic must not learn
+ * its name from the id.
+ */
 export function isNameHidden(topic: string, access: Access): boolean {
   return !access.allows('describe', { kind: 'topic', name: topic });
 }
 
-/** The refusal of a request that has the id of a topic: it may name the topic. */
+/**
+ * Drops the message of an authorization error for a request by topic id, because it could reveal
+ * the topic's name.
+ */
 export function withoutName(error: unknown, topic: string | undefined, access: Access): unknown {
   const isRefused =
     error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED';
@@ -26,7 +33,10 @@ export function withoutName(error: unknown, topic: string | undefined, access: A
   return new BrokerError(error.errorName);
 }
 
-/** For answers that have both name and id. A topic that is not there, or that the client may not see, has the id of none. */
+/**
+ * For responses that contain both name and id. A topic that does not exist, or that the client may
+ * not describe, gets `NO_ID`.
+ */
 export async function topicIdsOf(
   topics: readonly { readonly topicName: string }[],
   broker: BrokerApi,

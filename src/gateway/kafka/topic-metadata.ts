@@ -15,7 +15,7 @@ export interface DescribedPartition {
   readonly offlineReplicas: readonly NodeId[];
 }
 
-/** A leader that cannot be reached is none: its successor is being elected. */
+/** An unreachable leader is reported as no leader, because its successor is being elected. */
 export function describedPartition(
   { partition, leader, leaderEpoch, replicas, inSyncReplicas }: PartitionLeadership,
   nodes: readonly KafkaNode[],

@@ -1,4 +1,7 @@
-/** What the handlers of transactional producers share: the way to the coordinator, and the errors of each version. */
+/**
+ * Helpers shared by the transactional handlers: routing to the coordinator, and mapping errors for
+ * each request version.
+ */
 import type { LocalBroker } from '../../broker/local-api.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { AddRequest, RefusedPartition } from '../../transaction/requests.ts';
@@ -22,7 +25,10 @@ export function atCoordinator<T>(
     : ask(broker.own);
 }
 
-/** Adds all partitions or none, and notes the transaction with the connection (late-requests.ts). */
+/**
+ * Adds either all partitions or none, and records the transaction on the connection
+ * (late-requests.ts).
+ */
 export async function addToTransaction(
   request: AddRequest,
   at: CallContext,
@@ -40,7 +46,10 @@ export async function addToTransaction(
   return refused;
 }
 
-/** True if it cannot be determined: during an election, this broker may remain the coordinator. */
+/**
+ * Returns true if the coordinator is unknown, because this broker may still be the coordinator
+ * after the election.
+ */
 async function isCoordinator(broker: LocalBroker, transactionalId: string): Promise<boolean> {
   try {
     const coordinator = await broker.findTransactionCoordinator(transactionalId);
@@ -50,7 +59,7 @@ async function isCoordinator(broker: LocalBroker, transactionalId: string): Prom
   }
 }
 
-/** Which of the newer errors the version of a request has. */
+/** Which of the newer errors a request version supports. */
 export interface KnownErrors {
   /** PRODUCER_FENCED (KIP-588). */
   readonly fenced: boolean;
@@ -58,7 +67,7 @@ export interface KnownErrors {
   readonly abortable?: boolean;
 }
 
-/** Throws what is not a BrokerError again. */
+/** Rethrows anything that is not a BrokerError. */
 export function transactionRefusal(error: unknown, known: KnownErrors): Refusal {
   return groupRefusal(inOlderWords(error, known));
 }
@@ -74,8 +83,9 @@ export function inOlderWords(error: unknown, { fenced, abortable = false }: Know
 }
 
 /**
- * For a cluster whose upgrade is not finalized. Kafka always has transactions, so librdkafka retries every other error, and in
- * the end reports only a timeout. It passes this one to the application at once, with the message.
+ * For a cluster whose upgrade is not finalized. Kafka always supports transactions, so librdkafka
+ * retries other errors and eventually reports only a timeout. It passes
+ * TRANSACTIONAL_ID_AUTHORIZATION_FAILED to the application immediately, with the message.
  */
 export function asFinal(refusal: Refusal, { workarounds }: CallContext): Refusal {
   const isUnsupported = refusal.errorCode === ERRORS.UNSUPPORTED_VERSION.code;

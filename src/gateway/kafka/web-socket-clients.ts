@@ -1,7 +1,8 @@
 /**
- * Kafka clients behind a WebSocket (docs/websocket-protocol.md): each connection says in its URL for which broker it is, and is
- * served here, or passed on to that broker. While that one cannot be reached, this one stands in: it answers that
- * it leads nothing of that and who does, which moves a client on sooner than a closed connection would.
+ * Kafka clients that connect over a WebSocket (docs/websocket-protocol.md). Each connection names
+ * its target broker in the URL, and is either served here or relayed to that broker. While the
+ * target is unreachable, this broker acts as a stand-in: it responds with not-leader errors and the
+ * current leaders, which redirects a client faster than closing the connection would.
  */
 import type { FrameRoom } from '../../base/frame-room.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -21,10 +22,10 @@ import { Relay } from './relay.ts';
 import type { KafkaSession } from './session.ts';
 import type { KafkaSessions } from './sessions.ts';
 
-/** The other brokers, as far as this needs them. */
+/** What this module needs to know about the other brokers. */
 export interface OtherBrokers {
   isKnown(broker: NodeId): boolean;
-  /** True of this one. */
+  /** Also true for this broker itself. */
   isConnected(broker: NodeId): boolean;
   readonly tunnels: {
     open(broker: NodeId, client: PassedClient): { tunnel: Tunnel; opened: Promise<void> };
@@ -39,20 +40,22 @@ export interface WebSocketClientsModules {
   readonly clock: Clock;
   /** Shared with the clients over TCP. */
   readonly frameRoom: FrameRoom;
-  /** For the clients whose listener wants a login, here or at the broker that passes them on. */
+  /**
+   * For clients whose listener requires a login, on this broker or on the broker that relays them.
+   */
   readonly authentication?: Authentication;
 }
 
-/** The functions of a connected client that the door uses. */
+/** The operations that the WebSocket gateway calls on a connected client. */
 export interface WebSocketClient extends TunnelClient {
   stop(): void;
 }
 
-/** A connection that sends a byte a second is no client. */
+/** Keeps a connection from trickling in a frame one byte at a time. */
 const FRAME_MS_MAX = 30_000;
-/** How often a stand-in looks whether it is still needed. */
+/** How often a stand-in checks whether it is still needed. */
 const STAND_IN_MS = 250;
-/** A connection that is gone already. */
+/** Represents a connection that has already been closed. */
 const NOBODY: WebSocketClient = { drain: () => undefined, stop: () => undefined };
 
 export class KafkaWebSocketClients {
@@ -63,7 +66,10 @@ export class KafkaWebSocketClients {
     modules.others.tunnels.onTunnel((tunnel) => guest(this.serve(tunnel, tunnel.remote.login)));
   }
 
-  /** `wanted`: undefined when any broker will do. `login`: undefined if the listener wants none. */
+  /**
+   * `wanted` is undefined if any broker will do. `login` is undefined if the listener requires
+   * none.
+   */
   accept(
     connection: SessionConnection,
     wanted: number | undefined,
@@ -95,7 +101,10 @@ export class KafkaWebSocketClients {
     return sessions.accept(stream, { nodeOf: byName, ...way }, ended);
   }
 
-  /** The Kafka session learns who the client is: the bytes of a login pass like all others. */
+  /**
+   * The target broker's Kafka session authenticates the client. Login requests are relayed like all
+   * other bytes.
+   */
   private passOn(
     connection: SessionConnection,
     broker: NodeId,

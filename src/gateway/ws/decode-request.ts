@@ -3,7 +3,10 @@ import type { ClientFrame, RequestKind } from '../../protocol/client-frame.ts';
 import type { ClientMessage } from '../../protocol/client-message.ts';
 import type { SessionLimits } from './limits.ts';
 
-/** Throws a BrokerError if the request is larger than its kind may be, or MalformedBytes. */
+/**
+ * Throws a BrokerError if the request exceeds the size limit for its kind, or MalformedBytes if it
+ * cannot be decoded.
+ */
 export function decodeRequest(
   kind: RequestKind,
   message: ClientMessage,

@@ -38,8 +38,9 @@ export class FanOut {
   /** The fetch that was joined last. The receivers of a slice join the same one, and this saves building its key for each. */
   private latest: { request: FetchRequest; receivers: FetchReceiver[] } | undefined;
   /**
-   * Partitions take turns. The deliveries of one partition keep their order, so that no subscriber gets a second push while
-   * another waits for its first. A subscription has one fetch at a time, so the limit of subscriptions bounds this.
+   * Partitions are served round-robin. The deliveries of one partition keep their order, so that no
+   * subscriber gets a second push while another waits for its first. A subscription has one fetch
+   * at a time, so the subscription limit bounds this map.
    */
   private readonly deliveries = new Map<string, Delivery[]>();
   private slicePushes = 0;
@@ -67,7 +68,8 @@ export class FanOut {
     const complete = (deliver: Delivery['deliver'], bytes: number): void => {
       this.inFlight.delete(key);
       if (this.latest?.receivers === receivers) this.latest = undefined;
-      // A fetch that nobody shares has cost more than its push will. Waiting for a slice would only slow its reader down.
+      // An unshared fetch has already cost more than its push will, so waiting for a slice would
+      // only slow down its consumer.
       if (receivers.length === 1) return deliver(receivers[0]!);
       const partition = `${request.partition} ${request.topic}`;
       const queue = this.deliveries.get(partition) ?? [];
@@ -106,7 +108,8 @@ export class FanOut {
         this.sliceMs = this.deliveredAtMs - startedAtMs;
       }
       if (delivery.next === receivers.length) queue.shift();
-      // The partition goes last, so that its many subscribers do not hold up those of the others.
+      // Move the partition to the end, so that its subscribers do not hold up those of other
+      // partitions.
       this.deliveries.delete(partition);
       if (queue.length > 0) this.deliveries.set(partition, queue);
     }

@@ -1,4 +1,7 @@
-/** Takes HTTP upgrades, and makes a session of each that it lets in. Everything is checked before `ws` sees a byte. */
+/**
+ * Handles WebSocket upgrades and creates a session for each accepted connection. All checks run
+ * before the `ws` library sees any data.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
@@ -25,17 +28,17 @@ import type { WsConnection } from './ws-connection.ts';
 
 export interface GatewayLimits extends AddressLimitsOptions {
   readonly connectionsMax: number;
-  /** Connections that have not logged in where they must. */
+  /** The maximum number of connections that have yet to log in. */
   readonly pendingLoginsMax: number;
   readonly pingMs: number;
   readonly pingsPerIntervalMax: number;
   readonly closeMsMax: number;
-  /** How long requests in flight may take before a planned stop. */
+  /** How long a graceful shutdown waits for requests in flight. */
   readonly drainMs: number;
   readonly subscriptionsOfAllMax: number;
 }
 
-/** What has a setting has its default here, as in SESSION_LIMITS. */
+/** Limits that have a setting use its default here, as in SESSION_LIMITS. */
 export const GATEWAY_LIMITS: GatewayLimits = {
   connectionsMax: SETTINGS['connections.max'].default,
   connectionsPerAddressMax: SETTINGS['max.connections.per.ip'].default,
@@ -48,18 +51,24 @@ export const GATEWAY_LIMITS: GatewayLimits = {
   subscriptionsOfAllMax: SUBSCRIPTIONS_OF_ALL_MAX,
 };
 
-/** What happens to a client when the broker stops. */
+/** The operations that the gateway calls on a client's session, mainly at shutdown. */
 interface UnknownPeer {
-  /** Answers what is in flight, and ends. */
+  /** Finishes the requests in flight, and then closes the connection. */
   drain(withinMs: number): void;
   stop(): void;
-  /** The broker lives, though the client may not see it: a large message of its own is still coming in, or is not read. */
+  /**
+   * Signals that the broker is alive to a client that cannot tell, because its large message is
+   * still arriving or the broker has paused reading.
+   */
   coming?(): void;
 }
 
-/** Takes the clients of the subprotocol `kafka`. */
+/** Accepts clients of the `kafka` subprotocol. */
 export interface KafkaOverWebSocket {
-  /** `broker`: for whom it is; undefined when any will do. `login`: undefined if the listener wants none. */
+  /**
+   * `broker` is the target broker, or undefined if any will do. `login` is undefined if the
+   * listener requires none.
+   */
   accept(
     connection: WsConnection,
     broker: number | undefined,
@@ -71,12 +80,14 @@ interface Client {
   readonly guest: UnknownPeer;
   readonly socket: WebSocket;
   readonly connection: WsConnection;
-  /** Called when the connection no longer counts for its address. */
+  /** Removes the connection from its address's count. */
   readonly left: () => void;
   unansweredPings: number;
-  /** What the connection had written and received at the last beat. */
+  /** The connection's write and receive counters at the last heartbeat. */
   before: Seen;
-  /** What it has read for certain, since it has answered the ping behind that. */
+  /**
+   * The bytes that the client has definitely read, because it answered the ping that followed them.
+   */
   readBytes: number;
   pingsReceived: number;
 }
@@ -86,13 +97,16 @@ type Seen = Pick<WsConnection, 'writes' | 'receivedBytes'>;
 /** A hint for clients behind a proxy. */
 export const PREFIX_HINT = 'If a proxy keeps a path prefix, set http.path.prefix.';
 
-/** A ping that is not answered by the second next is a peer that is gone. */
+/** A client that leaves this many consecutive pings unanswered is considered dead. */
 const UNANSWERED_PINGS_MAX = 2;
-/** Before it comes to a ping, a reader has to read what was sent before: on the slowest lines so many bytes in a ms ... */
+/**
+ * A client must read all earlier data before it sees a ping. This is the rate assumed for the
+ * slowest links, in bytes per millisecond.
+ */
 const READ_RATE_MIN = 8;
-/** ... and at most for so long. */
+/** The maximum extra time that a client gets to read earlier data. */
 const READ_MS_MAX = 300_000;
-/** The size from which a message is more than a pong or the like. */
+/** Fewer bytes than this may be just a pong or similar, rather than part of a large message. */
 const PART_BYTES_MIN = 1024;
 
 /** The rules for who may connect, and how this client connects. */
@@ -104,14 +118,14 @@ export type Entrance = LoginPolicy &
 
 type Refusal = readonly [status: number, sentence: string];
 
-/** Somebody who comes in. */
+/** An accepted client and how it connected. */
 type Visitor = Entrance & { readonly principal: Principal | undefined };
 
 export type GatewayModules = Omit<
   SessionModules,
   'fanOut' | 'views' | 'allowance' | 'pendingLogins'
 > & {
-  /** What clients can watch. */
+  /** Provides the views that clients can watch. */
   readonly viewSource: ViewSource;
   readonly refusals: RefusalLog;
   readonly kafka?: KafkaOverWebSocket;
@@ -121,7 +135,7 @@ export class WebSocketGateway {
   private readonly modules: SessionModules;
   private readonly refusals: RefusalLog;
   private readonly kafka: KafkaOverWebSocket | undefined;
-  /** The subprotocols that this door accepts. */
+  /** The subprotocols that this gateway accepts. */
   private readonly protocols: readonly string[];
   private readonly allowance: Allowance;
   private readonly limits: GatewayLimits;
@@ -153,7 +167,8 @@ export class WebSocketGateway {
       maxFragments: 1024,
       maxBufferedChunks: 16_384,
       closeTimeout: limits.closeMsMax,
-      // Whoever sends too many is told so. These are as many as may come at once, at the end of an interval.
+      // A client that sends too many pings is closed with a reason (see `open`). This allows for
+      // the most pings that can arrive together, around the end of an interval.
       maxPendingAutoPongs: 2 * limits.pingsPerIntervalMax,
       handleProtocols: (offered: Set<string>) => this.chosenOf(offered) ?? false,
     };
@@ -178,7 +193,7 @@ export class WebSocketGateway {
       this.server.handleUpgrade(request, stream, head, (socket) =>
         this.open(socket, request, stream, { ...entrance, principal }),
       );
-    // Kafka's clients log in by their own protocol.
+    // Kafka clients authenticate within their own protocol.
     const isKafka =
       this.chosenOf(offersOf(request.headers['sec-websocket-protocol'])) !== SUBPROTOCOL;
     if (entrance.authentication === undefined || isKafka) return accept();
@@ -187,7 +202,7 @@ export class WebSocketGateway {
     );
     principalOf(request, entrance)
       .then((principal) => {
-        // Much may have changed meanwhile.
+        // Check again, because the state may have changed during the login.
         const late = this.refusalOf(request, entrance);
         if (late === undefined) accept(principal);
         else this.refuse(request, stream, late, entrance);
@@ -197,8 +212,9 @@ export class WebSocketGateway {
   }
 
   /**
-   * Accepts no new clients, tells the connected ones, and ends each connection when its requests are answered. Resolves
-   * when every connection is gone, which takes at most `drainMs` and then `closeMsMax`.
+   * Stops accepting clients, notifies the connected ones, and closes each connection once its
+   * requests are answered. Resolves when all connections are closed, which takes at most `drainMs`
+   * plus `closeMsMax`.
    */
   async drain(): Promise<void> {
     this.isClosing = true;
@@ -300,7 +316,7 @@ export class WebSocketGateway {
     socket.once('close', () => this.forget(client));
   }
 
-  /** The first that is spoken here, as the client prefers. */
+  /** The first supported subprotocol in the client's order of preference. */
   private chosenOf(offered: Iterable<string>): string | undefined {
     return Array.from(offered).find((name) => this.protocols.includes(name));
   }
@@ -339,7 +355,10 @@ export class WebSocketGateway {
     );
   }
 
-  /** In slices, like pushes: pinging thousands of clients at once would hold up Raft and the producers. */
+  /**
+   * Pings clients in slices, like pushes, because pinging thousands at once would hold up Raft and
+   * the producers.
+   */
   private beatFrom(clients: readonly Client[], first: number): void {
     const next = first + SLICE_PUSHES;
     for (const client of clients.slice(first, next))
@@ -356,7 +375,8 @@ export class WebSocketGateway {
     client.before = seen;
     client.pingsReceived = 0;
     const receivedBytes = seen.receivedBytes - before.receivedBytes;
-    // While nothing is read, no pong can be seen, and the outbox watches over a client that reads nothing.
+    // While reading is paused, pongs cannot be seen. The outbox detects a client that reads
+    // nothing.
     const hasMoved = seen.writes > before.writes || receivedBytes > 0;
     if (connection.isPaused || hasMoved) client.unansweredPings = 0;
     if (client.unansweredPings >= this.patienceWith(client)) return connection.giveUp();
@@ -367,7 +387,7 @@ export class WebSocketGateway {
     if (connection.isPaused || isPart) guest.coming?.();
   }
 
-  /** How many pings it may leave unanswered. */
+  /** How many pings the client may leave unanswered. */
   private patienceWith({ connection, readBytes }: Client): number {
     const readingMs = (connection.givenBytes - readBytes) / READ_RATE_MIN;
     return UNANSWERED_PINGS_MAX + Math.floor(Math.min(readingMs, READ_MS_MAX) / this.limits.pingMs);
@@ -382,7 +402,7 @@ function offersOf(header: string | undefined): Iterable<string> {
   return (header ?? '').split(',').map((name) => name.trim());
 }
 
-/** Undefined if the path is not the one of this door. */
+/** Returns undefined if the path is not the WebSocket endpoint. */
 function queryOf(url: string): URLSearchParams | undefined {
   const [path, query = ''] = url.split('?', 2);
   return path === '/' ? new URLSearchParams(query) : undefined;

@@ -1,4 +1,7 @@
-/** The answer to a hello: who this broker is, what it can do, and what a client may cost. */
+/**
+ * Builds the response to a hello: the broker's identity, its features, and the limits that apply to
+ * the client.
+ */
 import type { BrokerApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { PROTOCOL_VERSION, type ClientFrame } from '../../protocol/client-frame.ts';
@@ -15,10 +18,10 @@ const FEATURES = [
   'consumer-protocol',
   'share-groups',
 ];
-/** Where there are views. */
+/** Advertised only if the gateway provides views. */
 const WATCH = 'watch';
 
-/** Throws a BrokerError when there is no version that both speak. */
+/** Throws a BrokerError if client and broker have no protocol version in common. */
 export function checkVersion({ hello }: ClientFrame): void {
   const { protocolVersionMin, protocolVersionMax } = hello!;
   const isSpoken =
@@ -30,7 +33,7 @@ export function checkVersion({ hello }: ClientFrame): void {
   );
 }
 
-/** A client that has not logged in learns only how to do that. */
+/** An unauthenticated client learns only how to log in. */
 export async function introduction(modules: {
   readonly broker: BrokerApi;
   readonly serverVersion: string;

@@ -1,7 +1,8 @@
 /**
- * The requests of one client that are not answered yet, and what they hold. When too much is held, nothing is read. So a
- * write stops counting when its partition answers no more: its leader may be cut off from the others and wait for them up
- * to the time that the request allows. By then its batch is in the log or with another broker, which have their own bounds.
+ * Tracks one client's unanswered requests and the memory that they hold. The session stops reading
+ * when they hold too much. So a write stops counting when its partition stops responding, because a
+ * leader that is cut off from its followers may wait for the whole request timeout. By then the
+ * batch is in the log or at another broker, both of which have their own limits.
  */
 import type { RequestKind } from '../../protocol/client-frame.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -20,15 +21,18 @@ interface NewRequest {
 }
 
 interface Request extends NewRequest {
-  /** Counts for the door: until the broker is done with it, even if the client has to wait for its answer. */
+  /**
+   * True while the request counts against the gateway's byte budget, which is until the broker has
+   * executed it, even if the response is delayed.
+   */
   holdsMemory: boolean;
-  /** Counts no more. */
+  /** A stuck write no longer counts against the limits. */
   isStuck: boolean;
 }
 
 export interface InFlightModules {
   readonly clock: Clock;
-  /** Shared by the sessions of a door. */
+  /** Shared by all sessions of a gateway. */
   readonly budget: ByteBudget;
   /** Called when fewer requests count against the limit. */
   readonly relieved: () => void;
@@ -36,7 +40,7 @@ export interface InFlightModules {
 
 /** A write counts as stuck after this time: longer than an election, during which writes wait in memory. */
 const STUCK_MS = 1500;
-/** Requests that count and those that do not, in relation to the limit for those that do. */
+/** The limit for all requests including stuck ones, as a multiple of `requestsInFlightMax`. */
 const REQUESTS_OF_ALL_KINDS = 4;
 
 export class InFlight {
@@ -47,7 +51,7 @@ export class InFlight {
   private fetches = 0;
   private fetchBytes = 0;
   private stuck = 0;
-  /** The oldest unanswered write to each partition when they were looked at last. */
+  /** The oldest unanswered write to each partition at the last check. */
   private oldest = new Map<string, Request>();
   private timer: Timer | undefined;
   private readonly look = (): void => this.watch();
@@ -57,7 +61,7 @@ export class InFlight {
     this.modules = modules;
   }
 
-  /** Whether the session should read no more for now. */
+  /** Whether the session should pause reading. */
   get isFull(): boolean {
     const { requestsInFlightMax, bytesInFlightMax } = this.limits;
     return (
@@ -68,7 +72,10 @@ export class InFlight {
     );
   }
 
-  /** How many requests need their answer. A fetch only waits for records, which the client can also get elsewhere. */
+  /**
+   * The number of requests that must be answered. Fetches are excluded, because the client can get
+   * the records from another broker.
+   */
   get promised(): number {
     return this.requests.size - this.fetches;
   }
@@ -80,7 +87,7 @@ export class InFlight {
   add(correlationId: number, { kind, frameBytes, fetchBytes, partition }: NewRequest): void {
     const { budget } = this.modules;
     if (this.requests.size === 0) budget.enter(this.look);
-    // Field by field: spreading costs microseconds, and this runs for every request.
+    // Copy field by field, because spreading costs microseconds and this runs for every request.
     const request = { kind, frameBytes, fetchBytes, partition, holdsMemory: true, isStuck: false };
     this.requests.set(correlationId, request);
     this.frameBytes += frameBytes;
@@ -89,7 +96,7 @@ export class InFlight {
     budget.take(frameBytes);
   }
 
-  /** The memory of the request is free, even if the client has to wait for its answer. */
+  /** Releases the request's memory, even if its response is delayed. */
   executed(correlationId: number): void {
     this.free(this.requests.get(correlationId));
   }
@@ -108,7 +115,10 @@ export class InFlight {
     this.timer = undefined;
   }
 
-  /** Somebody is not read from, because of what is in flight. */
+  /**
+   * Starts checking for stuck writes. Called when requests in flight have made some session pause
+   * reading.
+   */
   watch(): void {
     if (this.timer !== undefined) return;
     this.oldest = this.oldestWrites();
@@ -117,8 +127,9 @@ export class InFlight {
   }
 
   /**
-   * How many bytes one more fetch may return, considering those under way and not sent yet. Every fetch may return one
-   * whole batch whatever its limit, so their number has a limit too.
+   * How many bytes another fetch may return, allowing for fetches in flight and unsent responses.
+   * Every fetch may return one whole batch regardless of its byte limit, so the number of fetches
+   * is limited too.
    */
   fetchShare(wantedBytes: number, unsentBytes: number): number {
     const { fetchesInFlightMax, fetchBytesInFlight, fetchBytesMax, fetchBytesLeast } = this.limits;
@@ -132,7 +143,7 @@ export class InFlight {
     return Math.min(wantedBytes, fetchBytesMax, Math.max(room, fetchBytesLeast));
   }
 
-  /** Writes to a partition that has answered none since the last look count no more. */
+  /** Marks as stuck the writes to any partition that has completed none since the last check. */
   private passOver(): void {
     this.timer = undefined;
     const isStuck = ({ partition }: Request): boolean =>
@@ -143,7 +154,8 @@ export class InFlight {
       this.stuck += 1;
       this.frameBytes -= request.frameBytes;
     }
-    // Others may read on at once, and fill this again.
+    // Release the memory last, because other sessions may resume reading immediately and exhaust
+    // the budget again.
     for (const request of stuck) this.free(request);
     if (stuck.length > 0) this.modules.relieved();
     if (this.isFull) this.watch();
@@ -164,7 +176,7 @@ export class InFlight {
     return oldest;
   }
 
-  /** The writes that the broker works on and that count against the limit. */
+  /** The writes that the broker is executing and that count against the limit. */
   private *writes(): Iterable<Request> {
     for (const request of this.requests.values()) {
       if (request.partition && request.holdsMemory && !request.isStuck) yield request;

@@ -1,4 +1,7 @@
-/** What one client may cost. All are on by default; a hello tells the client those that it must know. */
+/**
+ * Resource limits for WebSocket clients. All are enabled by default. The hello response reports
+ * those that the client needs to know.
+ */
 import { SETTINGS } from '../../config/settings.ts';
 import type { OutboxLimits } from '../outbox.ts';
 
@@ -10,29 +13,37 @@ export interface SessionLimits extends OutboxLimits {
   readonly frameBytesMax: number;
   /** The limit for every other request, because decoding can turn 2 bytes into an object of 40 or more. */
   readonly requestBytesMax: number;
-  /** The time for the hello, and for the login if the listener wants one. */
+  /** The time allowed for the hello, and for the login if the listener requires one. */
   readonly helloMsMax: number;
-  /** For all frames of a client that is still to log in. A token is smaller. */
+  /**
+   * The total bytes that a client may send before it has logged in. A token is smaller than this.
+   */
   readonly unauthenticatedBytesMax: number;
-  /** At this number of requests, the broker reads no more until it has answered one. */
+  /** At this many requests in flight, the broker stops reading until it has responded to one. */
   readonly requestsInFlightMax: number;
   readonly bytesInFlightMax: number;
   readonly fetchesInFlightMax: number;
   readonly fetchBytesMax: number;
-  /** Shared by the fetches of a connection; beyond it each still gets `fetchBytesLeast`. */
+  /**
+   * Shared by the fetches of a connection. When it is exhausted, each fetch still gets
+   * `fetchBytesLeast`.
+   */
   readonly fetchBytesInFlight: number;
   readonly fetchBytesLeast: number;
   readonly waitMsMax: number;
-  /** The time-out of a write that names none. */
+  /** The default timeout of a write. */
   readonly produceTimeoutMs: number;
   readonly produceTimeoutMsMax: number;
   readonly subscriptionsMax: number;
   readonly watchesMax: number;
-  /** The shortest interval at which a view is looked at. */
+  /** The minimum refresh interval of a watched view. */
   readonly watchMsLeast: number;
 }
 
-/** What has a setting has its default here, for tests and simulations; a broker brings its own values. */
+/**
+ * Limits that have a setting use its default here, for tests and simulations. A real broker passes
+ * its configured values.
+ */
 export const SESSION_LIMITS: SessionLimits = {
   frameBytesMax: SETTINGS['frame.max.bytes'].default,
   requestBytesMax: MIB,
@@ -55,10 +66,10 @@ export const SESSION_LIMITS: SessionLimits = {
   pushBytesMax: MIB,
 };
 
-/** The most subscriptions that all clients of a broker have together. */
+/** The maximum number of subscriptions of all clients of a broker together. */
 export const SUBSCRIPTIONS_OF_ALL_MAX = 100_000;
 
-/** Counts things that all sessions of a door share, up to a limit. */
+/** A counter with a limit, shared by all sessions of a gateway. */
 export class Allowance {
   private readonly most: number;
   private used = 0;
@@ -71,7 +82,7 @@ export class Allowance {
     return this.used;
   }
 
-  /** False when all are taken. */
+  /** Returns false if the limit is reached. */
   take(): boolean {
     if (this.used >= this.most) return false;
     this.used += 1;

@@ -1,12 +1,12 @@
 /**
- * How a client of the WebSocket door shows who it is, if its listener asks.
+ * Authentication of a WebSocket client, on listeners that require it.
  *
- *   stranger --a token in the hello, or `authenticate` as often as the mechanism wants--> known
- *   known --`authenticate`--> known with new rights, for longer
- *   known --the login expires--> the connection ends
+ *   unauthenticated --a token in the hello, or one or more `authenticate`--> authenticated
+ *   authenticated --`authenticate`--> re-authenticated, with new permissions and expiry
+ *   authenticated --the login expires--> the connection closes
  *
- * A stranger whom the broker refuses is gone with the answer. A client that is known keeps its rights when a new login
- * fails, until they expire.
+ * If the first login fails, the connection closes after the response. If re-authentication fails,
+ * the client keeps its permissions until they expire.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Authentication, ClientPlace, SaslExchange } from '../../model/authentication.ts';
@@ -22,11 +22,13 @@ type AuthenticateRequest = flotilla.v1.AuthenticateRequest.$Properties;
 export interface LoginModules {
   readonly clock: Clock;
   readonly limits: Pick<SessionLimits, 'unauthenticatedBytesMax'>;
-  /** Undefined: the listener asks nobody. */
+  /** Undefined if the listener requires no login. */
   readonly authentication: Authentication | undefined;
-  /** The client is this principal from now on. */
+  /** Called when the client has authenticated as this principal. */
   readonly become: (principal: Principal) => void;
-  /** The client may not stay: the login has expired, or its user was removed. */
+  /**
+   * Called when the connection must close, because the login has expired or the user was deleted.
+   */
   readonly over: (reason: string) => void;
 }
 
@@ -42,7 +44,10 @@ export class Login {
   private endWatch: (() => void) | undefined;
   private unauthenticatedBytes = 0;
 
-  /** `known`: whoever the client has shown to be before the first frame. A login in the hello takes its place. */
+  /**
+   * `known` is the principal that authenticated before the first frame, if any. A login in the
+   * hello replaces it.
+   */
   constructor(client: ClientPlace, modules: LoginModules, known: Principal | undefined) {
     this.client = client;
     this.modules = modules;
@@ -53,12 +58,15 @@ export class Login {
     return this.modules.authentication !== undefined && this.known === undefined;
   }
 
-  /** What comes next depends on an answer that is still to come. */
+  /**
+   * True while the first login is being checked, so it is not yet known whether further requests
+   * are allowed.
+   */
   get isUndecided(): boolean {
     return this.isAnswering && this.isUnauthenticated;
   }
 
-  /** No exchange is under way. */
+  /** True if no SASL exchange is in progress. */
   get isOver(): boolean {
     return this.exchange === undefined;
   }
@@ -67,7 +75,7 @@ export class Login {
     return this.modules.authentication?.mechanisms(this.client) ?? [];
   }
 
-  /** What the client is told of its login. Undefined if there was none. */
+  /** The login details that are reported to the client. Undefined if it has not logged in. */
   describe(): flotilla.v1.Login.$Properties | undefined {
     const { known } = this;
     if (known === undefined) return undefined;
@@ -76,18 +84,21 @@ export class Login {
     return { user, lifetimeMs: Math.max(1, Math.floor(expiresAtMs - this.modules.clock.now())) };
   }
 
-  /** False if a stranger has sent more than a login takes. */
+  /** Returns false if an unauthenticated client has sent more bytes than a login needs. */
   mayReceive(bytes: number): boolean {
     if (!this.isUnauthenticated) return true;
     this.unauthenticatedBytes += bytes;
     return this.unauthenticatedBytes <= this.modules.limits.unauthenticatedBytesMax;
   }
 
-  /** Rejects with a BrokerError if the listener wants more than the hello shows. */
+  /**
+   * Rejects with a BrokerError if the listener requires a login that the hello does not provide.
+   */
   async greet({ token, willAuthenticate }: HelloRequest): Promise<void> {
     const { authentication } = this.modules;
     if (authentication === undefined) return;
-    // What the client says counts before what its browser has added to the upgrade.
+    // An explicit login takes precedence over credentials that the browser added to the upgrade
+    // request.
     if (token || willAuthenticate) this.forget();
     if (token) {
       const login = logInAtOnce(authentication, this.client, bearer(token));

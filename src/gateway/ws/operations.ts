@@ -1,4 +1,4 @@
-/** One request of a client, carried out: wire -> BrokerApi -> wire. */
+/** Executes one client request: wire -> BrokerApi -> wire. */
 import { unreachable } from '../../base/invariant.ts';
 import type { BrokerApi } from '../../broker/api.ts';
 import { administer } from '../../broker/wire/operations.ts';
@@ -18,26 +18,27 @@ import { decodeTransactionRequest, encodeTransactionResponse } from '../../trans
 import { brokerThrough, clusterThrough, type Way } from '../addresses.ts';
 import type { SessionLimits } from './limits.ts';
 
-/** The others are the session's own. */
+/** The session handles the other request kinds itself. */
 export type Operation = Exclude<RequestKind, SessionKind | 'share'>;
 type SessionKind =
   ('hello' | 'authenticate') | ('subscribe' | 'addCredit' | 'unsubscribe') | ('watch' | 'unwatch');
 export interface OperationContext {
   readonly limits: SessionLimits;
-  /** The client went away. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
-  /** Where the client is, whatever it says. */
+  /** The client's actual address, regardless of what its request claims. */
   readonly host: string;
-  /** How it came in. */
+  /** How the client reached this broker. */
   readonly way?: Way | undefined;
 }
 
-/** The chunks of an answer's frame. */
+/** The chunks of a response frame. */
 export type Answer = readonly Uint8Array[];
 
 /**
- * Calls the broker before it returns, so that the requests of a connection reach it in the order in which they came:
- * it appends the batches of a partition in call order. Rejects with whatever the broker throws.
+ * Calls the broker before it returns, so that the requests of a connection reach the broker in
+ * order. This matters because the broker appends a partition's batches in call order. Rejects with
+ * whatever the broker throws.
  */
 export async function answerOperation(
   broker: BrokerApi,
@@ -120,7 +121,10 @@ export async function answerOperation(
   }
 }
 
-/** Nothing that waits for the receipt refers to the frame: its memory is free when the log has the batch. */
+/**
+ * No closure that waits for the receipt references the frame, so its memory can be freed once the
+ * log has the batch.
+ */
 function write(broker: BrokerApi, frame: ClientFrame, limits: SessionLimits): Promise<Answer> {
   const { correlationId } = frame;
   const produce = frame.produce!;

@@ -13,7 +13,7 @@ export class PushFrames {
   private encoder: ((id: number) => Answer) | undefined;
   private readonly frames = new Map<number, Answer>();
 
-  /** `batches`: those of `result` that the subscription has credit for. */
+  /** `batches` are the batches of `result` that the subscription has credit for. */
   encode(
     id: number,
     result: FetchResult,

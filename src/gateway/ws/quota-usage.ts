@@ -1,4 +1,4 @@
-/** What a request counts for in the quota of its client. */
+/** Computes how much of its client's quota a request uses. */
 import type { RequestKind } from '../../protocol/client-frame.ts';
 import type { Used } from '../throttle.ts';
 import type { Answer } from './operations.ts';

@@ -1,6 +1,7 @@
 /**
- * Where a reader stands in a partition, and how it gets on when the log does not have that place any more: over a gap that
- * retention left, or back to where the log was truncated. Every such step is kept in `continuity` until it is told.
+ * Tracks a subscriber's position in a partition, and recovers when the log no longer has that
+ * offset: it skips a gap left by retention, or moves back to where the log was truncated. Each such
+ * jump is kept in `continuity` until it has been reported to the client.
  */
 import { invariant } from '../../base/invariant.ts';
 import type {
@@ -20,7 +21,7 @@ import type { FetchReceiver } from './fan-out.ts';
 import type { SubscriptionReads } from './subscription-reads.ts';
 
 export type Remedy =
-  /** The position has changed, or the leader has proved itself: ask again at once. */
+  /** The position has changed or the leader has been confirmed, so retry immediately. */
   | { readonly kind: 'again' }
   | { readonly kind: 'later' }
   | { readonly kind: 'none'; readonly error: unknown };
@@ -31,7 +32,7 @@ const LATER: Remedy = { kind: 'later' };
 export class ReadPosition {
   /** The offset of the next record to send. */
   next = offset(0);
-  /** It also gets the records of open and aborted transactions. */
+  /** Whether the subscriber also gets the records of open and aborted transactions. */
   readonly readUncommitted: boolean;
   private readonly tp: TopicPartition;
   private readonly broker: BrokerApi;
@@ -40,8 +41,8 @@ export class ReadPosition {
   private lastEpoch: Term | undefined;
   private continuity: Continuity = CONTIGUOUS;
   /**
-   * Whether the leader was confirmed since the last answer. A deposed leader may be wrong about its log, so nothing is
-   * skipped on its word.
+   * Whether the leader has been confirmed since the last response. A deposed leader may be wrong
+   * about its log, so records are never skipped based on an unconfirmed leader.
    */
   private isLeaderConfirmed = false;
 
@@ -57,13 +58,16 @@ export class ReadPosition {
     this.reads = reads;
   }
 
-  /** Known once it has started. */
+  /** Available after `find`. */
   get topicId(): Uuid {
     invariant(this.topic !== undefined, 'a position is asked for its topic after its start');
     return this.topic;
   }
 
-  /** To be called first. Says whether a leader is known; what comes next may have to wait for one. Rejects with a BrokerError. */
+  /**
+   * Looks up the topic, and must be called first. Returns whether a leader is known; if not, later
+   * calls may have to wait for one. Rejects with a BrokerError.
+   */
   async find(): Promise<boolean> {
     const [topic] = await this.broker.describeTopics([this.tp.topic]);
     if (topic?.topicId === undefined) throw unknownTopic(this.tp, topic?.error);
@@ -82,7 +86,7 @@ export class ReadPosition {
     if (from.topicId !== undefined && from.topicId !== this.topic) await this.startOver();
   }
 
-  /** Reads what is there, without waiting for more. */
+  /** Reads the available records without waiting for more. */
   async fetch(bytesMax: number): Promise<FetchResult> {
     const result = await new Promise<FetchResult>((fetched, failed) =>
       this.poll(bytesMax, 0, { fetched, failed }),
@@ -91,12 +95,16 @@ export class ReadPosition {
     return result;
   }
 
-  /** Needs no promise, which matters when thousands wait. The receiver calls `answered` when it gets a result. */
+  /**
+   * Uses a callback instead of a promise, which matters when thousands of subscriptions are
+   * waiting. The receiver calls `answered` when it gets a result.
+   */
   poll(bytesMax: number, waitMsMax: number, receiver: FetchReceiver): void {
     const request: { -readonly [Field in keyof FetchRequest]: FetchRequest[Field] } = {
       topic: this.tp.topic,
       partition: this.tp.partition,
-      // Without it, a reader that was paused could go on in a new topic of this name, whose log may look the same.
+      // Without the id, a paused subscriber could continue in a recreated topic of the same name,
+      // whose log may look the same.
       topicId: this.topicId,
       offset: this.next,
       bytesMin: waitMsMax > 0 ? 1 : 0,
@@ -117,14 +125,16 @@ export class ReadPosition {
     this.lastEpoch = term(leaderEpochAt(batch));
   }
 
-  /** Returns how the next records follow the ones before. Each change is returned once. */
+  /**
+   * Returns how the next records follow the previous ones. Each gap or truncation is returned once.
+   */
   takeContinuity(): Continuity {
     const { continuity } = this;
     this.continuity = CONTIGUOUS;
     return continuity;
   }
 
-  /** What can be done about a fetch that has failed. */
+  /** Decides how to recover from a failed fetch. */
   async repair(error: unknown): Promise<Remedy> {
     if (!(error instanceof BrokerError)) return { kind: 'none', error };
     try {
@@ -155,7 +165,7 @@ export class ReadPosition {
       this.move(truncatedTo, { kind: 'truncated', from: truncatedTo });
     } else if (this.next < startOffset) {
       const from = this.continuity.kind === 'gap' ? this.continuity.from : this.next;
-      // Retention behind a truncation is part of what the reader lost by that.
+      // A retention gap that follows a truncation is reported as part of the truncation.
       const wasTruncated = this.continuity.kind === 'truncated';
       this.move(
         startOffset,
@@ -167,7 +177,10 @@ export class ReadPosition {
     return AGAIN;
   }
 
-  /** The reader knows an epoch that the leader does not. Either the leader is deposed, or it is another log. */
+  /**
+   * The subscriber has seen an epoch that the leader does not know. Either the leader is deposed,
+   * or this is a different log.
+   */
   private async refreshEpoch(): Promise<Remedy> {
     const { leaderEpoch } = await this.list('latest');
     if (this.lastEpoch === undefined || leaderEpoch >= this.lastEpoch) return LATER;
@@ -175,9 +188,10 @@ export class ReadPosition {
     return AGAIN;
   }
 
-  /** Starts over, because nothing of what the reader saw is in this log. */
+  /** Restarts at the log start, because nothing that the subscriber has seen is in this log. */
   private async startOver(): Promise<void> {
-    // A broker behind the times knows an old topic of this name, for which no leader can prove itself any more.
+    // Confirms the leader first. A broker with stale metadata may still know a deleted topic of
+    // this name, which can no longer have a confirmed leader.
     await this.list('latest');
     const from = (await this.list('earliest')).offset ?? offset(0);
     this.move(from, { kind: 'truncated', from });
@@ -190,10 +204,13 @@ export class ReadPosition {
     this.isLeaderConfirmed = false;
   }
 
-  /** A topic that was deleted, or made again under its name, has no leader that could come back. */
+  /**
+   * Retries later, unless the topic was deleted or recreated, in which case its leader will never
+   * return.
+   */
   private async unlessTopicIsGone(error: BrokerError): Promise<Remedy> {
     const [topic] = await this.broker.describeTopics([this.tp.topic]);
-    // A broker that knows nothing at the moment does not know that it is gone.
+    // A broker that currently has no metadata cannot tell whether the topic is gone.
     if (topic === undefined || (topic.error && topic.error.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) {
       return LATER;
     }

@@ -1,4 +1,4 @@
-/** Refusals before there is a WebSocket: a plain HTTP answer with one sentence, then the end of the connection. */
+/** Rejects a WebSocket upgrade with a one-sentence HTTP response, and closes the connection. */
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 
@@ -20,6 +20,6 @@ export function refuseUpgrade(
       body,
     ].join('\r\n'),
   );
-  // Do not wait for a client that does not read the answer.
+  // Do not wait for a client that does not read the response.
   stream.once('finish', () => stream.destroy());
 }

@@ -4,10 +4,13 @@ import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
 /** RFC 6455, section 5.2. */
 const FINAL_BINARY = 0x82;
-/** From this length on, two further bytes hold it. */
+/** From this length on, the length is stored in two additional bytes. */
 const EXTENDED_LENGTH = 126;
 
-/** The subscribers of a partition are sent the same array one after the other (push-frames.ts). */
+/**
+ * Caches the last frame, because the subscribers of a partition are sent the same array one after
+ * another (push-frames.ts).
+ */
 let latest: { readonly chunks: readonly Uint8Array[]; readonly frame: Buffer } | undefined;
 
 export class ServerConnection extends WsConnection {

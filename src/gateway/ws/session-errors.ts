@@ -1,4 +1,4 @@
-/** What a client is told when its request cannot be carried out. */
+/** The errors that a client gets for a request that cannot be executed. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Envelope, RefusedFrame } from '../../protocol/client-frame.ts';
@@ -14,7 +14,7 @@ export const REFUSALS: Record<RefusedFrame, BrokerError> = {
 
 export const NO_LOGIN = new BrokerError('ILLEGAL_SASL_STATE', 'This listener wants a login first.');
 
-/** What a client may send before it has logged in. */
+/** True for the requests that a client may send before it has logged in. */
 export function isOfLogin(kind: Envelope['kind']): boolean {
   return kind === 'hello' || kind === 'authenticate';
 }

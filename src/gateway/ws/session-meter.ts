@@ -2,14 +2,14 @@ import type { ErrorName } from '../../model/errors.ts';
 import { answerHistogram, type Meter } from '../../platform/meter.ts';
 import type { RequestKind } from '../../protocol/client-frame.ts';
 
-/** The numbers of the WebSocket door. */
+/** The metrics of the WebSocket gateway. */
 export interface SessionMeter {
   received(bytes: number): void;
   sent(bytes: number): void;
-  /** The network has taken what was sent, after so long. */
+  /** Records how long it took to write responses to the network. */
   tookToSend(seconds: number): void;
   requested(kind: RequestKind): void;
-  /** Records to a subscription. */
+  /** Counts records pushed to a subscription. */
   pushed(records: number): void;
   failed(error: ErrorName): void;
   /** Called when the broker closes the connection, with the code. */

@@ -1,15 +1,17 @@
 /**
- * One client of the WebSocket door: frames in, frames out. It knows nothing of sockets, so the simulator and the tests
- * run this same code.
+ * The session of one WebSocket client. It receives and sends frames and knows nothing about
+ * sockets, so the simulator and the tests run the same code.
  *
- *   greeting --hello--> open --drain--> draining
- *   any of them --close, fault, slow reader, stop--> ended; a draining one also when its requests are answered
+ *   greeting --hello--> open --drain--> draining --all requests answered--> ended
+ *   any state --close, error, slow reader, stop--> ended
  *
- * Where the listener wants a login (login.ts), an open session takes nothing else before.
+ * If the listener requires a login (login.ts), an open session accepts no other requests until the
+ * client has logged in.
  *
- * Requests reach the broker in the order in which they came; answers go out as they are ready. When too much is in
- * flight or the client does not read, the session stops reading; it never refuses for that what was already sent.
- * What is pushed to subscriptions goes out beside the answers (subscriptions.ts).
+ * Requests reach the broker in arrival order, and responses are sent as soon as they are ready.
+ * When too much is in flight or the client does not read, the session stops reading instead of
+ * rejecting requests that were already sent. Subscription pushes are interleaved with the responses
+ * (subscriptions.ts).
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -67,41 +69,47 @@ import { connectionEndOf, type ConnectionEnd } from '../connection-end.ts';
 import type { SessionConnection } from '../session-connection.ts';
 
 export interface SessionModules {
-  /** Does everything that it is asked. */
+  /** The broker without permission checks. */
   readonly broker: BrokerApi;
-  /** Undefined: every client may do everything. */
+  /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
-  /** Undefined: every client may use as much as it likes. */
+  /** If undefined, clients are not throttled. */
   readonly quotas?: ClientQuotas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: SessionMeter;
   readonly limits: SessionLimits;
-  /** Shared by the sessions of a door. */
+  /** Shared by all sessions of a gateway. */
   readonly budget: ByteBudget;
   readonly fanOut: FanOut;
-  /** What clients can watch. Undefined: nothing. */
+  /** The views that clients can watch, if any. */
   readonly views?: SharedViews | undefined;
-  /** Subscriptions of all sessions. */
+  /** Limits the subscriptions of all sessions together. */
   readonly allowance: Allowance;
-  /** The connections without a login, of all sessions. */
+  /** The gateway's connections that have not logged in yet. */
   readonly pendingLogins: PendingLogins;
   readonly serverVersion: string;
   /** console.writes */
   readonly consoleWrites?: boolean;
-  /** How the client came in. */
+  /** How the client reached this broker. */
   readonly way?: Way;
-  /** Undefined: the listener asks nobody who it is. */
+  /** Undefined if the listener requires no login. */
   readonly authentication?: Authentication | undefined;
-  /** Nobody on the way can read along. */
+  /** True if the connection uses TLS. */
   readonly isEncrypted?: boolean;
-  /** Whoever the client has shown to be with its upgrade. */
+  /** The principal that the upgrade request authenticated, if any. */
   readonly principal?: Principal | undefined;
 }
 
-/** Frames that had been received when reading stopped; a socket hands over at most 64 KiB of them. */
+/**
+ * The limit for frames that arrive after reading was paused. A socket delivers at most 64 KiB of
+ * them.
+ */
 const HELD_FRAMES_MAX = 65_536;
-/** On the slowest lines a smaller message takes eight seconds. */
+/**
+ * Messages of at least this size are announced to the client first. A smaller one takes at most
+ * eight seconds on the slowest links.
+ */
 const TOLD_BYTES_MIN = 64 * 1024;
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
@@ -187,7 +195,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.receive(wholeMessage(frame));
   }
 
-  /** Handles a frame that arrived in pieces, from a connection that passes pieces on. */
+  /** Handles a frame that arrived in fragments, for connections that do not reassemble them. */
   pieces(pieces: readonly Uint8Array[]): void {
     this.receive(messageInPieces(pieces));
   }
@@ -219,12 +227,15 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.stopWhenDrained();
   }
 
-  /** Closes the connection because the broker is stopping. Requests in flight get no answer. */
+  /** Closes the connection because the broker is stopping. Requests in flight get no response. */
   stop(): void {
     this.end(CLOSE.goingAway, 'the broker is stopping');
   }
 
-  /** Something of the client's is still coming in, and it may see no other sign of life. */
+  /**
+   * Tells the client that its message is still being received, because it may see no other sign
+   * that the broker is alive.
+   */
   coming(): void {
     if (this.tellsOnTheWay) this.send(encodeResponse(0, { onTheWay: {} }));
   }
@@ -236,7 +247,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   awaitRoom(): void {
-    // It is not the client that makes no room while it is throttled.
+    // A throttled client is not a slow reader, so do not start the stall timer.
     if (!this.throttle.isWaiting) this.outbox.awaitRoom();
   }
 
@@ -268,7 +279,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.send(frame);
   }
 
-  /** Logs the error and returns what the client may know of it. */
+  /** Logs and counts the error, and returns a version that is safe to send to the client. */
   note(kind: Envelope['kind'], cause: unknown): BrokerError {
     const error = asBrokerError(cause);
     if (error.errorName === 'UNKNOWN_SERVER_ERROR' && cause !== error) {
@@ -324,7 +335,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const startedMs = this.modules.clock.monotonic();
     try {
       const frame = decodeRequest(kind, message, this.modules.limits);
-      // The one request that is not answered, unless it is wrong.
+      // The only request that gets no response, unless it is invalid.
       if (kind === 'addCredit') return this.subscriptions.addCredit(frame);
       fetchBytes = this.admitFetch(frame);
       if (frame.produce) partition = partitionFromWire(frame.produce);
@@ -337,7 +348,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     } catch (error) {
       return this.fail(kind, correlationId, error);
     }
-    // The functions below must not refer to the message: while they are held, its memory counts as free.
+    // The closures below must not reference the message, because its memory is accounted as free
+    // while they are still alive.
     const { size } = message;
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     const takenMs = this.modules.clock.monotonic() - startedMs;
@@ -444,7 +456,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.connection.limitFrames?.(Infinity);
   }
 
-  /** Answers a request. It may be called after the session has ended. */
+  /** Responds to a request. May be called after the session has ended. */
   private finish(correlationId: number, respond: () => void): void {
     this.inFlight.remove(correlationId);
     if (this.state === 'ended') return;
@@ -466,7 +478,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {
     this.send(answerError(correlationId, this.note(kind, cause)));
-    // A stranger has one try.
+    // An unauthenticated client gets only one login attempt.
     if (this.login.isUnauthenticated && isOfLogin(kind)) this.end(CLOSE.policy, 'the login failed');
   }
 
@@ -476,7 +488,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.modules.meter.sent(this.outbox.send(answer));
   }
 
-  /** Continues with waiting frames and with reading, as far as the limits allow. */
+  /** Processes held frames and resumes reading, as far as the limits allow. */
   private readOn(): void {
     while (this.state !== 'ended' && !this.isFull()) {
       const message = this.held.poll();

@@ -1,6 +1,7 @@
 /**
- * The requests of one client about share groups. The broker does the work. The door bounds a fetch like any other, and gives each
- * call the signal of the connection, whose end releases all that was acquired over it.
+ * Passes one client's share group requests to the broker. The gateway limits a share fetch like any
+ * other fetch, and passes the connection's abort signal with each call, so that closing the
+ * connection releases all records acquired over it.
  */
 import type { BrokerApi, ShareApi } from '../../broker/api.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -11,23 +12,26 @@ import type { Answer } from './operations.ts';
 
 interface ShareSession {
   readonly signal: AbortSignal;
-  /** Where the client is, whatever it says. */
+  /** The client's actual address, regardless of what its request claims. */
   readonly host: string;
   readonly waitMsMax: number;
-  /** How many bytes one more fetch may return. Throws if there are too many fetches. */
+  /** How many bytes another fetch may return. Throws if there are too many fetches. */
   readonly fetchShare: (wantedBytes: number) => number;
 }
 
 export class ShareCalls {
   private readonly session: ShareSession;
-  /** The members that have fetched records and not released since. The broker bounds those of one connection. */
+  /**
+   * The members that have acquired records and not released them since. The broker limits their
+   * number per connection.
+   */
   private readonly holders = new Set<string>();
 
   constructor(session: ShareSession) {
     this.session = session;
   }
 
-  /** If the connection ended now, its workers' jobs would be done twice. */
+  /** True if closing the connection now could cause its workers' jobs to be processed twice. */
   get mayHoldRecords(): boolean {
     return this.holders.size > 0;
   }

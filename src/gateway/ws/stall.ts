@@ -1,9 +1,10 @@
 /**
- * For how long no leader has answered a subscription, and when its client is told: a client that knows may find a broker
- * that reaches the leader. The pauses between two notices double, so that a partition without a leader costs little.
+ * Tracks how long a subscription has had no response from a leader, and decides when to notify the
+ * client, which may then switch to a broker that can reach the leader. The interval between notices
+ * doubles, so that a leaderless partition costs little.
  */
 
-/** A majority elects in half of this, with the default settings. */
+/** With the default settings, an election takes half of this. */
 const FIRST_MS = 2000;
 const PAUSE_MS_MAX = 32_000;
 
@@ -12,7 +13,10 @@ export class Stall {
   private sinceMs: number | undefined;
   private tellAfterMs = FIRST_MS;
 
-  /** `sinceMs`: since when the answer is owed. Gives how long it has lasted when that is to be told. */
+  /**
+   * `sinceMs` is when the response became due. Returns the duration of the stall if the client
+   * should be notified now.
+   */
   failed(sinceMs: number, nowMs: number): number | undefined {
     this.sinceMs = Math.min(this.sinceMs ?? sinceMs, sinceMs, nowMs);
     const lastedMs = nowMs - this.sinceMs;
@@ -27,7 +31,10 @@ export class Stall {
     this.tellAfterMs = FIRST_MS;
   }
 
-  /** Whether it was told and not yet that it is over, which is done with this. */
+  /**
+   * Returns whether the client was notified of a stall and not yet of its end, and clears that
+   * flag.
+   */
   takeTold(): boolean {
     const { isTold } = this;
     this.isTold = false;

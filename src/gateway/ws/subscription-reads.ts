@@ -49,7 +49,9 @@ export class SubscriptionReads implements FetchReceiver {
     this.takeReceiver().failed(error);
   }
 
-  /** The receiver may be a promise, which would keep its result in memory. */
+  /**
+   * Clears the receiver, because it may reference a promise that would keep the result in memory.
+   */
   private takeReceiver(): FetchReceiver {
     const receiver = this.receiver!;
     this.receiver = undefined;

@@ -1,14 +1,16 @@
 /**
- * One subscription: reads a partition on behalf of a client and pushes what is committed, as long as there is credit. At
- * most one fetch is under way. The reader's position is kept here, so what was read but cannot be sent is dropped and
- * read again later: nothing piles up for a reader that is slow.
+ * One subscription reads a partition on behalf of a client, and pushes committed records as long as
+ * the client has credit. At most one fetch is in flight. The position is kept here, so records that
+ * cannot be sent are dropped and read again later, and nothing accumulates for a slow client.
+ *
+ * Subscriptions that are behind are scheduled round-robin. A "turn" is the right to do one read.
  *
  *   starting --run--> paused --credit--> polling   at the end of the log: a long poll
- *                                        queued    behind it: waits for its turn,
- *                                        reading   then reads once
- *                                        resting   its leader is away: a moment later
- *                                        asking    again, for little and without a turn
- *                     ended: by the client, with its session, or by an error that no retry mends
+ *                                        queued    behind the end: waits for its turn,
+ *                                        reading   and then reads once
+ *                                        resting   no leader: backs off,
+ *                                        asking    and then tries a small read without a turn
+ *                     ended: by the client, with its session, or by a non-retriable error
  */
 import { invariant } from '../../base/invariant.ts';
 import type { FetchResult } from '../../broker/api.ts';
@@ -31,11 +33,11 @@ import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
 import { Stall } from './stall.ts';
 
-/** The connection and the other subscriptions of the session, as one subscription uses them. */
+/** A subscription's interface to the connection and to the session's other subscriptions. */
 export interface SubscriptionOutput {
-  /** Nobody waits for a turn, and there is room. */
+  /** True if no subscription is waiting for a turn and the connection has space. */
   readonly isFree: boolean;
-  /** Whether there is room for another answer. */
+  /** Whether the connection has space for another push. */
   readonly hasRoom: boolean;
   push(
     subscription: Subscription,
@@ -43,35 +45,50 @@ export interface SubscriptionOutput {
     continuity: Continuity,
     batches: readonly Uint8Array[],
   ): void;
-  /** `turn` is called once, after those of the others that wait already. */
+  /** Queues the subscription. Its `turn` is called once, after those that are already waiting. */
   wantTurn(subscription: Subscription): void;
-  /** No leader has answered for so long, and it goes on trying. */
+  /** Called when no leader has responded for `stalledMs`. The subscription keeps retrying. */
   stalled(subscription: Subscription, cause: unknown, stalledMs: number): void;
-  /** Called when a subscription has ended by itself. */
+  /** Called when a subscription has ended because of an error. */
   ended(subscription: Subscription, cause: unknown): void;
 }
 
-/** The right to read once. Until it is over, there is room for what is read. */
+/**
+ * The right to do one read. Until the turn is over, space for the result is reserved on the
+ * connection.
+ */
 interface Turn {
   readonly isOver: boolean;
 }
 
-/** A read that takes longer waits for a leader or a disk; the others need not wait with it. */
+/**
+ * A read that takes longer is waiting for a leader or a disk, and should not hold up the other
+ * subscriptions.
+ */
 const TURN_MS_MIN = 100;
-/** The size of one read: small enough to take turns; half of it cost a reader a third more CPU. */
+/**
+ * The size of one read, small enough for fair scheduling. Halving it cost a reader a third more
+ * CPU.
+ */
 export const READ_BYTES_MAX = 512 * 1024;
-/** Subscriptions take turns to read more than this. */
+/** Larger reads need a turn. */
 const POLL_BYTES_MAX = 64 * 1024;
-/** Many leaders may return at the same time. */
+/** Small, because many leaders may become available at the same time. */
 const ASKED_BYTES_MAX = 16 * 1024;
 const BYTES_MAX = { reading: READ_BYTES_MAX, asking: ASKED_BYTES_MAX };
 /** Reads are rounded to this step, so that readers with nearly the same credit share fetches. */
 const READ_BYTES_STEP = 16 * 1024;
-/** A leader that is cut off without a word is noticed after this. */
+/**
+ * The length of a long poll, which bounds the time to notice a leader that has silently become
+ * unreachable.
+ */
 const POLL_MS = 5000;
 const REST_MS_MIN = 20;
 const REST_MS_MAX = 1000;
-/** Each of them finds the log changed since the one before. */
+/**
+ * The maximum number of attempts at the first read. Each retry means that the log has changed since
+ * the previous one.
+ */
 const START_READS_MAX = 8;
 
 type State = 'starting' | 'paused' | 'queued' | 'polling' | Read | 'resting' | 'ended';
@@ -79,11 +96,12 @@ type Read = 'reading' | 'asking';
 
 export class Subscription implements FetchReceiver {
   readonly id: number;
-  /** Rejects with a BrokerError; nothing is retried for it. */
+  /** Rejects with a BrokerError. A failed start is not retried. */
   readonly started: Promise<Start & ReadState>;
   /**
-   * How long its turns may last. This doubles when a read came after its turn and found no room. Otherwise a reader far
-   * from its leader could get nothing on a slow connection, because nobody would keep room for it.
+   * How long this subscription's turns may last. It doubles when a read finishes after its turn and
+   * finds no space. Otherwise a subscriber that is far from its leader could starve on a slow
+   * connection, because its reservation would always expire.
    */
   turnMs = TURN_MS_MIN;
   private readonly from: SubscriptionFrom;
@@ -93,11 +111,14 @@ export class Subscription implements FetchReceiver {
   private state: State = 'starting';
   /** Updated in place: an object for each push would live until the next one, and burden the garbage collector. */
   private readonly credit: { bytes: number; records: number };
-  /** Where the log ended for this reader in the last answer. The greatest number if only a read can tell. */
+  /**
+   * The end of the log for this subscriber in the last response, or the maximum number if it is
+   * unknown until the next read.
+   */
   private logEnd = Number.MAX_SAFE_INTEGER;
-  /** The records that the start has read, for `run`. */
+  /** The result of the first read, which `run` pushes. */
   private first: FetchResult | undefined;
-  /** Undefined unless the client wants to hear of stalls. */
+  /** Undefined unless the client asked for stall notices. */
   private readonly stall: Stall | undefined;
   private polledAtMs = 0;
   private restMs = REST_MS_MIN;
@@ -105,7 +126,7 @@ export class Subscription implements FetchReceiver {
   private accept: (start: Start & ReadState) => void = () => {};
   private refuse: (error: unknown) => void = () => {};
 
-  /** It starts with its first turn. */
+  /** The subscription starts on its first turn. */
   constructor(
     id: number,
     wanted: Pick<SubscribeRequest, 'from' | 'credit' | 'tellStalls'>,
@@ -129,22 +150,23 @@ export class Subscription implements FetchReceiver {
     return this.position.next;
   }
 
-  /** The client knows of the start. */
+  /** Called after the subscribe response has been sent. */
   run(): void {
     const { first } = this;
     if (first === undefined || this.state !== 'starting') return;
     this.first = undefined;
-    // While others wait, this is read again later. So a client that reads slowly hears of all its starts first.
+    // If other subscriptions are waiting, these records are dropped and read again later. That way
+    // a slow client gets all of its subscribe responses first.
     this.take(first, { hasRoom: this.output.isFree, isEarly: false });
   }
 
-  /** One read. Resolves when the next may have its turn; never rejects. */
+  /** Does one read. Resolves when the next subscription may have its turn, and never rejects. */
   async turn(turn: Turn): Promise<void> {
     if (this.state === 'starting') await this.start();
     else if (this.state === 'queued') await this.read('reading', turn);
   }
 
-  /** Throws a BrokerError, and has changed nothing, when it would be too much. */
+  /** Throws a BrokerError, and changes nothing, if the credit would exceed the maximum. */
   addCredit({ bytes, records }: Credit): void {
     const credit = { bytes: this.credit.bytes + bytes, records: this.credit.records + records };
     if (credit.bytes > CREDIT_MAX || credit.records > CREDIT_MAX) {
@@ -168,7 +190,7 @@ export class Subscription implements FetchReceiver {
     this.restTimer?.cancel();
   }
 
-  /** The result of its long poll. */
+  /** Receives the result of the long poll. */
   fetched(result: FetchResult): void {
     if (this.state !== 'polling') return;
     this.position.answered();
@@ -184,13 +206,13 @@ export class Subscription implements FetchReceiver {
     }
   }
 
-  /** Its long poll has failed. */
+  /** Called when the long poll has failed. */
   failed(error: unknown): void {
-    // The leader may be silent until the poll's timeout.
+    // The leader's response was not due until the poll's timeout.
     if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
   }
 
-  /** Reads once, to know that and where it can start. */
+  /** Does a first read, to check that the subscription can start and to find its start offset. */
   private async start(): Promise<void> {
     try {
       const isLed = await this.position.find();
@@ -227,7 +249,7 @@ export class Subscription implements FetchReceiver {
     }
   }
 
-  /** What to do next is decided here, and only here. */
+  /** The only place that decides what to do next. */
   private proceed(): void {
     if (this.state !== 'paused' || this.credit.bytes <= 0 || this.credit.records <= 0) return;
     if (this.position.next >= this.logEnd) return this.poll();
@@ -259,7 +281,7 @@ export class Subscription implements FetchReceiver {
     return Math.ceil(wanted / READ_BYTES_STEP) * READ_BYTES_STEP;
   }
 
-  /** Whether there is room for what was read in this turn. */
+  /** Whether the connection has space for what was read in this turn. */
   private hasRoomAfter(turn: Turn): boolean {
     const hasRoom = !turn.isOver || this.output.hasRoom;
     if (!hasRoom) this.turnMs *= 2;
@@ -308,7 +330,7 @@ export class Subscription implements FetchReceiver {
   private async recover(from: State, error: unknown, owedSinceMs: number): Promise<void> {
     const remedy = await this.position.repair(error);
     if (this.state !== from) return;
-    // Whatever was known of the end of the log may be wrong by now.
+    // The known end of the log may be wrong by now.
     this.logEnd = Number.MAX_SAFE_INTEGER;
     if (remedy.kind === 'none') {
       this.end();
@@ -318,7 +340,8 @@ export class Subscription implements FetchReceiver {
     } else {
       this.turnMs = TURN_MS_MIN;
       this.tellStall(error, owedSinceMs);
-      // The others need not wait for a leader that is away, so this takes no turn before the leader has answered.
+      // Retry without a turn until the leader responds, so that an unavailable leader does not hold
+      // up the other subscriptions.
       this.rest(() => void this.read('asking'));
     }
   }

@@ -1,7 +1,8 @@
 /**
- * The subscriptions of one client: by the correlation id of their request, with their credit, and with turns, so that each
- * of those that are behind reads once before any reads twice. Together they keep little more than a window of bytes
- * unsent, far below what makes the session stop reading: requests are answered beside them.
+ * The subscriptions of one client, keyed by the correlation id of their request. Those that are
+ * behind take turns, so that each reads once before any reads twice. Together they leave little
+ * more than `pushBytesMax` unsent. That is far below the point at which the session stops reading,
+ * so requests are still answered.
  */
 import type { Access } from '../../broker/guard/access.ts';
 import type { BrokerApi, FetchResult } from '../../broker/api.ts';
@@ -24,34 +25,40 @@ export interface SubscriptionModules {
   readonly access: Access;
   readonly clock: Clock;
   readonly limits: SessionLimits;
-  /** Shared by the sessions of a door, as is the next. */
+  /** This field and the next are shared by all sessions of a gateway. */
   readonly fanOut: FanOut;
   readonly allowance: Allowance;
 }
 
-/** What the session does for them. */
+/** What the subscriptions need from their session. */
 export interface SubscriptionSession {
-  /** Whether so many bytes may be sent beside what is unsent. */
+  /** Whether `bytes` may be sent in addition to what is still unsent. */
   hasRoomBeside(bytes: number): boolean;
-  /** Something waits to be sent: `resume` is called when there is room, or the client is given up. */
+  /**
+   * Signals that a push is waiting. Either `resume` is called when there is space, or the client is
+   * disconnected as a slow reader.
+   */
   awaitRoom(): void;
   push(frame: Answer, batches: readonly Uint8Array[]): void;
   stalled(id: number, cause: unknown, stalledMs: number): void;
   ended(id: number, cause: unknown, nextOffset: Offset): void;
 }
 
-/** How many ended subscriptions are remembered. A client may still send messages to them without a fault. */
+/**
+ * How many ended subscriptions are remembered, so that late client messages for them are not
+ * treated as errors.
+ */
 const ENDED_IDS_MAX = 1024;
 
 export class Subscriptions implements SubscriptionOutput {
   private readonly modules: SubscriptionModules;
   private readonly session: SubscriptionSession;
   private readonly active = new Map<number, Subscription>();
-  /** The ids of subscriptions that ended by themselves. The newest is last. */
+  /** The ids of subscriptions that ended because of an error, newest last. */
   private readonly endedIds = new Set<number>();
-  /** Subscriptions that wait for their turn, in this order. */
+  /** The subscriptions that are waiting for a turn, in order. */
   private readonly waiting = new Set<Subscription>();
-  /** How many bytes the reads under way may return. */
+  /** How many bytes the reads in flight may return. */
   private reservedBytes = 0;
 
   constructor(modules: SubscriptionModules, session: SubscriptionSession) {
@@ -63,7 +70,7 @@ export class Subscriptions implements SubscriptionOutput {
     return this.active.has(id);
   }
 
-  /** Rejects with a BrokerError; then there is no subscription. */
+  /** Rejects with a BrokerError, in which case no subscription is created. */
   async subscribe(id: number, wire: flotilla.v1.SubscribeRequest.$Properties): Promise<Answer> {
     const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
     const { access, allowance, broker, clock, fanOut, limits } = this.modules;
@@ -88,7 +95,7 @@ export class Subscriptions implements SubscriptionOutput {
     }
   }
 
-  /** The response of its request has been sent. */
+  /** Called after the subscribe response has been sent. */
   run(id: number): void {
     this.active.get(id)?.run();
   }
@@ -107,7 +114,7 @@ export class Subscriptions implements SubscriptionOutput {
     }
   }
 
-  /** Throws a BrokerError. Nothing comes from the subscription any more. */
+  /** Throws a BrokerError. After this call, the subscription pushes nothing more. */
   unsubscribe({ unsubscribe }: ClientFrame): void {
     const subscription = this.find(unsubscribe!.subscription ?? 0);
     if (subscription === undefined) return;
@@ -115,7 +122,7 @@ export class Subscriptions implements SubscriptionOutput {
     this.forget(subscription);
   }
 
-  /** Called when there may be room again. */
+  /** Called when the connection may have space again. */
   resume(): void {
     if (this.waiting.size > 0) this.takeTurns();
   }
@@ -164,7 +171,10 @@ export class Subscriptions implements SubscriptionOutput {
     this.session.ended(subscription.id, cause, subscription.nextOffset);
   }
 
-  /** Undefined for one that ended by itself a short while ago, of which its client may not have heard. */
+  /**
+   * Returns undefined for a subscription that recently ended because of an error, since the client
+   * may not know that yet.
+   */
   private find(id: number): Subscription | undefined {
     const subscription = this.active.get(id);
     if (subscription === undefined && !this.endedIds.has(id)) {

@@ -1,6 +1,7 @@
 /**
- * The JSON views that one client watches. Each is computed again after its interval, and only what changed is sent. A
- * client that reads slowly gets fewer and larger changes, because nothing waits for it: a watch only knows what it sent last.
+ * The JSON views that one client watches. Each view is recomputed at its interval, and only the
+ * changes are sent. Nothing is queued for a slow client: a watch remembers only what it sent last,
+ * so the client gets fewer, larger changes.
  */
 import { errorResponse } from '../../broker/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -12,19 +13,19 @@ import type { View } from '../view.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Answer } from './operations.ts';
 
-/** What the session does for them. */
+/** What the watches need from their session. */
 export interface WatchingSession {
-  /** Whether there is room for pushed frames, in addition to so many bytes. */
+  /** Whether there is space for pushed frames, in addition to `bytes`. */
   hasRoomBeside(bytes: number): boolean;
   sendView(frame: Answer): void;
-  /** Logs the error, and gives what the client may know of it. */
+  /** Logs the error, and returns a version that is safe to send to the client. */
   note(kind: 'watch', cause: unknown): BrokerError;
 }
 
 export interface WatchModules {
   readonly clock: Clock;
   readonly limits: Pick<SessionLimits, 'watchesMax' | 'watchMsLeast'>;
-  /** Undefined: this door has no views. */
+  /** Undefined if the gateway has no views. */
   readonly views: SharedViews | undefined;
   readonly viewer: () => Viewer;
 }
@@ -32,16 +33,19 @@ export interface WatchModules {
 interface Watch {
   readonly path: string;
   readonly intervalMs: number;
-  /** What the client has. */
+  /** The version that the client has. */
   view: View | undefined;
-  /** What the client was last told instead of a change. */
+  /** The error that was last sent to the client instead of a change. */
   error: string | undefined;
   timer: Timer | undefined;
 }
 
 const INTERVAL_MS = 1000;
 const PATH_CHARACTERS_MAX = 2048;
-/** Comparing and writing a view of 10,000 partitions takes some ms; that takes at most this part of the broker's time. */
+/**
+ * Diffing and serializing a view of 10,000 partitions takes several milliseconds. A watch may use
+ * at most this fraction of the broker's time.
+ */
 const SHARE_OF_TIME = 1 / 20;
 
 export class Watches {
@@ -58,7 +62,9 @@ export class Watches {
     return this.active.has(id);
   }
 
-  /** Answers with the whole view. Rejects with a BrokerError, and then nothing is watched. */
+  /**
+   * Responds with the whole view. Rejects with a BrokerError, in which case no watch is created.
+   */
   async watch(id: number, request: flotilla.v1.WatchRequest.$Properties): Promise<Answer> {
     const { limits } = this.modules;
     const path = request.path ?? '';
@@ -82,7 +88,7 @@ export class Watches {
     this.active.set(id, watch);
     try {
       const view = await this.look(watch);
-      // The client may be gone meanwhile.
+      // The client may have disconnected in the meantime.
       if (this.active.get(id) === watch) {
         this.modules.views!.keep(view);
         watch.view = view;
@@ -94,7 +100,7 @@ export class Watches {
     }
   }
 
-  /** The answer is out; changes may follow. */
+  /** Called after the watch response has been sent. Changes may follow from now on. */
   run(id: number): void {
     const watch = this.active.get(id);
     if (watch !== undefined) this.wait(id, watch, 0);
@@ -155,7 +161,7 @@ export class Watches {
     this.session.sendView(encodeResponse(id, { viewChanged }));
   }
 
-  /** Says whether the watch goes on. */
+  /** Reports the error, and returns whether the watch continues. */
   private fail(id: number, watch: Watch, cause: unknown): boolean {
     const { message } = cause as Error;
     if (watch.error === message) return true;

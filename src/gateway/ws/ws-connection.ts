@@ -1,6 +1,6 @@
 /**
- * A `ws` socket as a platform Connection: one binary message is one frame. Both ends use it, the door and our Node
- * client. Not pure: it holds the real socket.
+ * Adapts a `ws` socket to a platform Connection, with one frame per binary message. Both the
+ * gateway and the Node client use it. It is not pure code, because it holds a real socket.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -17,44 +17,50 @@ import {
 import { CLOSE } from '../close-codes.ts';
 
 const KIB = 1024;
-/** `send` returns false from here on, until the buffer has fallen to the low mark. */
+/** Above this, `send` returns false until the buffer has fallen to the low mark. */
 const HIGH_MARK_BYTES = 8 * 1024 * KIB;
 const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 /**
- * The same marks for the number of frames that wait. A small frame and its header are cut from blocks of 8 KiB that all
- * connections share, and a receipt of 20 bytes keeps its whole block alive.
+ * The same marks for the number of queued frames. Small frames and their headers are sliced from 8
+ * KiB blocks that all connections share, so a 20-byte receipt keeps a whole block alive.
  */
 const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / (8 * KIB);
 const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
 /**
- * Below this a batch is copied into its frame. One of 16 KiB, which many subscribers get, took about a quarter less CPU as
- * a fragment of its own, in a trial on a noisy machine.
+ * A smaller batch is copied into its frame. In a trial on a noisy machine, sending a 16 KiB batch
+ * to many subscribers took about a quarter less CPU as a separate fragment.
  */
 export const FRAGMENT_BYTES_MIN = 16 * KIB;
-/** A socket may hand over so much at once. */
+/** The most that a socket delivers in one read. */
 const READ_BYTES_MAX = 64 * KIB;
 const TEXT_FRAME = 'this protocol has no text frames; send binary frames';
-/** A close frame has room for 125 bytes, 2 of them for the code. */
+/** A close frame's payload is at most 125 bytes, 2 of which hold the code. */
 const REASON_BYTES_MAX = 123;
 
-/** For receivers that handle the pieces of a message faster than the whole. */
+/** For receivers that handle the fragments of a message faster than the reassembled message. */
 export interface PieceHandler {
-  /** Instead of `frame`, when the message came in none or several pieces. */
+  /** Called instead of `frame` unless the message arrived in exactly one piece. */
   pieces?(pieces: readonly Uint8Array[]): void;
 }
 
-/** A socket, which counts its bytes, or a stream that stands for one in a test. */
+/** A socket, which counts its bytes, or a stream that replaces one in a test. */
 type CountingStream = Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>> & WritingSocket;
 
 export class WsConnection implements Connection {
   readonly remote: Address;
   readonly certifiedName: string | undefined;
   private readonly socket: WebSocket;
-  /** Below the WebSocket; corked, so that what one turn of the event loop sends leaves in one system call. */
+  /**
+   * The stream under the WebSocket. It is corked, so that everything sent in one turn of the event
+   * loop leaves in one system call.
+   */
   protected readonly stream: CountingStream;
-  /** Frames that have left the buffer, so far. */
+  /** The number of frames that have left the buffer. */
   writes = 0;
-  /** `receivedBytes` when the last whole message was there. What came since then is a part of the next. */
+  /**
+   * The value of `receivedBytes` when the last complete message arrived. Later bytes belong to the
+   * next message.
+   */
   wholeBytes = 0;
   private sends = 0;
   private sendsOfEarlierTurns = 0;
@@ -67,7 +73,7 @@ export class WsConnection implements Connection {
   private handlers: ConnectionHandlers | undefined;
   protected readonly written = (): void => this.afterWrite();
   private frameBytesMax = Infinity;
-  /** Since the last message. */
+  /** The bytes received since the last complete message. */
   private unreadBytes = 0;
   private readonly count = ({ length }: Buffer): void => {
     this.unreadBytes += length;
@@ -91,7 +97,10 @@ export class WsConnection implements Connection {
     return this.waitingFrames > LOW_MARK_FRAMES;
   }
 
-  /** Thousands of subscriptions may push in one turn, before `isBackedUp` stops them. Answers keep their room beside those. */
+  /**
+   * Thousands of subscriptions may push in one turn before `isBackedUp` stops them. Responses get
+   * their own allowance on top of those pushes.
+   */
   private get hasTooManyFrames(): boolean {
     return (
       this.waitingFrames > HIGH_MARK_FRAMES &&
@@ -99,17 +108,20 @@ export class WsConnection implements Connection {
     );
   }
 
-  /** Without those of this turn: they share their blocks, and the client has had no chance to read them. */
+  /**
+   * Excludes the frames of this turn, because they share their blocks and the client has had no
+   * chance to read them.
+   */
   private get waitingFrames(): number {
     return this.sendsOfEarlierTurns - this.writes;
   }
 
-  /** Parts of messages included, and what `takenBytes` and `givenBytes` count, too. */
+  /** Includes partial messages, as do `takenBytes` and `givenBytes`. */
   get receivedBytes(): number {
     return this.stream.bytesRead ?? 0;
   }
 
-  /** What is still in the buffer counts. */
+  /** The bytes written to the stream, including those that are still buffered. */
   get givenBytes(): number {
     return this.stream.bytesWritten ?? 0;
   }
@@ -142,7 +154,7 @@ export class WsConnection implements Connection {
       else handlers.pieces!(pieces);
     });
     this.socket.on('ping', () => handlers.alive?.());
-    // An error is always followed by 'close'; ws has chosen the close code already.
+    // An error is always followed by 'close', and ws has already chosen the close code.
     this.socket.on('error', () => {});
     this.socket.once('close', (code: number, reason: Buffer) => {
       const why = this.isLost ? NO_ANSWER : reason.toString() || 'the connection was closed';
@@ -170,7 +182,10 @@ export class WsConnection implements Connection {
     return fragments.length;
   }
 
-  /** `ws` has one limit for all connections, so what comes is counted until a message is there. Infinity: no more. */
+  /**
+   * `ws` has one size limit for all connections, so this counts incoming bytes until a message is
+   * complete. Infinity stops the counting.
+   */
   limitFrames(bytesMax: number): void {
     this.stream.off('data', this.count);
     this.frameBytesMax = bytesMax;
@@ -190,11 +205,11 @@ export class WsConnection implements Connection {
     this.isClosing = true;
     this.uncork();
     this.socket.close(code, cutToBytes(reason, REASON_BYTES_MAX));
-    // The other side's close frame cannot be seen while nothing is read.
+    // Resume reading, or the peer's close frame would never be seen.
     this.socket.resume();
   }
 
-  /** The other side answers no pings. */
+  /** Called when the peer does not answer pings. */
   giveUp(): void {
     this.isLost = true;
     this.socket.terminate();
@@ -225,8 +240,9 @@ export class WsConnection implements Connection {
 }
 
 /**
- * WebSocket can send a message in pieces, so large chunks go out as they are. Small ones are joined with their
- * neighbours: the receiver puts the pieces together again, and bounds their number.
+ * WebSocket can send a message in fragments, so large chunks are sent without copying. Small ones
+ * are joined with their neighbors, because the receiver has to reassemble the fragments and limits
+ * their number.
  */
 export function toFragments(chunks: readonly Uint8Array[]): Uint8Array[] {
   if (chunks.length === 1) return [chunks[0]!];

@@ -1,10 +1,12 @@
 /**
- * Messages from a table: what protobufjs generates code for, at a tenth of the size and a fraction of the speed. Browsers
- * get them in the place of the generated code (package.json, `browser`). Fields that do not come have their defaults by the
- * prototype of the message, as there.
+ * Table-driven protobuf messages. They do the same as the code that protobufjs generates, at a
+ * tenth of the size and a fraction of the speed. Browsers get them instead of the generated code
+ * (package.json, `browser`). As in the generated code, absent fields get their defaults from the
+ * message's prototype.
  *
- * A table has a message a line: its name, then `field:number:type`, the type behind `*` (repeated), `?` (optional), `{` (a map
- * from strings) or the name of a oneof and `/`.
+ * A table has one message per line: its name, followed by `field:number:type` for each field. The
+ * type may be prefixed with `*` (repeated), `?` (optional), `{` (a map with string keys), or the
+ * name of a oneof and `/`.
  */
 import { invariant } from '../../base/invariant.ts';
 import { Reader, Writer } from './protobuf-runtime.ts';
@@ -16,7 +18,7 @@ interface Field {
   readonly number: number;
   readonly type: string;
   readonly mark: Mark;
-  /** The names of all of its oneof, if it is of one. */
+  /** The names of all fields in this field's oneof, if it belongs to one. */
   readonly oneof?: readonly string[] | undefined;
 }
 
@@ -151,7 +153,7 @@ class Message implements CompactMessage {
     const { name, type, mark } = field;
     const isPacked = mark === '*' && isNumber(type) && wireType === WIRE_BYTES;
     const expected = mark === '{' ? WIRE_BYTES : wireTypeOf(type);
-    // As protobufjs: a field of another wire type than it should have is one that is not known.
+    // As in protobufjs, a field with an unexpected wire type is treated as unknown.
     if (wireType !== expected && !isPacked) return void reader.skipType(wireType);
     if (mark === '{') return this.readEntry(new Reader(reader.bytes()), field, message);
     if (mark !== '*') return this.readOne(reader, field, message);
@@ -162,7 +164,10 @@ class Message implements CompactMessage {
     while (packed.pos < packed.len) values.push(this.read(packed, type));
   }
 
-  /** A message that comes again adds to what came before; of a oneof the last one counts. */
+  /**
+   * A repeated occurrence of a message field is merged into the earlier one. In a oneof, the last
+   * field wins.
+   */
   private readOne(reader: Reader, { name, type, oneof }: Field, message: Values): void {
     const before = Object.hasOwn(message, name) ? message[name] : null;
     if (SCALARS.includes(type) || before === null) message[name] = this.read(reader, type);

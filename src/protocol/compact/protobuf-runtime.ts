@@ -1,11 +1,12 @@
 /**
- * protobuf's wire format in as little code as will do, for browsers: what protobuf-runtime.js has, in whose place it
- * stands there (package.json, `browser`). 64-bit numbers are two halves of 32 bits. Throws RangeError for bytes that are none.
+ * A minimal implementation of the protobuf wire format, which replaces protobuf-runtime.js in
+ * browsers (package.json, `browser`). 64-bit numbers are handled as two 32-bit halves. Throws
+ * RangeError for malformed input.
  */
 const HALF = 0x1_0000_0000;
 const VARINT_BYTES_MAX = 10;
 
-// A leading byte order mark is a part of the text, as it is for a Buffer and for protobufjs.
+// A leading byte order mark is kept as part of the text, as Buffer and protobufjs do.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
@@ -84,7 +85,7 @@ export class Reader {
     }
   }
 
-  /** A view. */
+  /** Returns a view, not a copy. */
   bytes(): Uint8Array {
     return this.take(this.short());
   }
@@ -98,7 +99,10 @@ export class Reader {
     return this;
   }
 
-  /** A tag or a length: unlike a value it is not cut to 32 bits, and is not padded beyond 5 bytes. */
+  /**
+   * Reads a tag or a length. Unlike a value, it is not truncated to 32 bits and may not be padded
+   * beyond 5 bytes.
+   */
   private short(): number {
     const start = this.pos;
     const [low, high] = this.halves();
@@ -112,7 +116,8 @@ export class Reader {
     for (let i = 0; i < VARINT_BYTES_MAX; i += 1) {
       const [byte] = this.take(1);
       const bits = byte! & 0x7f;
-      // The fifth byte belongs to both halves; what a shift pushes out of its half is not of it.
+      // The fifth byte contributes to both halves. The shifts discard the bits that belong to the
+      // other half.
       if (i < 5) low |= bits << (7 * i);
       if (i === 4) high = bits >> 4;
       if (i > 4) high |= bits << (7 * i - 32);
@@ -142,7 +147,7 @@ export class Writer {
     return this.halves([value >>> 0, 0]);
   }
 
-  /** Negative numbers take ten bytes, as everywhere. */
+  /** Negative numbers take ten bytes, as in every protobuf implementation. */
   int32(value: number): this {
     return this.halves(halvesOf(value));
   }

@@ -1,6 +1,7 @@
 /**
- * docs/kafka-api.md, made from the registry so that it cannot say anything else.
- * `npx tsx config/tooling/generate-kafka-api-doc.ts` writes it; a test compares.
+ * Generates docs/kafka-api.md from the API registry, so that the two cannot diverge. `npx tsx
+ * config/tooling/generate-kafka-api-doc.ts` writes the file, and a test checks that it is up to
+ * date.
  */
 import { API_NAMES, APIS, type ApiName } from './registry.ts';
 import type { VersionRange } from './versions.ts';
@@ -44,7 +45,7 @@ between directories (34), unregistering a controller (94), and everything that b
 announced; a client that asks anyway is disconnected, as in Kafka.
 `;
 
-/** `served` are the APIs that the door announces. */
+/** `served` lists the APIs that the listener advertises. */
 export function kafkaApiDoc(served: readonly ApiName[]): string {
   const rows = API_NAMES.map((name) => row(name, served.includes(name)));
   return `${INTRODUCTION}${rows.join('\n')}\n${NOT_THERE}`;

@@ -1,4 +1,4 @@
-/** One API of Kafka's protocol: its number, its versions, and what a request and a response hold. */
+/** One API of the Kafka protocol: its key, its versions, and its request and response schemas. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { invariant } from '../../base/invariant.ts';
 import { compileStruct, type Struct } from './compile.ts';
@@ -17,14 +17,14 @@ export interface Api<
   readonly name: Name;
   /** The versions that can be encoded and decoded. */
   readonly versions: VersionRange;
-  /** The versions that a broker announces in ApiVersions. */
+  /** The versions that a broker advertises in ApiVersions. */
   readonly announced: VersionRange;
   readonly flexibleFrom: number;
   readonly request: Message<Request>;
   readonly response: Message<Response>;
 }
 
-/** Complete, as decoded. */
+/** A decoded request, with all fields present. */
 export type RequestOf<A> = A extends Api<string, infer F> ? ValueOf<F> : never;
 export type ResponseOf<A> = A extends Api<string, Fields, infer F> ? ValueOf<F> : never;
 /** The form in which code writes a request. */
@@ -35,7 +35,7 @@ interface Definition<Name extends string, Request extends Fields, Response exten
   readonly key: number;
   readonly name: Name;
   readonly versions: Versions;
-  /** The versions, unless clients must be told something else. */
+  /** The versions to advertise, if they differ from `versions`. */
   readonly announced?: Versions;
   /** The first version with compact lengths and tagged fields; left out if there is none. */
   readonly flexibleFrom?: number;
@@ -61,7 +61,7 @@ export function defineApi<
   };
 }
 
-/** One direction of an API. The codec of a version is compiled when it is first needed. */
+/** The request or the response of an API. The codec for a version is compiled on first use. */
 export class Message<F extends Fields> {
   readonly fields: F;
 
@@ -75,7 +75,7 @@ export class Message<F extends Fields> {
     this.flexibleFrom = flexibleFrom;
   }
 
-  /** Reads to the end. Throws MalformedBytes, also if bytes follow the message. */
+  /** Reads the whole input. Throws MalformedBytes, including when there are trailing bytes. */
   read(reader: WireReader, version: number): ValueOf<F> {
     const value = this.readFirst(reader, version);
     if (reader.remaining > 0) {

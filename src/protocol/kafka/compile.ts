@@ -1,6 +1,6 @@
 /**
- * From a schema to the codec of one version: everything that depends on the version is decided here, once, so that
- * reading is a loop over the fields that are there.
+ * Compiles a schema into the codec for one version. All version checks happen here, once, so that
+ * decoding is a simple loop over that version's fields.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -10,7 +10,7 @@ import { isWithin } from './versions.ts';
 import type { WireReader } from './wire-reader.ts';
 import { WireWriter } from './wire-writer.ts';
 
-/** Some plain object, as schemas describe them. */
+/** A plain object that a schema describes. */
 export type Struct = Readonly<Record<string, unknown>>;
 
 interface Step {
@@ -48,7 +48,7 @@ function compileType(type: WireType, version: number, form: Form): Codec {
     return form.nullable ? nullableStructCodec(codec) : codec;
   }
   if (type.kind === 'list') {
-    // No list of Kafka's has null elements.
+    // Kafka's lists never have null elements.
     const element = compileType(type.element, version, { ...form, nullable: false });
     return listCodec(element, form);
   }
@@ -65,8 +65,8 @@ function structCodec(
   return {
     minBytes: plainBytes + (tagged === undefined ? 0 : 1),
     read: (reader) => {
-      // A copy of one object: all values of a schema share their hidden class, whatever the version. (Were it frozen, a
-      // copy of it would take twice as long.)
+      // Copying one template gives all values of a schema the same hidden class, whatever the
+      // version. The template is not frozen, because copying would then take twice as long.
       const value: Record<string, unknown> = { ...fallbacks };
       for (const { name, codec } of steps) value[name] = codec.read(reader);
       if (tagged !== undefined) readTagged(reader, tagged, value);
@@ -82,7 +82,10 @@ function structCodec(
   };
 }
 
-/** KIP-482: how many follow, then each as tag, size and value. Those that we do not know are skipped. */
+/**
+ * Tagged fields (KIP-482) are a count, followed by the tag, size and value of each field. Unknown
+ * tags are skipped.
+ */
 function readTagged(
   reader: WireReader,
   tagged: readonly TaggedStep[],
@@ -91,7 +94,7 @@ function readTagged(
   let previous = -1;
   for (let left = reader.unsignedVarint(); left > 0; left -= 1) {
     const tag = reader.unsignedVarint();
-    // The order is part of the format, and with it no field comes twice.
+    // The format requires ascending tags, which also rules out duplicates.
     if (tag <= previous) throw new MalformedBytes('tagged fields are not in ascending order');
     previous = tag;
     const size = reader.unsignedVarint();
@@ -121,7 +124,10 @@ function writeTagged(writer: WireWriter, tagged: readonly TaggedStep[], value: S
   }
 }
 
-/** A list or bytes have no default but null and empty. */
+/**
+ * Whether the value equals the field's default. For lists and bytes, the default can only be null
+ * or empty.
+ */
 function isFallback({ type, fallback }: Field, value: unknown): boolean {
   if (value === undefined || value === fallback) return true;
   if (value === null || fallback === null) return false;
@@ -155,7 +161,9 @@ function listCodec(element: Codec, { flexible, nullable }: Form): Codec<readonly
   };
 }
 
-/** One byte before the struct says whether it is there; only ever used in flexible versions. */
+/**
+ * A leading byte says whether the struct is present. Only flexible versions have nullable structs.
+ */
 function nullableStructCodec(codec: Codec<Struct>): Codec<Struct | null> {
   return {
     minBytes: 1,

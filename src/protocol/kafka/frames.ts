@@ -1,9 +1,10 @@
 /**
- * Whole frames: the size and the header that every request and response has, around the body of its API. A frame comes
- * in without its size, and goes out with it, as chunks in order.
+ * Encodes and decodes whole frames: the size prefix, the header and the API's body. Decoders take a
+ * frame without its size prefix. Encoders return a list of chunks that includes it.
  *
- * Requests have header version 1, from their first flexible version on 2; responses 0 and 1. (Request header 0 belonged
- * to one version of one API that no broker serves any more.)
+ * Requests use header version 1, or 2 in flexible versions. Responses use header version 0, or 1 in
+ * flexible versions. Request header 0 belonged to one version of one API that brokers no longer
+ * serve.
  */
 import type { Api } from './api.ts';
 import { compileStruct } from './compile.ts';
@@ -34,12 +35,12 @@ interface RequestOf<Name extends ApiName> extends Call<Name> {
   readonly body: RequestBody<Name>;
 }
 
-/** A request of any API. `name` tells them apart. */
+/** A request of any API, discriminated by `name`. */
 export type KafkaRequest<Name extends ApiName = ApiName> = { [N in Name]: RequestOf<N> }[Name];
 
 /**
- * A request with an API or a version that we cannot decode. Kafka closes the connection. The exception is ApiVersions
- * (key 18), which it answers in version 0 with UNSUPPORTED_VERSION.
+ * A request with an API or version that cannot be decoded. Kafka closes the connection, except for
+ * ApiVersions (key 18), which gets a version 0 response with UNSUPPORTED_VERSION.
  */
 export interface UnknownRequest {
   readonly kind: 'unknown';
@@ -48,13 +49,17 @@ export interface UnknownRequest {
   readonly correlationId: number;
 }
 
-/** The client id has its old form in flexible headers too: a broker must be able to read a header whose version it does not know. */
+/**
+ * The client id is not compact even in flexible headers, because a broker must be able to read a
+ * header whose version it does not know.
+ */
 const CLIENT_ID = scalarCodec('string', { flexible: false, nullable: true });
 const TAGGED_FIELDS = compileStruct({}, 0, true);
 
 /**
- * Bytes and records of the body are views of the frame. Bytes after the request are ignored, as Kafka does: librdkafka
- * 2.1 and newer writes some after a Metadata request for all topics. Throws MalformedBytes.
+ * The bytes and records in the body are views of the frame. As in Kafka, trailing bytes are
+ * ignored: librdkafka 2.1 and newer writes some after a Metadata request for all topics. Throws
+ * MalformedBytes.
  */
 export function decodeRequest(frame: Uint8Array): KafkaRequest | UnknownRequest {
   const reader = new WireReader(frame);
@@ -98,7 +103,10 @@ export function encodeRequest<Name extends ApiName>(
   return sized(writer);
 }
 
-/** A response names nothing but its correlation id: `version` is that of the request. Throws MalformedBytes. */
+/**
+ * A response header holds only the correlation id, so `name` and `version` must come from the
+ * request. Throws MalformedBytes.
+ */
 export function decodeResponse<Name extends ApiName>(
   name: Name,
   version: number,
@@ -111,12 +119,15 @@ export function decodeResponse<Name extends ApiName>(
   return { correlationId, body: api.response.read(reader, version) as ResponseBody<Name> };
 }
 
-/** Never of ApiVersions: who asks does not know yet which versions this broker speaks (KIP-511). */
+/**
+ * The ApiVersions response header never has tagged fields, because the client does not know the
+ * broker's versions yet (KIP-511).
+ */
 function hasTaggedHeader(api: Api, version: number): boolean {
   return version >= api.flexibleFrom && api.name !== 'ApiVersions';
 }
 
-/** The size is the first thing in the frame, and counts what follows it. */
+/** Fills in the size prefix, which counts the bytes that follow it. */
 function sized(writer: WireWriter): Uint8Array[] {
   writer.setUint32(0, writer.size - 4);
   return writer.chunks();

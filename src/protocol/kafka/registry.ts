@@ -1,6 +1,6 @@
 /**
- * Every API of Kafka's that we can encode and decode: what has a file in apis/. The build lists them. Which of
- * them a broker serves is said by its handlers (gateway/kafka/handlers.ts).
+ * All Kafka APIs that can be encoded and decoded, one per file in apis/. The build generates the
+ * list. The handlers determine which of them a broker serves (gateway/kafka/handlers.ts).
  */
 import type { RequestDraftOf, RequestOf, ResponseDraftOf, ResponseOf } from './api.ts';
 import * as apis from '../generated/kafka-apis.ts';

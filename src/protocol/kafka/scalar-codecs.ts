@@ -5,9 +5,9 @@ import type { ScalarKind } from './schema.ts';
 import type { WireReader } from './wire-reader.ts';
 import type { WireWriter } from './wire-writer.ts';
 
-/** How one type looks in one version. */
+/** The encoding of one type in one version. */
 export interface Codec<T = unknown> {
-  /** No value is shorter. */
+  /** The minimum encoded size of a value. */
   readonly minBytes: number;
   /** Throws MalformedBytes. */
   read(reader: WireReader): T;
@@ -104,7 +104,7 @@ function stringCodec({ flexible, nullable }: Form): Codec<string | null> {
   };
 }
 
-/** Records may be written in pieces; what is read is one view. */
+/** Records may be written from several chunks, and are read as a single view. */
 function bytesCodec({
   flexible,
   nullable,
@@ -135,7 +135,7 @@ function bytesCodec({
   };
 }
 
-/** The encoding of null was read. Throws if null is not allowed here. */
+/** Called after a null has been read. Throws if the field is not nullable. */
 export function readNull(nullable: boolean): null {
   if (!nullable) throw new MalformedBytes('a null where none may be');
   return null;

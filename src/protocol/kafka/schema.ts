@@ -1,7 +1,7 @@
 /**
- * The words in which the messages of Kafka's protocol are written down. A message is an object of fields; the order of
- * its keys is the order on the wire. The types of its values are inferred from it (`ValueOf`, `DraftOf`), and
- * `compile.ts` makes it into the codec of one version.
+ * The schema language for Kafka protocol messages. A message is an object of fields, whose key
+ * order is the order on the wire. The TypeScript types are inferred from it (`ValueOf`, `DraftOf`),
+ * and `compile.ts` turns it into the codec for one version.
  */
 import { parseVersions, ALL_VERSIONS, type VersionRange, type Versions } from './versions.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -25,12 +25,18 @@ export type WireType =
   | { readonly kind: 'list'; readonly element: WireType }
   | { readonly kind: 'struct'; readonly fields: Fields };
 
-/** `Value` is what a decoder gives, `Draft` what an encoder takes; a draft may leave out what is `Optional`. */
+/**
+ * `Value` is the decoded type, and `Draft` is the type that the encoder accepts. A draft may omit
+ * an `Optional` field.
+ */
 export interface Field<Value = unknown, Draft = unknown, Optional extends boolean = boolean> {
   readonly type: WireType;
   readonly versions: VersionRange;
   readonly nullable: VersionRange | undefined;
-  /** A tagged field: only in flexible versions, and on the wire only if it is not the default. */
+  /**
+   * Set for a tagged field, which exists only in flexible versions and is written only if it
+   * differs from its default.
+   */
   readonly tag: number | undefined;
   /** The value of the field if it is absent. All values share it, so it is frozen if it is an object. */
   readonly fallback: unknown;
@@ -41,11 +47,11 @@ export interface Field<Value = unknown, Draft = unknown, Optional extends boolea
 export type Fields = Readonly<Record<string, Field>>;
 
 interface FieldOptions<T> {
-  /** All versions of what the field is in, if left out. */
+  /** Defaults to all versions of the enclosing message or struct. */
   readonly versions?: Versions;
   readonly nullable?: Versions | true;
   readonly tag?: number;
-  /** Zero, empty or false, if left out. A draft may leave out a field that has a default of its own. */
+  /** Defaults to zero, empty or false. A draft may omit a field that has an explicit default. */
   readonly default?: T | null;
 }
 
@@ -62,12 +68,14 @@ type FieldOf<Value, Draft, Options> = Field<
 
 type Simplify<T> = { readonly [K in keyof T]: T[K] };
 
-/** All fields, whatever the version: those that it does not have hold their default. */
+/** A decoded message. It has all fields, and those that its version lacks hold their defaults. */
 export type ValueOf<F extends Fields> = {
   readonly [K in keyof F]: NonNullable<F[K]['inferred']>['value'];
 };
 
-/** A message to write: optional fields may be left out, and records may come in pieces. */
+/**
+ * A message to encode. Optional fields may be omitted, and records may be given as several chunks.
+ */
 export type DraftOf<F extends Fields> = Simplify<
   {
     readonly [K in keyof F as F[K] extends Field<unknown, unknown, false> ? K : never]: NonNullable<
@@ -83,23 +91,25 @@ export const bool = scalar<boolean>('bool', false);
 export const int8 = scalar<number>('int8', 0);
 export const int16 = scalar<number>('int16', 0);
 export const int32 = scalar<number>('int32', 0);
-/** A safe integer; anything beyond is refused. */
+/** A safe integer. Larger values are clamped when they are decoded. */
 export const int64 = scalar<number>('int64', 0);
 export const uint16 = scalar<number>('uint16', 0);
 export const uint32 = scalar<number>('uint32', 0);
 export const float64 = scalar<number>('float64', 0);
-/** A uuid as text; the zero uuid stands for none. */
+/** A UUID as text. The zero UUID means none. */
 export const uuid = scalar<Uuid>('uuid', 'AAAAAAAAAAAAAAAAAAAAAA' as Uuid);
 export const string = scalar<string>('string', '');
-/** A decoded one is a view of the frame. */
+/** Decoded bytes are a view of the frame. */
 export const bytes = scalar<Uint8Array>('bytes', new Uint8Array(0));
-/** Record batches: like bytes, and written without a copy, also in pieces. */
+/**
+ * Record batches. Like `bytes`, but written without copying, and optionally from several chunks.
+ */
 export const records = scalar<Uint8Array, Uint8Array | readonly Uint8Array[]>(
   'records',
   new Uint8Array(0),
 );
 
-/** A list of plain values; of `element` only the type counts. */
+/** A list of scalar values. Only the type of `element` is used, not its options. */
 export function list<Value, Draft, const Options extends FieldOptions<readonly Value[]> = object>(
   element: Field<Value, Draft>,
   options?: Options,

@@ -1,6 +1,6 @@
 import { invariant } from '../../base/invariant.ts';
 
-/** The versions in which something exists, ends included: `3`, `3-7`, or `3+` for 3 and all after it. */
+/** An inclusive version range: `3`, `3-7`, or `3+` for 3 and later. */
 export type Versions = `${number}` | `${number}+` | `${number}-${number}`;
 
 export interface VersionRange {

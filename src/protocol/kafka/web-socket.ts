@@ -1,19 +1,29 @@
 /**
- * Kafka's protocol inside of WebSocket messages (docs/websocket-protocol.md): the words on which both ends agree. Behind one
- * URL brokers have names instead of addresses, and a connection says in the URL for which of them it is.
+ * Constants that both ends share for the Kafka protocol over WebSocket
+ * (docs/websocket-protocol.md). All brokers are behind one URL, so they have names instead of
+ * addresses, and each connection names its target broker in the URL.
  */
 export const KAFKA_SUBPROTOCOL = 'kafka';
 
-/** Names a broker in the query of the URL. Without it, any broker may answer. */
+/**
+ * The query parameter that selects the target broker. Without it, any broker may serve the
+ * connection.
+ */
 export const BROKER_PARAMETER = 'broker';
 
-/** Means nothing: clients want a port. */
+/** A placeholder, because clients require a port. */
 export const NAMED_BROKER_PORT = 9092;
 
-/** Messages may be cut anywhere; larger ones than this gain nothing, and hold others up. */
+/**
+ * The byte stream may be split into messages anywhere. Larger messages gain nothing and delay
+ * others.
+ */
 export const MESSAGE_BYTES_MAX = 1024 * 1024;
 
-/** RFC 2606: the domain never exists, so that a client which takes the name for an address reaches nobody. */
+/**
+ * This domain never resolves (RFC 2606), so a client that mistakes the name for an address connects
+ * to nothing.
+ */
 const DOMAIN = '.flotilla.invalid';
 
 export function nameOfBroker(nodeId: number): string {

@@ -1,21 +1,25 @@
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 
-/** Kafka's own limit, also where the length is a varint. */
+/** Kafka's limit, which also applies where the length is a varint. */
 export const STRING_BYTES_MAX = 0x7fff;
 /**
- * List elements in one message. The smallest take 2 bytes on the wire and about 100 in memory: without this, a frame
- * of 100 MiB could ask for gigabytes.
+ * The maximum number of list elements in one message. The smallest take 2 bytes on the wire and
+ * about 100 in memory, so without a limit a 100 MiB frame could allocate gigabytes.
  */
 export const ELEMENTS_MAX = 1_000_000;
 
-/** A byte order mark is a character like others: what a client calls its topic must come back to it. */
+/**
+ * Keeps a leading byte order mark, so that a client gets back exactly the topic name that it sent.
+ */
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Reads the types of Kafka's protocol that have no fixed width. None can claim more bytes than there are. */
+/**
+ * Reads the variable-length types of the Kafka protocol. No length may exceed the remaining input.
+ */
 export class WireReader extends ByteReader {
   private elementsLeft = ELEMENTS_MAX;
 
-  /** At most 5 bytes and 32 bits. Longer than need be is accepted, as Kafka does. */
+  /** At most 5 bytes and 32 bits. As in Kafka, non-minimal encodings are accepted. */
   unsignedVarint(): number {
     let value = 0;
     for (let shift = 0; shift < 28; shift += 7) {
@@ -44,8 +48,9 @@ export class WireReader extends ByteReader {
   }
 
   /**
-   * Every value is legal: clients send the largest one to mean "the end". Beyond 2^53 - 1 it is clamped, which is still larger
-   * than any offset, timestamp or id that a broker has.
+   * Every value is legal, because clients send the largest one to mean "the end". Values beyond
+   * 2^53 - 1 are clamped, which still leaves them larger than any offset, timestamp or id in a
+   * broker.
    */
   clampedInt64(): number {
     const value = this.int32() * 0x1_0000_0000 + this.uint32();
@@ -57,7 +62,7 @@ export class WireReader extends ByteReader {
     return new DataView(buffer, byteOffset).getFloat64(0);
   }
 
-  /** To be called before anything is allocated for `count` elements of at least `bytesEach`. */
+  /** Call this before allocating anything for `count` elements of at least `bytesEach` bytes. */
   expectElements(count: number, bytesEach: number): void {
     if (count < 0) throw new MalformedBytes('a list has a negative length');
     if (count * bytesEach > this.remaining) {

@@ -3,14 +3,17 @@ import { invariant } from '../../base/invariant.ts';
 import { STRING_BYTES_MAX } from './wire-reader.ts';
 
 const encoder = new TextEncoder();
-/** Has the size of the longest string, so text that does not fit is too long. Encoding into it is ten times as fast as into a new array. */
+/**
+ * As large as the longest allowed string, so text that does not fit is too long. Encoding into it
+ * is ten times as fast as into a new array.
+ */
 const scratch = new Uint8Array(STRING_BYTES_MAX);
 
-/** Below this a copy costs less than a chunk of its own. */
+/** Below this size, copying is cheaper than a separate chunk. */
 const CHUNK_BYTES_MIN = 1024;
 
 interface Insertion {
-  /** The place in the written bytes before which the piece belongs. */
+  /** The offset in the written bytes at which the chunk is inserted. */
   readonly at: number;
   readonly bytes: Uint8Array;
 }
@@ -34,7 +37,7 @@ export class WireWriter extends ByteWriter {
     return this.uint8(rest);
   }
 
-  /** With its length in front: a varint one more than it is, or an int16. */
+  /** Writes a string with its length prefix: a varint of the length plus one, or an int16. */
   text(value: string, isCompact: boolean): void {
     const { read, written } = encoder.encodeInto(value, scratch);
     invariant(read === value.length, `a string has at most ${STRING_BYTES_MAX} bytes`);
@@ -49,7 +52,7 @@ export class WireWriter extends ByteWriter {
     return this.bytes(encoded);
   }
 
-  /** Nobody may change the bytes before the message is sent. */
+  /** The bytes may not be copied, so they must not change until the message is sent. */
   bulk(bytes: Uint8Array): void {
     if (bytes.length < CHUNK_BYTES_MIN) {
       this.bytes(bytes);
@@ -59,7 +62,10 @@ export class WireWriter extends ByteWriter {
     this.insertedBytes += bytes.length;
   }
 
-  /** Everything in order. The writer is used up: its chunks are views of it. */
+  /**
+   * Returns all chunks in order. They are views of the writer's buffer, so the writer must not be
+   * reused.
+   */
   chunks(): Uint8Array[] {
     const own = this.written();
     const chunks: Uint8Array[] = [];

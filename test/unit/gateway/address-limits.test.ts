@@ -1,5 +1,5 @@
-// Goal: one address cannot take all places of a door, and others do not notice. Method: connections of clients that do nothing, on a
-// clock set by hand.
+// Goal: one address cannot use up all connections of a listener, and other addresses are
+// unaffected. Method: idle connections and a manual clock.
 import { describe, expect, it } from 'vitest';
 import { AddressLimits } from '../../../src/gateway/address-limits.ts';
 import { byAddress } from '../../../src/gateway/kafka/brokers.ts';
@@ -8,8 +8,8 @@ import { recordingLogger, silentMeter } from './broker.ts';
 import { localBroker } from './kafka/session-world.ts';
 import { ManualClock, RecordingConnection } from './recording-connection.ts';
 
-describe('an address', () => {
-  it('has so many connections at once, and others are not counted with it', () => {
+describe('a client address', () => {
+  it('has a limit on open connections that does not affect other addresses', () => {
     const limits = new AddressLimits(
       { connectionsPerAddressMax: 2, newConnectionsPerAddressMax: Infinity },
       new ManualClock(),
@@ -22,7 +22,7 @@ describe('an address', () => {
     expect(limits.refusalOf('a')).toBeUndefined();
   });
 
-  it('opens so many in a second, also if they end at once', () => {
+  it('has a limit on new connections per second, even if they close immediately', () => {
     const clock = new ManualClock();
     const limits = new AddressLimits(
       { connectionsPerAddressMax: Infinity, newConnectionsPerAddressMax: 3 },
@@ -39,7 +39,7 @@ describe('an address', () => {
   });
 });
 
-it('the Kafka door turns away what is too much, and tells the log once', () => {
+it('the Kafka listener rejects connections over the limit and logs this once', () => {
   const [clock, logger] = [new ManualClock(), recordingLogger()];
   const sessions = new KafkaSessions(
     {

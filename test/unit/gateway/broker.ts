@@ -1,4 +1,7 @@
-/** Input for the doors: a broker that answers what a test says, and UNKNOWN_SERVER_ERROR otherwise. */
+/**
+ * A fake broker for gateway tests. It responds as the test specifies, and otherwise with
+ * UNKNOWN_SERVER_ERROR.
+ */
 import type { BrokerApi, FetchResult, ProduceReceipt } from '../../../src/broker/api.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';

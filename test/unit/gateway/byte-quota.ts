@@ -1,4 +1,4 @@
-/** A thousand bytes a second for what one client id writes, and as much for what it reads. */
+/** A quota of 1,000 bytes per second for one client id, for both producing and consuming. */
 import { ClientQuotas } from '../../../src/broker/guard/quotas/client-quotas.ts';
 import { changeOfQuotas } from '../../../src/broker/guard/quotas/quota-entries.ts';
 import type { Clock } from '../../../src/platform/clock.ts';

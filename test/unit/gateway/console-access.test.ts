@@ -1,4 +1,5 @@
-// What the console may do while console.writes is off. Method: every operation of a broker, as the console and as another client.
+// Goal: the console is read-only while console.writes is off. Method: every broker operation, as
+// the console and as another client.
 import { expect, it } from 'vitest';
 import { listMoves, setBrokerState } from '../../../src/broker/operations.ts';
 import type { BrokerApi } from '../../../src/broker/api.ts';
@@ -54,7 +55,7 @@ async function isRefused(ask: (broker: BrokerApi) => unknown, name: string, writ
   }
 }
 
-it.each(Object.entries(OPERATIONS))('%s: refused %s', async (_name, [isWrite, ask]) => {
+it.each(Object.entries(OPERATIONS))('the read-only console may call %s only if it is a read: %s', async (_name, [isWrite, ask]) => {
   expect(await isRefused(ask, 'flotilla-console', false)).toBe(isWrite);
   expect(await isRefused(ask, 'flotilla-console', true)).toBe(false);
   expect(await isRefused(ask, 'kafkajs', false)).toBe(false);

@@ -1,5 +1,6 @@
-// Goal: a record reaches many subscribers in slices, and sharing a fetch and a frame weakens nothing that holds for one
-// subscriber. Method: one session for each subscriber on a log in memory. Time is driven.
+// Goal: a record reaches many subscribers in slices, and sharing a fetch and a frame weakens no
+// guarantee that a single subscriber has. Method: one session per subscriber, an in-memory log and
+// a manual clock.
 import { expect, it } from 'vitest';
 import type { Authorizer } from '../../../src/broker/guard/access.ts';
 import type { ClientQuotas, QuotaClient } from '../../../src/broker/guard/quotas/client-quotas.ts';

@@ -1,5 +1,5 @@
-// Goal: a message goes out as its chunks, in few pieces, and what lies together in memory is not copied. Method: chunks cut from a
-// buffer at random, some of them left out or copied, under fixed seeds.
+// Goal: a message is sent in few fragments, and chunks that are adjacent in memory are not copied.
+// Method: random chunks of a buffer, some omitted or copied, with fixed seeds.
 import { expect, test } from 'vitest';
 import { toFragments } from '../../../src/gateway/ws/ws-connection.ts';
 import { coalesce } from '../../../src/transport/outgoing.ts';
@@ -8,7 +8,7 @@ import { SimRandom } from '../../../src/sim/sim-random.ts';
 const BYTES = 300_000;
 const WHOLE = Uint8Array.from({ length: BYTES }, (_, i) => i % 251);
 
-test('whatever the chunks are, the pieces have their bytes', () => {
+test('the fragments contain exactly the bytes of the chunks', () => {
   for (let seed = 0; seed < 50; seed += 1) {
     const random = new SimRandom(seed, 'fragments');
     const chunks: Uint8Array[] = [];
@@ -25,7 +25,7 @@ test('whatever the chunks are, the pieces have their bytes', () => {
   }
 });
 
-test('batches of one read go out as one piece, without a copy', () => {
+test('the batches of one read are sent as one fragment without copying', () => {
   const read = new Uint8Array(100_000);
   const batches = Array.from({ length: 100 }, (_, i) => read.subarray(i * 900, (i + 1) * 900));
   const [header, records, ...more] = toFragments([new Uint8Array(20), ...batches]);

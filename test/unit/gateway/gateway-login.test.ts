@@ -1,5 +1,5 @@
-// Logins at the door of HTTP and WebSocket: headers, the cookie of a page, and what stays closed. Method: requests to a real port
-// whose authentication knows the test's tokens.
+// Goal: HTTP and WebSocket logins work by header and by cookie, and unauthenticated clients are
+// kept out. Method: requests to a real port whose authentication knows the test's tokens.
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -104,7 +104,7 @@ function connect(
   });
 }
 
-it('shows a stranger that the broker lives, and nothing else', async () => {
+it('an unauthenticated client sees only that the broker is alive', async () => {
   expect(await ask('/livez')).toMatchObject({ status: 200, body: 'ok\n' });
   const { status, body } = await ask('/readyz');
   expect([status, body]).toEqual([503, expect.not.stringContaining('secrets')]);
@@ -114,7 +114,7 @@ it('shows a stranger that the broker lives, and nothing else', async () => {
   }
 });
 
-it('takes a token in the Authorization header, and asks what its user may do', async () => {
+it("a token in the Authorization header is accepted, and its user's permissions apply", async () => {
   const good = { authorization: 'Bearer good' };
   expect(await ask('/metrics', good)).toMatchObject({ status: 200, body: 'up 1\n' });
   expect(await ask('/metrics', { authorization: 'Bearer weak' })).toMatchObject({ status: 403 });
@@ -128,14 +128,14 @@ it('takes a token in the Authorization header, and asks what its user may do', a
   expect(await ask('/v1/topics', password)).toMatchObject({ status: 401 });
 });
 
-it('says so when it cannot check a login yet, and refuses nobody for that', async () => {
+it('a login that cannot be checked yet gets 503 instead of a rejection', async () => {
   isStarting = true;
   const good = { authorization: 'Bearer good' };
   expect(await ask('/v1/topics', good)).toMatchObject({ status: 503 });
   expect(await connect(good)).toBe('503');
 });
 
-it('sets a cookie for a page, which counts for this page and not for others', async () => {
+it("a page's login cookie is valid for that page and not for others", async () => {
   const origin = FRIEND;
   const answer = await ask('/v1/login', { authorization: 'Bearer good', origin }, 'POST');
   expect(answer).toMatchObject({
@@ -165,7 +165,7 @@ it('sets a cookie for a page, which counts for this page and not for others', as
   expect(gone.headers['set-cookie']).toEqual([expect.stringContaining('Max-Age=0')]);
 });
 
-it('sets no cookie for a foreign page, nor without a good token', async () => {
+it('no cookie is set for a foreign page or without a valid token', async () => {
   const authorization = 'Bearer good';
   const foreign = { authorization, origin: 'https://foreign.example' };
   for (const method of ['OPTIONS', 'POST', 'DELETE']) {
@@ -189,12 +189,12 @@ it('sets no cookie for a foreign page, nor without a good token', async () => {
   expect(await ask('/v1/login')).toMatchObject({ status: 405, headers: { allow: 'POST, DELETE' } });
 });
 
-it('leaves logins of the subprotocol kafka to Kafka', async () => {
+it('clients of the kafka subprotocol log in with the Kafka protocol', async () => {
   expect(await connect({ authorization: 'Bearer bad' }, 'kafka')).toBe('closed 1000');
   expect(kafkaLogins).toEqual([{ listener: 'WEB', isEncrypted: false }]);
 });
 
-it('closes on a stranger that sends much', async () => {
+it('an unauthenticated client that sends too much is disconnected', async () => {
   const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1');
   const closed = new Promise((resolve) => socket.on('close', resolve));
   socket.on('open', () => {
@@ -204,7 +204,7 @@ it('closes on a stranger that sends much', async () => {
   expect(await closed).toBe(1009);
 });
 
-it('a refusal names the ways to log in, for requests and for WebSockets', async () => {
+it('a rejection lists the login methods, for both HTTP requests and WebSockets', async () => {
   const known = authenticationOf({}, systemClock);
   const policy = { listener: 'WEB', host: '127.0.0.1', allowedOrigins: [], authentication: known };
   const challenges = (isEncrypted: boolean, headers = {}): string[] => {

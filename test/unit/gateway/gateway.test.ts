@@ -1,5 +1,5 @@
-// The WebSocket door on a real port: what it lets in, what it refuses and with which words, and which peers it gives up.
-// Method: `ws` and raw TCP sockets as clients, time-outs shortened through the door's limits.
+// Goal: the WebSocket listener accepts, rejects and disconnects the right clients, with clear
+// messages. Method: a real port, `ws` and raw TCP sockets as clients, and shortened timeouts.
 import { connect as connectTcp, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
@@ -114,14 +114,14 @@ async function expectServes(door: HttpGateway): Promise<void> {
   await client.close();
 }
 
-describe('the upgrade', () => {
+describe('a WebSocket upgrade', () => {
   it('chooses flotilla.v1 among the subprotocols that are offered', async () => {
     const door = await start();
     expect(await attempt(door)).toBe('open flotilla.v1');
     expect(await attempt(door, { protocols: ['other', 'flotilla.v1'] })).toBe('open flotilla.v1');
   });
 
-  it('without flotilla.v1 is refused by a sentence that names it', async () => {
+  it('without flotilla.v1 is rejected with a message that names it', async () => {
     const door = await start();
     for (const protocols of [[], ['flotilla.v2'], ['Flotilla.v1'], ['flotilla.v1x']]) {
       expect(await attempt(door, { protocols })).toBe(
@@ -130,14 +130,14 @@ describe('the upgrade', () => {
     }
   });
 
-  it('at another path is refused', async () => {
+  it('at another path is rejected', async () => {
     const door = await start();
     for (const path of ['/v1', '/../../etc/passwd', '/?token=x']) {
       expect(await attempt(door, { path })).toMatch(/^404 /);
     }
   });
 
-  it('from a web page is taken only from the same address or the allow-list', async () => {
+  it('from a web page is accepted only from the same address or the allow-list', async () => {
     const door = await start({ allowedOrigins: ['https://console.example.com'] });
     const { port } = door.address;
     const from = (origin: string, host?: string): Promise<string> =>
@@ -157,7 +157,7 @@ describe('the upgrade', () => {
     expect(await from(`http://evil.example:${port}`, `evil.example:${port}`)).toMatch(/^403 /);
   });
 
-  it('from a web page of this machine is taken at any port, if the allow-list says so', async () => {
+  it('from a local web page is accepted on any port if the allow-list permits it', async () => {
     const door = await start({ allowedOrigins: ['http://localhost:*'] });
     const from = (origin: string): Promise<string> => attempt(door, { options: { origin } });
     for (const origin of ['http://localhost:5173', 'http://localhost']) {
@@ -174,7 +174,7 @@ describe('the upgrade', () => {
     }
   });
 
-  it('beyond the connection limits is refused, and works again after one leaves', async () => {
+  it('over the connection limits is rejected, and succeeds after another client disconnects', async () => {
     const door = await start({ limits: { connectionsMax: 2 } });
     const first = await open(door);
     await open(door);
@@ -213,12 +213,12 @@ describe('a connection', () => {
     await expectServes(door);
   });
 
-  it('that says nothing is closed with 1008', async () => {
+  it('that sends nothing is closed with 1008', async () => {
     const door = await start({ limits: { helloMsMax: 50 } });
     expect(await closing(await open(door))).toEqual([1008, 'no hello within 50 ms']);
   });
 
-  it('that splits a message into thousands of pieces is ended', async () => {
+  it('that splits a message into thousands of fragments is closed', async () => {
     const door = await start();
     const socket = await openGreeted(door);
     const closed = closing(socket);
@@ -227,7 +227,7 @@ describe('a connection', () => {
     await expectServes(door);
   });
 
-  it('that breaks the WebSocket protocol is ended, and nobody else is disturbed', async () => {
+  it('that violates the WebSocket protocol is closed without affecting others', async () => {
     const door = await start();
     const frames = {
       'not masked': [0x82, 0x01, 0x00],
@@ -246,7 +246,7 @@ describe('a connection', () => {
     await expectServes(door);
   });
 
-  it('that floods with pings is closed with 1008, also when they come at once', async () => {
+  it('that floods the broker with pings is closed with 1008, even if they arrive all at once', async () => {
     const door = await start();
     const steady = await openGreeted(door);
     const closed = closing(steady);
@@ -263,7 +263,7 @@ describe('a connection', () => {
     await expectServes(door);
   });
 
-  it('that answers no ping is ended after two; one that does lives on', async () => {
+  it('is closed after two unanswered pings, and stays open if it answers them', async () => {
     const door = await start({ limits: { pingMs: 100 } });
     const silent = await openRaw(door);
     const alive = await openGreeted(door);
@@ -273,7 +273,7 @@ describe('a connection', () => {
     expect(alive.readyState).toBe(WebSocket.OPEN);
   });
 
-  it('that reads nothing stops being read, and is ended after a while', async () => {
+  it('that reads nothing is no longer read from, and is eventually closed', async () => {
     let fetches = 0;
     const door = await start({
       methods: {
@@ -298,7 +298,7 @@ describe('a connection', () => {
     expect([1006, 1013]).toContain((await closed)[0]);
   });
 
-  it('gets every answer in full when it reads slowly', async () => {
+  it('gets every response in full when it reads slowly', async () => {
     const door = await start({
       methods: { fetch: () => Promise.resolve(fetchResult([batchOf(1024 * 1024, 5)])) },
     });
@@ -317,9 +317,9 @@ describe('a connection', () => {
   });
 });
 
-describe('closing the door', () => {
-  // Whatever waited for a limit of ten minutes would run into the time-out of the test.
-  it('tells the clients, then 1001, and does not wait for those that are gone', async () => {
+describe('closing the listener', () => {
+  // Waiting for a ten-minute limit would make the test time out.
+  it('notifies the clients, closes with 1001, and does not wait for dead clients', async () => {
     const door = await start({ limits: { closeMsMax: 200, drainMs: 600_000 } });
     const polite = await openGreeted(door);
     await openRaw(door);
@@ -330,7 +330,7 @@ describe('closing the door', () => {
     expect(await closed).toEqual([1001, 'the broker is stopping']);
   });
 
-  it('takes no time when nothing is asked for, though subscriptions and long polls wait', async () => {
+  it('is immediate if only subscriptions and long polls are pending', async () => {
     const door = await start({
       methods: { fetch: () => new Promise(() => {}) },
       limits: { drainMs: 600_000 },
@@ -341,7 +341,7 @@ describe('closing the door', () => {
     await door.close();
   });
 
-  it('waits for the answers to what is in flight, and takes nobody in meanwhile', async () => {
+  it('waits for requests in flight and accepts no new clients meanwhile', async () => {
     let answer = (): void => {};
     const produced = new Promise<ProduceReceipt>((resolve) => (answer = () => resolve(RECEIPT)));
     const door = await start({
@@ -364,7 +364,7 @@ describe('closing the door', () => {
     await closingGateway;
   });
 
-  it('waits for them no longer than it may', async () => {
+  it('waits for requests in flight no longer than the drain timeout', async () => {
     const door = await start({
       methods: { produce: () => new Promise(() => {}) },
       limits: { drainMs: 300 },
@@ -393,7 +393,7 @@ describe('a subscriber', () => {
     return { log, door, socket, closed };
   }
 
-  it('that does not read its socket is read for no further than a window, then closed with 1013', async () => {
+  it('that does not read its socket gets at most one window of data, and is then closed with 1013', async () => {
     const { log, door, socket, closed } = await openSubscribed({
       stallMsMax: 100,
       closeMsMax: 100,

@@ -1,5 +1,6 @@
-// Every truncation and many corruptions of every byte of valid frames lead to a typed error, a valid answer or a close
-// with code and reason; never to an exception, a hang or a frame without answer. Method: one fresh session for each, plus random bytes.
+// Goal: every truncation and many corruptions of every byte of a valid frame lead to a typed error,
+// a valid response, or a close with code and reason, and never to an exception, a hang or an
+// unanswered frame. Method: a fresh session for each case, plus random bytes.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/api.ts';
@@ -82,12 +83,12 @@ function expectCivil({ connection, logged }: Outcome): void {
 describe.each(Object.entries(REQUESTS))('a frame that holds %s', (_name, request) => {
   const frame = Buffer.concat(encodeRequest(77, request));
 
-  it('survives every truncation', async () => {
+  it('is handled safely when truncated at any byte', async () => {
     const cuts = Array.from({ length: frame.length }, (_, length) => frame.subarray(0, length));
     for (const outcome of await outcomes(cuts)) expectCivil(outcome);
   });
 
-  it('survives the change of any byte: each bit, and the greatest and least varint bytes', async () => {
+  it('is handled safely when any bit is flipped or any byte becomes an extreme varint byte', async () => {
     for (let at = 0; at < Math.min(frame.length, 60); at += 1) {
       const flips = Array.from({ length: 8 }, (_, bit) => frame[at]! ^ (1 << bit));
       const changed = [...flips, 0, 0x7f, 0x80, 0xff].map((value) => {
@@ -101,7 +102,7 @@ describe.each(Object.entries(REQUESTS))('a frame that holds %s', (_name, request
 });
 
 describe('hostile frames', () => {
-  it('of random bytes are answered or closed', async () => {
+  it('of random bytes get a response or close the connection', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
         for (const outcome of await outcomes([bytes])) expectCivil(outcome);
@@ -110,7 +111,7 @@ describe('hostile frames', () => {
     );
   });
 
-  it('with groups nested 5,000 deep are refused, not followed', async () => {
+  it('with groups nested 5,000 deep are rejected without recursing into them', async () => {
     // Field 20 of wire type 3 opens a group.
     const nested = Uint8Array.from({ length: 10_000 }, (_, i) => (i % 2 === 0 ? 0xa3 : 0x01));
     const frame = Buffer.concat([Uint8Array.of(8, 5), nested]);
@@ -118,8 +119,8 @@ describe('hostile frames', () => {
     expect(outcome!.connection.closes).toMatchObject([{ code: 1002 }]);
   });
 
-  // Time that grew with the square of the fields would run into the time-out of the test.
-  it('with millions of repeated fields are walked without keeping them', async () => {
+  // Quadratic time in the number of fields would make the test time out.
+  it('with millions of repeated fields are scanned without storing the fields', async () => {
     const frame = Buffer.alloc(8 * 1024 * 1024, Uint8Array.of((2 << 3) | 2, 0));
     frame.set([8, 5]);
     const before = process.memoryUsage().heapUsed;
@@ -128,7 +129,7 @@ describe('hostile frames', () => {
     expect(outcome!.connection.take()).toMatchObject([{ error: { name: 'INVALID_REQUEST' } }]);
   });
 
-  it('with a configuration key __proto__ change nobody’s prototype', async () => {
+  it('with the config key __proto__ do not modify any prototype', async () => {
     const set = Object.fromEntries([['__proto__', 'x']]);
     const [outcome] = await outcomes([
       Buffer.concat(

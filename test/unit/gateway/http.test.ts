@@ -1,4 +1,5 @@
-// The HTTP side of the door. Method: fetch and raw sockets against a real port, with a broker whose answers the test chooses.
+// Goal: the HTTP routes respond correctly. Method: fetch and raw sockets against a real port, with
+// a fake broker.
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage, type Server } from 'node:http';
 import { connect as connectTcp, type AddressInfo, type Socket } from 'node:net';
@@ -63,14 +64,14 @@ const HEALTH = {
 };
 
 describe('the probes', () => {
-  it('/livez is ok as long as the process answers', async () => {
+  it('/livez is ok as long as the process responds', async () => {
     const response = await fetch(
       `${await start({ readiness: () => ['The log is recovering.'] })}/livez`,
     );
     expect([response.status, await response.text()]).toEqual([200, 'ok\n']);
   });
 
-  it('/readyz says why not', async () => {
+  it('/readyz gives the reasons why the broker is not ready', async () => {
     const reasons = ['The log is recovering.'];
     const url = await start({ readiness: () => reasons });
     const notReady = await fetch(`${url}/readyz`);
@@ -80,7 +81,7 @@ describe('the probes', () => {
     expect([ready.status, await ready.json()]).toEqual([200, { ready: true, reasons: [] }]);
   });
 
-  it('/metrics is the text of the meter', async () => {
+  it("/metrics returns the meter's text", async () => {
     const response = await fetch(`${await start()}/metrics`);
     expect(response.headers.get('content-type')).toMatch(/^text\/plain; version=0\.0\.4/);
     expect(await response.text()).toBe('up 1\n');
@@ -101,7 +102,7 @@ describe('the JSON routes', () => {
     });
   });
 
-  it('a number that no broker can have is nothing', async () => {
+  it('an out-of-range broker id is 404', async () => {
     const url = await start();
     for (const part of ['settings', 'disk']) {
       expect((await fetch(`${url}/v1/brokers/2147483648/${part}`)).status).toBe(404);
@@ -247,7 +248,7 @@ describe('the JSON routes', () => {
     expect(asked).toContain('{"kind":"describe","groupIds":["a/b"]}');
   });
 
-  it('/v1/groups/ID of a group that does not exist is 404, and asks nothing more', async () => {
+  it('/v1/groups/ID of an unknown group is 404 and makes no further broker calls', async () => {
     const kinds: string[] = [];
     const group = (async (request: GroupRequest): Promise<GroupResponse> => {
       kinds.push(request.kind);
@@ -289,7 +290,7 @@ describe('the JSON routes', () => {
     ]);
   });
 
-  it('give typed errors with a fitting status', async () => {
+  it('return typed errors with a matching status', async () => {
     const errors = [
       new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', 'No such topic.'),
       new BrokerError('LEADER_NOT_AVAILABLE'),
@@ -315,8 +316,8 @@ describe('the JSON routes', () => {
   });
 });
 
-describe('everything else', () => {
-  it('is 404 before anything is asked', async () => {
+describe('other requests', () => {
+  it('an unknown path is 404 without calling the broker', async () => {
     const url = await start();
     const paths = [
       ...[
@@ -343,7 +344,7 @@ describe('everything else', () => {
     }
   });
 
-  it('but GET and HEAD is 405', async () => {
+  it('a method other than GET and HEAD is 405', async () => {
     const url = await start();
     for (const method of ['POST', 'PUT', 'DELETE', 'OPTIONS']) {
       const response = await fetch(`${url}/livez`, { method });
@@ -357,7 +358,7 @@ describe('everything else', () => {
     ]);
   });
 
-  it('asked under a foreign name is refused (DNS rebinding)', async () => {
+  it('a foreign host name is rejected (DNS rebinding)', async () => {
     const url = new URL(await start());
     const status = (host: string): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
@@ -374,7 +375,7 @@ describe('everything else', () => {
     }
   });
 
-  it('a foreign page cannot ask an open broker, whatever address it listens on', async () => {
+  it('a foreign page cannot query an unsecured broker, whatever address it listens on', async () => {
     const listeners = [{ host: '0.0.0.0', port: 0 }];
     // The test itself is reached from this machine only.
     const listen = async (server: Server) => {
@@ -403,7 +404,7 @@ describe('everything else', () => {
     expect(await statusOf('evil.example', ofBrowser)).toBe(403);
   });
 
-  it('an address has as many connections as it may have', async () => {
+  it('the connections of one address are limited', async () => {
     const limits = { connectionsPerAddressMax: 2 };
     const { port } = new URL(await start({ limits }));
     const open = async (): Promise<Socket> => {
@@ -420,14 +421,14 @@ describe('everything else', () => {
     second.destroy();
   });
 
-  it('no page may read what is here, or put it into a frame', async () => {
+  it('other pages may not read or frame the responses', async () => {
     const response = await fetch(await start());
     expect(response.headers.get('content-security-policy')).toContain("default-src 'none'");
     expect(response.headers.get('access-control-allow-origin')).toBeNull();
     expect(await response.text()).toContain('/v1/partitions');
   });
 
-  it('that is not HTTP is answered with 400 and the end, and the log hears of TLS', async () => {
+  it('non-HTTP input gets 400 and is disconnected, and a TLS handshake is logged', async () => {
     const logger = recordingLogger();
     const url = new URL(await start({ logger }));
     for (const bytes of [Buffer.from('\x16\x03\x01\x02\x00garbage'), Buffer.alloc(20_000, 'a')]) {
@@ -445,8 +446,8 @@ describe('everything else', () => {
   });
 });
 
-describe('starting', () => {
-  it('on a port that is taken is a NetworkFault in one sentence', async () => {
+describe('the HTTP server', () => {
+  it('fails with a one-sentence NetworkFault if the port is in use', async () => {
     const url = new URL(await start());
     const first = gateway;
     const again = start({ listeners: [{ host: '127.0.0.1', port: Number(url.port) }] });
@@ -458,7 +459,7 @@ describe('starting', () => {
     gateway = first;
   });
 
-  it('gives the offsets of JSON as numbers up to 2^53', async () => {
+  it('returns offsets up to 2^53 as JSON numbers', async () => {
     const state = {
       logEnd: [2 ** 52, 1] as const,
       syncedEnd: [0, 0] as const,

@@ -1,5 +1,5 @@
-// What the requests of a client may hold until they are answered, and what that means for it and for the others. Method: as in
-// session.test.ts; the answers of the broker are held back.
+// Goal: a client's unanswered requests hold limited resources and do not block other clients.
+// Method: as in session.test.ts, with the broker's responses held back.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import type { SessionLimits } from '../../../src/gateway/ws/limits.ts';
@@ -40,8 +40,8 @@ beforeEach(() => {
   connection = new RecordingConnection();
 });
 
-describe('limits in flight', () => {
-  it('stop reading at the number of requests, and hold what had been received', async () => {
+describe('the in-flight limits', () => {
+  it('pause reading at the request limit, and hold the frames already received', async () => {
     const { methods, produced, letGo } = holdingBroker();
     await startGreeted(methods, { requestsInFlightMax: 3 });
     for (let id = 10; id < 20; id += 1) ask(id, produce(100, id));
@@ -61,7 +61,7 @@ describe('limits in flight', () => {
     expect(connection.take()).toHaveLength(10);
   });
 
-  it('stop reading at the number of bytes', async () => {
+  it('pause reading at the byte limit', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { bytesInFlightMax: 2000 });
     ask(10, produce(1500));
@@ -73,7 +73,7 @@ describe('limits in flight', () => {
     expect(connection.isPaused).toBe(false);
   });
 
-  it('stop all sessions of a door at their bytes together', async () => {
+  it('pause all sessions of a gateway at the shared byte limit', async () => {
     const { methods, produced, letGo } = holdingBroker();
     const first = connection;
     const modules = sessionModules(brokerWith(methods), clock, logger, { budgetBytes: 1000 });
@@ -112,7 +112,7 @@ describe('limits in flight', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('count the writes of a partition that is slow and gets on', async () => {
+  it('keep counting the writes to a slow partition that is making progress', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { requestsInFlightMax: 3 });
     for (let id = 10; id < 20; id += 1) ask(id, produce());
@@ -124,7 +124,7 @@ describe('limits in flight', () => {
     }
   });
 
-  it('nor do such writes of one session stop the others', async () => {
+  it('do not let the stuck writes of one session block other sessions', async () => {
     const { methods, letGo } = holdingBroker();
     const modules = sessionModules(brokerWith(methods), clock, logger, { budgetBytes: 1000 });
     const [stuck, other] = [new RecordingConnection(), new RecordingConnection()];
@@ -149,7 +149,7 @@ describe('limits in flight', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('let go of the bytes of a throttled client that waits only for its answer', async () => {
+  it('release the bytes of a throttled request that is only waiting for its response', async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const quotas = byteQuota('test', clock);
     const modules = { ...sessionModules(broker, clock, logger, { budgetBytes: 1000 }), quotas };
@@ -172,7 +172,7 @@ describe('limits in flight', () => {
     expect(modules.budget.isExhausted).toBe(true);
   });
 
-  it('give a throttled client its answers when the broker stops', async () => {
+  it('send a throttled client its responses when the broker stops', async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };
     const session = new Session(modules, connection);
@@ -189,7 +189,7 @@ describe('limits in flight', () => {
     expect(connection.closes).toMatchObject([{ code: 1001 }]);
   });
 
-  it('bound the fetches by number, with a typed error', async () => {
+  it('reject too many fetches with a typed error', async () => {
     const { methods, fetched, letGo } = holdingBroker();
     await startGreeted(methods, { fetchesInFlightMax: 2 });
     for (const id of [10, 11, 12]) ask(id, { fetch: { topic: 'demo', bytesMax: 10 } });
@@ -203,7 +203,7 @@ describe('limits in flight', () => {
     expect(fetched).toHaveLength(3);
   });
 
-  it('share out the bytes of fetches, and leave each a least share', async () => {
+  it('divide the fetch bytes among fetches, and leave each a minimum', async () => {
     const { methods, fetched } = holdingBroker();
     await startGreeted(methods, {
       fetchBytesInFlight: 1000,

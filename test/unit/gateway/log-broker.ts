@@ -1,6 +1,7 @@
 /**
- * A broker with one partition, in memory: what a fetch sees of a log with epochs, retention, truncation and leaders
- * that come and go. Fetches wait as those of a real one do, until something is appended or the test says otherwise.
+ * An in-memory broker with one partition. It models what a fetch sees of a log: epochs, retention,
+ * truncation and leader changes. As on a real broker, fetches wait until something is appended,
+ * unless the test says otherwise.
  */
 import type { BrokerApi, FetchRequest, FetchResult } from '../../../src/broker/api.ts';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
@@ -79,7 +80,9 @@ export class LogBroker {
     this.wake();
   }
 
-  /** The same batch so many times: making one costs much more than copying it. */
+  /**
+   * Appends `count` copies of one batch, because building a batch costs much more than copying it.
+   */
   appendCopies(count: number, valueBytes: number): void {
     this.append(1, valueBytes);
     const first = this.batches.at(-1)!;

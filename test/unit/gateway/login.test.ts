@@ -1,5 +1,5 @@
-// Logins of the WebSocket door's sessions: what a stranger may do, whom a login makes of him, and how it ends. Method: frames are
-// handed in by a recording connection; time is driven.
+// Goal: WebSocket sessions restrict unauthenticated clients, apply logins, and end them on time.
+// Method: frames sent through a recording connection, and a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Principal } from '../../../src/model/principal.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -61,8 +61,8 @@ const authenticate = (mechanism: string, text: string): Request => ({
 const bearer = (token: string) =>
   authenticate('OAUTHBEARER', `n,,\u0001auth=Bearer ${token}\u0001\u0001`);
 
-describe('a listener that wants a login', () => {
-  it('takes a token in the hello, and says for how long it is good', async () => {
+describe('a listener that requires a login', () => {
+  it('accepts a token in the hello, and reports its lifetime', async () => {
     start();
     const [answer] = await ask(1, hello({ token: 'short' }));
     expect(answer).toMatchObject({
@@ -76,7 +76,7 @@ describe('a listener that wants a login', () => {
     expect(connection.closes).toEqual([{ code: 4401, reason: 'the login has expired' }]);
   });
 
-  it('refuses a hello without a login, and a wrong token, with one clear sentence', async () => {
+  it('rejects a hello with no login or an invalid token, with a clear message', async () => {
     for (const [more, sentence] of [
       [{}, 'This listener wants a login (OAUTHBEARER, TWO-STEPS).'],
       [{ token: 'wrong' }, 'Nobody knows this client.'],
@@ -92,7 +92,7 @@ describe('a listener that wants a login', () => {
     }
   });
 
-  it('tells a stranger nothing but how to log in, and does nothing for him', async () => {
+  it('tells an unauthenticated client only how to log in, and rejects its other requests', async () => {
     start();
     const [answer] = await ask(1, hello({ willAuthenticate: true }));
     expect(answer!.hello).toMatchObject({ mechanisms: ['OAUTHBEARER', TWO_STEPS] });
@@ -106,7 +106,7 @@ describe('a listener that wants a login', () => {
     expect(asked).toEqual([]);
   });
 
-  it('takes mechanisms of several steps', async () => {
+  it('supports multi-step mechanisms', async () => {
     start();
     await ask(1, hello({ willAuthenticate: true }));
     const [challenge] = await ask(2, authenticate(TWO_STEPS, 'forever'));
@@ -120,7 +120,7 @@ describe('a listener that wants a login', () => {
     expect(asked).toEqual(['alice describe']);
   });
 
-  it('ends the connections of a user who is removed', async () => {
+  it('closes the connections of a deleted user', async () => {
     const watched = new Map<string, () => void>();
     const onUserGone = ({ name }: Principal, gone: () => void) => {
       watched.set(name, gone);
@@ -144,7 +144,7 @@ describe('a listener that wants a login', () => {
     ]);
   });
 
-  it('lets a new token replace the old one, of the same user only', async () => {
+  it('lets a new token replace the old one, but only for the same user', async () => {
     start();
     await ask(1, hello({ token: 'short' }));
     clock.pass(50_000);
@@ -170,7 +170,7 @@ describe('a listener that wants a login', () => {
     expect(connection.closes).toMatchObject([{ code: 4401 }]);
   });
 
-  it('gives a stranger little time and few bytes', async () => {
+  it('limits the time and bytes of an unauthenticated client', async () => {
     start();
     await ask(1, hello({ willAuthenticate: true }));
     clock.pass(5000);
@@ -182,7 +182,7 @@ describe('a listener that wants a login', () => {
     expect(connection.closes).toMatchObject([{ code: 1008 }]);
   });
 
-  it('takes whoever the upgrade has shown as he is', async () => {
+  it('accepts the principal that the upgrade request authenticated', async () => {
     const client = { host: '', door: 'http', listener: 'WEB' } as const;
     const principal = { ...client, name: 'carol', shownBy: 'token', expiresAtMs: 1000 } as const;
     start({ principal });
@@ -193,7 +193,7 @@ describe('a listener that wants a login', () => {
     expect(connection.closes).toMatchObject([{ code: 4401 }]);
   });
 
-  it('takes the login of the hello before that of a cookie', async () => {
+  it('prefers the login in the hello over a cookie', async () => {
     const client = { host: '', door: 'http', listener: 'WEB' } as const;
     const principal = { ...client, name: 'carol', shownBy: 'token', expiresAtMs: 1000 } as const;
     start({ principal });
@@ -218,8 +218,8 @@ describe('a listener that wants a login', () => {
   });
 });
 
-describe('a listener that asks nobody', () => {
-  it('overlooks a token, and refuses an exchange', async () => {
+describe('a listener without authentication', () => {
+  it('ignores a token, and rejects a SASL exchange', async () => {
     start({ authentication: undefined });
     const [answer] = await ask(1, hello({ token: 'forever' }));
     expect(answer).toMatchObject({ hello: { clusterId: CLUSTER_ID, mechanisms: [], login: null } });

@@ -1,4 +1,5 @@
-// Requests as Java, curl, proxies and load balancers write them. Method: the bytes of each on a real port, plain and with TLS.
+// Goal: requests from Java, curl, proxies and load balancers work. Method: their raw bytes on a
+// real port, with and without TLS.
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -46,7 +47,7 @@ async function answerTo(socket: Socket, request: string, end: RegExp): Promise<s
   return answer;
 }
 
-describe('an offer of HTTP/2', () => {
+describe('a request that offers an upgrade to HTTP/2', () => {
   for (const isEncrypted of [false, true]) {
     it(`is ignored ${isEncrypted ? 'with TLS' : 'without TLS'}, for one request after the other`, async () => {
       const socket = isEncrypted
@@ -64,7 +65,7 @@ describe('an offer of HTTP/2', () => {
     });
   }
 
-  it('may come with a body, and with the next request behind it', async () => {
+  it('may have a body and be followed by a pipelined request', async () => {
     const socket = connectTcp(port, '127.0.0.1');
     const closed = once(socket, 'close');
     const post = `POST /livez HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n${OFFER}\r\nhello`;
@@ -74,7 +75,7 @@ describe('an offer of HTTP/2', () => {
     await closed;
   });
 
-  it('may come before the request ahead of it is answered', async () => {
+  it('may arrive before the previous request is answered', async () => {
     const socket = connectTcp(port, '127.0.0.1');
     const ask = (headers = ''): string =>
       `GET /livez HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n`;
@@ -83,7 +84,7 @@ describe('an offer of HTTP/2', () => {
     socket.destroy();
   });
 
-  it('may come from a client that leaves before that', async () => {
+  it('may come from a client that disconnects before the previous request is answered', async () => {
     metrics = new Promise((resolve) => void setTimeout(resolve, 200, 'up 1\n'));
     const socket = connectTcp(port, '127.0.0.1');
     const ask = (headers = ''): string =>
@@ -96,7 +97,7 @@ describe('an offer of HTTP/2', () => {
   });
 });
 
-it('a whole URL in the request line is taken as its path', async () => {
+it('an absolute URL in the request line is treated as its path', async () => {
   const socket = connectTcp(port, '127.0.0.1');
   for (const url of [`http://localhost:${port}/livez`, `HTTP://localhost/livez?x=http://y/`]) {
     const request = `GET ${url} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
@@ -105,7 +106,7 @@ it('a whole URL in the request line is taken as its path', async () => {
   socket.destroy();
 });
 
-it('an idle connection outlives the 60 s that load balancers keep theirs', async () => {
+it('an idle connection outlives the 60 s idle timeout of load balancers', async () => {
   const socket = connectTcp(port, '127.0.0.1');
   const answer = await answerTo(socket, 'GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n', /ok\n$/);
   expect(Number(/Keep-Alive: timeout=(\d+)/.exec(answer)?.[1])).toBeGreaterThan(60);

@@ -1,5 +1,6 @@
-// Goal: behind a proxy that keeps a path of its own, everything works below that path, for every kind of client; and as ever
-// for those who come straight. Method: a broker with http.path.prefix, and URLs as such a proxy passes them on.
+// Goal: behind a proxy that keeps its path prefix, all kinds of clients work under that prefix, and
+// direct clients are unaffected. Method: a broker with http.path.prefix, and URLs as such a proxy
+// forwards them.
 import { Kafka as KafkaJS, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connection/connection.ts';
@@ -21,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-it('HTTP is there with the path and without it', async () => {
+it('HTTP works with and without the prefix', async () => {
   for (const path of [
     `${PREFIX}/livez`,
     '/livez',
@@ -37,7 +38,7 @@ it('HTTP is there with the path and without it', async () => {
   }
 });
 
-it('the links of the front page lead on below the path, and below one that a proxy takes off', async () => {
+it("the front page's links work under the prefix, and under one that a proxy strips", async () => {
   const linkOf = async (path: string): Promise<string> => {
     const page = await (await fetch(`${http}${path}`)).text();
     return new URL(/href="([^"]+topics)"/.exec(page)![1]!, `http://proxy${path}`).pathname;
@@ -46,7 +47,7 @@ it('the links of the front page lead on below the path, and below one that a pro
   expect(await linkOf('/')).toBe('/v1/topics');
 });
 
-it('flotilla/client has the path in its URL, and learns it for the other brokers', async () => {
+it('flotilla/client uses the prefix in its URL, and learns it for the other brokers', async () => {
   const producer = cluster.kafka({ brokers: [`${cluster.url}${PREFIX}`] }).producer();
   await producer.connect();
   await producer.send({ topic: 'orders', messages: [{ value: 'a' }] });
@@ -57,7 +58,7 @@ it('flotilla/client has the path in its URL, and learns it for the other brokers
   expect((await (await cluster.client()).describeCluster()).pathPrefix).toBeUndefined();
 });
 
-it('kafkajs has the path in the URL of its sockets', async () => {
+it('kafkajs uses the prefix in its socket URLs', async () => {
   const kafka = new KafkaJS({
     brokers: ['flotilla:9092'],
     socketFactory: socketFactory(`${cluster.url}${PREFIX}`),

@@ -1,5 +1,6 @@
-// A crowd that never logs in keeps nobody out, and takes nothing from those who have. Method: a real door with few places, many more
-// connections than that, and clients with a token.
+// Goal: a flood of connections that never log in neither locks out new clients nor affects
+// authenticated ones. Method: a real listener with a low connection limit, many more connections
+// than that, and clients with a token.
 import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { connect } from '../../../src/client/connection/connection.ts';
@@ -17,7 +18,7 @@ const VERSIONS = { protocolVersionMin: 1, protocolVersionMax: 1 };
 let gateway: HttpGateway | undefined;
 afterEach(() => gateway?.close());
 
-it('sends the one away that has waited longest', () => {
+it('the connection that has waited longest to log in is closed first', () => {
   const gone: number[] = [];
   const pendingLogins = new PendingLogins(2);
   const [first] = [1, 2].map((one) => pendingLogins.enter(() => gone.push(one)));
@@ -29,7 +30,7 @@ it('sends the one away that has waited longest', () => {
   expect([gone, pendingLogins.size]).toEqual([[2, 3], 2]);
 });
 
-it('lets clients log in and work beside a crowd that does not', async () => {
+it('clients can log in and work during a flood of unauthenticated connections', async () => {
   gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),

@@ -1,4 +1,7 @@
-/** Both ends of a session under test: what it sends and asks of its connection is written down, time is driven. */
+/**
+ * Test doubles for a session: a connection that records what the session sends and calls, and a
+ * manual clock.
+ */
 import type { Clock, Timer } from '../../../src/platform/clock.ts';
 import type { Connection, ConnectionHandlers } from '../../../src/platform/network.ts';
 import { decodeServerFrame, type ServerFrame } from '../../../src/protocol/client-frame.ts';

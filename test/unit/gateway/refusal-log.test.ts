@@ -1,5 +1,5 @@
-// Goal: an operator finds a line for each kind of client that is turned away, and no flood of them. Method: real handshakes
-// with foreign origins; then the log alone, by a clock that the test moves.
+// Goal: each kind of rejected client is logged, without flooding the log. Method: real handshakes
+// from foreign origins, and then the log alone with a manual clock.
 import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';
@@ -23,7 +23,7 @@ function refusal(url: string, origin: string): Promise<number | undefined> {
   });
 }
 
-it('a page whose origin is not allowed has a line that says what to set', async () => {
+it('a rejected origin is logged with the setting that would allow it', async () => {
   const logger = recordingLogger();
   gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
@@ -57,7 +57,7 @@ it('a page whose origin is not allowed has a line that says what to set', async 
   ]);
 });
 
-it('says the same again after a while, and never very much', () => {
+it('a rejection is logged again after an interval, and the volume is limited', () => {
   const clock = new ManualClock();
   const logger = recordingLogger();
   const log = new RefusalLog({ clock, logger });

@@ -60,7 +60,7 @@ async function bytesSentBy(
   return Buffer.concat(stream.chunks).toString('hex');
 }
 
-test('small, large and repeated messages leave as ws would send them, in order', async () => {
+test('small, large and repeated messages are sent as ws would send them, in order', async () => {
   const messages = [1, 125, 126, 70_000, 127, 16_383, 16_384].flatMap((size) => {
     const message = [Uint8Array.of(1), new Uint8Array(size - 1).fill(size % 251)];
     return [message, message];
@@ -70,7 +70,7 @@ test('small, large and repeated messages leave as ws would send them, in order',
   );
 });
 
-test('pings go out in slices', () => {
+test('pings are sent in slices', () => {
   const clock = new ManualClock();
   const setTimer = clock.setTimer.bind(clock);
   // As in Node, a timer never fires in the turn that set it.

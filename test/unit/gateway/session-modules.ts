@@ -1,4 +1,4 @@
-/** What a session under test is made of, with a broker that answers what the test says. */
+/** The dependencies of a session under test, including a fake broker. */
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import { Allowance, SESSION_LIMITS, type SessionLimits } from '../../../src/gateway/ws/limits.ts';
 import { ByteBudget } from '../../../src/gateway/byte-budget.ts';

@@ -1,5 +1,6 @@
-// The pure session of the WebSocket door: order, bounds, limits and what each fault of a client leads to. Method: frames
-// are handed in by a recording connection, answers of the broker are held back and let go by the test.
+// Goal: the WebSocket session preserves order, enforces its limits and handles each client error.
+// Method: frames sent through a recording connection, with the broker's responses held back and
+// released by the test.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi, FetchRequest } from '../../../src/broker/api.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../../src/gateway/ws/limits.ts';
@@ -98,7 +99,7 @@ describe('hello', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('with other versions is a typed error, and another hello may follow', async () => {
+  it('with unsupported versions gets a typed error, and another hello may follow', async () => {
     start();
     ask(1, { hello: { protocolVersionMin: 2, protocolVersionMax: 7 } });
     await settle();
@@ -112,7 +113,7 @@ describe('hello', () => {
 });
 
 describe('requests', () => {
-  it('reach the broker in the order in which they came, before the next frame is read', async () => {
+  it('reach the broker in arrival order, before the next frame is read', async () => {
     const { methods, produced } = holdingBroker();
     await startGreeted(methods);
     for (let i = 0; i < 50; i += 1) {
@@ -121,7 +122,7 @@ describe('requests', () => {
     }
   });
 
-  it('are answered as they are ready, under their correlation ids', async () => {
+  it('are answered as soon as they are ready, with their correlation ids', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods);
     ask(10, produce());
@@ -141,7 +142,7 @@ describe('requests', () => {
     ]);
   });
 
-  it('may use a correlation id again once it is answered, but not before', async () => {
+  it('may reuse a correlation id only after it has been answered', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods);
     ask(10, produce());
@@ -155,13 +156,13 @@ describe('requests', () => {
     ]);
   });
 
-  it('without correlation id end the connection, since nobody could be answered', async () => {
+  it('without a correlation id close the connection, since no response is possible', async () => {
     await startGreeted();
     ask(0, { describeCluster: {} });
     expect(connection.closes).toMatchObject([{ code: 1002 }]);
   });
 
-  it('that hold nothing, two requests or an unknown one get a typed error', async () => {
+  it('whose frame has no request, two requests or an unknown one get a typed error', async () => {
     await startGreeted();
     connection.deliver(flotilla.v1.ClientFrame.encode({ correlationId: 5 }).finish());
     ask(6, { describeCluster: {}, clusterHealth: {} });
@@ -174,7 +175,7 @@ describe('requests', () => {
     ]);
   });
 
-  it('whose body is malformed get INVALID_REQUEST, and the connection lives on', async () => {
+  it('with a malformed body get INVALID_REQUEST, and the connection stays open', async () => {
     await startGreeted();
     // produce (5) whose topic (1) claims 100 bytes of the 1 that is there
     connection.deliver(Uint8Array.of(8, 9, (5 << 3) | 2, 3, (1 << 3) | 2, 100, 65));
@@ -186,7 +187,7 @@ describe('requests', () => {
     expect(connection.take()).toMatchObject([{ correlationId: 10, response: 'describeCluster' }]);
   });
 
-  it('that make the broker throw something of its own are logged and answered without details', async () => {
+  it('that cause an unexpected exception are logged and answered without details', async () => {
     await startGreeted({ clusterHealth: () => Promise.reject(new TypeError('secret')) });
     ask(2, { clusterHealth: {} });
     await settle();
@@ -196,7 +197,7 @@ describe('requests', () => {
     expect(logger.errors).toMatchObject([{ event: 'request-failed' }]);
   });
 
-  it('whose result cannot be put into a frame end as an error too', async () => {
+  it('whose result cannot be encoded get an error too', async () => {
     await startGreeted({ describeTopicConfig: () => Promise.resolve([null as never]) });
     ask(2, { describeTopicConfig: { name: 'demo' } });
     await settle();
@@ -207,7 +208,7 @@ describe('requests', () => {
     expect(connection.take()).toMatchObject([{ correlationId: 2 }]);
   });
 
-  it('of more than 1 MiB are refused unless the bytes are records', async () => {
+  it('over 1 MiB are rejected unless the bytes are records', async () => {
     const { methods, produced } = holdingBroker();
     await startGreeted(methods);
     ask(2, { describeTopics: { names: [`a${'b'.repeat(1024 * 1024)}`] } });
@@ -220,7 +221,7 @@ describe('requests', () => {
     expect(produced).toHaveLength(1);
   });
 
-  it('with too many names are refused before the broker sees them', async () => {
+  it('with too many names are rejected before the broker sees them', async () => {
     let calls = 0;
     await startGreeted({
       describeTopics: () => {
@@ -236,14 +237,14 @@ describe('requests', () => {
     expect(calls).toBe(0);
   });
 
-  it('with unknown values of an enum are refused', async () => {
+  it('with unknown enum values are rejected', async () => {
     await startGreeted();
     ask(2, { produce: { topic: 'demo', acks: 9 as never, records: batchOf(100) } });
     await settle();
     expect(connection.take()).toMatchObject([{ error: { name: 'INVALID_REQUIRED_ACKS' } }]);
   });
 
-  it('keep times within the limits of the broker', async () => {
+  it("have their timeouts capped at the broker's limits", async () => {
     const { methods, produced, fetched } = holdingBroker();
     await startGreeted(methods);
     ask(2, { produce: { topic: 'demo', timeoutMs: 0xffff_ffff, records: batchOf(100) } });
@@ -269,7 +270,7 @@ describe('requests', () => {
 });
 
 describe('a slow reader', () => {
-  it('is not read from while the connection is congested; answers wait and keep their order', async () => {
+  it('is not read from while the connection is congested, and its responses stay in order', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods);
     for (const id of [10, 11, 12]) ask(id, produce());
@@ -288,7 +289,7 @@ describe('a slow reader', () => {
   });
 
   it.each([true, false])(
-    'hears before a large message how large it is, if it sees only whole ones (%s)',
+    'is told the size of a large message in advance if it sees only whole messages (%s)',
     async (tellOnTheWay) => {
       const fetch = ({ bytesMax }: FetchRequest) =>
         Promise.resolve(fetchResult([batchOf(bytesMax)]));
@@ -333,8 +334,8 @@ describe('a slow reader', () => {
   });
 });
 
-describe('the end', () => {
-  it('of the broker is 1001; late answers go nowhere', async () => {
+describe('ending a session', () => {
+  it('at broker shutdown closes with 1001 and drops late responses', async () => {
     const { methods, letGo } = holdingBroker();
     const session = await startGreeted(methods);
     ask(10, produce());
@@ -346,7 +347,7 @@ describe('the end', () => {
     expect(connection.take()).toEqual([]);
   });
 
-  it('of the connection leaves no timer behind and ignores what comes after', async () => {
+  it('by closing the connection leaves no timer behind and ignores later input', async () => {
     const session = start();
     session.closed('gone');
     ask(1, HELLO);

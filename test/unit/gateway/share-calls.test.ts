@@ -1,5 +1,5 @@
-// What the WebSocket door adds to requests about share groups. Method: a session with a recording connection, and a broker that
-// notes what it is asked.
+// Goal: the WebSocket gateway applies its limits and connection state to share group requests.
+// Method: a session with a recording connection, and a broker that records its calls.
 import { beforeEach, expect, it } from 'vitest';
 import type { ShareApi } from '../../../src/broker/api.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
@@ -46,26 +46,26 @@ beforeEach(async () => {
   connection.take();
 });
 
-it('bounds fetches in size, time and number', async () => {
+it('share fetches are limited in size, wait time and number', async () => {
   for (let i = 0; i < 3; i += 1) await ask({ ...FETCH, bytesMax: 2e9, waitMsMax: 2e9 });
   const { fetchBytesMax: bytesMax, waitMsMax } = SESSION_LIMITS;
   expect(calls).toMatchObject([{ request: { bytesMax, waitMsMax } }, {}]);
   expect(connection.take()).toMatchObject([{ error: { name: 'THROTTLING_QUOTA_EXCEEDED' } }]);
 });
 
-it('says itself where a member is', async () => {
+it("the gateway sets a member's host from the connection", async () => {
   await ask({ kind: 'heartbeat', ...MEMBER, memberEpoch: 0, clientId: 'c', clientHost: 'a lie' });
   expect(calls[0]!.request).toMatchObject({ clientHost: `/${connection.remote.host}` });
 });
 
-it('answers bytes that are no request with an error, and goes on', async () => {
+it('a malformed share request gets an error, and the connection stays open', async () => {
   for (const bytes of [[0xff], [0x0a, 0x01, 0x67]]) await ask(new Uint8Array(bytes));
   await ask({ kind: 'release', ...MEMBER });
   const outcomes = connection.take().map(({ error, response }) => error?.name ?? response);
   expect(outcomes).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST', 'share']);
 });
 
-it('keeps the connection of a worker through a planned stop until it has released, then reports its end', async () => {
+it('a graceful shutdown keeps a worker connected until it has released its records, and then reports the disconnect', async () => {
   await ask({ ...FETCH, waitMsMax: 0 });
   await ask({ ...FETCH, waitMsMax: 1000 });
   session.drain(1000);

@@ -1,5 +1,5 @@
-// Goal: a client whose line is slow, and not dead, keeps its connection. Method: raw sockets that send a large message bit by bit
-// and answer no ping, and an outbox whose reader takes little at a time.
+// Goal: a client on a slow but live link keeps its connection. Method: raw sockets that trickle in
+// a large message and answer no pings, and an outbox whose reader takes a little at a time.
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
@@ -63,7 +63,7 @@ function headerOf(length: number, first = 0x82): Buffer {
   return header;
 }
 
-it('a client is alive while its message comes in, though it answers no ping, and hears of that', async () => {
+it('a client that answers no pings stays connected while its message is arriving, and is notified of that', async () => {
   const socket = await upgraded(await openGateway());
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
   socket.write(Buffer.concat([headerOf(hello.length), hello]));
@@ -91,7 +91,7 @@ it('a client is alive while its message comes in, though it answers no ping, and
   await closed;
 });
 
-it('a client hears of its large message also when a small one has just come in', async () => {
+it('a client is notified that its large message is arriving even right after a small one', async () => {
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);
@@ -129,7 +129,7 @@ describe('a slow reader', () => {
     return { clock, connection, ended };
   }
 
-  it('is kept as long as it reads on, and given up when it stops', () => {
+  it('stays connected while it keeps reading, and is disconnected when it stops', () => {
     const { clock, connection, ended } = congested();
     for (let waited = 0; waited < 20; waited += 1) {
       connection.bufferedBytes -= 100_000;
@@ -140,7 +140,7 @@ describe('a slow reader', () => {
     expect(ended).toEqual(['slow reader: too little data read for 30000 ms']);
   });
 
-  it('is given up when it reads next to nothing', () => {
+  it('is disconnected when it reads almost nothing', () => {
     const { clock, connection, ended } = congested();
     connection.bufferedBytes -= 1000;
     clock.pass(stallMsMax);

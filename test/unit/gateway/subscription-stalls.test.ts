@@ -1,4 +1,5 @@
-// A subscription whose leader does not answer, of a client that asked to be told. Method: as in subscriptions.test.ts.
+// Goal: a client that asked for stall notices gets them when its subscription's leader does not
+// respond. Method: as in subscriptions.test.ts.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -51,7 +52,7 @@ async function stall(fault: LogBroker['fault'] = 'LEADER_NOT_AVAILABLE'): Promis
 
 describe('a subscription without a leader', () => {
   it.each(['LEADER_NOT_AVAILABLE', 'REQUEST_TIMED_OUT', 'NETWORK_EXCEPTION'] as const)(
-    'says so after two seconds of %s, and is over with the next record',
+    'reports a stall after two seconds of %s, which ends with the next record',
     async (fault) => {
       await subscribe();
       await stall(fault);
@@ -70,7 +71,7 @@ describe('a subscription without a leader', () => {
     },
   );
 
-  it('says so with pauses that double, and that it is over without a record', async () => {
+  it('reports a stall at doubling intervals, and reports its end even without a record', async () => {
     await subscribe();
     await stall();
     const frames = await pass(200_000);
@@ -86,7 +87,7 @@ describe('a subscription without a leader', () => {
     expect(await pass(20_000)).toEqual([]);
   });
 
-  it('begins anew with each stall', async () => {
+  it('resets the intervals for each stall', async () => {
     await subscribe();
     for (let i = 0; i < 20; i += 1) {
       await stall();
@@ -96,14 +97,14 @@ describe('a subscription without a leader', () => {
     }
   });
 
-  it('does not count the time in which a long poll has nothing to say', async () => {
+  it('does not count an idle long poll as a stall', async () => {
     await subscribe();
     await pass(4900);
     await stall();
     expect(await pass(1800)).toEqual([]);
   });
 
-  it('counts a long poll that is not answered from when it should have been', async () => {
+  it('counts an unanswered long poll from when its response was due', async () => {
     const honest = { ...log.api };
     log.api.fetch = async (request) => {
       if (request.waitMsMax === 0) return honest.fetch(request);
@@ -115,7 +116,7 @@ describe('a subscription without a leader', () => {
     expect(await pass(100)).toMatchObject([{ subscriptionStalled: { stalledMs: 2000 } }]);
   });
 
-  it('goes on after a fetch that never ends, as when a disk hangs', async () => {
+  it('continues after a fetch that never returns, as with a stalled disk', async () => {
     await subscribe();
     const honest = { ...log.api };
     log.api.fetch = () => new Promise(() => undefined);

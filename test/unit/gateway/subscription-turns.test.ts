@@ -1,5 +1,6 @@
-// Goal: subscriptions whose reads outlast their turns all get on, and the connection still buffers little. Method: a log that
-// answers late, and a client that reads at a steady rate; or many partitions without a leader. Time is driven.
+// Goal: subscriptions whose reads outlast their scheduling turns all make progress, and the
+// connection still buffers little. Method: a slow log and a client that reads at a steady rate, or
+// many leaderless partitions, with a manual clock.
 import { expect, it } from 'vitest';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -26,7 +27,7 @@ class SlowConnection extends RecordingConnection {
   }
 }
 
-/** A log far away: it answers after so many milliseconds. */
+/** A remote log that responds after `answerMs`. */
 function distantLog(clock: ManualClock, answerMs: number): LogBroker {
   const log = new LogBroker(clock);
   log.appendCopies(100, 200_000);
@@ -43,7 +44,7 @@ it.each([
   { answerMs: 150, clientRate: 1e6 },
   { answerMs: 1000, clientRate: 1e6 },
 ])(
-  'all get records when a read takes $answerMs ms and the client takes $clientRate bytes/s',
+  'all subscriptions get records when a read takes $answerMs ms and the client reads $clientRate bytes/s',
   async ({ answerMs, clientRate }) => {
     const clock = new ManualClock();
     const connection = new SlowConnection();
@@ -104,7 +105,7 @@ function halfALog(clock: ManualClock): { readonly log: LogBroker; readonly lose:
 }
 
 it.each(['before', 'after'])(
-  'neither records nor starts wait for 300 partitions that lost their leader %s their start',
+  'records and new subscriptions are not held up by 300 partitions that lost their leader %s subscribing',
   async (when) => {
     const clock = new ManualClock();
     const connection = new RecordingConnection();

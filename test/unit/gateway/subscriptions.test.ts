@@ -1,5 +1,6 @@
-// Subscriptions of a pure session: where they start, what credit does, what a reader is told, and what each fault leads to.
-// Method: frames go through a recording connection; the log behind is one in memory that the test changes; time is driven.
+// Goal: subscriptions start at the right offset, respect credit, report gaps and truncations, and
+// handle errors. Method: frames sent through a recording connection, an in-memory log that the test
+// changes, and a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -65,13 +66,13 @@ beforeEach(() => {
   log = new LogBroker(clock);
 });
 
-describe('a subscription starts', () => {
+describe('a new subscription', () => {
   beforeEach(async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     await open();
   });
 
-  it('at the earliest record, and goes on with what is appended', async () => {
+  it('can start at the earliest record, and continues with appended records', async () => {
     log.dropBefore(3);
     const frames = await subscribe(5, { earliest: {} });
     expect(frames[0]).toMatchObject({
@@ -89,13 +90,13 @@ describe('a subscription starts', () => {
     expect(offsets(await take())).toEqual([10]);
   });
 
-  it('at the latest record, and gives only what comes after', async () => {
+  it('can start at the latest record, and gets only later records', async () => {
     expect(await subscribe(5, { latest: {} })).toMatchObject([{ subscribe: { startOffset: 10 } }]);
     log.append(3);
     expect(offsets(await take())).toEqual([10, 11, 12]);
   });
 
-  it('at an offset, contiguous when the log has it and the epoch before it', async () => {
+  it('can start at an offset, and is contiguous if the log has that offset and the preceding epoch', async () => {
     const frames = await subscribe(5, { offset: 6, lastEpoch: 1 });
     expect(frames[0]).toMatchObject({ subscribe: { startOffset: 6, continuity: 0 } });
     expect(offsets(frames)).toEqual([6, 7, 8, 9]);
@@ -113,10 +114,10 @@ describe('a subscription starts', () => {
     expect(offsets(frames)).toEqual([4, 5, 6, 7, 8, 9]);
   });
 
-  it('without a gap that only a deposed leader sees', async () => {
+  it('does not report a gap that only a deposed leader sees', async () => {
     const honest = { ...log.api };
     log.start = 4;
-    // To prove itself it asks the others, and hears of the leader in office.
+    // To confirm its leadership, the broker contacts the others and learns of the current leader.
     log.api.listOffsets = (request) => {
       log.start = 0;
       return honest.listOffsets(request);
@@ -126,7 +127,7 @@ describe('a subscription starts', () => {
     expect(offsets(frames, 1)).toHaveLength(9);
   });
 
-  it('where the log was truncated behind the reader, and says so', async () => {
+  it('starts at the truncation point if the log was truncated below its offset, and reports that', async () => {
     log.truncate(6);
     log.epoch = 2;
     log.append();
@@ -135,7 +136,7 @@ describe('a subscription starts', () => {
     expect(offsets(frames)).toEqual([6]);
   });
 
-  it('from the beginning of another log that has its name', async () => {
+  it('starts from the beginning of a different log with the same name', async () => {
     log.remake('CCCCCCCCCCCCCCCCCCCCCA');
     log.append();
     const frames = await subscribe(5, { offset: 9, lastEpoch: 4 });
@@ -143,7 +144,7 @@ describe('a subscription starts', () => {
     expect(offsets(frames)).toEqual([0]);
   });
 
-  it('from the beginning when it saw another topic of this name, however alike its log is', async () => {
+  it('starts from the beginning of a recreated topic, however similar its log is', async () => {
     const topicId = 'CCCCCCCCCCCCCCCCCCCCCA';
     const frames = await subscribe(5, { offset: 9, lastEpoch: 1, topicId });
     expect(frames[0]).toMatchObject({
@@ -154,7 +155,7 @@ describe('a subscription starts', () => {
     expect(same[0]).toMatchObject({ subscribe: { startOffset: 9, continuity: 0 } });
   });
 
-  it('not beyond the end, nowhere, at -1, without a topic, without a leader or with a hostile credit', async () => {
+  it('is rejected for a missing or invalid offset, an unknown topic, no leader or excessive credit', async () => {
     const refusals: [Subscribe, string][] = [
       [{ offset: 11 }, 'OFFSET_OUT_OF_RANGE'],
       [{}, 'INVALID_REQUEST'],
@@ -175,7 +176,7 @@ describe('a subscription starts', () => {
     ]);
   });
 
-  it('only so many times on one connection, until some have ended', async () => {
+  it("is rejected at the connection's subscription limit, until others have ended", async () => {
     connection = new RecordingConnection();
     await open({ subscriptionsMax: 2 });
     await subscribe(5, { latest: {} });
@@ -192,7 +193,7 @@ describe('a subscription starts', () => {
 describe('credit', () => {
   beforeEach(() => open());
 
-  it('in records pauses the subscription at whole batches, and costs nothing then', async () => {
+  it('in records pauses the subscription at a batch boundary, after which it uses no resources', async () => {
     for (let i = 0; i < 10; i += 1) log.append(4);
     const frames = await subscribe(5, { earliest: {}, creditRecords: 6 });
     expect(offsets(frames)).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
@@ -209,7 +210,7 @@ describe('credit', () => {
     expect(offsets(await take())).toEqual([8, 9, 10, 11]);
   });
 
-  it('in bytes bounds what is read as well as what is sent', async () => {
+  it('in bytes limits both what is read and what is sent', async () => {
     for (let i = 0; i < 100; i += 1) log.append(1, 1000);
     const frames = await subscribe(5, { earliest: {}, creditBytes: 2500 });
     expect(offsets(frames)).toEqual([0, 1, 2]);
@@ -218,7 +219,7 @@ describe('credit', () => {
     expect(offsets(await take())).toEqual([3, 4, 5, 6]);
   });
 
-  it('of nothing starts a subscription that sends nothing', async () => {
+  it('of zero starts a subscription that sends nothing', async () => {
     log.append();
     const nothing = { creditBytes: 0, creditRecords: 0 };
     expect(await subscribe(5, { earliest: {}, ...nothing })).toMatchObject([{ subscribe: {} }]);
@@ -226,7 +227,7 @@ describe('credit', () => {
     expect(offsets(await take())).toEqual([0]);
   });
 
-  it('for a subscription that does not exist is a typed error under its own id', async () => {
+  it("for an unknown subscription gets a typed error with the request's own id", async () => {
     ask(6, { addCredit: { subscription: 5, bytes: 1, records: 1 } });
     expect(await take()).toMatchObject([{ correlationId: 6, error: { name: 'INVALID_REQUEST' } }]);
     ask(7, { unsubscribe: { subscription: 5 } });
@@ -255,7 +256,7 @@ describe('credit', () => {
 });
 
 describe('the id of a subscription', () => {
-  it('is in use until it has ended, and free then', async () => {
+  it('is in use until the subscription has ended, and can then be reused', async () => {
     await open();
     await subscribe(5, { latest: {} });
     ask(6, { unsubscribe: { subscription: 5 } });
@@ -265,7 +266,7 @@ describe('the id of a subscription', () => {
     expect(connection.closes).toMatchObject([{ code: 1002 }]);
   });
 
-  it('may be given up before the subscription has started', async () => {
+  it('can be unsubscribed before the subscription has started', async () => {
     await open();
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });
     ask(6, { unsubscribe: { subscription: 5 } });
@@ -282,7 +283,7 @@ describe('the id of a subscription', () => {
 describe('a running subscription', () => {
   beforeEach(() => open());
 
-  it('says nothing of leaders that come and go to a client that did not ask for it', async () => {
+  it('does not report leader changes to a client that did not ask for stall notices', async () => {
     await subscribe(5, { latest: {} });
     for (const fault of [
       'NOT_LEADER_OR_FOLLOWER',
@@ -304,7 +305,7 @@ describe('a running subscription', () => {
     }
   });
 
-  it('asks with growing pauses while there is no leader', async () => {
+  it('retries with increasing backoff while there is no leader', async () => {
     await subscribe(5, { latest: {} });
     log.fault = 'LEADER_NOT_AVAILABLE';
     log.wake();
@@ -333,7 +334,7 @@ describe('a running subscription', () => {
     }
   });
 
-  it('tells of the gap at once, also when there is no record behind it', async () => {
+  it('reports a gap immediately, even if no record follows it', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     await subscribe(5, { earliest: {}, creditRecords: 2 });
     log.dropBefore(10);
@@ -344,7 +345,7 @@ describe('a running subscription', () => {
     expect(offsets(await take())).toEqual([10]);
   });
 
-  it('tells of a truncation behind it', async () => {
+  it('reports a truncation below its position', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     await subscribe(5, { earliest: {} });
     log.truncate(7);
@@ -370,7 +371,7 @@ describe('a running subscription', () => {
     ]);
   });
 
-  it('ends when the topic was made again under its name', async () => {
+  it('ends when the topic is recreated with the same name', async () => {
     await subscribe(5, { latest: {} });
     log.fault = 'NOT_LEADER_OR_FOLLOWER';
     log.topicId = 'CCCCCCCCCCCCCCCCCCCCCA' as typeof log.topicId;
@@ -380,7 +381,7 @@ describe('a running subscription', () => {
     ]);
   });
 
-  it('leaves no timer, no long poll and no fetch behind when its connection goes', async () => {
+  it('leaves no timer, long poll or fetch behind when its connection closes', async () => {
     log.append();
     await subscribe(5, { earliest: {} });
     log.fault = 'LEADER_NOT_AVAILABLE';
@@ -399,7 +400,7 @@ describe('a running subscription', () => {
 });
 
 describe('many subscriptions', () => {
-  it('take turns: each that is behind reads once before any reads twice', async () => {
+  it('that are behind each read once before any reads twice', async () => {
     await open({ pushBytesMax: 256 * 1024 });
     log.appendCopies(20, 200_000);
     for (const id of [11, 12, 13]) ask(id, { subscribe: { ...DEMO, ...PLENTY, earliest: {} } });
@@ -420,7 +421,7 @@ describe('many subscriptions', () => {
     expect(log.fetched.length - length).toBeLessThan(3);
   });
 
-  it('that are woken all at once send no more than there is room for', async () => {
+  it('that wake up together send no more than the connection has space for', async () => {
     await open();
     for (let id = 10; id < 60; id += 1) await subscribe(id, { latest: {} });
     connection.bufferedBytes = 2 << 20;
@@ -431,7 +432,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toEqual(Array.from({ length: 50 }, () => 0));
   });
 
-  it('wait while the client does not read, read nothing ahead, and let requests through', async () => {
+  it('wait without reading ahead while the client does not read, and let requests through', async () => {
     await open();
     log.appendCopies(100, 100_000);
     connection.bufferedBytes = 2 << 20;
@@ -444,7 +445,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toHaveLength(100);
   });
 
-  it('that waited and are gone are no reason to give the client up', async () => {
+  it('that ended while waiting do not get the client disconnected as a slow reader', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });
@@ -456,7 +457,7 @@ describe('many subscriptions', () => {
     expect(connection.closes).toEqual([]);
   });
 
-  it('that cannot be sent for too long end the connection with 1013 and the reason', async () => {
+  it('that cannot push for too long close the connection with 1013 and the reason', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     await subscribe(5, { latest: {} });

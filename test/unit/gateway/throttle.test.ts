@@ -1,5 +1,5 @@
-// Goal: a client that is throttled waits, and nothing of it is lost. Method: a quota of a thousand bytes a second, by a clock that
-// the test moves.
+// Goal: a throttled client waits and loses nothing. Method: a quota of 1,000 bytes per second, and
+// a manual clock.
 import { beforeEach, expect, it } from 'vitest';
 import { Throttle } from '../../../src/gateway/throttle.ts';
 import { anonymous } from '../../../src/model/principal.ts';
@@ -23,7 +23,7 @@ beforeEach(() => {
   );
 });
 
-it('waits until the last of its requests is made up for', () => {
+it('a client is throttled until its quota has covered its last request', () => {
   expect(throttle.use('app', produced(1000))).toBe(0);
   expect(throttle.isWaiting).toBe(false);
   expect(throttle.use('app', produced(100))).toBe(100);
@@ -34,7 +34,7 @@ it('waits until the last of its requests is made up for', () => {
   expect([throttle.isWaiting, seen]).toEqual([false, ['proceed']]);
 });
 
-it('holds answers, and lets them go when the connection ends', () => {
+it('responses are delayed, and released when the connection ends', () => {
   const answer = (name: string) => () => void seen.push(name);
   throttle.hold('app', produced(1000), answer('first'));
   throttle.hold('app', produced(500), answer('second'));
@@ -50,7 +50,7 @@ it('holds answers, and lets them go when the connection ends', () => {
   expect(seen.slice(4)).toEqual(['late']);
 });
 
-it('holds nothing back any more from a client that is told to leave', () => {
+it('responses are no longer delayed once the client is being drained', () => {
   const answer = (name: string) => () => void seen.push(name);
   throttle.hold('app', produced(1500), answer('first'));
   throttle.letGo();

@@ -1,5 +1,6 @@
-// Goal: a client that reads nothing cannot keep much more memory alive than its limit says, however small its answers are.
-// Method: a real WebSocket on a stream that writes only when the test lets it. Others use Node's pool between two answers.
+// Goal: a client that reads nothing cannot retain much more memory than its limit, however small
+// its responses are. Method: a real WebSocket on a stream that writes only when the test allows it,
+// with other allocations from Node's buffer pool between responses.
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -63,7 +64,7 @@ async function connect() {
   return { line, outbox, answer, answerWhile };
 }
 
-test('small answers congest a connection before they keep much memory alive', async () => {
+test('small responses congest a connection before they retain much memory', async () => {
   const { line, outbox, answerWhile } = await connect();
   await answerWhile(() => !outbox.isCongested);
   const keptBytes = [...line.blocks].reduce((sum, block) => sum + block.byteLength, 0);
@@ -72,13 +73,13 @@ test('small answers congest a connection before they keep much memory alive', as
   await vi.waitFor(() => expect(outbox.hasRoomBeside(0)).toBe(true), 30_000);
 });
 
-test('subscriptions stop before that, so their reader keeps the longer patience', async () => {
+test('subscriptions pause before the connection is congested, so the longer stall timeout applies', async () => {
   const { outbox, answerWhile } = await connect();
   await answerWhile(() => outbox.hasRoomBeside(0));
   expect([outbox.hasRoomBeside(0), outbox.isCongested]).toEqual([false, false]);
 });
 
-test('thousands of subscriptions that push in one turn leave room for answers', async () => {
+test('thousands of subscriptions that push in one turn of the event loop leave space for responses', async () => {
   const { outbox, answer } = await connect();
   for (let pushed = 0; pushed < 3000 && outbox.hasRoomBeside(0); pushed += 1) answer();
   await nextTurn();
@@ -88,7 +89,7 @@ test('thousands of subscriptions that push in one turn leave room for answers', 
   expect(outbox.isCongested).toBe(true);
 });
 
-test('many answers in one turn do not hold up a client that reads', async () => {
+test('many responses in one turn of the event loop do not hold up a client that reads', async () => {
   const { line, outbox, answer } = await connect();
   line.open();
   for (let turn = 0; turn < 2; turn += 1) {

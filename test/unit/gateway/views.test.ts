@@ -1,4 +1,4 @@
-// The names of views: a client that watches the same in other words costs nothing more.
+// Goal: equivalent paths have the same view name, so that their watchers share one view.
 import { expect, it } from 'vitest';
 import { viewsOf } from '../../../src/gateway/http/views.ts';
 
@@ -14,7 +14,7 @@ it.each([
     '/v1/groups/g/history?at=2026-01-31T08%3A00%3A00Z',
   ],
   ['/v1/groups?at=5', '/v1/groups'],
-])('%s is %s', (path, name) => {
+])('%s is normalized to %s', (path, name) => {
   expect(views.nameOf(path)).toBe(name);
   expect(views.nameOf(name)).toBe(name);
 });

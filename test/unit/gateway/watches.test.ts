@@ -1,5 +1,5 @@
-// Views that a client of a pure session watches. Method: frames go through a recording connection; the test says what a view has
-// and drives time.
+// Goal: a client that watches a view gets its changes, within limits. Method: frames sent through a
+// recording connection, views whose content the test sets, and a manual clock.
 import { beforeEach, expect, it } from 'vitest';
 import { applyChange, type Json, type JsonChange } from '../../../src/base/json-change.ts';
 import { SharedViews } from '../../../src/gateway/shared-views.ts';
@@ -55,7 +55,7 @@ async function after(ms: number, of = connection) {
   return of.take();
 }
 
-it('gets the view, and then only what changes in it', async () => {
+it('a watcher gets the whole view, and then only changes', async () => {
   const [first] = await ask(5, { watch: { path: '/v1/x?a=1', intervalMs: 500 } });
   let shown = JSON.parse(first!.watch!.json!) as Json;
   expect([first!.correlationId, shown, asked]).toEqual([5, view, ['/v1/x?a=1']]);
@@ -70,7 +70,7 @@ it('gets the view, and then only what changes in it', async () => {
   expect(await after(5000)).toEqual([]);
 });
 
-it('hears once that there is no view at the moment, and when there is one again', async () => {
+it('a watcher is notified once when the view is unavailable, and again when it is back', async () => {
   await ask(5, { watch: { path: '/v1/x' } });
   const before = view;
   view = new BrokerError('LEADER_NOT_AVAILABLE');
@@ -81,7 +81,7 @@ it('hears once that there is no view at the moment, and when there is one again'
   expect([again!.viewChanged?.change, again!.viewChanged?.error]).toEqual([null, null]);
 });
 
-it('is told why the watch has ended, or never began', async () => {
+it('a watcher is told why its watch ended or could not start', async () => {
   await ask(5, { watch: { path: '/v1/x' } });
   view = new BrokerError('GROUP_ID_NOT_FOUND');
   expect(await after(1000)).toMatchObject([{ viewChanged: { error: { retriable: false } } }]);
@@ -93,7 +93,7 @@ it('is told why the watch has ended, or never began', async () => {
   ]);
 });
 
-it('gets fewer changes when it reads slowly, and nothing waits for it', async () => {
+it('a slow watcher gets fewer changes, and nothing is queued for it', async () => {
   await ask(5, { watch: { path: '/v1/x', intervalMs: 250 } });
   connection.bufferedBytes = 1e9;
   for (let lag = 0; lag < 20; lag += 1) {
@@ -104,7 +104,7 @@ it('gets fewer changes when it reads slowly, and nothing waits for it', async ()
   expect(await after(250)).toMatchObject([{ viewChanged: { change: '[{"lag":19}]' } }]);
 });
 
-it('shares a view with others who have the same rights', async () => {
+it('watchers with the same permissions share a view', async () => {
   const other = new RecordingConnection();
   await open(other);
   await ask(5, { watch: { path: '/v1/x' } });
@@ -120,7 +120,7 @@ it('shares a view with others who have the same rights', async () => {
   expect(asked).toHaveLength(2);
 });
 
-it('may watch only so many views, and not more often than the broker allows', async () => {
+it('the number of watches and their refresh rate are limited', async () => {
   await ask(5, { watch: { path: '/v1/x', intervalMs: 1 } });
   await ask(6, { watch: { path: '/v1/y' } });
   expect(await ask(7, { watch: { path: '/v1/z' } })).toMatchObject([
@@ -131,7 +131,7 @@ it('may watch only so many views, and not more often than the broker allows', as
   expect(await after(50)).toHaveLength(1);
 });
 
-it('is as new as its own interval says, whoever else watches', async () => {
+it("a view is as fresh as the watcher's own interval requires, regardless of other watchers", async () => {
   const other = new RecordingConnection();
   await open(other);
   await ask(5, { watch: { path: '/v1/x', intervalMs: 3_600_000 } });
@@ -147,7 +147,7 @@ it('is as new as its own interval says, whoever else watches', async () => {
   expect(clock.pendingTimers).toBe(1);
 });
 
-it('is refused while the views of all clients take too much memory', async () => {
+it('a new watch is rejected while the views of all clients use too much memory', async () => {
   // Of each client another one, as with tokens for parts of a topic.
   const many = Array.from({ length: 9 }, () => new RecordingConnection());
   for (const [client, to] of many.entries()) {

@@ -1,4 +1,5 @@
-// Goal: a grant allows what it says and nothing beside it. Method: tables of grants, operations and resources.
+// Goal: a grant allows exactly what it specifies. Method: tables of grants, operations and
+// resources.
 import { expect, it } from 'vitest';
 import type { AclOperation } from '../../../src/model/acl.ts';
 import { isGranted, keyPrefixesOf } from '../../../src/model/grants.ts';
@@ -50,7 +51,7 @@ it('a token grants only the transactional ids that it names', () => {
   expect(isGranted(grants!.slice(1), 'write', { kind: 'topic', name: 'pay-1' })).toBe(false);
 });
 
-it('asks for the prefix of a key unless a grant is for all of them', () => {
+it('a key prefix is required unless some grant covers all keys', () => {
   const some = [
     { ...READ_ORDERS, keyPrefix: 'a/' },
     { operations: ['all'], topic: 'o*', keyPrefix: 'b/' },

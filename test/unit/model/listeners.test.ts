@@ -1,5 +1,5 @@
-// Goal: a client is told the addresses of the listener through which it came; brokers that have no named ones, such as
-// those of an older version, are at one address for everybody.
+// Goal: a client is given the addresses of the listener that it connected to. Brokers without named
+// listeners, such as those of an older version, have one address for all clients.
 import { expect, it } from 'vitest';
 import { addressThrough, type AdvertisedListener } from '../../../src/model/listeners.ts';
 
@@ -18,24 +18,24 @@ function portThrough(broker: Parameters<typeof addressThrough>[0], name: string)
   return address && `${address.host}:${address.port}`;
 }
 
-it('each listener leads to its own addresses', () => {
+it('each listener resolves to its own addresses', () => {
   expect(portThrough(NAMED, 'INTERNAL')).toBe('broker-1:9092');
   expect(portThrough(NAMED, 'EXTERNAL')).toBe('localhost:19094');
 });
 
-it('a broker without that listener cannot be reached that way', () => {
+it("a broker without the client's listener is unreachable for that client", () => {
   expect(portThrough(NAMED, 'OTHER')).toBeUndefined();
   expect(portThrough({ ...OLD, listeners: [INTERNAL] }, 'EXTERNAL')).toBeUndefined();
   expect(addressThrough(NAMED, 'http', 'HTTP')).toBeUndefined();
 });
 
-it('while brokers get named listeners one after the other, all clients are served', () => {
+it('all clients are served during a rolling introduction of named listeners', () => {
   expect(portThrough(OLD, 'EXTERNAL')).toBe('old:9092');
   expect(portThrough(UNNAMED, 'EXTERNAL')).toBe('told:29092');
   expect(portThrough(NAMED, 'PLAINTEXT')).toBe('broker-1:9092');
   expect(addressThrough(OLD, 'http', 'EXTERNAL')?.port).toBe(8080);
 });
 
-it('a broker without a door has no address there', () => {
+it('a broker without a listener of some kind has no address for that kind', () => {
   expect(portThrough({ host: 'old', httpPort: 8080 }, 'PLAINTEXT')).toBeUndefined();
 });

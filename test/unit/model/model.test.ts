@@ -35,7 +35,7 @@ const positions = fc
   .map(([nextOffset, ordinal]) => position(nextOffset, ordinal));
 
 describe('positions', () => {
-  it('are in one total order, by offset and then by ordinal', () => {
+  it('are totally ordered, by offset and then by ordinal', () => {
     fc.assert(
       fc.property(positions, positions, positions, (a, b, c) => {
         const sign = Math.sign(comparePositions(a, b));
@@ -51,7 +51,7 @@ describe('positions', () => {
     expect(isBefore(position(3, 0), position(3, 1))).toBe(true);
   });
 
-  it('move on by batches and markers, always later', () => {
+  it('always increase after a batch or a marker', () => {
     fc.assert(
       fc.property(positions, fc.integer({ min: 1, max: 9 }), (start, count) => {
         expect(isBefore(start, afterBatch(start, count))).toBe(true);
@@ -64,7 +64,7 @@ describe('positions', () => {
     expect(showPosition(afterMarker(ORIGIN))).toBe('(0,1)');
   });
 
-  it('refuse what is none', () => {
+  it('reject invalid values', () => {
     expect(() => position(-1, 0)).toThrow('not negative');
     expect(() => position(0, -1)).toThrow('ordinal');
     expect(() => position(0, 0.5)).toThrow('ordinal');
@@ -73,7 +73,7 @@ describe('positions', () => {
 });
 
 describe('ids', () => {
-  it('take their whole range and nothing beyond', () => {
+  it('accept their whole range and nothing beyond it', () => {
     expect(nodeId(0)).toBe(0);
     expect(nodeId(0x7fff_ffff)).toBe(0x7fff_ffff);
     expect(term(0x7fff_ffff)).toBe(0x7fff_ffff);
@@ -108,7 +108,7 @@ describe('a topic name', () => {
 });
 
 describe('topic partitions and groups', () => {
-  it('have one text each', () => {
+  it('each have one string form', () => {
     const topicId = uuid('AAAAAAAAAAAAAAAAAAAAAQ');
     expect(partitionKey({ topicId, partition: 3 })).toBe('AAAAAAAAAAAAAAAAAAAAAQ:3');
     expect(showTopicPartition({ topic: 'demo', partition: 3 })).toBe('demo/3');
@@ -116,19 +116,19 @@ describe('topic partitions and groups', () => {
 });
 
 describe('errors', () => {
-  it('have one code each, and a sentence for a person', () => {
+  it('each have a unique code and a readable message', () => {
     const rows = Object.values(ERRORS);
     expect(new Set(rows.map(({ code }) => code)).size).toBe(rows.length);
     for (const { message } of rows) expect(message).toMatch(/^[A-Za-z].*\.$/);
   });
 
-  it('are found by their code, also an unknown one', () => {
+  it('can be looked up by code, including an unknown code', () => {
     for (const [name, { code }] of Object.entries(ERRORS)) expect(errorNameOf(code)).toBe(name);
     expect(errorNameOf(31_999)).toBe('UNKNOWN_SERVER_ERROR');
   });
 
   // A doubt that is missing here lets clients write twice; one too many lets them give up.
-  it('leave open whether a write happened only where that cannot be known', () => {
+  it('have an unknown write outcome only where it cannot be known', () => {
     const names = (written: Written): string[] =>
       Object.entries(ERRORS).flatMap(([name, row]) => (row.written === written ? name : []));
     expect(names('maybe')).toEqual([
@@ -150,7 +150,7 @@ describe('errors', () => {
     expect(page, stale).toBe(errorDoc());
   });
 
-  it('carry what the table says, or a sentence of their own', () => {
+  it('use the message from the table, or a custom one', () => {
     const name: ErrorName = 'NOT_ENOUGH_REPLICAS';
     const error = new BrokerError(name);
     expect([error.code, error.retriable, error.message]).toEqual([19, true, ERRORS[name].message]);

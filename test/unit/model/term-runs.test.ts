@@ -1,4 +1,5 @@
-// Goal: runs of terms answer as the entries themselves would. Method: random operations against a plain list of entries.
+// Goal: term runs give the same results as the entries themselves. Method: random operations,
+// compared with a plain list of entries.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { term } from '../../../src/model/ids.ts';
@@ -94,7 +95,7 @@ function greatest(model: Model, at: Position, maxTerm: number): PositionAndTerm 
 }
 
 describe('TermRuns', () => {
-  it('answers termAt, runAfter and the end as a list of entries would', () => {
+  it('returns the same termAt, runAfter and end as a list of entries', () => {
     fc.assert(
       fc.property(operations, (list) => {
         const runs = new TermRuns(ROOT, []);
@@ -108,7 +109,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the run in which the greatest boundary at or below a position and a term lies', () => {
+  it('finds the run that contains the last boundary at or below a position and a term', () => {
     fc.assert(
       fc.property(
         operations,
@@ -133,14 +134,14 @@ describe('TermRuns', () => {
     );
   });
 
-  it('needs memory for terms, not for entries', () => {
+  it('uses memory per term, not per entry', () => {
     const runs = new TermRuns(ROOT, []);
     for (let i = 1; i <= 10_000; i += 1)
       runs.append(position(i, 0), term(1 + Math.floor(i / 2500)));
     expect(runs.toArray()).toHaveLength(5);
   });
 
-  it('refuses what no log does', () => {
+  it('rejects operations that no valid log performs', () => {
     const runs = new TermRuns(ROOT, [{ term: term(2), from: ORIGIN, to: position(3, 0) }]);
     expect(() => runs.append(position(3, 0), term(2))).toThrow('positions strictly increase');
     expect(() => runs.append(position(4, 0), term(1))).toThrow('never decrease');

@@ -1,4 +1,5 @@
-// Goal: the thin adapters of nodejs/ do what platform/ says. Method: one small case for each promise.
+// Goal: the thin adapters in nodejs/ fulfill the contracts in platform/. Method: one small case for
+// each guarantee.
 import { removeSync } from 'fs-extra/esm';
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +21,7 @@ const silent = createLogger({ level: 'silent', pretty: false });
 afterAll(() => removeSync(root));
 
 describe('NodeRandom', () => {
-  it('draws evenly over the whole range, across its blocks', () => {
+  it('is uniform over the whole range, across block boundaries', () => {
     const random = new NodeRandom();
     const draws = Array.from({ length: 2000 }, () => random.uint32());
     expect(new Set(draws).size).toBeGreaterThan(1990);
@@ -30,7 +31,7 @@ describe('NodeRandom', () => {
     expect([...dice].sort((a, b) => a - b)).toEqual([1, 2, 3]);
   });
 
-  it('gives as many bytes as asked', () => {
+  it('returns the requested number of bytes', () => {
     const random = new NodeRandom();
     expect(random.bytes(0)).toHaveLength(0);
     expect(random.bytes(16)).toHaveLength(16);
@@ -38,8 +39,8 @@ describe('NodeRandom', () => {
   });
 });
 
-describe('the limit of open files', () => {
-  it('is read where Linux has it, and bounds the connections of all listeners to half of it', async () => {
+describe('the open file limit', () => {
+  it('is read on Linux, and limits the connections of all listeners to half of it', async () => {
     const path = `${root}/limits`;
     writeFileSync(path, 'Max processes 7 7\nMax open files            4096    8192    files\n');
     expect(await openFilesMax(path)).toBe(4096);
@@ -54,7 +55,7 @@ describe('the limit of open files', () => {
 describe('the native checksum', () => {
   afterEach(() => installNativeCrc32c(crc32cPure));
 
-  it('is installed, and gives the same numbers', async () => {
+  it('is installed, and matches the JavaScript checksum', async () => {
     expect(await useNativeCrc32c(silent)).toBe('native');
     const bytes = new NodeRandom().bytes(100_001);
     expect(crc32c(bytes)).toBe(crc32cPure(bytes));
@@ -62,12 +63,12 @@ describe('the native checksum', () => {
   });
 });
 
-describe('a native checksum that is of no use', () => {
+describe('an unusable native checksum', () => {
   it.each([
     ['missing', () => Promise.reject(new Error('Cannot find module'))],
     ['wrong', () => Promise.resolve({ crc32c: () => 1 })],
     ['without a seed', () => Promise.resolve({ crc32c: (bytes: Uint8Array) => crc32cPure(bytes) })],
-  ])('when %s is not installed, and said once', async (_, load) => {
+  ])('that is %s is not installed, and one warning is logged', async (_, load) => {
     const warnings: unknown[] = [];
     const logger = { ...silent, warn: (event: string) => warnings.push(event) };
     expect(await useNativeCrc32c(logger as unknown as Logger, load)).toBe('pure');
@@ -86,7 +87,7 @@ describe('the logger', () => {
     return lines().map((line) => JSON.parse(line) as unknown);
   }
 
-  it('writes one JSON object a line: level, time, event, fields', async () => {
+  it('writes one JSON object per line, with level, time, event and fields', async () => {
     const lines = await logged(3, (to) => {
       const logger = createLogger({ level: 'info', pretty: false, to });
       logger.debug('not-shown');
@@ -105,7 +106,7 @@ describe('the logger', () => {
     expect(lines[0]).not.toHaveProperty('pid');
   });
 
-  it('writes for a person when asked', () => {
+  it('writes human-readable lines on request', () => {
     const to = `${root}/pretty.log`;
     const logger = createLogger({ level: 'debug', pretty: true, to });
     logger.info('leader-elected', { term: 3 });
@@ -114,7 +115,7 @@ describe('the logger', () => {
 });
 
 describe('PromMeter', () => {
-  it('counts, observes and reads, in the text format', async () => {
+  it('renders counters, histograms and gauges in the text format', async () => {
     const meter = new PromMeter({ processMetrics: false });
     meter.counter('flotilla_records_in_total', 'Records.', ['topic']).add(2, { topic: 'demo' });
     meter.counter('flotilla_records_in_total', 'Records.', ['topic']).add(1, { topic: 'demo' });
@@ -134,7 +135,7 @@ describe('PromMeter', () => {
     expect(meter.contentType).toContain('text/plain');
   });
 
-  it('has a registry of its own, and process metrics if wanted', async () => {
+  it('has its own registry, with optional process metrics', async () => {
     const [one, two] = [new PromMeter(), new PromMeter()];
     one.counter('flotilla_elections_total', 'Elections.').add(5);
     expect(await two.metricsText()).not.toContain('flotilla_elections_total');
@@ -148,7 +149,7 @@ describe('PromMeter', () => {
     }
   });
 
-  it('tells how long the event loop kept timers waiting', async () => {
+  it('reports event loop lag', async () => {
     const loopLag = new LoopLag();
     const clock = new NodeClock((ms) => loopLag.noteLate(ms));
     const meter = new PromMeter({ loopLag });
@@ -168,7 +169,7 @@ describe('PromMeter', () => {
     expect(await lag('')).toBeGreaterThanOrEqual(0);
   });
 
-  it('refuses names that Prometheus users would stumble over', () => {
+  it('rejects names that violate Prometheus conventions', () => {
     const meter = new PromMeter({ processMetrics: false });
     expect(() => meter.counter('elections', 'No unit.')).toThrow('_total');
     expect(() => meter.histogram('latency_ms', 'Not seconds.', [1])).toThrow('_seconds');

@@ -17,7 +17,7 @@ const isTemporaryOpen = await isOpenToAll(tmpdir());
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
 
 describe.skipIf(process.platform === 'win32')('the data directory', () => {
-  it('is for its owner alone, and what is in it is for nobody outside the group', async () => {
+  it('is created for its owner only, and its contents are not readable outside the group', async () => {
     const data = `${root}/new/data`;
     const voters = [{ nodeId: 1, host: 'localhost', port: 9090, directoryId: undefined }];
     await formatBroker(data, { clusterId: uuid(newId()), nodeId: 1, voters });
@@ -29,7 +29,7 @@ describe.skipIf(process.platform === 'win32')('the data directory', () => {
     }
   });
 
-  it('keeps the permissions that somebody gave it', async () => {
+  it('keeps its existing permissions', async () => {
     const data = `${root}/for-backups`;
     await disk.makeDirectory(data);
     chmodSync(data, 0o750);
@@ -37,7 +37,7 @@ describe.skipIf(process.platform === 'win32')('the data directory', () => {
     expect(modeOf(data)).toBe(0o750);
   });
 
-  it.runIf(isTemporaryOpen)('is open to all only if every directory above it is, too', async () => {
+  it.runIf(isTemporaryOpen)('is accessible to all users only if every parent directory is too', async () => {
     const data = `${root}/above/data`;
     await disk.makeDirectory(data);
     chmodSync(data, 0o755);

@@ -1,4 +1,5 @@
-// Goal: what only a real file system does. Method: a temporary directory, /dev/full, and other processes.
+// Goal: cover behavior that only a real file system has. Method: a temporary directory, /dev/full,
+// and other processes.
 import { removeSync } from 'fs-extra/esm';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -42,7 +43,7 @@ describe('NodeFile', () => {
     await file.close();
   });
 
-  it('goes on after a short write from the byte where it stopped', () => {
+  it('resumes a short write at the byte where it stopped', () => {
     const chunks = [Uint8Array.of(1, 2), Uint8Array.of(3), Uint8Array.of(4, 5, 6)];
     for (let count = 0; count <= 6; count += 1) {
       const rest = dropBytes(chunks, count);
@@ -51,7 +52,7 @@ describe('NodeFile', () => {
     }
   });
 
-  it('does not keep a long buffer alive for a short answer', async () => {
+  it('does not keep a large buffer alive after a short read', async () => {
     writeFileSync(`${root}/short`, 'abc');
     const file = await disk.open(`${root}/short`, 'read');
     const read = await file.read(0, 1 << 20);
@@ -71,7 +72,7 @@ describe('NodeFile', () => {
 
 describe('NodeDisk', () => {
   it.runIf(process.platform === 'linux')(
-    'lets the system sync what is written through',
+    'lets the operating system sync write-through files',
     async () => {
       const path = `${root}/through`;
       const file = await disk.open(path, 'write-through');
@@ -88,7 +89,7 @@ describe('NodeDisk', () => {
     },
   );
 
-  it('shows what is neither file nor directory as other', async () => {
+  it('lists an entry that is neither file nor directory as other', async () => {
     mkdirSync(`${root}/links`);
     symlinkSync('/dev/null', `${root}/links/link`);
     expect(await disk.list(`${root}/links`)).toEqual([{ name: 'link', kind: 'other' }]);
@@ -104,7 +105,7 @@ describe('NodeDisk', () => {
     ['EMFILE', 'too-many-files'],
     ['EIO', 'io'],
     ['ESOMETHING', 'io'],
-  ])('calls %s %s', (code, kind) => {
+  ])('maps %s to %s', (code, kind) => {
     const fault = diskFaultOf(Object.assign(new Error('said the system'), { code }), '/a');
     expect([fault.kind, fault.path, fault.message]).toEqual([kind, '/a', 'said the system']);
   });
@@ -126,7 +127,7 @@ async function locker(path: string): Promise<{ child: ChildProcess; said: string
 }
 
 describe('a lock between processes', () => {
-  it('is refused while its holder lives, even stopped, and free after kill -9', async () => {
+  it('is denied while its holder is alive, even if suspended, and is free after kill -9', async () => {
     const path = `${root}/lock-a`;
     const { child, said } = await locker(path);
     expect(said).toBe('got it');
@@ -143,7 +144,7 @@ describe('a lock between processes', () => {
     expect(readdirSync(path)).toEqual([]);
   });
 
-  it.runIf(process.platform !== 'win32')('says who holds it, who then can be stopped', async () => {
+  it.runIf(process.platform !== 'win32')('identifies its holder, so that the holder can be stopped', async () => {
     const directory = `${root}/stopped`;
     const path = `${directory}/lock`;
     mkdirSync(path, { recursive: true });
@@ -162,7 +163,7 @@ describe('a lock between processes', () => {
     await expect(stopBroker(directory)).rejects.toThrow('not certain');
   });
 
-  it('does not take a later process with the same pid for the holder', async () => {
+  it('does not mistake a later process with the same pid for the holder', async () => {
     const path = `${root}/lock-b`;
     mkdirSync(path);
     // Announcements of this very process, of a process long gone, and a file that is nobody's.
@@ -175,7 +176,7 @@ describe('a lock between processes', () => {
     expect(readdirSync(path)).toEqual(['README']);
   });
 
-  it('is refused by a holder of which nothing but its pid is known', async () => {
+  it('is denied if only the pid of its holder is known', async () => {
     const path = `${root}/lock-c`;
     mkdirSync(path);
     writeFileSync(`${path}/${process.pid}.unknown.1`, '');
@@ -202,8 +203,8 @@ describe('a lock between processes', () => {
   });
 });
 
-describe('a lock where only "ps" knows when a process began', () => {
-  /** As on macOS: the time in the zone and the language of whoever asks. */
+describe('a lock on systems where only "ps" reports process start times', () => {
+  /** As on macOS, prints the time in the caller's time zone and locale. */
   const psIn =
     (clusterContext: NodeJS.ProcessEnv): RunPs =>
     (_, env) => {
@@ -215,7 +216,7 @@ describe('a lock where only "ps" knows when a process began', () => {
   const inTokyo = unixProcesses(psIn({}));
   const inParis = unixProcesses(psIn({ TZ: 'Europe/Paris', LC_ALL: 'fr_FR' }));
 
-  it('is refused whatever the time zones and languages of the two are', async () => {
+  it('is denied regardless of the time zones and locales of the two processes', async () => {
     const path = `${root}/lock-e`;
     const lock = await lockByAnnouncement(path, inTokyo);
     const refused = lockByAnnouncement(path, inParis);
@@ -224,7 +225,7 @@ describe('a lock where only "ps" knows when a process began', () => {
     await (await lockByAnnouncement(path, inParis)).release();
   });
 
-  it('is refused by a live holder of an older version, and by this one to an older version', async () => {
+  it('excludes a live holder of an older version, and vice versa', async () => {
     const path = `${root}/lock-f`;
     mkdirSync(path);
     const older = `${process.pid}.Sun_Sep_9_10_46_40_2001.1`;
@@ -236,7 +237,7 @@ describe('a lock where only "ps" knows when a process began', () => {
     await lock.release();
   });
 
-  it('is free when the pid of its holder is that of a later process', async () => {
+  it("is free when a later process has reused the holder's pid", async () => {
     const path = `${root}/lock-g`;
     mkdirSync(path);
     writeFileSync(`${path}/${process.pid}.unknown.1`, 'Sunday_September_9_2001_at_1_46_41_AM');
@@ -244,7 +245,7 @@ describe('a lock where only "ps" knows when a process began', () => {
     expect(readdirSync(path)).toEqual([]);
   });
 
-  it.runIf(existsSync('/bin/ps'))('asks the real one in a way that it understands', async () => {
+  it.runIf(existsSync('/bin/ps'))('calls the real ps with arguments that it accepts', async () => {
     const start = await unixProcesses().startOf(process.pid);
     expect(start).toMatch(/^[A-Z][a-z]{2}_[A-Z][a-z]{2}_\d+_\d\d_\d\d_\d\d_\d{4}$/);
   });
@@ -253,7 +254,7 @@ describe('a lock where only "ps" knows when a process began', () => {
 describe('on Windows', () => {
   const windows = new NodeDisk('win32');
 
-  it('no directory is synced, which would end in EPERM, but a file is under its new name', async () => {
+  it('directories are not synced, which would fail with EPERM, but a renamed file is', async () => {
     await windows.syncDirectory(`${root}/not-there`);
     writeFileSync(`${root}/draft`, 'abc');
     await windows.rename(`${root}/draft`, `${root}/final`);
@@ -262,7 +263,7 @@ describe('on Windows', () => {
     await windows.rename(`${root}/before`, `${root}/after`);
   });
 
-  it('the lock is a file that nobody else can open', async () => {
+  it('the lock is an exclusively opened file', async () => {
     const open = new Set<string>();
     const openFile = (path: string, flags: number): Promise<{ close(): Promise<void> }> => {
       expect(flags & 0x1000_0000).not.toBe(0);

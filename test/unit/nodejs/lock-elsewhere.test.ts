@@ -1,5 +1,6 @@
-// Goal: a lock holds between processes that cannot look each other up by pid, and whoever lost it knows. Method: this
-// process in several namespaces by its own account, and real ones where the system lets us make them.
+// Goal: a lock works between processes that cannot look each other up by pid, and a process knows
+// when it has lost the lock. Method: this process posing as several namespaces, and real namespaces
+// where the system allows it.
 import { removeSync } from 'fs-extra/esm';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -37,7 +38,7 @@ function lockFrom(path: string, processes: Processes) {
   return lockByAnnouncement(path, processes, { beatMs: BEAT_MS });
 }
 
-it('is refused while its holder lives in another container or on another machine', async () => {
+it('the lock is denied while its holder is alive in another container or on another machine', async () => {
   const path = `${root}/lives`;
   const lock = await lockFrom(path, processesIn(1));
   const refused = { kind: 'locked', message: expect.stringContaining('in another container') };
@@ -48,7 +49,7 @@ it('is refused while its holder lives in another container or on another machine
   expect(readdirSync(path)).toEqual([]);
 });
 
-it('is free when its holder gives no sign, whatever the clocks say', async () => {
+it('the lock is free when its holder sends no heartbeats, whatever the clocks say', async () => {
   const path = `${root}/dead`;
   mkdirSync(path);
   // Of a container that was killed, of another one with the same pid, and from before a power cut.
@@ -61,7 +62,7 @@ it('is free when its holder gives no sign, whatever the clocks say', async () =>
   await lock.release();
 });
 
-it('is free at once when its holder has given no sign for long', async () => {
+it("the lock is free immediately when its holder's last heartbeat is old", async () => {
   const path = `${root}/silent`;
   mkdirSync(path);
   const names = ['1.12345678-5.14026532175', '7.00000000-5.10000000002'];
@@ -77,7 +78,7 @@ it('is free at once when its holder has given no sign for long', async () => {
   await lock.release();
 });
 
-describe('a sign of life', () => {
+describe('a heartbeat', () => {
   const at = (mtimeMs: number, ctimeMs: number, atimeMs: number): Touch => ({
     mtimeMs,
     ctimeMs,
@@ -100,19 +101,19 @@ describe('a sign of life', () => {
     ['nobody has touched the file since it was made', at(1e12 - 2e4, 1e12 - 2e4, 1e12), limits],
     ['the clock of the other machine is late', at(1e12 - 1e9, 1e12 - 500, 30_000), elsewhere],
     ['the clock of the file system is late', at(1e12 - 500, 1e12 - 1e9, 30_000), elsewhere],
-  ])('may be new when %s', (_, last, known) => {
+  ])('may be recent when %s', (_, last, known) => {
     expect(isLongBefore(last, now, known)).toBe(false);
   });
 });
 
-it('is refused once to each of two that come at the same moment, or to one of them', async () => {
+it('at most one of two simultaneous contenders gets the lock', async () => {
   const path = `${root}/both`;
   const tries = await Promise.allSettled([1, 2].map((one) => lockFrom(path, processesIn(one))));
   const got = tries.filter(({ status }) => status === 'fulfilled');
   expect(got.length).toBeLessThanOrEqual(1);
 });
 
-it('is taken again when its file was removed, and lost when somebody else has one there', async () => {
+it('a lock whose file was removed is retaken, unless another process has announced itself', async () => {
   const path = `${root}/lost`;
   const reasons: string[] = [];
   const lost = (reason: string): void => void reasons.push(reason);
@@ -132,7 +133,7 @@ it('is taken again when its file was removed, and lost when somebody else has on
   expect(readdirSync(path)).toEqual(['1.12345678-5.1']);
 });
 
-it.runIf(process.platform === 'linux')('has a name that older versions understand', async () => {
+it.runIf(process.platform === 'linux')('the lock file has a name that older versions understand', async () => {
   const path = `${root}/named`;
   const lock = await new NodeDisk().lock(path);
   const start = await linuxProcesses.startOf(process.pid);
@@ -144,7 +145,7 @@ const hasNamespaces =
   spawnSync('unshare', ['--pid', '--fork', '--mount-proc', 'true']).status === 0;
 
 it.runIf(hasNamespaces)(
-  'between real pid namespaces (needs root and unshare): goes to another one when its holder is stopped',
+  'the lock passes to another real pid namespace when its holder is suspended (needs root and unshare)',
   async () => {
     const path = `${root}/real`;
     const script = `

@@ -1,4 +1,5 @@
-// The last lines of a log reach a reader that is there. Method: a process that writes more than a pipe holds, and exits.
+// Goal: the last lines of a log reach an active reader. Method: a process that writes more than a
+// pipe holds, and exits.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
@@ -19,7 +20,7 @@ const SCRIPT = `
   }, 1);
 `;
 
-it('a process that exits leaves no line out, and cuts none', async () => {
+it('a process that exits neither drops nor truncates log lines', async () => {
   // Between two processes that Node starts there would be a socket.
   const command = '"$NODE" --import tsx --input-type=module -e "$SCRIPT" | cat';
   const env = { ...process.env, NODE: process.execPath, SCRIPT };

@@ -1,5 +1,6 @@
-// Goal: after a pause, nothing changes in a directory before its lock is checked, whichever timer or callback runs first.
-// Method: the monotonic clock jumps, and the change is asked for in the same turn.
+// Goal: after a pause, nothing changes in a directory before its lock is checked, whichever timer
+// or callback runs first. Method: the monotonic clock jumps, and the change is requested in the
+// same turn of the event loop.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, expect, it, describe, vi } from 'vitest';
@@ -58,7 +59,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(CHANGES))('%s'
     expect([reasons.length, contents()]).toEqual([1, before]);
   });
 
-  it('goes on after a pause in which nobody took the lock', async () => {
+  it('proceeds after a pause in which no other process took the lock', async () => {
     pause();
     const before = contents();
     await change();

@@ -1,5 +1,5 @@
-// Goal: a broker frees the batches of a load that is over, and never collects for nothing. Method: looks at made-up figures,
-// and one real collection.
+// Goal: a broker frees batch memory after a burst of load, and never collects needlessly. Method:
+// checks on fake memory figures, and one real collection.
 import { expect, test } from 'vitest';
 import { collectGarbage, MemoryReturn } from '../../../src/nodejs/memory-return.ts';
 import { realWorld, until } from '../../support/worlds.ts';
@@ -28,17 +28,17 @@ test('collects again after the next load', () => {
   expect(looksThatCollect([2, ...load, 10, 10, 10, 10, ...load, 10, 10])).toEqual([5, 14]);
 });
 
-test('leaves a broker alone that works, or that needs what it holds', () => {
+test('does not collect while the broker is busy or its memory is in use', () => {
   expect(looksThatCollect([5, 90, 130, 70, 120, 95, 140, 80])).toEqual([]);
   expect(looksThatCollect([1, 2, 3, 3, 3, 3, 3, 3])).toEqual([]);
   expect(looksThatCollect([0, 50, 50, 50, 50, 49, 49, 49, 49, 49, 49])).toEqual([4]);
 });
 
-test('does not stop a broker whose heap takes long to look through', () => {
+test('does not collect when the heap is so large that the pause would be too long', () => {
   expect(looksThatCollect([0, 90, 90, 90, 90, 90, 90], 300)).toEqual([]);
 });
 
-test('a collection frees what nobody uses, without a flag at the start of Node', async () => {
+test('a collection frees unused memory without a Node startup flag', async () => {
   const held = (): number => process.memoryUsage().arrayBuffers;
   const before = held();
   for (let count = 0; count < 8; count += 1) new Uint8Array(4 * MIB).fill(1);

@@ -1,5 +1,5 @@
-// Goal: the broker gets schemas with their references, asks once for each, and a registry that fails harms nobody. Method: a small
-// registry in this process.
+// Goal: the broker fetches each schema once, with its references, and a failing registry does no
+// harm. Method: a small in-process registry.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -39,7 +39,7 @@ beforeEach(async () => {
 });
 afterEach(() => new Promise((resolve) => server.close(resolve)));
 
-it('gives a schema with its references, those that others need first', async () => {
+it('returns a schema with its references, dependencies first', async () => {
   const reference = (subject: string) => ({ name: subject, subject, version: 1 });
   answers.set('/api/schemas/ids/1', {
     schema: '"C"',
@@ -62,7 +62,7 @@ it('gives a schema with its references, those that others need first', async () 
   ]);
 });
 
-it('says why there is no schema, and asks again only after a while', async () => {
+it('reports why a lookup failed, and retries only after a backoff', async () => {
   answers.set('/schemas/ids/2', { schema: 'message {', schemaType: 'PROTOBUF' });
   answers.set('/schemas/ids/3', { schema: '{}', schemaType: 'XML' });
   answers.set('/schemas/ids/4', 'x'.repeat(2_000_000));
@@ -81,7 +81,7 @@ it('says why there is no schema, and asks again only after a while', async () =>
   expect(asked).toHaveLength(6);
 });
 
-it('gives a schema up whose many references take too long', async () => {
+it('gives up on a schema whose references take too long', async () => {
   const references = Array.from({ length: 50 }, (_, i) => ({ subject: `s${i}`, version: 1 }));
   answers.set('/schemas/ids/1', { schema: '"C"', references });
   for (const { subject } of references) {
@@ -97,7 +97,7 @@ it('gives a schema up whose many references take too long', async () => {
   expect(asked.length).toBeLessThan(10);
 });
 
-it('refuses more questions at once than it may ask', async () => {
+it('rejects lookups beyond the concurrency limit', async () => {
   const registry = registryAt({ url: `http://${base}` });
   const names = await Promise.all(
     Array.from({ length: 20 }, (_, id) =>
@@ -107,7 +107,7 @@ it('refuses more questions at once than it may ask', async () => {
   expect(names.filter((name) => name === 'THROTTLING_QUOTA_EXCEEDED')).toHaveLength(4);
 });
 
-it('takes null for what is left out, and a password with a percent sign', async () => {
+it('treats null as an omitted field, and accepts a password with a percent sign', async () => {
   answers.set('/schemas/ids/1', { schema: '"A"', schemaType: null, references: null });
   const registry = registryAt({ url: `http://me:100%@${base}` });
   expect(await registry.schema({ id: 1 })).toEqual({ type: 'AVRO', schemas: ['A'] });

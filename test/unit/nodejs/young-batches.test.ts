@@ -1,5 +1,6 @@
-// Goal: large batches are freed without collections of the whole heap, and an idle broker is left alone. Method: made-up
-// figures for the decisions; a child process that counts V8's collections for the effect.
+// Goal: large batches are freed without full collections, and an idle broker is left alone. Method:
+// fake memory figures for the decisions, and a child process that counts V8's collections for the
+// effect.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
@@ -23,11 +24,11 @@ function look(
   return { collected, waitsMs };
 }
 
-test('collects when enough has come since the least was held', () => {
+test('collects when memory has grown enough above its minimum', () => {
   expect(look([1, 9, 17, 18, 3, 11, 18, 19]).collected).toEqual([2, 7]);
 });
 
-test('does not collect again and again what is in use', () => {
+test('does not collect repeatedly while the memory is in use', () => {
   expect(look([100, 100, 105, 100, 110]).collected).toEqual([0]);
 });
 
@@ -35,13 +36,13 @@ test('waits while V8 marks the whole heap', () => {
   expect(look([1, 17, 25, 33], [1, 2]).collected).toEqual([3]);
 });
 
-test('looks often under load, and seldom after it', () => {
+test('checks often under load, and rarely afterwards', () => {
   const { waitsMs } = look([0, 50, 100, 150, ...Array.from({ length: 8 }, () => 150)]);
   expect([waitsMs[0], waitsMs[3], waitsMs.at(-1)]).toEqual([500, 5, 500]);
 });
 
 /** Neither a real timer nor a thread of V8 takes part, so the speed of the machine does not count. */
-test('600 batches of 1 MiB cause a young collection for about every 16, and hardly a full one', async () => {
+test('600 batches of 1 MiB cause about one minor collection per 16 batches, and almost no full ones', async () => {
   const program = `
     import { constants, PerformanceObserver } from 'node:perf_hooks';
     import { setImmediate as turn } from 'node:timers/promises';
@@ -67,8 +68,11 @@ test('600 batches of 1 MiB cause a young collection for about every 16, and hard
   expect(full).toBeLessThanOrEqual(3);
 });
 
-/** Batches that stay make V8 mark the heap. It has so many objects that this takes more than a turn. */
-test('knows when V8 begins and ends to mark the whole heap', async () => {
+/**
+ * Retained batches make V8 mark the heap, which is large enough that marking spans several turns of
+ * the event loop.
+ */
+test('detects when V8 starts and finishes marking the whole heap', async () => {
   const program = `
     import { setImmediate as turn } from 'node:timers/promises';
     import { garbageCollector, watchMarking } from '${new URL('garbage-collector.ts', MODULE).href}';

@@ -1,5 +1,5 @@
-// Goal: the space for new objects stays small in a broker's process, in every version of Node. Method: a child process keeps
-// many objects alive for a while, once with the limit and once without.
+// Goal: V8's young generation stays small in a broker process, in every version of Node. Method: a
+// child process keeps many objects alive for a while, once with the limit and once without.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
@@ -22,7 +22,7 @@ async function spaceMebibytes(isLimited: boolean): Promise<number> {
   return Number(stdout) / 2 ** 20;
 }
 
-test('the space grows to 8 MiB at most with the limit, and further without it', async () => {
+test('the young generation grows to at most 8 MiB with the limit, and further without it', async () => {
   const [limited, free] = await Promise.all([spaceMebibytes(true), spaceMebibytes(false)]);
   expect(limited).toBeLessThanOrEqual(8);
   expect(free).toBeGreaterThan(8);

@@ -1,10 +1,10 @@
-// Goal: what is written backwards is what protobufjs writes. Method: numbers of every length, nested messages, and more
-// bytes than the first buffer holds.
+// Goal: the backward writer produces the same bytes as protobufjs. Method: numbers of every length,
+// nested messages, and more bytes than the initial buffer holds.
 import { expect, test } from 'vitest';
 import { BackwardWriter } from '../../../src/protocol/backward-writer.ts';
 import { Reader, Writer } from '../../../src/protocol/protobuf-runtime.js';
 
-test('numbers of every length are read as they were written', () => {
+test('numbers of every length survive a round trip', () => {
   const writer = new BackwardWriter();
   for (let bits = 0; bits <= 53; bits += 1) {
     for (const value of [2 ** bits - 1, Math.min(2 ** bits, Number.MAX_SAFE_INTEGER)]) {
@@ -17,7 +17,7 @@ test('numbers of every length are read as they were written', () => {
   }
 });
 
-test('messages lie within each other, in a buffer that grows', () => {
+test('nested messages are written correctly while the buffer grows', () => {
   const writer = new BackwardWriter();
   const content = new Uint8Array(10_000).fill(7);
   const outer = writer.length;

@@ -1,5 +1,5 @@
-// Frames of flotilla.v1: the hand-made ones with records are what the generated code would have made, and the envelope
-// agrees with the full decoder. Method: comparison of the two over sizes and kinds.
+// Goal: hand-encoded flotilla.v1 frames with records match the generated code, and the envelope
+// agrees with the full decoder. Method: compare the two over sizes and kinds.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -17,7 +17,7 @@ const { ClientFrame, ServerFrame } = flotilla.v1;
 
 describe('a frame with records', () => {
   it.each([0, 1, 100, 127, 128, 8191, 8192, 20_000, 300_000])(
-    'of %i bytes is byte for byte what the generated code makes',
+    'of %i bytes is identical to the output of the generated code',
     (size) => {
       const records = new Uint8Array(size).fill(7);
       const produce = { topic: 'demo', partition: 3, acks: 1, timeoutMs: 30_000, records };
@@ -34,7 +34,7 @@ describe('a frame with records', () => {
     },
   );
 
-  it('is whole after one that could not be encoded', () => {
+  it('is intact after a frame that failed to encode', () => {
     const listOffsets = { topic: 'demo', partition: 3 };
     const before = encodeRequest(1, { listOffsets });
     const configs = { 'retention.ms': null as unknown as string };
@@ -48,14 +48,14 @@ describe('a frame with records', () => {
   });
 });
 
-describe('the envelope', () => {
+describe('the envelope reader', () => {
   const kinds: (keyof Request)[] = [
     ...(['hello', 'describeCluster', 'describeTopics', 'produce', 'fetch', 'listOffsets'] as const),
     ...(['createTopic', 'deleteTopic', 'addPartitions', 'describeTopicConfig'] as const),
     ...(['alterTopicConfig', 'describePartition', 'transferLeadership', 'clusterHealth'] as const),
   ];
 
-  it.each(kinds)('names %s as the decoder does', (kind) => {
+  it.each(kinds)('identifies %s as the decoder does', (kind) => {
     const [frame] = encodeRequest(70_000, { [kind]: {} });
     expect(readEnvelope(frame!)).toEqual({ kind, correlationId: 70_000 });
     expect(decodeClientFrame(frame!).request).toBe(kind);
@@ -76,7 +76,7 @@ describe('the envelope', () => {
     );
   });
 
-  it('refuses nesting that would overflow the stack', () => {
+  it('rejects nesting that would overflow the stack', () => {
     const groups = new Uint8Array(100_000).fill((20 << 3) | 3);
     expect(() => readEnvelope(groups)).toThrow(MalformedBytes);
     expect(() => decodeClientFrame(groups)).toThrow(MalformedBytes);

@@ -1,5 +1,5 @@
-// Messages in pieces mean what the joined bytes mean, wherever they were cut. Method: every cut of a frame into two, and
-// random cuts into several, against the whole.
+// Goal: a fragmented message decodes like the whole one, wherever it is split. Method: every split
+// of a frame into two, and random splits into several, compared with the whole.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
@@ -27,7 +27,7 @@ function reading(message: ClientMessage): unknown {
   return [message.size, read(() => message.envelope()), read(() => message.decode())];
 }
 
-describe('a message in pieces', () => {
+describe('a fragmented message', () => {
   it('that was cut before its records keeps them as they are', () => {
     const head = FRAME.subarray(0, HEAD_BYTES);
     const message = messageInPieces([head, records]);
@@ -43,7 +43,7 @@ describe('a message in pieces', () => {
     }
   });
 
-  it('means the same in any number of pieces, also none', () => {
+  it('decodes the same with any number of fragments, including none', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: FRAME.length })), (cuts) => {
         const at = [0, ...cuts.toSorted((a, b) => a - b), FRAME.length];
@@ -54,7 +54,7 @@ describe('a message in pieces', () => {
     expect(reading(messageInPieces([]))).toEqual(reading(wholeMessage(new Uint8Array())));
   });
 
-  it('with any changed byte in its head means what the joined bytes mean', () => {
+  it('with any changed byte in its head decodes like the concatenated bytes', () => {
     for (let at = 0; at < HEAD_BYTES; at += 1) {
       for (const value of [0, 1, 2, 5, 0x2a, 0x7a, 0x7f, 0x80, 0xff, FRAME[at]! + 1]) {
         const changed = FRAME.slice();
@@ -65,7 +65,7 @@ describe('a message in pieces', () => {
     }
   });
 
-  it('with the fields in another order is still read', () => {
+  it('with its fields in another order is still decoded', () => {
     const { ClientFrame } = flotilla.v1;
     const reordered = Uint8Array.from(
       Buffer.concat([

@@ -1,5 +1,5 @@
-// Goal: the tables that browsers load say the same as the generated code, byte for byte where both write. Method: random messages
-// of every type, written by one and read by the other.
+// Goal: the table-driven codec for browsers matches the generated code, byte for byte where both
+// encode. Method: random messages of every type, written by one and read by the other.
 import fc from 'fast-check';
 import path from 'node:path';
 import protobuf from 'protobufjs';
@@ -112,7 +112,7 @@ describe.each(FILES)('%s.proto', (file, namespace, tables, generated) => {
 });
 
 describe('hostile bytes', () => {
-  it('end in a RangeError, or in the message that the generated code reads', () => {
+  it('cause a RangeError, or decode to the same message as in the generated code', () => {
     const table = compactFlotilla.v1['ServerFrame']!;
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
@@ -140,7 +140,7 @@ describe('hostile bytes', () => {
     ['a text that is not UTF-8', [0x0a, 2, 0xc3, 0x28]],
     ['a length of 10 bytes', [0x0a, ...Array<number>(9).fill(0x80), 0]],
     ['a tag of 6 bytes', [0x8a, 0x80, 0x80, 0x80, 0x80, 0x00, 0]],
-  ])('%s is refused, as with the generated code', (_, bytes) => {
+  ])('%s is rejected, as in the generated code', (_, bytes) => {
     const source = Uint8Array.from(bytes);
     expect(() => generatedFlotilla.v1.DeleteTopicRequest.decode(source)).toThrow();
     expect(() => compactFlotilla.v1['DeleteTopicRequest']!.decode(source)).toThrow(RangeError);
@@ -149,7 +149,7 @@ describe('hostile bytes', () => {
   it.each([
     ['adds to the first', [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2]],
     ['of a oneof is the one', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
-  ])('a message that comes again %s, as with the generated code', (_, bytes) => {
+  ])('a repeated message field is handled as in the generated code: %s', (_, bytes) => {
     const source = Uint8Array.from(bytes);
     const theirs = generatedFlotilla.v1.ClientFrame.decode(source);
     const ours = compactFlotilla.v1['ClientFrame']!.decode(source);
@@ -157,7 +157,7 @@ describe('hostile bytes', () => {
     expect(hexOf(written)).toBe(hexOf(generatedFlotilla.v1.ClientFrame.encode(theirs).finish()));
   });
 
-  it('a 64-bit number beyond 2^53 - 1 is refused', () => {
+  it('a 64-bit number beyond 2^53 - 1 is rejected', () => {
     const bytes = compact.Writer.create().uint64(SAFE.max).finish();
     expect(new compact.Reader(bytes).uint64()).toBe(SAFE.max);
     const beyond = new Uint8Array([...Array<number>(7).fill(0x80), 0x10]);
@@ -165,7 +165,7 @@ describe('hostile bytes', () => {
   });
 });
 
-it('a text keeps its leading byte order mark, as with the generated code', () => {
+it('a string keeps its leading byte order mark, as in the generated code', () => {
   const written = generatedFlotilla.v1.DeleteTopicRequest.encode({ name: '\ufeffa' }).finish();
   const read = compactFlotilla.v1['DeleteTopicRequest']!.decode(new compact.Reader(written));
   expect(read).toMatchObject({ name: '\ufeffa' });

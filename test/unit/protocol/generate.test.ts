@@ -1,5 +1,5 @@
-// Goal: the generator of protobuf code leaves nothing behind that other commands would take for source. Method: the generator
-// itself, in a directory with one small message.
+// Goal: the protobuf generator leaves no files behind that other commands would mistake for source.
+// Method: run the generator in a directory with one small message.
 import { copySync, ensureDirSync, removeSync } from 'fs-extra/esm';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ function generate(from: string): number | null {
   return spawnSync(process.execPath, [path.join(from, GENERATOR, 'generate.mjs')]).status;
 }
 
-it('removes what a mistake or an interruption has left, and works behind a link', () => {
+it('the generator removes leftovers from a failed or interrupted run, and works through a symlink', () => {
   copySync(GENERATOR, path.join(checkout, GENERATOR));
   symlinkSync(path.resolve('node_modules'), path.join(checkout, 'node_modules'));
   ensureDirSync(path.join(source, 'kafka/apis'));

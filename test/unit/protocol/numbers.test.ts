@@ -1,5 +1,5 @@
-// 64-bit fields are numbers, exact up to 2^53 - 1 and an error beyond. Method: round trips through the generated
-// code over the edges and random safe integers, and varints made by hand.
+// Goal: 64-bit fields are numbers, exact up to 2^53 - 1 and an error beyond. Method: round trips of
+// boundary values and random safe integers through the generated code, and hand-written varints.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flotilla } from '../../../src/protocol/generated/flotilla.js';
@@ -25,13 +25,13 @@ function varint(bytes: readonly number[]): Reader {
 }
 
 describe('64-bit fields', () => {
-  it('an unsigned field gives the number back', () => {
+  it('an unsigned field survives a round trip', () => {
     for (const nextOffset of EDGES) {
       expect(Position.decode(Position.encode({ nextOffset }).finish()).nextOffset).toBe(nextOffset);
     }
   });
 
-  it('a signed field gives the number back, also below zero', () => {
+  it('a signed field survives a round trip, including negative values', () => {
     for (const edge of EDGES.flatMap((value) => [value, -value])) {
       const fetch = FetchRequest.decode(FetchRequest.encode({ offset: edge }).finish());
       expect(fetch.offset + 0).toBe(edge + 0);
@@ -53,11 +53,11 @@ describe('64-bit fields', () => {
     );
   });
 
-  it('a field that is not there is the number 0', () => {
+  it('an absent field is the number 0', () => {
     expect(Position.decode(new Uint8Array()).nextOffset).toBe(0);
   });
 
-  it('a greater number is an error, never another number', () => {
+  it('a larger number is an error, never a wrong value', () => {
     // 2^53, and the greatest and least of 64 bits.
     const tooGreat = [128, 128, 128, 128, 128, 128, 128, 16];
     const allOnes = [255, 255, 255, 255, 255, 255, 255, 255, 255, 1];

@@ -1,5 +1,5 @@
-// Frames between brokers: what was joined is split again without a copy, and whatever else arrives is MalformedBytes.
-// Method: round trips, and exhaustive truncation and corruption of one frame.
+// Goal: frames between brokers are joined and split without copying, and any other input is
+// MalformedBytes. Method: round trips, and exhaustive truncation and corruption of one frame.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
@@ -38,7 +38,7 @@ const HEADER: PeerHeader = {
 const FRAME = Buffer.concat(joinFrame(HEADER, BATCHES));
 
 describe('a peer frame', () => {
-  it('goes out with its payloads as they are, and is split into views', () => {
+  it('is sent without copying its payloads, and is split into views', () => {
     const chunks = joinFrame(HEADER, BATCHES);
     expect(chunks.slice(1)).toEqual(BATCHES);
     expect(chunks[1]).toBe(BATCHES[0]);
@@ -48,13 +48,13 @@ describe('a peer frame', () => {
     expect(Buffer.from(payload).toString()).toBe('first batchsecond');
   });
 
-  it('may be empty of everything', () => {
+  it('may be completely empty', () => {
     const { header, payload } = splitFrame(Buffer.concat(joinFrame({}, [])));
     expect(header.messages).toHaveLength(0);
     expect(payload).toHaveLength(0);
   });
 
-  it('tells node 0 as leader from no leader', () => {
+  it('distinguishes leader 0 from no leader', () => {
     const rows = [{ leader: 0 }, { leader: null }];
     const { header } = splitFrame(Buffer.concat(joinFrame({ leadership: rows }, [])));
     expect(header.leadership.map(({ leader }) => leader)).toEqual([0, null]);
@@ -78,7 +78,7 @@ describe('a peer frame', () => {
     }
   });
 
-  it('whose checksum is true and whose header is nonsense is malformed', () => {
+  it('with a valid checksum and an invalid header is malformed', () => {
     const nonsense = Buffer.from('not a header at all');
     const prefix = Buffer.alloc(8);
     prefix.writeUInt32BE(nonsense.length);
@@ -86,7 +86,7 @@ describe('a peer frame', () => {
     expect(() => splitFrame(Buffer.concat([prefix, nonsense]))).toThrow(MalformedBytes);
   });
 
-  it('that claims a gigantic header is refused before anything is looked at', () => {
+  it('that claims a huge header is rejected before the header is read', () => {
     const prefix = Buffer.alloc(8);
     prefix.writeUInt32BE(PEER_HEADER_BYTES_MAX + 1);
     expect(() => splitFrame(prefix)).toThrow('a header of');

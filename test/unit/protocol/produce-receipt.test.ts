@@ -1,11 +1,12 @@
-// Goal: the receipt of a batch has the bytes that the generated code would write, whatever is in it.
+// Goal: a produce receipt has the same bytes as the generated code would write, whatever its
+// contents.
 import { expect, test } from 'vitest';
 import { encodeResponse } from '../../../src/protocol/client-frame.ts';
 import { encodeProduceReceipt } from '../../../src/protocol/produce-receipt.ts';
 
 const NUMBERS = [0, 1, 127, 128, 300, 2 ** 31, 2 ** 32 + 5, Number.MAX_SAFE_INTEGER];
 
-test('a receipt is written by hand as the generated code writes it', () => {
+test('the hand-written receipt encoder matches the generated code', () => {
   for (const [at, number] of NUMBERS.entries()) {
     const other = NUMBERS[(at + 3) % NUMBERS.length]!;
     const produce = {

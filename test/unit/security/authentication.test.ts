@@ -1,5 +1,5 @@
-// Goal: a refusal takes the same time whatever its cause, the log says who tried, and no secret is in it. Method: a clock
-// that the test moves.
+// Goal: a failed login takes the same time whatever its cause, and the log names the user but
+// contains no secret. Method: a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClientPlace, SaslExchange } from '../../../src/model/authentication.ts';
 import type { Audit } from '../../../src/broker/guard/audit.ts';
@@ -49,8 +49,8 @@ function begin(mechanism = 'SCRAM-SHA-512', place = PLACE): SaslExchange | undef
   return audited(authentication, audit).begin(mechanism, place);
 }
 
-describe('a refusal', () => {
-  it.each(['ada', 'nobody'])('comes after 100 ms, for %s too', async (name) => {
+describe('a failed login', () => {
+  it.each(['ada', 'nobody'])('is reported after 100 ms for the user %s', async (name) => {
     const exchange = begin()!;
     const { reply } = await exchange.answer(utf8(`n,,n=${name},r=abc`));
     const nonce = /r=([^,]*)/.exec(Buffer.from(reply).toString())![1]!;
@@ -71,23 +71,23 @@ describe('a refusal', () => {
   });
 });
 
-it('PLAIN is only for clients whose password nobody can read on the way', () => {
+it('PLAIN is offered only on encrypted connections', () => {
   expect(begin('PLAIN')).toBeUndefined();
   expect(begin('PLAIN', { ...PLACE, isEncrypted: true })).toBeDefined();
 });
 
-it('a login ends in time', async () => {
+it('a login expires after the configured lifetime', async () => {
   const exchange = begin('PLAIN', { ...PLACE, isEncrypted: true })!;
   const { principal } = await exchange.answer(utf8('\0ada\0pencil'));
   expect(principal).toMatchObject({ name: 'ada', expiresAtMs: clock.now() + 60_000 });
 });
 
-it('a mechanism that is not enabled cannot be begun', () => {
+it('a mechanism that is not enabled cannot be started', () => {
   expect(begin('SCRAM-SHA-256')).toBeUndefined();
   expect(begin('OAUTHBEARER')).toBeUndefined();
 });
 
-it('a broker that does not know its users yet says so, and asks again', async () => {
+it('a broker that has not loaded its users reports that, and tries again on the next login', async () => {
   caughtUp = () => Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE'));
   await expect(begin()!.answer(utf8('n,,n=ada,r=abc'))).rejects.toMatchObject({ retriable: true });
   caughtUp = () => Promise.resolve();

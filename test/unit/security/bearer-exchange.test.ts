@@ -1,4 +1,5 @@
-// Goal: OAUTHBEARER takes what clients send (RFC 7628), and one token only. Method: messages, and a check that knows one token.
+// Goal: OAUTHBEARER accepts what clients send (RFC 7628), and only one token. Method: raw messages,
+// and a validator that knows one token.
 import { describe, expect, it } from 'vitest';
 import { BearerExchange } from '../../../src/security/bearer-exchange.ts';
 import { refused } from '../../../src/security/exchange.ts';
@@ -14,7 +15,7 @@ describe('OAUTHBEARER', () => {
     'n,,|auth=Bearer a.b-_.c||',
     'n,a=ada,|host=x|port=1|auth=Bearer a.b-_.c||',
     'y,,|auth=bearer a.b-_.c|trace=1||',
-  ])('takes %j', async (message) => {
+  ])('accepts %j', async (message) => {
     expect((await say(message)).identity?.name).toBe('ada');
   });
 
@@ -25,7 +26,7 @@ describe('OAUTHBEARER', () => {
     ['n,,|auth=Bearer a.b-_.c|', 'OAUTHBEARER takes a token'],
     ['auth=Bearer a.b-_.c||', 'OAUTHBEARER takes a token'],
     ['', 'OAUTHBEARER takes a token'],
-  ])('refuses %j', async (message, sentence) => {
+  ])('rejects %j', async (message, sentence) => {
     await expect(say(message)).rejects.toThrow(sentence);
   });
 });

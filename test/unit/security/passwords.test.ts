@@ -1,5 +1,5 @@
-// Goal: what is kept of a password is what other implementations of SCRAM compute. Method: RFC 7677's user and password, and
-// RFC 5802's formulas on Node's own crypto.
+// Goal: stored credentials match what other SCRAM implementations compute. Method: RFC 7677's user
+// and password, and RFC 5802's formulas on Node's own crypto.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { credentialOf } from '../../../src/security/passwords.ts';
@@ -7,7 +7,7 @@ import { credentialOf } from '../../../src/security/passwords.ts';
 it.each([
   ['SCRAM-SHA-256', 'sha256', 32],
   ['SCRAM-SHA-512', 'sha512', 64],
-] as const)('a password for %s is kept as RFC 5802 says', async (mechanism, hash, bytes) => {
+] as const)('a password for %s is stored as RFC 5802 specifies', async (mechanism, hash, bytes) => {
   const { salt, iterations, storedKey, serverKey } = await credentialOf(mechanism, 'pencil');
   const salted = pbkdf2Sync('pencil', salt, iterations, bytes, hash);
   const hmac = (label: string) => createHmac(hash, salted).update(label).digest();

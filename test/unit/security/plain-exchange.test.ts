@@ -1,5 +1,5 @@
-// Goal: PLAIN takes the password of a user and nothing else, does the same arithmetic for a user that there is not, and keeps
-// the threads of the disk free. Method: users in memory.
+// Goal: PLAIN accepts only the user's password, does the same hashing for a nonexistent user, and
+// leaves threads free for disk I/O. Method: users in memory.
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ScramCredential, Users } from '../../../src/model/users.ts';
 import { PasswordChecks } from '../../../src/security/password-checks.ts';
@@ -25,7 +25,7 @@ const say = async (message: string, checks = new PasswordChecks(users)) =>
   new PlainExchange(checks, '10.0.0.1').answer(new TextEncoder().encode(message));
 
 describe('PLAIN', () => {
-  it.each(['\0ada\0pencil', 'ada\0ada\0pencil'])('takes %j', async (message) => {
+  it.each(['\0ada\0pencil', 'ada\0ada\0pencil'])('accepts %j', async (message) => {
     expect((await say(message)).identity).toEqual({ name: 'ada', shownBy: 'password' });
   });
 
@@ -36,11 +36,11 @@ describe('PLAIN', () => {
     ['ada\0pencil', 'PLAIN takes a user name and a password.'],
     ['\0ada\0', 'PLAIN takes a user name and a password.'],
     ['\0ada\0pencil\0', 'PLAIN takes a user name and a password.'],
-  ])('refuses %j', async (message, sentence) => {
+  ])('rejects %j', async (message, sentence) => {
     await expect(say(message)).rejects.toThrow(sentence);
   });
 
-  it('knows a password again, until it is changed', async () => {
+  it('caches a verified password until it is changed', async () => {
     const checks = new PasswordChecks(users);
     await say('\0ada\0pencil', checks);
     await say('\0ada\0pencil', checks);
@@ -50,7 +50,7 @@ describe('PLAIN', () => {
     ada = before;
   });
 
-  it('does the arithmetic once for many clients that come back together', async () => {
+  it('hashes once for many clients that reconnect together', async () => {
     const checks = new PasswordChecks(users);
     const before = ada;
     let calculated = 0;
@@ -66,7 +66,7 @@ describe('PLAIN', () => {
     expect(calculated).toBe(1);
   });
 
-  it('lets one address wait for only so many checks', async () => {
+  it('limits the number of waiting checks per address', async () => {
     const checks = new PasswordChecks(users);
     const outcomes = await Promise.allSettled(
       Array.from({ length: 520 }, (_, i) => say(`\0ada\0guess ${i}`, checks)),

@@ -1,5 +1,5 @@
-// Goal: SCRAM as RFC 7677 has it, and nothing in it tells a user that there is from one that there is not. Method: the RFC's
-// own exchange for SHA-256, a published one for SHA-512, and a client of a few lines for everything else.
+// Goal: SCRAM follows RFC 7677, and does not reveal whether a user exists. Method: the RFC's own
+// exchange for SHA-256, a published one for SHA-512, and a minimal client for everything else.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ScramCredential, ScramMechanism, Users } from '../../../src/model/users.ts';
@@ -66,7 +66,7 @@ it.each([
     'Hc5yec3NmCD7t+kFRw4/3yD6/F3SQHc7AVYschRja+Bc3sbdjlA0eH1OjJc0DD4ghn1tnXN5/Wr6qm9xmaHt4A==',
     'BQuhnKHqYDwQWS5jAw4sZed+C9KFUALsbrq81bB0mh+bcUUbbMPNNmBIupnS2AmyyDnG5CTBQtkjJ9kyY4kzmw==',
   ],
-] as const)('%s: the published exchange', async (mechanism, ownNonce, salt, proof, signature) => {
+] as const)('%s matches the published exchange', async (mechanism, ownNonce, salt, proof, signature) => {
   const salting = { salt: Buffer.from(salt, 'base64'), iterations: 4096 };
   const user = await credentialOf(mechanism, 'pencil', salting);
   const exchange = new ScramExchange(mechanism, usersWith({ user }), ownNonce);
@@ -94,13 +94,13 @@ describe('a login', () => {
     expect((await logIn(users, name, 'pencil', header)).identity).toBeDefined();
   });
 
-  it('with a wrong password is refused, as is one of nobody', async () => {
+  it('with a wrong password or an unknown user is rejected', async () => {
     const sentence = 'The user name or the password is wrong.';
     await expect(logIn(users, 'ada', 'eraser')).rejects.toThrow(sentence);
     await expect(logIn(users, 'nobody', 'pencil')).rejects.toThrow(sentence);
   });
 
-  it('of nobody gets the same salt each time, which looks like that of others', async () => {
+  it('of an unknown user gets the same realistic salt each time', async () => {
     const challengeFor = async (name: string) => {
       const exchange = new ScramExchange(SHA_256, users, 'own');
       return textOf(await exchange.answer(utf8(`n,,n=${name},r=abcdef`)));
@@ -112,7 +112,7 @@ describe('a login', () => {
     expect(ofNobody).toHaveLength(ofAda.length);
   });
 
-  it('of nobody gets a salt of letters where Kafka has written the others', async () => {
+  it("of an unknown user gets an alphanumeric salt if Kafka's tools wrote the other salts", async () => {
     const written = { ...users.sample(SHA_256)!, salt: utf8('1xkn2jd8a0f9e3z7q5w4') };
     const exchange = new ScramExchange(SHA_256, usersWith({ ada: written }));
     const [, salt] = /,s=(.*),i/.exec(textOf(await exchange.answer(utf8('n,,n=nobody,r=abcdef'))))!;
@@ -127,7 +127,7 @@ describe('a login', () => {
     ['escapes nothing known', 'n,,n=a=2c,r=abc', 'not written as SCRAM wants it'],
     ['has a delegation token', 'n,,n=ada,r=abc,tokenauth=true', 'Delegation tokens are not'],
     ['is not text', '\u0000', 'This is no first message'],
-  ])('whose first message %s is refused', async (_, first, sentence) => {
+  ])('whose first message %s is rejected', async (_, first, sentence) => {
     await expect(new ScramExchange(SHA_256, users).answer(utf8(first))).rejects.toThrow(sentence);
   });
 
@@ -141,7 +141,7 @@ describe('a login', () => {
     expect(last.identity?.name).toBe('ada');
   });
 
-  it('cannot be finished with the end of another one', async () => {
+  it('cannot be completed with the final message of another login', async () => {
     const first = 'n,,n=ada,r=abcdef';
     const one = new ScramExchange(SHA_256, users);
     const last = finalOf(SHA_256, 'pencil', first, textOf(await one.answer(utf8(first))));

@@ -1,4 +1,4 @@
-// Goal: a token grants what its claim says, and a claim that is not understood refuses it.
+// Goal: a token grants what its claim specifies, and is rejected if the claim is not understood.
 import { expect, it } from 'vitest';
 import { readGrants } from '../../../src/security/token-grants.ts';
 
@@ -20,6 +20,6 @@ it.each([
   [[{ operations: ['read'], key_prefix: 'a' }], 'the field "key_prefix"'],
   [[{ operations: ['read'], bytesPerSecond: 0 }], 'no number from 1 on'],
   [[{ operations: ['toString'] }], 'the operation "toString"'],
-])('refuses %j', (claim, sentence) => {
+])('rejects %j', (claim, sentence) => {
   expect(() => readGrants(claim)).toThrow(sentence);
 });

@@ -1,5 +1,6 @@
-// Goal: a token is taken only if its issuer has signed it for this cluster and now, and a refusal names the cause. Method:
-// tokens signed here, and a key set in a file that changes.
+// Goal: a token is accepted only if its issuer signed it for this cluster and it is currently
+// valid, and a rejection gives the cause. Method: tokens signed by the test, and a key set in a
+// file that changes.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -67,7 +68,7 @@ beforeEach(async () => {
 const sign = (payload: JWTPayload, kid: keyof typeof keys = 'first', name: string = kid) =>
   new SignJWT(payload).setProtectedHeader({ alg: 'ES256', kid: name }).sign(keys[kid].privateKey);
 
-it('a good token names a user until it expires', async () => {
+it('a valid token identifies a user until it expires', async () => {
   expect(await check(await sign(GOOD))).toEqual({
     name: 'alice',
     shownBy: 'token',
@@ -75,7 +76,7 @@ it('a good token names a user until it expires', async () => {
   });
 });
 
-describe('a token is refused', () => {
+describe('a token is rejected', () => {
   it.each([
     ['that has expired', { exp: NOW_S - 100 }, 'The token expired 100 s ago; if that is wrong'],
     ['that begins later', { nbf: NOW_S + 100 }, 'The token is not valid for another 100 s; if'],
@@ -87,7 +88,7 @@ describe('a token is refused', () => {
     await expect(check(await sign({ ...GOOD, ...change } as JWTPayload))).rejects.toThrow(sentence);
   });
 
-  it('that nobody has signed, or somebody else', async () => {
+  it('if it is unsigned or signed by someone else', async () => {
     const unsigned = new UnsecuredJWT(GOOD).encode();
     await expect(check(unsigned)).rejects.toThrow('is not signed with a private key');
     const secret = await new SignJWT(GOOD)
@@ -101,26 +102,26 @@ describe('a token is refused', () => {
   });
 });
 
-it('a clock that is half a minute off does not matter', async () => {
+it('a clock skew of half a minute is tolerated', async () => {
   await check(await sign({ ...GOOD, exp: NOW_S - 29, nbf: NOW_S + 29 }));
 });
 
 describe('the keys', () => {
-  it('are read again for a new one, also right after a stranger came', async () => {
+  it('are reloaded for a new key, even right after a token with an unknown key', async () => {
     await expect(check(await sign(GOOD, 'foreign'))).rejects.toThrow('not in the key set');
     await publish('second');
     await check(await sign(GOOD, 'second'));
     await expect(check(await sign(GOOD))).rejects.toThrow('not in the key set');
   });
 
-  it('that cannot be read again just now are no reason to refuse a new one', async () => {
+  it('that cannot be reloaded do not cause a fatal error for a token with a new key', async () => {
     await check(await sign(GOOD));
     await writeFile(join(directory, 'keys.json'), '{');
     await expect(check(await sign(GOOD, 'second'))).rejects.toMatchObject({ retriable: true });
     await check(await sign(GOOD));
   });
 
-  it('may be out of reach: that is no refusal, and the log says why', async () => {
+  it('may be unreachable, which gives a retriable error and logs the reason', async () => {
     const logger = recordingLogger();
     const closed = open(pathToFileURL(join(directory, 'nothing.json')).href, logger);
     await expect(closed(await sign(GOOD))).rejects.toMatchObject({ retriable: true });
@@ -128,7 +129,7 @@ describe('the keys', () => {
   });
 });
 
-describe('a server with keys', () => {
+describe('a key server', () => {
   let server: Server;
   let requests = 0;
   let answer: { readonly status: number; readonly headers?: object; readonly body: string };
@@ -143,13 +144,13 @@ describe('a server with keys', () => {
   });
   afterAll(() => void server.close());
 
-  it('is asked', async () => {
+  it('is queried for the keys', async () => {
     const first = { ...(await exportJWK(keys.first.publicKey)), kid: 'first' };
     answer = { status: 200, body: JSON.stringify({ keys: [first] }) };
     expect((await open(url())(await sign(GOOD))).name).toBe('alice');
   });
 
-  it('is asked once a second, however many strangers come', async () => {
+  it('is queried at most once per second, however many unknown keys arrive', async () => {
     const first = { ...(await exportJWK(keys.first.publicKey)), kid: 'first' };
     answer = { status: 200, body: JSON.stringify({ keys: [first] }) };
     const asked = open(url());
@@ -165,7 +166,7 @@ describe('a server with keys', () => {
     expect(requests).toBeLessThanOrEqual((clock.now() - startMs) / 1000 + 1);
   });
 
-  it('has passwords in its address that no log shows', async () => {
+  it('may have a password in its URL, which is never logged', async () => {
     answer = { status: 404, body: '' };
     const logger = recordingLogger();
     for (const address of [`${url()}?api_key=secret`, url().replace('//', '//user:secret@')]) {
@@ -181,7 +182,7 @@ describe('a server with keys', () => {
     ['sends to another place', { status: 302, headers: { location: '/other' }, body: '' }],
     ['never ends', { status: 200, body: `{"keys":[${' '.repeat(2 ** 21)}]}` }],
     ['answers something else', { status: 200, body: '<html>' }],
-  ])('that %s gives none', async (_, given) => {
+  ])('that %s causes a retriable error', async (_, given) => {
     answer = given;
     await expect(open(url())(await sign(GOOD))).rejects.toMatchObject({ retriable: true });
   });

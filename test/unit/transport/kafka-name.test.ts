@@ -1,5 +1,5 @@
-// Goal: the user of a certificate has the name that it has with Kafka. Method: subjects that OpenSSL has made, and what Java's
-// X500Principal.getName says of them.
+// Goal: a certificate's user has the same name as in Kafka. Method: subjects created with OpenSSL,
+// compared with the output of Java's X500Principal.getName.
 import { expect, it } from 'vitest';
 import { kafkaNameOf } from '../../../src/transport/kafka-name.ts';
 

@@ -1,5 +1,6 @@
-// Goal: only brokers with a certificate of the trusted authority talk to each other, and a cluster can change over to TLS one
-// broker at a time. Method: two networks in one process, with every pair of modes and with wrong certificates.
+// Goal: only brokers with a certificate from the trusted CA can connect to each other, and a
+// cluster can migrate to TLS one broker at a time. Method: two networks in one process, with every
+// pair of modes and with invalid certificates.
 import { connect as connectTls } from 'node:tls';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { CertificateWithKey } from '../../../src/cli/cert/certificate.ts';
@@ -64,7 +65,7 @@ async function connectAs(
   return { closed };
 }
 
-describe('a cluster that changes over', () => {
+describe('in a cluster that migrates to TLS', () => {
   it.each([
     ['off', 'accept'],
     ['accept', 'off'],
@@ -80,7 +81,7 @@ describe('a cluster that changes over', () => {
     expect(warnings).toHaveLength(isPlain && from === 'accept' ? 1 : 0);
   });
 
-  it('reaches nobody who has left TLS out, once it is required', async () => {
+  it('a broker that requires TLS and one without TLS cannot connect', async () => {
     const [off, required] = [await peerWith({ mode: 'off' }), await peerWith()];
     await expect(greet(required.network, off.network)).rejects.toThrow(
       /^The broker at 127.0.0.1:\d+ does not answer with TLS; set peer.ssl there too.$/,
@@ -96,7 +97,7 @@ describe('the certificate of a broker', () => {
   it.each<[string, TestPeerOptions, RegExp]>([
     ['has expired', { certificate: validFor(-DAY_MS) }, /has expired/],
     ['is not valid yet', { certificate: validFor(DAY_MS) }, /is not valid yet/],
-  ])('%s: both sides refuse it', async (_, options, sentence) => {
+  ])('that %s is rejected in both directions', async (_, options, sentence) => {
     const [good, bad] = [await peerWith(), await peerWith(options)];
     await expect(greet(good.network, bad.network)).rejects.toThrow(sentence);
     await expect(greet(bad.network, good.network)).rejects.toThrow(
@@ -105,13 +106,13 @@ describe('the certificate of a broker', () => {
     expect(good.refusals.at(-1)).toMatch(sentence);
   });
 
-  it('comes from a foreign authority: both sides refuse it', async () => {
+  it('from an untrusted CA is rejected in both directions', async () => {
     const [good, bad] = [await peerWith(), await peerWith({}, foreign)];
     await expect(greet(good.network, bad.network)).rejects.toThrow(/CA\) that is not trusted/);
     await expect(greet(bad.network, good.network)).rejects.toThrow(/CA\) that is not trusted/);
   });
 
-  it('must name the host that is called', async () => {
+  it('must name the host that was dialed', async () => {
     const [good, bad] = [
       await peerWith(),
       await peerWith({ certificate: { hosts: ['elsewhere.example.org', '127.0.0.2'] } }),
@@ -121,7 +122,7 @@ describe('the certificate of a broker', () => {
     );
   });
 
-  it('is not that of a user', async () => {
+  it('cannot be a user certificate', async () => {
     await expect(peerWith({ certificate: { owner: 'user' } })).rejects.toThrow(
       /is not that of a broker: its extended key usage must be serverAuth and clientAuth/,
     );
@@ -132,7 +133,7 @@ describe('the certificate of a broker', () => {
     expect(good.refusals.at(-1)).toMatch(/^The certificate of CN=alice is not that of a broker/);
   });
 
-  it('names a host of peer.ssl.names, if that is set: other servers are no brokers', async () => {
+  it('must name a host in peer.ssl.names if that is set, which excludes other servers', async () => {
     const hosts = ['broker-7.example.org', HOST];
     const names = ['*.example.org'];
     const [good, other] = [await peerWith({ names, certificate: { hosts } }), await peerWith()];
@@ -143,7 +144,7 @@ describe('the certificate of a broker', () => {
     await expect(peerWith({ names })).rejects.toThrow(/names no host of peer.ssl.names/);
   });
 
-  it('says for which hosts it is, where peer.ssl.names is not set', async () => {
+  it('reports which hosts it is valid for if peer.ssl.names is not set', async () => {
     const [caller, called] = [await peerWith(), await peerWith()];
     const accepted = new Promise<Connection>((resolve, reject) => {
       called.network
@@ -160,7 +161,7 @@ describe('the certificate of a broker', () => {
     ]);
   });
 
-  it('may be refused while the cluster changes over: then the link goes on without TLS', async () => {
+  it('may be rejected during the migration, and the link then falls back to plaintext', async () => {
     const bad = await peerWith({ mode: 'accept', certificate: validFor(-DAY_MS) });
     const good = await peerWith({ mode: 'accept' });
     expect(await greet(good.network, bad.network)).toBe('hello');

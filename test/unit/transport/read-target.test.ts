@@ -1,4 +1,5 @@
-// Goal: on this Node, sockets are read to where their reader says; without it all goes on, more slowly. Method: real sockets.
+// Goal: on this version of Node, sockets read into the buffer that their reader provides. Without
+// that support, everything still works, only more slowly. Method: real sockets.
 import { once } from 'node:events';
 import { createConnection, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -22,7 +23,7 @@ async function pair(): Promise<{ readonly client: Socket; readonly accepted: Soc
 }
 
 describe('a socket that a server has accepted', () => {
-  it('is read to where its reader says, and elsewhere when it says nothing', async () => {
+  it("reads into the reader's buffer, or into another one if the reader provides none", async () => {
     const { client, accepted } = await pair();
     const target = new ReadTarget();
     const socket = readingTo(target, accepted)!;
@@ -44,7 +45,7 @@ describe('a socket that a server has accepted', () => {
     expect(Buffer.concat(pieces).toString()).toBe('firstond');
   });
 
-  it('is let go by the server when the one in its place is closed', async () => {
+  it('is released by the server when its replacement is closed', async () => {
     const { client, accepted } = await pair();
     const socket = readingTo(new ReadTarget(), accepted)!;
     client.on('error', () => undefined);
@@ -53,7 +54,7 @@ describe('a socket that a server has accepted', () => {
     await once(client, 'close');
   });
 
-  it('stays as it is where its handle has no name that we know', async () => {
+  it('is not replaced if its handle is not accessible', async () => {
     const { client, accepted } = await pair();
     const handle = Reflect.get(accepted, '_handle') as object;
     Reflect.set(accepted, '_handle', undefined);

@@ -1,5 +1,5 @@
-// Goal: who connects with TLS gets what it may have. Method: a listener in this process; sockets that stay silent, and clients with
-// and without certificates.
+// Goal: TLS clients get the right identity, and idle connections do no harm. Method: an in-process
+// listener, silent sockets, and clients with and without certificates.
 import { once } from 'node:events';
 import { createConnection, type Socket } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
@@ -48,7 +48,7 @@ function keep<S extends Socket>(socket: S): S {
   return socket;
 }
 
-it('a crowd that says nothing keeps nobody out', async () => {
+it('a flood of silent connections does not lock out other clients', async () => {
   const address = await listen();
   for (let i = 0; i < 2 * PLACES; i += 1) {
     await once(keep(createConnection(address)), 'connect');
@@ -60,13 +60,13 @@ it('a crowd that says nothing keeps nobody out', async () => {
   expect(outcome).toBe('secureConnect');
 });
 
-it('whoever says nothing is gone after some seconds', async () => {
+it('a silent connection is closed after the handshake timeout', async () => {
   const address = await listen({ handshakeMsMax: 50 });
   const silent = keep(createConnection(address));
   await once(silent.resume(), 'close');
 });
 
-it('who leaves out the certificate may do no more than with it', async () => {
+it('a client gains no permissions by omitting its certificate', async () => {
   const rules = new AclRules(() => entriesOf([]));
   const authorizer = new AclAuthorizer({ superUsers: [], trustsAnonymous: true }, rules);
   const place = { host: '127.0.0.1', door: 'kafka', listener: 'SSL' } as const;

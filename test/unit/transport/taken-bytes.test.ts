@@ -1,5 +1,5 @@
-// Goal: whoever reads a large answer slowly is seen to read, over TLS too. Method: real sockets; the client reads a part of
-// what one write sends, and then no more.
+// Goal: progress is visible while a client reads a large response slowly, including over TLS.
+// Method: real sockets, and a client that reads part of one write and then stops.
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, expect, it, vi } from 'vitest';
@@ -37,7 +37,7 @@ async function tls(serve: (socket: Socket) => void): Promise<Socket> {
 it.each([
   ['TCP', tcp],
   ['TLS', tls],
-])('over %s, a part of a write counts as soon as it is taken', async (_, open) => {
+])('over %s, part of a write counts as soon as it has been sent', async (_, open) => {
   let served: Socket | undefined;
   const client = await open((socket) => {
     served = socket.on('error', () => undefined);

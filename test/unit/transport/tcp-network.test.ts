@@ -1,4 +1,5 @@
-// Goal: what only real sockets can do to us. Method: raw sockets at one end, TcpNetwork at the other.
+// Goal: cover behavior that only real sockets have. Method: raw sockets at one end, TcpNetwork at
+// the other.
 import { spawn } from 'node:child_process';
 import { createConnection, createServer, type AddressInfo, type Socket } from 'node:net';
 import { once } from 'node:events';
@@ -80,7 +81,7 @@ describe('TcpNetwork', () => {
     ['a length over the limit', Buffer.from([0x7f, 0xff, 0xff, 0xff])],
     ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
     ['a TLS hello', Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01])],
-  ])('closes on %s, with the reason, and without a frame', async (_, bytes) => {
+  ])('closes on %s with the reason, and delivers no frame', async (_, bytes) => {
     const { ears, connect } = await listening();
     const socket = await connect();
     socket.write(bytes);
@@ -89,7 +90,7 @@ describe('TcpNetwork', () => {
     expect(ears[0]!.closings[0]).toMatch(/^a frame of \d+ bytes was announced, at most 67108864/);
   });
 
-  it('part of a frame is a sign of life: a whole one may take long', async () => {
+  it('treats a partial frame as a sign of life, because a whole one may take long', async () => {
     const { ears, connect } = await listening();
     const socket = await connect();
     await until(clock, () => ears.length === 1);
@@ -110,7 +111,7 @@ describe('TcpNetwork', () => {
     await until(clock, () => frames.length === 1);
   });
 
-  it('delivers the good frames before a bad length', async () => {
+  it('delivers the valid frames that precede an invalid length', async () => {
     const { ears, connect } = await listening({ frameBytesMax: 10 });
     const socket = await connect();
     socket.write(Buffer.concat([frame('good'), frame('more than ten')]));
@@ -118,7 +119,7 @@ describe('TcpNetwork', () => {
     expect(ears[0]!.texts).toEqual(['good']);
   });
 
-  it('does not allocate what a length claims', async () => {
+  it('does not allocate the size that a length prefix claims', async () => {
     const { ears, connect } = await listening();
     const before = process.memoryUsage();
     for (let i = 0; i < 20; i += 1) (await connect()).write(Buffer.from([3, 0xff, 0xff, 0xff, 1]));
@@ -128,7 +129,7 @@ describe('TcpNetwork', () => {
     expect(after.arrayBuffers - before.arrayBuffers).toBeLessThan(20 << 20);
   });
 
-  it('puts frames together that come byte by byte', async () => {
+  it('reassembles frames that arrive byte by byte', async () => {
     const { ears, connect } = await listening();
     const socket = await connect();
     for (const byte of Buffer.concat([frame('slow'), frame('and steady')])) {
@@ -142,7 +143,7 @@ describe('TcpNetwork', () => {
   it.each([
     ['a socket of ours', (to: Address) => Promise.resolve(to)],
     ['a socket that another server has accepted', relisten],
-  ])('puts large and small frames together on %s, over pauses', async (_, place) => {
+  ])('reassembles large and small frames on %s, across pauses', async (_, place) => {
     const accepted: Ear[] = [];
     const network = new TcpNetwork();
     const own = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
@@ -180,7 +181,7 @@ describe('TcpNetwork', () => {
     expect([near.closings, far.closings]).toEqual([[], []]);
   });
 
-  it('ends a large frame that does not go on', async () => {
+  it('closes a connection whose large frame makes no progress', async () => {
     const { ears, connect } = await listening({ frameMsMax: 300 });
     const socket = await connect();
     socket.write(Buffer.concat([Uint8Array.of(0, 0x10, 0, 0), Buffer.alloc(100_000)]));
@@ -192,7 +193,7 @@ describe('TcpNetwork', () => {
     ]);
   });
 
-  it('reads the large frames of many connections one after the other when they share too little room', async () => {
+  it('reads the large frames of many connections one at a time when their shared memory is short', async () => {
     const MIB = 1 << 20;
     const options = { frameMsMax: 60_000, frameRoom: new FrameRoom(4 * MIB) };
     const { ears, connect } = await listening(options);
@@ -204,7 +205,7 @@ describe('TcpNetwork', () => {
     expect(ears.every(({ frames }) => body.equals(frames[0]!))).toBe(true);
   });
 
-  it('says that the peer closed in the middle of a frame, and drops the part', async () => {
+  it('reports that the peer closed in the middle of a frame, and drops the partial frame', async () => {
     const { ears, connect } = await listening();
     const socket = await connect();
     socket.end(frame('cut short').subarray(0, 7));
@@ -213,7 +214,7 @@ describe('TcpNetwork', () => {
     expect(ears[0]!.closings).toEqual(['the peer closed the connection']);
   });
 
-  it('says that the peer reset the connection', async () => {
+  it('reports that the peer reset the connection', async () => {
     const { ears, connect } = await listening();
     const socket = await connect();
     await until(clock, () => ears.length === 1);
@@ -222,7 +223,7 @@ describe('TcpNetwork', () => {
     expect(ears[0]!.closings).toEqual(['the peer reset the connection']);
   });
 
-  it('turns away who comes after connectionsMax', async () => {
+  it('rejects connections beyond connectionsMax', async () => {
     const { ears, connect } = await listening({ connectionsMax: 2 });
     await connect();
     await connect();
@@ -237,7 +238,7 @@ describe('TcpNetwork', () => {
     }
   });
 
-  it('ends a connection whose sender does not stop at false', async () => {
+  it('closes a connection whose sender ignores backpressure', async () => {
     const { ears, connect } = await listening({ frameBytesMax: 1 << 20, highMarkBytes: 1 << 20 });
     const socket = await connect();
     socket.pause();
@@ -251,7 +252,7 @@ describe('TcpNetwork', () => {
     expect(ear.closings).toEqual(['the peer takes too little of what it is sent']);
   });
 
-  it('ends a connection whose frame does not become whole in time, but not one that is silent', async () => {
+  it('closes a connection whose frame does not complete in time, but not an idle one', async () => {
     const { ears, connect } = await listening({ frameMsMax: 50 });
     const [slow, silent] = [await connect(), await connect()];
     await until(clock, () => ears.length === 2);
@@ -265,21 +266,21 @@ describe('TcpNetwork', () => {
     expect([other.frames.length, other.closings]).toEqual([1, []]);
   });
 
-  it('may send longer frames than it takes', async () => {
+  it('can send larger frames than it accepts', async () => {
     const { ears, connect } = await listening({ frameBytesMax: 10, sentFrameBytesMax: 11 });
     await connect();
     await until(clock, () => ears.length === 1);
     expect(ears[0]!.connection.send([new Uint8Array(11)])).toBe(true);
   });
 
-  it('refuses to send a frame that the peer would not take', async () => {
+  it("refuses to send a frame that exceeds the peer's limit", async () => {
     const { ears, connect } = await listening({ frameBytesMax: 10 });
     await connect();
     await until(clock, () => ears.length === 1);
     expect(() => ears[0]!.connection.send([new Uint8Array(11)])).toThrow('not longer');
   });
 
-  it('gives up on a connection that nobody answers', async () => {
+  it('times out a connection attempt that gets no response', async () => {
     const port = await listenAndStop();
     const network = new TcpNetwork({ connectTimeoutMs: 200 });
     const connecting = network.connect({ host: '127.0.0.1', port });
@@ -287,7 +288,7 @@ describe('TcpNetwork', () => {
     await expect(connecting).rejects.toThrow('no answer within 200 ms');
   });
 
-  it('names what is wrong with an address', async () => {
+  it('reports what is wrong with an address', async () => {
     const network = new TcpNetwork();
     await expect(network.connect({ host: 'no..host', port: 1 })).rejects.toMatchObject({
       kind: 'unreachable',

@@ -1,5 +1,6 @@
-// Goal: a broker starts only with files that fit together, and says what is wrong with others; renewed ones come into use
-// whole, and broken ones never. Method: files on disk that are looked at every few milliseconds.
+// Goal: a broker starts only with matching TLS files, and otherwise says what is wrong. Renewed
+// files are used once they are complete, and broken ones never. Method: files on disk that are
+// polled every few milliseconds.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
@@ -17,7 +18,7 @@ function pathsOf(name: string, request = {}): TlsPaths & { readonly pem: string 
   return { certificate: certificateFile, key: keyFile, ca: authority.caFile, pem: certificate };
 }
 
-describe('refused at the start, in one sentence that names the file', () => {
+describe('startup fails with a message that names the file', () => {
   const good = pathsOf('good');
   const file = (name: string, text: string): string => {
     const path = join(authority.directory, name);
@@ -57,7 +58,7 @@ describe('refused at the start, in one sentence that names the file', () => {
   });
 });
 
-it('refuses for brokers among themselves what their authorities have not signed', async () => {
+it('a peer certificate that the trusted CAs did not sign is rejected', async () => {
   const foreign = new TestAuthority('Foreign authority');
   const modules = { ...recordingLogger(), isForPeers: true };
   const paths = pathsOf('peer');
@@ -67,7 +68,7 @@ it('refuses for brokers among themselves what their authorities have not signed'
   foreign[Symbol.dispose]();
 });
 
-it('tells of a certificate that has expired, is not valid yet, or expires soon', async () => {
+it('a certificate that has expired, is not valid yet or expires soon is logged', async () => {
   const told = async (fromNowMs: number): Promise<string[]> => {
     const { logger, events } = recordingLogger();
     const files = await TlsFiles.open(pathsOf('dated', validFor(fromNowMs)), { logger });
@@ -80,7 +81,7 @@ it('tells of a certificate that has expired, is not valid yet, or expires soon',
   expect(await told(0)).toEqual([]);
 });
 
-it('keeps the old files while the new ones are half written, and takes them when they are whole', async () => {
+it('the old files stay in use until the new ones are completely written', async () => {
   const paths = pathsOf('renewed');
   const { logger, events } = recordingLogger();
   const files = await TlsFiles.open(paths, { logger }, LOOK_MS);
@@ -106,7 +107,7 @@ it('keeps the old files while the new ones are half written, and takes them when
   files.close();
 });
 
-it('takes a certificate that came early as soon as it is valid', async () => {
+it('a certificate that was installed early is used as soon as it is valid', async () => {
   const paths = pathsOf('early');
   const { logger, events } = recordingLogger();
   const files = await TlsFiles.open(paths, { logger }, LOOK_MS);

@@ -1,4 +1,4 @@
-/** AddOffsetsToTxn, 0 to 4: adds the group's partition of `__consumer_offsets` to a transaction. */
+/** AddOffsetsToTxn v0-4: adds the group's partition of `__consumer_offsets` to a transaction. */
 import type { Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
 import { addToTransaction, transactionRefusal } from '../transactions.ts';

@@ -1,4 +1,7 @@
-/** AddPartitionsToTxn, 0 to 5: all partitions or none. Only Kafka's brokers ask to verify, so that is refused. */
+/**
+ * AddPartitionsToTxn v0-5: adds either all partitions or none. `verifyOnly` is rejected, because
+ * only Kafka brokers send it.
+ */
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import { byPartition } from '../by-partition.ts';

@@ -1,4 +1,7 @@
-/** AddRaftVoter, 0 to 1: says whether the broker votes on the metadata, and why not (metadata-voters.ts). */
+/**
+ * AddRaftVoter v0-1: changes nothing. Reports that the broker is already a metadata voter, or why
+ * it is not (metadata-voters.ts).
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
 import { adminRefusal } from '../error-codes.ts';

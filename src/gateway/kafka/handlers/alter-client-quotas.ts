@@ -1,4 +1,7 @@
-/** AlterClientQuotas, 0 and 1: each with an outcome of its own. Limits that are not named stay. */
+/**
+ * AlterClientQuotas v0-1: each entry has its own result. Limits that the request does not mention
+ * are unchanged.
+ */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import { checkQuota } from '../../../broker/guard/quotas/check-quota.ts';
 import { changeQuotas } from '../../../broker/operations.ts';

@@ -1,4 +1,7 @@
-/** AlterConfigs, 0 to 2: all configs of a topic or a group at once; what is not named goes back to its default. */
+/**
+ * AlterConfigs v0-2: replaces all configs of a topic or group. Omitted configs revert to their
+ * defaults.
+ */
 import type { TopicConfigDecision } from '../../../broker/local-api.ts';
 import { changeGroupConfigs } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';

@@ -1,6 +1,7 @@
 /**
- * AlterPartitionReassignments, 0 and 1: which brokers have the replicas of a partition; null ends a move, and the replicas
- * go back. Each partition is accepted or refused by itself. Copying goes on after the answer.
+ * AlterPartitionReassignments v0-1: sets the brokers that hold a partition's replicas. Null cancels
+ * a move and restores the previous replicas. Each partition is accepted or rejected individually.
+ * Copying continues after the response.
  */
 import type { BrokerApi } from '../../../broker/api.ts';
 import { listMoves, movePartitions } from '../../../broker/operations.ts';
@@ -14,10 +15,10 @@ import type { Handler } from '../call.ts';
 import { adminRefusal, NO_ERROR, type Refusal } from '../error-codes.ts';
 
 const MOVED: MoveOptions = { reason: 'reassigned by a Kafka client' };
-/** Partitions that are checked together. */
+/** The number of partitions that are validated concurrently. */
 const AT_ONCE = 16;
 
-/** Faults of one partition, which leave the others alone. */
+/** Errors that affect only one partition of the request. */
 const OF_ONE: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNKNOWN_TOPIC_OR_PARTITION',
   'INVALID_REPLICA_ASSIGNMENT',
@@ -69,7 +70,7 @@ function answerOf(
   return error === undefined ? { errorCode: NO_ERROR, errorMessage: null } : adminRefusal(error);
 }
 
-/** Throws what concerns the whole request. */
+/** Throws errors that affect the whole request. */
 async function move(
   moves: readonly WantedMove[],
   broker: LocalBroker,
@@ -83,7 +84,7 @@ async function move(
     ...faultOfNumbers(wanted),
   }));
   if (await isDone(admin, judged)) return judged;
-  // One at least is refused, and with it all that were asked for together.
+  // At least one move is invalid, which failed the whole batch. Validate each move separately.
   for (let at = 0; at < judged.length; at += AT_ONCE) {
     const some = judged.slice(at, at + AT_ONCE);
     judged.splice(at, some.length, ...(await Promise.all(some.map((one) => check(admin, one)))));
@@ -123,7 +124,10 @@ async function refusalOf(
   }
 }
 
-/** Kafka's numbers can be negative; in the broker's own requests they would become others. */
+/**
+ * Rejects negative numbers, which Kafka's protocol allows but the broker's own encoding would turn
+ * into other values.
+ */
 function faultOfNumbers(wanted: WantedMove): { readonly error?: BrokerError } {
   const name = showTopicPartition(wanted);
   if (wanted.partition < 0) {
@@ -138,7 +142,7 @@ function faultOfNumbers(wanted: WantedMove): { readonly error?: BrokerError } {
 
 type Factors = (topic: string, partition: number) => { readonly factor: number } | undefined;
 
-/** How many replicas each partition has, or will have when it has moved. */
+/** The replication factor of each partition, or the target factor if it is being moved. */
 async function factorsOf(
   moves: readonly TopicPartition[],
   broker: LocalBroker,

@@ -1,4 +1,7 @@
-/** AlterShareGroupOffsets, 0, at any broker: where an empty share group goes on. */
+/**
+ * AlterShareGroupOffsets v0: sets the start offsets of an empty share group. Any broker can handle
+ * it.
+ */
 import { byPartition } from '../by-partition.ts';
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR, outcomeOf } from '../error-codes.ts';

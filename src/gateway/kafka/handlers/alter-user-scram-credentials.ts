@@ -1,4 +1,4 @@
-/** AlterUserScramCredentials, 0: each user with an outcome of its own. */
+/** AlterUserScramCredentials v0: each user has its own result. */
 import { changeUsers } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import {
@@ -17,7 +17,10 @@ type Body = RequestBody<'AlterUserScramCredentials'>;
 type Deletion = Body['deletions'][number];
 type Upsertion = Body['upsertions'][number];
 
-/** One change for all: 500 users that each waited for the disks would take longer than clients wait. */
+/**
+ * All users are changed in one metadata write. With a separate write for each of 500 users, the
+ * client would time out.
+ */
 export const alterUserScramCredentials: Handler<'AlterUserScramCredentials'> = async (
   { body: { deletions, upsertions } },
   { broker },

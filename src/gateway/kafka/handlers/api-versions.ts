@@ -1,16 +1,20 @@
 /**
- * ApiVersions, 0 to 4: what this door serves, and who the client is (from 3 on). With the feature
- * `transaction.version` clients choose the protocol of KIP-890; tools read the others.
+ * ApiVersions v0-4: lists the supported APIs, and from v3 records the client's software name.
+ * Clients use the `transaction.version` feature to select the KIP-890 protocol. The other features
+ * are for tools.
  */
 import { APIS, type ApiName } from '../../../protocol/kafka/registry.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
 import { NO_ERROR } from '../error-codes.ts';
 
-/** KIP-511. */
+/** The format of software names and versions (KIP-511). */
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
-/** Older clients fail at a feature whose range begins at 0 (KAFKA-17011), and none of them knows these. */
+/**
+ * Older clients fail on a feature whose range starts at 0 (KAFKA-17011), and they know none of
+ * these features anyway.
+ */
 const FEATURES_FROM = 4;
 /**
  * Tools such as Kafbat UI derive the broker's version from `metadata.version`, and turn features off without it. These are the
@@ -27,7 +31,10 @@ const WITH_GROUPS = featuresOf(2, {
   'transaction.version': 2,
 });
 
-/** Announced only when the whole cluster knows them: a client gives up for good on a key that is announced but refused. */
+/**
+ * These APIs are advertised only when the whole cluster supports them, because a client fails
+ * permanently if an advertised API is rejected.
+ */
 function isOfModernGroups(name: ApiName): boolean {
   return name.startsWith('ConsumerGroup') || name.includes('Share');
 }

@@ -1,6 +1,6 @@
 /**
- * ConsumerGroupDescribe, 0 and 1, at any broker. Of a classic group it says GROUP_ID_NOT_FOUND, and clients then ask
- * DescribeGroups.
+ * ConsumerGroupDescribe v0-1. Any broker can handle it. A classic group gets GROUP_ID_NOT_FOUND,
+ * and clients then fall back to DescribeGroups.
  */
 import type { GroupDescription, GroupMemberDescription } from '../../../group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -16,7 +16,7 @@ const [CLASSIC_MEMBER, CONSUMER_MEMBER] = [0, 1];
 
 export const consumerGroupDescribe: Handler<'ConsumerGroupDescribe'> = async ({ body }, at) => {
   const { includeAuthorizedOperations } = body;
-  // Else a short request could ask for a million copies of a large group.
+  // Without deduplication, a small request could ask for a million copies of a large group.
   const groupIds = [...new Set(body.groupIds)];
   const { groups } = await at.broker.group({ kind: 'describe', groupIds }, PATIENT);
   const drafts = groups.map((group): Draft => {

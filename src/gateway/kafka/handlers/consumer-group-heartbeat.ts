@@ -1,4 +1,7 @@
-/** ConsumerGroupHeartbeat, 0 and 1 (KIP-848). In version 0 the coordinator draws the id of a member that has none. */
+/**
+ * ConsumerGroupHeartbeat v0-1 (KIP-848). In v0, the coordinator generates the id of a member that
+ * has none.
+ */
 import type { ConsumerHeartbeatRequest } from '../../../group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';

@@ -1,4 +1,4 @@
-/** CreateAcls, 1 to 3: each with an outcome of its own. Those that are there already stay. */
+/** CreateAcls v1-3: each ACL has its own result. Existing ACLs are left as they are. */
 import * as operations from '../../../broker/operations.ts';
 import { checkAcl } from '../../../broker/guard/acl/check-acl.ts';
 import type { Acl } from '../../../model/acl.ts';
@@ -21,7 +21,8 @@ export const createAcls: Handler<'CreateAcls'> = async ({ body }, { broker }) =>
     }
   });
   try {
-    // Also without any: a client that may not change them hears nothing else.
+    // Called even if no ACL is valid, so that an unauthorized client only ever gets the
+    // authorization error.
     await broker.ask(operations.createAcls, acls);
     return { results };
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * CreatePartitions, 0 to 3: the count is the new total. If replicas are placed by hand, the request names those of the
- * new partitions.
+ * CreatePartitions v0-3: the count is the new total. A manual assignment lists the replicas of the
+ * new partitions only.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
@@ -15,7 +15,7 @@ export const createPartitions: Handler<'CreatePartitions'> = async ({ body }, { 
       if (isTwice(name))
         throw new BrokerError('INVALID_REQUEST', `${name} appears twice in the request.`);
       const placed = assignments?.map(({ brokerIds }) => brokerIds) ?? [];
-      // kafkajs sends an empty list where it means none.
+      // kafkajs sends an empty list instead of null.
       await broker.addPartitions(name, count, {
         validateOnly,
         ...(placed.length === 0 ? {} : { placed }),

@@ -1,6 +1,7 @@
 /**
- * CreateTopics, 2 to 7: -1 partitions or replicas are the broker's default, in every version (kafkajs sends them in 3).
- * From 5 on the answer describes the topic, from 7 on with its id.
+ * CreateTopics v2-7. A partition count or replication factor of -1 selects the broker's default in
+ * every version, because kafkajs sends -1 in v3. From v5 the response describes the topic, and from
+ * v7 it includes the topic id.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { CreateTopicRequest, PlacedByHand } from '../../../model/topics.ts';
@@ -47,7 +48,7 @@ function requestOf(wanted: Wanted, validateOnly: boolean): CreateTopicRequest {
     ...(assignments.length === 0 ? {} : { placed: placedBy(assignments) }),
     ...(numPartitions === DEFAULT ? {} : { partitionCount: numPartitions }),
     ...(replicationFactor === DEFAULT ? {} : { replicationFactor }),
-    // Null is the default, and so is a config that is left out.
+    // A null value selects the default, just like an omitted config.
     configs: Object.fromEntries(
       configs.flatMap((config) => (config.value === null ? [] : [[config.name, config.value]])),
     ),
@@ -55,7 +56,7 @@ function requestOf(wanted: Wanted, validateOnly: boolean): CreateTopicRequest {
   };
 }
 
-/** Each partition from 0 on once, in whatever order. */
+/** The assignments may be in any order, but must cover each partition from 0 exactly once. */
 function placedBy(assignments: Wanted['assignments']): PlacedByHand[] {
   return assignments
     .toSorted((a, b) => a.partitionIndex - b.partitionIndex)

@@ -1,4 +1,7 @@
-/** DeleteAcls, 1 to 3: whatever passes the filters. An ACL that passes several is in the answer to each. */
+/**
+ * DeleteAcls v1-3: deletes the ACLs that match the filters. An ACL that matches several filters
+ * appears in the result of each.
+ */
 import * as operations from '../../../broker/operations.ts';
 import { aclFilterOf, aclToWire } from '../acls.ts';
 import type { Handler } from '../call.ts';

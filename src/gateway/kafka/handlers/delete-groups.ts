@@ -1,4 +1,4 @@
-/** DeleteGroups, 0 to 2: those without members, at any broker. */
+/** DeleteGroups v0-2: deletes empty groups. Any broker can handle it. */
 import type { Handler } from '../call.ts';
 import { groupErrorCode } from '../error-codes.ts';
 import { PATIENT } from '../group-members.ts';

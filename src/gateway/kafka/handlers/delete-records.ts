@@ -1,6 +1,6 @@
 /**
- * DeleteRecords, 0 to 2: what lies before an offset; -1 stands for all of it. Of partitions that this broker leads, and for
- * kafkajs of any.
+ * DeleteRecords v0-2: deletes the records before an offset, or all records for -1. This broker must
+ * lead the partition, except for kafkajs, whose requests are forwarded.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';

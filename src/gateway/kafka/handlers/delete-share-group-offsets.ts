@@ -1,4 +1,7 @@
-/** DeleteShareGroupOffsets, 0, at any broker: an empty share group forgets how far it has come in some topics. */
+/**
+ * DeleteShareGroupOffsets v0: deletes an empty share group's offsets for some topics. Any broker
+ * can handle it.
+ */
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR, outcomeOf } from '../error-codes.ts';
 import { topicIdsOf } from '../topic-ids.ts';

@@ -1,4 +1,4 @@
-/** DeleteTopics, 1 to 6: names up to 5, names or ids from 6 on. */
+/** DeleteTopics v1-6: by name, and from v6 also by id. */
 import { BrokerError } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { CallContext, Handler } from '../call.ts';

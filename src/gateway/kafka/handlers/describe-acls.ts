@@ -1,4 +1,4 @@
-/** DescribeAcls, 1 to 3: the ACLs that pass a filter, by resource. */
+/** DescribeAcls v1-3: the ACLs that match a filter, grouped by resource. */
 import { listAcls } from '../../../broker/operations.ts';
 import type { Acl } from '../../../model/acl.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';

@@ -1,4 +1,7 @@
-/** DescribeClientQuotas, 0 and 1. `strict`: only quotas that are for nothing else than what the request names. */
+/**
+ * DescribeClientQuotas v0-1. With `strict`, an entity matches only if it has no components other
+ * than those in the filter.
+ */
 import { listQuotas } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { QuotaEntity } from '../../../model/quotas.ts';
@@ -39,7 +42,7 @@ export const describeClientQuotas: Handler<'DescribeClientQuotas'> = async (
 };
 
 function filterOf({ entityType, matchType, match }: Component): Passes {
-  // `kafka-configs --describe` asks for each type. Addresses have no quotas here.
+  // `kafka-configs --describe` queries every entity type. Flotilla has no IP quotas.
   if (entityType === 'ip') return () => false;
   if (!isQuotaType(entityType)) {
     throw new BrokerError('UNSUPPORTED_VERSION', `There are no quotas for "${entityType}".`);

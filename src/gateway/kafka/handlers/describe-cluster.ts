@@ -1,6 +1,7 @@
 /**
- * DescribeCluster, 0 to 2: the brokers, from 2 on also those that are down (fenced). The controllers, which 1 can ask for, are brokers too, but no client reaches them
- * in that role.
+ * DescribeCluster v0-2: lists the brokers, and from v2 optionally the fenced (down) ones too. From
+ * v1 a client can ask for controller endpoints. That is rejected: the controllers are brokers, and
+ * have no separate listener for clients.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import { operationsOn } from '../authorized-operations.ts';

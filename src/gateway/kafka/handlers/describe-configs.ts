@@ -1,6 +1,6 @@
 /**
- * DescribeConfigs, 1 to 4: every config of a topic, a group or this broker, with where its value comes from. From 3 on
- * with types and documentation.
+ * DescribeConfigs v1-4: the configs of a topic, a group or this broker, each with the source of its
+ * value. From v3 the response includes types and documentation.
  */
 import { groupConfigs } from '../../../broker/operations.ts';
 import { isInt32, kindOf, type Setting, type SettingKind } from '../../../config/setting.ts';
@@ -36,7 +36,7 @@ const TYPES: Readonly<Record<SettingKind, number>> = {
 const LIST = TYPES.array;
 const [INT, SHORT, LONG] = [3, 4, 5];
 
-/** Where Kafka has another type than the values that are possible here would need. */
+/** Configs whose type in Kafka differs from the type that their range in Flotilla implies. */
 const TYPES_OF_KAFKA: ReadonlyMap<string, number> = new Map([
   ['index.interval.bytes', INT],
   ['segment.index.bytes', INT],
@@ -59,7 +59,7 @@ async function describe(
 ): Promise<Described> {
   try {
     const entries = await entriesOf(resourceType, resourceName, at);
-    // An empty list asks for all, as null does.
+    // An empty list requests all configs, like null.
     const names = new Set(configurationKeys);
     const wanted = entries.filter(({ name }) => names.size === 0 || names.has(name));
     const configs = wanted.map((entry) => {
@@ -104,7 +104,7 @@ async function entriesOf(
   if (type === TOPIC) return broker.describeTopicConfig(name);
   if (WITHOUT_CONFIGS.includes(type)) return [];
   if (type !== BROKER) throw noSuchConfigs(type);
-  // Without a name: what was set for all brokers at run time, which is nothing.
+  // An empty name requests the cluster-wide dynamic defaults, which Flotilla does not have.
   if (name === '') return [];
   await checkOwnName(name, broker);
   return broker.own.describeConfig();

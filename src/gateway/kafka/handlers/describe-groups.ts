@@ -1,9 +1,11 @@
 /**
- * DescribeGroups, 0 to 6, at any broker: kafkajs asks the same one until its retries are used up, even if the
- * coordinator changes. From 4 on with static members; a group that is not there is Dead, from 6 on also an error.
+ * DescribeGroups v0-6. Any broker can handle it, because kafkajs keeps retrying the same broker
+ * even if the coordinator changes. From v4 the response includes group instance ids. An unknown
+ * group is reported as Dead, and from v6 also with an error.
  *
- * Clients with version 6 know the other types of groups, and ask for them with other requests. Older ones get such a group
- * in classic words: Kafka calls it Dead, though it works.
+ * Clients that use v6 know the other group types and describe them with other requests. Older
+ * clients see such a group as a classic group, whereas Kafka reports it as Dead even though it is
+ * running.
  */
 import type { GroupDescription, GroupState } from '../../../group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';
@@ -54,7 +56,7 @@ function draftOf(group: GroupDescription, version: number): Draft {
       ? unknown
       : { errorCode: isUnknown ? groupErrorCode(undefined) : groupErrorCode(error) }),
     groupId,
-    // A group that could not be asked about has no state.
+    // A group that could not be described has no state.
     groupState: error === undefined || isUnknown ? (CLASSIC_STATES[state] ?? state) : '',
     protocolType,
     protocolData: protocolName,

@@ -1,4 +1,7 @@
-/** DescribeLogDirs, 1 to 5: the one directory of this broker, and how much of it each replica takes; from 4 on with the room on its disk. */
+/**
+ * DescribeLogDirs v1-5: this broker's single log directory and the size of each replica. From v4
+ * the response includes the total and usable disk space.
+ */
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { byTopic } from '../by-partition.ts';

@@ -1,4 +1,7 @@
-/** DescribeProducers, 0: the idempotent producers that the leader of a partition remembers, with their open transactions. */
+/**
+ * DescribeProducers v0: the idempotent producers that the partition leader tracks, with their open
+ * transactions.
+ */
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../call.ts';

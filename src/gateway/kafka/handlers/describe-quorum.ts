@@ -1,6 +1,6 @@
 /**
- * DescribeQuorum, 0 to 2: the metadata partition, as its leader sees the others. Those that do not vote are observers. -1
- * stands for what nobody knows.
+ * DescribeQuorum v0-2: the replicas of the metadata partition, as its leader sees them. Non-voters
+ * are reported as observers. Unknown values are -1.
  */
 import type {
   FollowerProgress,
@@ -122,7 +122,7 @@ function ofFollower(
   const own = replica.isReachable ? replica.logEnd[0] : UNKNOWN;
   const ago = (ms: number | undefined) => (ms === undefined ? UNKNOWN : Math.round(nowMs - ms));
   return {
-    // What the leader knows also holds for one that is down.
+    // Prefer the leader's view, which is available even if the follower is down.
     logEndOffset: match === undefined || lastContactMs === undefined ? own : match[0],
     lastFetchTimestamp: ago(lastContactMs),
     lastCaughtUpTimestamp: ago(lastCaughtUpMs),

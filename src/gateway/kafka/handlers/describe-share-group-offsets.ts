@@ -1,6 +1,7 @@
 /**
- * DescribeShareGroupOffsets, 0 and 1, at any broker: the first record of each partition that is not finished, and from 1 on
- * the lag. As in Kafka, a group that is not there has no offsets and no error.
+ * DescribeShareGroupOffsets v0-1: the offset of the first unfinished record in each partition, and
+ * from v1 the lag. Any broker can handle it. As in Kafka, an unknown group has no offsets and no
+ * error.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import { BrokerError } from '../../../model/errors.ts';

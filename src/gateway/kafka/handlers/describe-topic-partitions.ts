@@ -1,4 +1,6 @@
-/** DescribeTopicPartitions, 0: what Metadata says of topics, by name and page by page. */
+/**
+ * DescribeTopicPartitions v0: the same topic information as Metadata, sorted by name and paginated.
+ */
 import type { TopicDescription } from '../../../broker/api.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
@@ -15,7 +17,10 @@ type Cursor = NonNullable<RequestBody<'DescribeTopicPartitions'>['cursor']>;
 /** Kafka's max.request.partition.size.limit. */
 const PARTITIONS_MAX = 2000;
 
-/** No replica out of sync may lead (KIP-966). Empty, not null, though the schema allows it: a Java client fails on null. */
+/**
+ * An out-of-sync replica is never eligible to lead (KIP-966). The lists are empty because the Java
+ * client fails on null, although the schema allows it.
+ */
 const NO_ELIGIBLE = { eligibleLeaderReplicas: [], lastKnownElr: [] };
 
 export const describeTopicPartitions: Handler<'DescribeTopicPartitions'> = async (

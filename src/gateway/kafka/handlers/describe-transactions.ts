@@ -1,4 +1,4 @@
-/** DescribeTransactions, 0: the state of transactional ids that this broker coordinates. */
+/** DescribeTransactions v0: the state of transactional ids that this broker coordinates. */
 import type { ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import { byTopic } from '../by-partition.ts';
 import type { CallContext, Handler } from '../call.ts';

@@ -1,4 +1,4 @@
-/** DescribeUserScramCredentials, 0: for which mechanisms users have a password. */
+/** DescribeUserScramCredentials v0: lists the mechanisms for which each user has a password. */
 import { listUsers } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../../model/users.ts';

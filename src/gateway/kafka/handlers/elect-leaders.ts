@@ -1,6 +1,7 @@
 /**
- * ElectLeaders, 0 to 2: gives partitions back to their preferred replica, which is a transfer of leadership in Raft. An
- * unclean election (type 1) there never is: a partition without a leader gets one as soon as a majority is there.
+ * ElectLeaders v0-2: moves leadership to the preferred replica with a Raft leadership transfer.
+ * Unclean elections (type 1) are never performed: a leaderless partition elects a leader as soon as
+ * a majority is available.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
@@ -13,7 +14,7 @@ import type { Handler } from '../call.ts';
 import { adminRefusal, errorNamed, NO_ERROR } from '../error-codes.ts';
 
 const [PREFERRED, UNCLEAN] = [0, 1];
-/** Transfers that are under way together. */
+/** The number of concurrent transfers. */
 const AT_ONCE = 16;
 
 interface Elected extends TopicPartition {
@@ -37,7 +38,7 @@ export const electLeaders: Handler<'ElectLeaders'> = async ({ body }, { broker, 
     const some = wanted.slice(at, at + AT_ONCE);
     results.push(...(await Promise.all(some.map((tp) => elect(tp, electionType, broker)))));
   }
-  // A request for all partitions gets only those for which there was something to do.
+  // The response to a request for all partitions omits those that needed no election.
   const told =
     topicPartitions === null
       ? results.filter(({ errorCode }) => errorCode !== ERRORS.ELECTION_NOT_NEEDED.code)

@@ -1,4 +1,7 @@
-/** EndTxn, 0 to 5: commits or aborts. From 5 on the answer has the epoch of the next transaction (KIP-890). */
+/**
+ * EndTxn v0-5: commits or aborts a transaction. From v5 the response has the epoch for the next
+ * transaction (KIP-890).
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import { CLOSE } from '../../close-codes.ts';
 import { Disconnect, type Handler } from '../call.ts';
@@ -27,7 +30,7 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
   }
 };
 
-/** A client that still uses this connection opens another one, and sends the request again. */
+/** If the client is still using this connection, it reconnects and retries the request. */
 function late(): Disconnect {
   return new Disconnect(
     'an EndTxn arrived after its producer had continued on another connection',

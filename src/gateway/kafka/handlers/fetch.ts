@@ -1,9 +1,11 @@
 /**
- * Fetch, 4 to 18: committed records of partitions that this broker leads, and for kafkajs of all others too; waits until
- * there are `minBytes` over all of them or one cannot be read. The first batch comes whatever its size.
+ * Fetch v4-18: reads committed records from partitions that this broker leads, and for kafkajs from
+ * all other partitions too. It waits until `minBytes` are available in total or a partition has an
+ * error. The first batch is returned regardless of its size.
  *
- * From 7 on a client may have a session (fetch-session.ts): then its requests name only what has changed, and so do the
- * answers. From 12 on a reader hears where its log and ours part, and who leads; from 13 on topics have ids for names.
+ * From v7 a client may use a fetch session (fetch-session.ts), in which requests and responses
+ * contain only changes. From v12 the response reports the diverging epoch and the current leader.
+ * From v13 topics are identified by id.
  */
 import type { ReadLimits, ReadOutcome } from '../../../broker/local-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -25,11 +27,13 @@ type Request = KafkaRequest<'Fetch'>;
 type TopicDraft = ResponseDraft<'Fetch'>['responses'][number];
 type PartitionDraft = TopicDraft['partitions'][number];
 
-/** Session epochs: 0 asks for a session, -1 is without one; whatever is above goes on with one. */
+/**
+ * Session epoch 0 requests a new session, -1 means no session, and a positive epoch continues one.
+ */
 const FIRST_EPOCH = 0;
 const READ_COMMITTED = 1;
 
-/** A client of an older version cannot be told who leads. */
+/** Older versions have no field for the current leader. */
 const HINTS_FROM = 12;
 const SESSIONS_FROM = 7;
 const IDS_FROM = 13;
@@ -51,7 +55,7 @@ export const fetch: Handler<'Fetch'> = async (request, at) => {
   return { sessionId, responses, nodeEndpoints: hints.endpoints };
 };
 
-/** Undefined for a request that names all its partitions and wants to do so again. */
+/** Returns undefined for a full fetch without a session. */
 function sessionOf(request: Request, at: CallContext): FetchSession | undefined {
   const { body, version } = request;
   const { sessionId, sessionEpoch, topics } = body;
@@ -108,7 +112,7 @@ function limitsOf(body: Body, at: CallContext): ReadLimits {
   };
 }
 
-/** Reads all partitions and answers in the order of the request. */
+/** Reads all partitions and returns them in request order. */
 async function readAll(request: Request, at: CallContext): Promise<readonly ToldTopic[]> {
   const { version, body } = request;
   const topics = body.topics.map((topic) => ({
@@ -131,7 +135,7 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Told
   const outcomes = await reader.read({
     ...limits,
     partitions,
-    // An id that is not known is an answer as well.
+    // An unknown topic id is reported at once, so do not wait for records.
     waitMsMax: topics.some(({ name }) => name === undefined) ? 0 : limits.waitMsMax,
     first: client.fetches % Math.max(partitions.length, 1),
   });
@@ -174,7 +178,7 @@ async function draftOf(
   outcome: ReadOutcome,
   { topic, partition, hints, body }: Asked,
 ): Promise<PartitionDraft> {
-  // The broker has left the aborted batches out.
+  // The list is always empty, because the broker has already filtered out aborted batches.
   const abortedTransactions = body.isolationLevel === READ_COMMITTED ? [] : null;
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NO_BYTES };
   if (outcome instanceof BrokerError) {
@@ -199,7 +203,10 @@ async function draftOf(
   };
 }
 
-/** Where the log begins and ends, for a reader whose offset lies outside. Kafka leaves these fields at -1. */
+/**
+ * The log's start and end offsets, for a fetch that is out of range. Kafka leaves these fields at
+ * -1.
+ */
 function boundsOf({ logRange }: BrokerError): Partial<PartitionDraft> {
   if (logRange === undefined) return {};
   const { startOffset, endOffset } = logRange;

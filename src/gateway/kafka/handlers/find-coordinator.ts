@@ -1,6 +1,7 @@
 /**
- * FindCoordinator, 0 to 6: the broker that coordinates a group or a transactional id; several at once from 4 on. The state
- * of a share partition (key type 2, from 6 on) is with the coordinator of its group.
+ * FindCoordinator v0-6: finds the coordinator of a group or transactional id, and from v4 of
+ * several at once. The state of a share partition (key type 2, from v6) is kept by its group's
+ * coordinator.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaNode } from '../brokers.ts';
@@ -11,7 +12,7 @@ import { asFinal } from '../transactions.ts';
 const GROUP = 0;
 const TRANSACTION = 1;
 const SHARE = 2;
-/** What follows the group id: a topic id and a partition. */
+/** In a share key, the group id is followed by a topic id and a partition. */
 const SHARE_KEY_END = /:[\w-]{22}:\d{1,10}$/;
 
 export const findCoordinator: Handler<'FindCoordinator'> = async ({ version, body }, at) => {
@@ -61,7 +62,7 @@ async function find(
   }
 }
 
-/** In Kafka only brokers ask this, so it needs their right. */
+/** In Kafka only brokers send share keys, so they require the CLUSTER_ACTION permission. */
 function groupIn(key: string, { access }: CallContext): string {
   access.check('cluster-action', { kind: 'cluster' });
   const end = key.search(SHARE_KEY_END);

@@ -1,4 +1,4 @@
-/** Heartbeat, 0 to 4: REBALANCE_IN_PROGRESS is how a member hears that it has to join again. */
+/** Heartbeat v0-4. REBALANCE_IN_PROGRESS tells a member to rejoin. */
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { identityOf } from '../group-members.ts';

@@ -1,4 +1,7 @@
-/** IncrementalAlterConfigs, 0 and 1: some configs of a topic or a group, or the throttles of this broker; the others stay as they are. */
+/**
+ * IncrementalAlterConfigs v0-1: changes individual configs of a topic or group, or this broker's
+ * replication throttles.
+ */
 import type { TopicConfigDecision } from '../../../broker/local-api.ts';
 import { changeGroupConfigs } from '../../../broker/operations.ts';
 import { isGroupConfig } from '../../../metadata/group-configs.ts';

@@ -1,6 +1,7 @@
 /**
- * InitProducerId, 0 to 5. Without a transactional id any broker answers, each time with a new id, as Kafka does; which id the
- * producer says that it has (3+) is not looked at then. With one, its coordinator answers.
+ * InitProducerId v0-5. Without a transactional id, any broker handles it and, like Kafka, always
+ * returns a new producer id, ignoring the current one in the request (v3+). With a transactional
+ * id, the transaction coordinator handles it.
  */
 import type { ProducerIdentity } from '../../../model/transactions.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
@@ -28,10 +29,11 @@ function identityFor(
   at: CallContext,
 ): Promise<ProducerIdentity> {
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = body;
-  // A moment without a controller is waited out, because no error suits all clients: sarama gives up at
-  // COORDINATOR_LOAD_IN_PROGRESS, and Java's producer fails inside at COORDINATOR_NOT_AVAILABLE.
+  // Retry while there is no controller, because no error code works for all clients: sarama gives
+  // up on COORDINATOR_LOAD_IN_PROGRESS, and the Java producer fails internally on
+  // COORDINATOR_NOT_AVAILABLE.
   if (transactionalId === null) return at.retried.ask(() => at.broker.initProducerId());
-  // Some clients say 0 where they mean none, so no transactional id gets that producer id.
+  // Some clients send 0 for "no producer id", so a transactional id is never given producer id 0.
   const named =
     producerId > 0 && producerEpoch >= 0 ? { current: { producerId, producerEpoch } } : {};
   return atCoordinator(at, (coordinator) =>

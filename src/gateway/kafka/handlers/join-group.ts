@@ -1,6 +1,6 @@
 /**
- * JoinGroup, 0 to 9. From 4 on a new dynamic member is first given its id (KIP-394), from 5 on there are static members,
- * from 9 on a leader can be told not to assign.
+ * JoinGroup v0-9. From v4 a new dynamic member is first assigned its id (KIP-394). v5 adds static
+ * members, and from v9 the leader can be told to skip the assignment.
  */
 import { ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
@@ -9,7 +9,7 @@ import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-members.ts';
 
 export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body }, at) => {
-  // Up to version 6 there is no null here.
+  // The field is not nullable before v7.
   const noProtocol = version >= 7 ? null : '';
   const nothing = { leader: '', protocolName: noProtocol, memberId: body.memberId, members: [] };
   try {
@@ -43,7 +43,7 @@ export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body 
   }
 };
 
-/** Version 0 has one time for both. */
+/** v0 has no rebalance timeout, and uses the session timeout instead. */
 function rebalanceTimeoutOf(body: RequestBody<'JoinGroup'>): number {
   return body.rebalanceTimeoutMs < 0 ? body.sessionTimeoutMs : body.rebalanceTimeoutMs;
 }

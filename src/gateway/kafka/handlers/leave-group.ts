@@ -1,4 +1,7 @@
-/** LeaveGroup, 0 to 5: one member up to 2, and its error at the top; a list of them from 3 on, each with its own. */
+/**
+ * LeaveGroup v0-5. Up to v2 it has one member and a top-level error. From v3 it has a list of
+ * members, each with its own error.
+ */
 import type { Handler } from '../call.ts';
 import { groupErrorCode, groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-members.ts';

@@ -1,6 +1,6 @@
 /**
- * ListConfigResources, 0 and 1: what has configs. Here these are topics, brokers and the groups that set one; of the
- * other types that Kafka has there is none.
+ * ListConfigResources v0-1: lists topics, brokers, and the groups that override a config. Flotilla
+ * has no resources of Kafka's other types.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import { listConfiguredGroups } from '../../../broker/operations.ts';

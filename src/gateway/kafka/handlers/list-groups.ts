@@ -1,4 +1,7 @@
-/** ListGroups, 0 to 5: the groups that this broker coordinates; by state from 4 on, by type from 5 on. */
+/**
+ * ListGroups v0-5: the groups that this broker coordinates. v4 adds a state filter and v5 a type
+ * filter.
+ */
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 

@@ -1,7 +1,8 @@
 /**
- * ListOffsets, 1 to 11: the offset at a time of a partition that this broker leads, and for kafkajs of any. Kafka's special
- * times are -1 the end, -2 the start, -3 the record with the greatest timestamp, -4 the start of what is not tiered away
- * (the same here). -5 and -6 ask for the end of what tiered storage has, and for what is about to go there: there is none.
+ * ListOffsets v1-11: finds the offset for a timestamp in a partition that this broker leads, or in
+ * any partition for kafkajs. Kafka's special timestamps are -1 (latest), -2 (earliest), -3 (max
+ * timestamp) and -4 (earliest local, which here equals -2). -5 (latest tiered) and -6 (earliest
+ * pending upload) return no offset, because there is no tiered storage.
  */
 import type { OwnListOffsetsRequest } from '../../../broker/local-api.ts';
 import { BrokerError } from '../../../model/errors.ts';

@@ -1,4 +1,7 @@
-/** ListPartitionReassignments, 0: the partitions whose replicas are on their way to other brokers. Null topics ask for all. */
+/**
+ * ListPartitionReassignments v0: the partitions whose replicas are being moved. A null topic list
+ * requests all of them.
+ */
 import { listMoves } from '../../../broker/operations.ts';
 import type { MovingPartition } from '../../../broker/operations/list-moves.ts';
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';

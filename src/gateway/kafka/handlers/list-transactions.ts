@@ -1,9 +1,12 @@
-/** ListTransactions, 0 to 1: the transactional ids that this broker coordinates. Clients ask every broker. */
+/**
+ * ListTransactions v0-1: the transactional ids that this broker coordinates. Clients ask every
+ * broker.
+ */
 import { TRANSACTION_PHASES } from '../../../transaction/requests.ts';
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 
-/** Kafka knows two more, in which no id is ever seen. */
+/** Kafka defines two more states. They are valid filters, but never match. */
 const KNOWN: ReadonlySet<string> = new Set([...TRANSACTION_PHASES, 'Dead', 'PrepareEpochFence']);
 
 export const listTransactions: Handler<'ListTransactions'> = async ({ body }, { broker }) => {

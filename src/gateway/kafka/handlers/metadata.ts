@@ -1,6 +1,7 @@
 /**
- * Metadata, 0 to 13: brokers, and who leads what as this broker has heard. Asking for a topic makes it, if
- * auto.create.topics.enable is set and the client does not forbid it (4+); the answer then waits for its leaders.
+ * Metadata v0-13: the brokers, and the partition leaders as far as this broker knows. A requested
+ * topic that does not exist is created if auto.create.topics.enable is set and the client allows it
+ * (v4+). The response then waits for the topic's leaders.
  */
 import type { TopicDescription } from '../../../broker/api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
@@ -63,7 +64,7 @@ async function askedTopics(
   asked: NonNullable<RequestBody<'Metadata'>['topics']>,
   { version, at, naming, mayCreate }: Asking,
 ): Promise<TopicDraft[]> {
-  // Java sends an empty name beside an id.
+  // The Java client sends an empty name together with an id.
   const isById = asked.map(
     ({ name, topicId }) => name === null || (name === '' && topicId !== NO_ID),
   );
@@ -135,7 +136,7 @@ function topicOf(topic: TopicDescription, { nodes, leader, hasErrors }: LeaderNa
   };
 }
 
-/** There is no null before version 12, from which on clients ask by id. */
+/** The name is not nullable before v12, the first version in which clients look up topics by id. */
 function unknownId(topicId: Uuid, version: number): TopicDraft {
   return {
     errorCode: ERRORS.UNKNOWN_TOPIC_ID.code,

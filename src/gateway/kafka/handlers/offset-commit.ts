@@ -1,9 +1,10 @@
 /**
- * OffsetCommit, 2 to 10. How long the offsets are to be kept (2 to 4) is for the broker to say, as in Kafka since 2.1; from
- * 10 on topics have ids for names.
+ * OffsetCommit v2-10. The retention time in v2-4 is ignored in favor of the broker's setting, as in
+ * Kafka since 2.1. From v10 topics are identified by id.
  *
- * kafkajs's `resetOffsets` commits -2 and means "the earliest". It is where the log starts that is committed then: of a
- * negative offset readers only learn that there is none, and then each does as it likes.
+ * kafkajs's `resetOffsets` commits -2 to mean "earliest". The log start offset is committed
+ * instead, because consumers treat a negative offset as no offset and then apply their own reset
+ * policy.
  */
 import type { LocalBroker } from '../../../broker/local-api.ts';
 import type { OffsetToCommit, PartitionOutcome } from '../../../group/requests.ts';
@@ -13,14 +14,15 @@ import type { Handler } from '../call.ts';
 import { groupErrorCode, groupRefusal } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-members.ts';
 
-/** Kafka's. */
+/** Kafka's special value for the earliest offset. */
 const EARLIEST = -2;
-/** From this version on, a client knows that its generation may be the epoch of a member. */
+/** From this version, a client knows that the generation field may hold a member epoch. */
 const EPOCHS_FROM = 9;
 
 export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, at) => {
   const { broker, workarounds } = at;
-  // Looked up once: an id that becomes known meanwhile must not be taken for one whose offsets were committed.
+  // Resolve the ids only once. An id that becomes known during the commit must not be reported as
+  // committed.
   const names = body.topics.map((topic) =>
     version >= 10 ? broker.own.topicName(topic.topicId) : topic.name,
   );
@@ -55,7 +57,7 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, a
   }
 };
 
-/** A partition that is gone must not keep the others from being committed. */
+/** A deleted partition must not prevent the other offsets from being committed. */
 async function withEarliest(
   one: OffsetToCommit,
   broker: LocalBroker,

@@ -1,4 +1,7 @@
-/** OffsetDelete, 0, at any broker: forgets what a group has committed for partitions that none of its members reads. */
+/**
+ * OffsetDelete v0: deletes a group's committed offsets for partitions that none of its members
+ * consumes. Any broker can handle it.
+ */
 import type { PartitionOutcome } from '../../../group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import { byPartition } from '../by-partition.ts';

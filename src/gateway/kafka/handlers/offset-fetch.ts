@@ -1,7 +1,8 @@
 /**
- * OffsetFetch, 1 to 10, at any broker, since kafkajs's admin asks only once: one group up to 7, a list of groups from 8
- * on. Null topics ask for all that the group has (2+). With requireStable (7+), a partition for which a transaction has sent
- * an offset gets an error, and the client asks again. Of version 1 each partition has the error that concerns the group.
+ * OffsetFetch v1-10. Any broker can handle it, because the kafkajs admin client does not retry. Up
+ * to v7 it has one group, and from v8 a list of groups. A null topic list requests all of the
+ * group's offsets (v2+). With requireStable (v7+), a partition with a pending transactional offset
+ * gets an error, and the client retries. In v1, a group-level error is reported on each partition.
  */
 import { refusalOf } from '../../../broker/guard/access.ts';
 import type { CommittedOffset } from '../../../group/requests.ts';
@@ -19,7 +20,7 @@ type GroupAsked = RequestBody<'OffsetFetch'>['groups'][number] & {
 type GroupDraft = NonNullable<ResponseDraft<'OffsetFetch'>['groups']>[number];
 type TopicDraft = GroupDraft['topics'][number];
 
-/** Kafka's answer if nothing is committed. */
+/** Kafka's response for a partition without a committed offset. */
 const NOTHING = { committedOffset: -1, metadata: '' };
 
 export const offsetFetch: Handler<'OffsetFetch'> = async ({ version, body }, at) => {
@@ -46,7 +47,8 @@ async function fetchGroup(
 ): Promise<GroupDraft> {
   const { groupId, topics } = asked;
   try {
-    // Looked up before: an id that becomes known meanwhile must not be taken for one that was asked for.
+    // Resolve the ids first. An id that becomes known during the request must not be treated as if
+    // its offsets had been fetched.
     const names = topics && (await namesOf(topics, version, context.broker));
     return await fetchNamed(asked, names, version, context);
   } catch (error) {
@@ -56,7 +58,10 @@ async function fetchGroup(
   }
 }
 
-/** Java's consumer ends when there is no such topic. But it may be so new that this broker has not heard of it yet. */
+/**
+ * An unknown topic is fatal to the Java consumer. The topic may just be too new for this broker, so
+ * catch up on metadata before reporting it.
+ */
 async function namesOf(
   topics: NonNullable<GroupAsked['topics']>,
   version: number,
@@ -123,8 +128,8 @@ function allTopics(offsets: readonly CommittedOffset[], requireStable: boolean):
 }
 
 /**
- * Leaves out topics that are deleted, because they have no id any more. A topic that this broker has not heard of yet
- * must not be left out: without its offset, a consumer would start somewhere else.
+ * Omits deleted topics, because they no longer have an id. A topic that this broker does not know
+ * yet must not be omitted: without its offset, a consumer would start at the wrong position.
  */
 async function withIds(
   topics: readonly TopicDraft[],
@@ -147,7 +152,7 @@ async function withIds(
   });
 }
 
-/** This error makes all clients ask again, and none of them fails. */
+/** All clients retry on this error. */
 function refuseForNow(error: unknown): never {
   if (!(error instanceof BrokerError)) throw error;
   throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS');

@@ -1,4 +1,7 @@
-/** OffsetForLeaderEpoch, 2 to 4: where an epoch ends, so that a reader sees whether what it has was cut off. */
+/**
+ * OffsetForLeaderEpoch v2-4: the end offset of a leader epoch, which lets a consumer detect log
+ * truncation.
+ */
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../call.ts';

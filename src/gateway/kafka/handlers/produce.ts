@@ -1,8 +1,8 @@
 /**
- * Produce, 3 to 13: record batches, each with an outcome of its own. From 8 on with a sentence; from 10 on only for
- * partitions that this broker leads, with the new leader otherwise; from 12 on a write adds its partition to its
- * transaction; from 13 on topics have ids for names. acks=0 has no answer; when
- * something is wrong there the connection ends, so that the client looks for the leaders again.
+ * Produce v3-13: each partition has its own result, from v8 with an error message. From v10 this
+ * broker must lead the partition, and otherwise responds with the current leader. From v12 a write
+ * adds its partition to the transaction. From v13 topics are identified by id. acks=0 has no
+ * response, so an error closes the connection, which makes the client refresh its metadata.
  */
 import { copyIfSmallView } from '../../../base/copy-if-small-view.ts';
 import type { Acks } from '../../../broker/api.ts';
@@ -18,11 +18,11 @@ import { LeaderHints } from '../leader-hints.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { inOlderWords } from '../transactions.ts';
 
-/** A client of an older version cannot be told who leads, so its batches are passed on. */
+/** Older versions have no field for the current leader, so their batches are forwarded. */
 const HINTS_FROM = 10;
 const ABORTABLE_FROM = 11;
 const ADDS_FROM = 12;
-/** Topics have ids for names. */
+/** Topics are identified by id. */
 const IDS_FROM = 13;
 
 type TopicData = RequestBody<'Produce'>['topicData'][number];
@@ -88,7 +88,7 @@ async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutc
 }
 
 interface Write {
-  /** Undefined if its id is not known. */
+  /** Undefined if the topic id is unknown. */
   readonly topic: string | undefined;
   readonly partition: number;
   readonly records: Uint8Array;
@@ -107,7 +107,8 @@ async function write(
       acks,
       timeoutMs,
       records: copyIfSmallView(records),
-      // Some clients name their id also outside a transaction, where it needs no permission.
+      // Some clients also send their transactional id outside a transaction, where it requires no
+      // permission.
       transaction: transaction && isInTransaction(records) ? transaction : undefined,
     };
     const receipt = await (version < HINTS_FROM
@@ -133,7 +134,10 @@ async function write(
   }
 }
 
-/** Java's producer fails these for this reason, and the others of the batch because of them. */
+/**
+ * The Java producer fails the listed records with this message, and the rest of the batch because
+ * of them.
+ */
 function recordErrorsOf(error: unknown): PartitionOutcome['recordErrors'] {
   const { faultyRecords = [] } = error as BrokerError;
   return faultyRecords.map((batchIndex) => ({

@@ -1,4 +1,7 @@
-/** RemoveRaftVoter, 0: a broker votes until it leaves the cluster; the answer says how (metadata-voters.ts). */
+/**
+ * RemoveRaftVoter v0: changes nothing. A broker remains a voter until it leaves the cluster, and
+ * the response explains how to remove it (metadata-voters.ts).
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../call.ts';
 import { adminRefusal } from '../error-codes.ts';

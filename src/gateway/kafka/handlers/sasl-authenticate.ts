@@ -1,4 +1,4 @@
-/** SaslAuthenticate, 0 to 2: one message of the mechanism, and its answer. */
+/** SaslAuthenticate v0-2: one round trip of the SASL exchange. */
 import type { Handler } from '../call.ts';
 
 export const saslAuthenticate: Handler<'SaslAuthenticate'> = ({ body }, { login }) =>

@@ -1,4 +1,6 @@
-/** SaslHandshake, 0 and 1: the client names a mechanism, and learns which there are. */
+/**
+ * SaslHandshake v0-1: the client selects a mechanism, and the response lists the supported ones.
+ */
 import type { Handler } from '../call.ts';
 
 export const saslHandshake: Handler<'SaslHandshake'> = async ({ version, body }, { login }) =>

@@ -1,4 +1,7 @@
-/** ShareAcknowledge, 1 and 2: answered when the acknowledgements are stored. Epoch -1 also ends the session. */
+/**
+ * ShareAcknowledge v1-2: responds when the acknowledgements are stored. Epoch -1 also closes the
+ * session.
+ */
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';

@@ -1,7 +1,8 @@
 /**
- * ShareFetch, 1 and 2, for partitions that this broker leads: acknowledges, changes the partitions of the session, and then
- * acquires records. A request with acknowledgements does not wait for records, so that the client soon learns that they are
- * stored. The answer has the partitions that the request names, and those with records or an error.
+ * ShareFetch v1-2, for partitions that this broker leads. It applies the acknowledgements, updates
+ * the session's partitions, and then acquires records. A request with acknowledgements does not
+ * wait for records, so that the client quickly learns that they are stored. The response contains
+ * the requested partitions, and any others that have records or an error.
  */
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/registry.ts';
@@ -34,7 +35,7 @@ const BATCH_OPTIMISED = 0;
 const RECORD_LIMIT = 1;
 const NO_BYTES = new Uint8Array(0);
 
-/** Java's consumer throws at any other error of a partition. */
+/** The Java consumer throws on any other partition error. */
 const KNOWN_TO_CLIENTS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   ...(['NOT_LEADER_OR_FOLLOWER', 'LEADER_NOT_AVAILABLE', 'KAFKA_STORAGE_ERROR'] as const),
   ...(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID', 'TOPIC_AUTHORIZATION_FAILED'] as const),
@@ -125,7 +126,7 @@ async function acquire(
   if (partitions.length === 0) return { lockMs: 0, found: unknown };
   const room = at.openRoom();
   const bytesMax = room.take(maxBytes);
-  // While it waits it needs no memory.
+  // A waiting fetch needs no memory.
   room.keep(0);
   try {
     const fetched = await own.share(
@@ -151,14 +152,15 @@ async function acquire(
     return { lockMs: fetched.lockMs, found: [...unknown, ...found] };
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error;
-    // The acknowledgements are stored and the epoch is counted: an error of the whole request would deny both.
+    // Report the error per partition. A top-level error would imply that the acknowledgements were
+    // not stored and the session epoch did not advance.
     return { lockMs: 0, found: partitions.map((one) => ({ ...one, outcome: error })) };
   }
 }
 
 interface Outcomes {
   readonly outcome: Found['outcome'] | undefined;
-  /** Why the acknowledgements do not count. */
+  /** Why the acknowledgements were rejected. */
   readonly refused: BrokerError | undefined;
 }
 
@@ -185,14 +187,15 @@ async function draftOf(
   if (KNOWN_TO_CLIENTS.has(outcome.errorName) || isFinal(outcome)) {
     return { ...draft, ...(await told(outcome, one, context)) };
   }
-  // Such as a coordinator that changes. Without a hint the client waits for new metadata, and asks again.
+  // For example, the coordinator is changing. Without a leader hint, the client waits for new
+  // metadata and retries.
   return {
     ...draft,
     ...partitionRefusal(new BrokerError('NOT_LEADER_OR_FOLLOWER', outcome.message)),
   };
 }
 
-/** Asking again would not help. */
+/** True if a retry would not help. */
 function isFinal({ errorName }: BrokerError): boolean {
   return errorName === 'INVALID_REQUEST' || errorName === 'GROUP_AUTHORIZATION_FAILED';
 }

@@ -1,4 +1,4 @@
-/** ShareGroupDescribe, 1, at any broker. */
+/** ShareGroupDescribe v1. Any broker can handle it. */
 import type { Handler } from '../call.ts';
 import {
   assignmentOf,
@@ -9,7 +9,7 @@ import {
 } from '../described-groups.ts';
 import { NO_ERROR } from '../error-codes.ts';
 
-/** Kafka's name for the only one. */
+/** Kafka's name for its only share group assignor. */
 const ASSIGNOR = 'simple';
 
 export const shareGroupDescribe: Handler<'ShareGroupDescribe'> = async (

@@ -1,4 +1,4 @@
-/** ShareGroupHeartbeat, 1 (KIP-932). */
+/** ShareGroupHeartbeat v1 (KIP-932). */
 import type { Handler } from '../call.ts';
 import { heartbeatRefusal, NO_ERROR } from '../error-codes.ts';
 

@@ -1,4 +1,7 @@
-/** SyncGroup, 0 to 5: the leader hands out what it has assigned. From 5 on both sides say which protocol they mean. */
+/**
+ * SyncGroup v0-5: distributes the group leader's assignment. From v5 both request and response name
+ * the protocol.
+ */
 import type { Handler } from '../call.ts';
 import { groupRefusal, NO_ERROR } from '../error-codes.ts';
 import { identityOf } from '../group-members.ts';

@@ -1,4 +1,7 @@
-/** TxnOffsetCommit, 0 to 5: offsets that count when their transaction commits. From 5 on it adds the group itself. */
+/**
+ * TxnOffsetCommit v0-5: commits offsets that take effect when the transaction commits. From v5 it
+ * also adds the group to the transaction.
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import { byPartition } from '../by-partition.ts';
 import type { Handler } from '../call.ts';
@@ -6,7 +9,7 @@ import { groupErrorCode } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-members.ts';
 import { atCoordinator, transactionRefusal } from '../transactions.ts';
 
-/** Older clients fail at COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
+/** Older clients fail on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
 const LOADING_FROM = 2;
 const ABORTABLE_FROM = 4;
 const ADDS_FROM = 5;
@@ -45,7 +48,7 @@ export const txnOffsetCommit: Handler<'TxnOffsetCommit'> = async ({ version, bod
   }
 };
 
-/** Clients expect no CONCURRENT_TRANSACTIONS from the coordinator of a group. */
+/** Clients do not expect CONCURRENT_TRANSACTIONS from a group coordinator. */
 function asPassing(error: unknown, version: number): unknown {
   const name = error instanceof BrokerError ? error.errorName : undefined;
   if (name !== 'CONCURRENT_TRANSACTIONS' && name !== 'COORDINATOR_LOAD_IN_PROGRESS') return error;

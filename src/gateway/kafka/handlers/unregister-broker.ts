@@ -1,4 +1,4 @@
-/** UnregisterBroker, 0: removes a broker that has no replicas. Its id is never given again. */
+/** UnregisterBroker v0: removes a broker that has no replicas. Its id is never reused. */
 import { setBrokerState } from '../../../broker/operations.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { nodeId } from '../../../model/ids.ts';

@@ -1,4 +1,7 @@
-/** WriteTxnMarkers, 1 to 2, as Kafka's admin client sends it: aborts a hanging transaction. Only a coordinator commits. */
+/**
+ * WriteTxnMarkers v1-2, as Kafka's admin client sends it to abort a hanging transaction. Only a
+ * coordinator may commit.
+ */
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody } from '../../../protocol/kafka/registry.ts';

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, string } from '../schema.ts';
 
-/** Says that a transaction will commit offsets of a group. From version 2 on a client knows PRODUCER_FENCED. */
+/**
+ * Declares that a transaction will commit offsets for a group. From version 2, clients support
+ * PRODUCER_FENCED.
+ */
 export const addOffsetsToTxn = defineApi({
   key: 25,
   name: 'AddOffsetsToTxn',

@@ -7,7 +7,10 @@ const TOPIC_RESULT = {
   resultsByPartition: structs({ partitionIndex: int32(), partitionErrorCode: int16() }),
 };
 
-/** From version 4 on a request has several transactions. Kafka means that form for brokers, but some clients use it. */
+/**
+ * From version 4, a request can hold several transactions. Kafka intends that form for brokers, but
+ * some clients use it.
+ */
 export const addPartitionsToTxn = defineApi({
   key: 24,
   name: 'AddPartitionsToTxn',

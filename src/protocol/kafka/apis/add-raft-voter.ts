@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, string, structs, uint16, uuid } from '../schema.ts';
 
-/** Version 1 can ask for an answer before the new voters are committed. */
+/** Version 1 can ask for a response before the new voter set is committed. */
 export const addRaftVoter = defineApi({
   key: 80,
   name: 'AddRaftVoter',

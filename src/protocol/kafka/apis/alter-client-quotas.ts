@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bool, float64, int16, int32, string, structs } from '../schema.ts';
 
-/** A null name is the default. */
+/** A null name selects the default entity. */
 export const alterClientQuotas = defineApi({
   key: 49,
   name: 'AlterClientQuotas',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, int8, string, structs } from '../schema.ts';
 
-/** Sets all configs of a resource at once: what is not named goes back to its default. */
+/** Replaces all configs of a resource. Omitted configs revert to their defaults. */
 export const alterConfigs = defineApi({
   key: 33,
   name: 'AlterConfigs',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, string, structs, uuid } from '../schema.ts';
 
-/** Sets where an empty share group goes on. */
+/** Sets the start offsets of an empty share group. */
 export const alterShareGroupOffsets = defineApi({
   key: 91,
   name: 'AlterShareGroupOffsets',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bytes, int16, int32, int8, string, structs } from '../schema.ts';
 
-/** Gives users passwords, already salted, and takes them away. */
+/** Sets and deletes users' SCRAM credentials. Passwords arrive already salted. */
 export const alterUserScramCredentials = defineApi({
   key: 51,
   name: 'AlterUserScramCredentials',

@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { bool, int16, int32, int64, string, structs } from '../schema.ts';
 
 /**
- * The response has header version 0 whatever its own, and a version that we do not know is answered in version 0
- * (KIP-511): it is how a client finds out what else it may send.
+ * The response always uses header version 0, and a request in an unknown version gets a version 0
+ * response (KIP-511), so that any client can find out what it may send.
  */
 export const apiVersions = defineApi({
   key: 18,

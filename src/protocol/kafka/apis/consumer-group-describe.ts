@@ -9,7 +9,10 @@ const assignment = {
   }),
 };
 
-/** Groups with the new consumer protocol. Version 1 says which members speak the classic one. */
+/**
+ * Describes groups that use the new consumer protocol. Version 1 reports which members use the
+ * classic protocol.
+ */
 export const consumerGroupDescribe = defineApi({
   key: 69,
   name: 'ConsumerGroupDescribe',

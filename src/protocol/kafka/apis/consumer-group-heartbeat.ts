@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { int16, int32, list, string, struct, structs, uuid } from '../schema.ts';
 
 /**
- * The only request of a member with the new consumer protocol (KIP-848). Null means unchanged. From version 1 on the
- * client draws its member id, and may subscribe by a regular expression.
+ * The only membership request of the new consumer protocol (KIP-848). Null means unchanged. From
+ * version 1, the client generates its member id and may subscribe with a regular expression.
  */
 export const consumerGroupHeartbeat = defineApi({
   key: 68,

@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { bool, int16, int32, int8, list, string, structs, uuid } from '../schema.ts';
 
 /**
- * -1 partitions or replicas stand for the broker's default. From version 5 the response describes what was created,
- * from 7 with the topic's id.
+ * A partition count or replication factor of -1 selects the broker's default. From version 5 the
+ * response describes the new topic, and from version 7 it includes the topic id.
  */
 export const createTopics = defineApi({
   key: 19,

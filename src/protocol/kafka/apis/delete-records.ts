@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, string, structs } from '../schema.ts';
 
-/** Deletes what lies before an offset; -1 stands for the high watermark. */
+/** Deletes the records before an offset. -1 means the high watermark. */
 export const deleteRecords = defineApi({
   key: 21,
   name: 'DeleteRecords',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, string, structs, uuid } from '../schema.ts';
 
-/** Makes an empty share group forget topics. */
+/** Deletes an empty share group's offsets for some topics. */
 export const deleteShareGroupOffsets = defineApi({
   key: 92,
   name: 'DeleteShareGroupOffsets',

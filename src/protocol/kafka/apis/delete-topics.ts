@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, list, string, structs, uuid } from '../schema.ts';
 
-/** Two layouts: names up to version 5, from 6 on topics by name or by id. Version 5 has error messages. */
+/**
+ * Up to version 5 the request has a list of names, and from version 6 it identifies topics by name
+ * or id. Version 5 adds error messages.
+ */
 export const deleteTopics = defineApi({
   key: 20,
   name: 'DeleteTopics',

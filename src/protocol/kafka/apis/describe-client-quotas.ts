@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { bool, float64, int16, int32, int8, string, structs } from '../schema.ts';
 
-/** Match types: 0 this name, 1 the default, 2 any name. A null name in the answer is the default. */
+/**
+ * The match types are 0 (exact name), 1 (default) and 2 (any name). A null name in the response is
+ * the default entity.
+ */
 export const describeClientQuotas = defineApi({
   key: 48,
   name: 'DescribeClientQuotas',

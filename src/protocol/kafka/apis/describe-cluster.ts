@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, int8, string, structs } from '../schema.ts';
 
-/** Version 1 can ask for the controllers (endpoint type 2) instead of the brokers (1), 2 for fenced brokers too. */
+/**
+ * Version 1 can ask for the controllers (endpoint type 2) instead of the brokers (type 1). Version
+ * 2 can include fenced brokers.
+ */
 export const describeCluster = defineApi({
   key: 60,
   name: 'DescribeCluster',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, int8, list, string, structs } from '../schema.ts';
 
-/** Null names ask for all configs of a resource. Version 3 has types and documentation. */
+/** A null key list requests all configs of a resource. Version 3 adds types and documentation. */
 export const describeConfigs = defineApi({
   key: 32,
   name: 'DescribeConfigs',

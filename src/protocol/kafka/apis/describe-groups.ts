@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { bool, bytes, int16, int32, list, string, structs } from '../schema.ts';
 
 /**
- * Version 3 can ask for authorized operations, 4 has static members; from 6 on an unknown group is an error, before
- * it is a group in the state Dead.
+ * Version 3 adds authorized operations, and version 4 static members. From version 6 an unknown
+ * group is an error. Earlier versions report it in the Dead state.
  */
 export const describeGroups = defineApi({
   key: 15,

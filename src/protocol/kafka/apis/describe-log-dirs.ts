@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { bool, int16, int32, int64, list, string, structs } from '../schema.ts';
 
 /**
- * Null topics ask for all. Version 3 has an error for the whole response, 4 the size of the volume, 5 whether the
- * directory is closed to new partitions.
+ * A null topic list requests all topics. Version 3 adds a top-level error, version 4 the size of
+ * the volume, and version 5 whether the directory is cordoned.
  */
 export const describeLogDirs = defineApi({
   key: 35,

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, list, string, structs } from '../schema.ts';
 
-/** The producers whose sequences a partition remembers. */
+/** Lists the producers whose sequence numbers a partition tracks. */
 export const describeProducers = defineApi({
   key: 61,
   name: 'DescribeProducers',

@@ -10,8 +10,8 @@ const replicaState = {
 };
 
 /**
- * Describes the metadata partition. Version 1 adds when each replica was last heard, version 2 directory ids and
- * endpoints.
+ * Describes the metadata partition. Version 1 adds each replica's last contact time, and version 2
+ * directory ids and endpoints.
  */
 export const describeQuorum = defineApi({
   key: 55,

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, list, string, structs, uuid } from '../schema.ts';
 
-/** Where share groups stand. Null asks for all topics; version 1 has the lag. */
+/**
+ * Returns the start offsets of share groups. A null topic list requests all topics. Version 1 adds
+ * the lag.
+ */
 export const describeShareGroupOffsets = defineApi({
   key: 90,
   name: 'DescribeShareGroupOffsets',

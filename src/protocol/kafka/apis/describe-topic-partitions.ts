@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, list, string, struct, structs, uuid } from '../schema.ts';
 
-/** Metadata of topics page by page: the cursor of a response goes into the next request. */
+/** Paginated topic metadata. The cursor of a response goes into the next request. */
 export const describeTopicPartitions = defineApi({
   key: 75,
   name: 'DescribeTopicPartitions',

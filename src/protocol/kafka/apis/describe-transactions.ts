@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, list, string, structs } from '../schema.ts';
 
-/** What the coordinator knows of transactional ids (KIP-664). */
+/** Returns the coordinator's state for transactional ids (KIP-664). */
 export const describeTransactions = defineApi({
   key: 65,
   name: 'DescribeTransactions',

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int8, string, structs } from '../schema.ts';
 
-/** The mechanisms of SCRAM for which each user has a password. Null asks for all users. */
+/**
+ * Lists the SCRAM mechanisms for which each user has a password. A null user list requests all
+ * users.
+ */
 export const describeUserScramCredentials = defineApi({
   key: 50,
   name: 'DescribeUserScramCredentials',

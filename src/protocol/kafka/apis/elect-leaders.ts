@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int8, list, string, structs } from '../schema.ts';
 
 /**
- * Version 1 has the kind of election (0 the preferred replica, 1 any) and an error for the whole response. Null
- * partitions ask for all.
+ * Version 1 adds the election type (0 preferred, 1 unclean) and a top-level error. A null partition
+ * list means all partitions.
  */
 export const electLeaders = defineApi({
   key: 43,

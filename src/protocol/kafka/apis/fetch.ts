@@ -13,10 +13,11 @@ import {
 } from '../schema.ts';
 
 /**
- * Versions 7 and up have fetch sessions (KIP-227), 9 the leader epoch that the consumer knows, 11 its rack; 12 says
- * where logs diverge and who leads, 13 has topic ids for names, 15 moves the follower's state into a tagged field,
- * 16 has the endpoints of new leaders (KIP-951). Versions 17 and 18 concern followers only; their high watermark
- * (tag 1 of a partition) is skipped, since by default it is an int64 that is not a safe integer.
+ * Version 7 adds fetch sessions (KIP-227), 9 the consumer's current leader epoch, 11 its rack, and
+ * 12 the diverging epoch and the current leader. Version 13 replaces topic names with ids, 15 moves
+ * the follower's state into a tagged field, and 16 adds the endpoints of new leaders (KIP-951).
+ * Versions 17 and 18 affect only followers. Their high watermark (tag 1 of a partition) is skipped,
+ * because its default is an int64 that is not a safe integer.
  */
 export const fetch = defineApi({
   key: 1,

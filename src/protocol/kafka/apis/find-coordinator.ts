@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int8, list, string, structs } from '../schema.ts';
 
 /**
- * Up to version 3 one key and its answer at the top level, from 4 on lists of both. A key type of 0 is a group, 1 a
- * transactional id, 2 a share group (version 6).
+ * Up to version 3, there is one key and its result is at the top level. From version 4, both are
+ * lists. The key types are 0 (group), 1 (transactional id) and 2 (share group, from version 6).
  */
 export const findCoordinator = defineApi({
   key: 10,

@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int64, string } from '../schema.ts';
 
 /**
- * A null transactional id asks for an idempotent producer; from version 3 a producer can say which id and epoch it
- * has, to get the next epoch.
+ * A null transactional id requests an idempotent producer. From version 3, a producer can send its
+ * current id and epoch to bump the epoch.
  */
 export const initProducerId = defineApi({
   key: 22,

@@ -2,8 +2,9 @@ import { defineApi } from '../api.ts';
 import { bool, bytes, int16, int32, string, structs } from '../schema.ts';
 
 /**
- * From version 1 the rebalance has a time-out of its own, from 4 a new member is given its id and sent to join
- * again, from 5 members can be static, from 9 the leader may be told to skip the assignment.
+ * Version 1 adds a separate rebalance timeout. From version 4, a new member is assigned an id and
+ * must rejoin with it. Version 5 adds static members, and from version 9 the leader may be told to
+ * skip the assignment.
  */
 export const joinGroup = defineApi({
   key: 11,

@@ -2,8 +2,8 @@ import { defineApi } from '../api.ts';
 import { int16, int32, string, structs } from '../schema.ts';
 
 /**
- * One member up to version 2, a list of them from 3 on, static ones too; the response then answers for each. Version
- * 5 has a reason.
+ * Up to version 2, one member leaves. From version 3 the request has a list of members, including
+ * static ones, and the response has a result for each. Version 5 adds a reason.
  */
 export const leaveGroup = defineApi({
   key: 13,

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int8, list, string, structs } from '../schema.ts';
 
-/** Version 0 asks for client metrics alone; from 1 on for the types that are named, or for all. */
+/**
+ * Version 0 lists only client metrics resources. Version 1 lists the requested resource types, or
+ * all of them.
+ */
 export const listConfigResources = defineApi({
   key: 74,
   name: 'ListConfigResources',

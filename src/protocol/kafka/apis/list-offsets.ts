@@ -2,8 +2,9 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int64, int8, string, structs } from '../schema.ts';
 
 /**
- * A timestamp of -1 asks for the end, -2 for the start; from version 7 -3 for the greatest timestamp, from 8, 9 and 11 on
- * -4, -5 and -6 for what tiered storage keeps. Version 2 has isolation levels, 4 leader epochs, 10 a deadline.
+ * Timestamp -1 means latest, -2 earliest, and -3 (from version 7) the max timestamp. -4, -5 and -6
+ * (from versions 8, 9 and 11) are for tiered storage. Version 2 adds isolation levels, 4 leader
+ * epochs, and 10 a timeout.
  */
 export const listOffsets = defineApi({
   key: 2,

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, list, string, structs } from '../schema.ts';
 
-/** Null topics ask for all. The one flexible request that kafkajs sends, with AlterPartitionReassignments. */
+/**
+ * A null topic list requests all topics. This and AlterPartitionReassignments are the only flexible
+ * requests that kafkajs sends.
+ */
 export const listPartitionReassignments = defineApi({
   key: 46,
   name: 'ListPartitionReassignments',

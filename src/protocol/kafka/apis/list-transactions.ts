@@ -2,8 +2,9 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int64, list, string, structs } from '../schema.ts';
 
 /**
- * The transactional ids that one broker coordinates (KIP-664). Version 1 filters by age. Version 2 is left out: it filters by a
- * regular expression, and one that backtracks would stop the broker.
+ * Lists the transactional ids that one broker coordinates (KIP-664). Version 1 filters by age.
+ * Version 2 is not supported, because it filters by a regular expression, and catastrophic
+ * backtracking would block the broker.
  */
 export const listTransactions = defineApi({
   key: 66,

@@ -2,9 +2,9 @@ import { defineApi } from '../api.ts';
 import { bool, int16, int32, list, string, structs, uuid } from '../schema.ts';
 
 /**
- * All topics are an empty list in version 0 and null from 1 on. From version 4 asking may create a topic; 7 has
- * leader epochs, 10 topic ids, 12 looks topics up by id (then the name is null), 13 can send a client back to its
- * bootstrap servers.
+ * To request all topics, version 0 sends an empty list and later versions send null. Version 4 adds
+ * control over topic auto-creation, 7 leader epochs, 10 topic ids, and 12 lookup by id (with a null
+ * name). Version 13 can tell a client to rebootstrap.
  */
 export const metadata = defineApi({
   key: 3,

@@ -2,9 +2,9 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int64, string, structs, uuid } from '../schema.ts';
 
 /**
- * Versions 2 to 4 say how long the broker is to keep the offsets, 6 has the leader epoch of the last record, 7
- * static members, 9 is for the groups of KIP-848 (there the generation is the member epoch), 10 has topic ids for
- * names.
+ * Versions 2 to 4 have a retention time. Version 6 adds the leader epoch of the last record, and 7
+ * static members. Version 9 supports KIP-848 groups, where the generation is the member epoch.
+ * Version 10 replaces topic names with ids.
  */
 export const offsetCommit = defineApi({
   key: 8,

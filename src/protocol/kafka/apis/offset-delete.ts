@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, string, structs } from '../schema.ts';
 
-/** Never became flexible. */
+/** This API has no flexible version. */
 export const offsetDelete = defineApi({
   key: 47,
   name: 'OffsetDelete',

@@ -2,8 +2,9 @@ import { defineApi } from '../api.ts';
 import { bool, int16, int32, int64, list, string, structs, uuid } from '../schema.ts';
 
 /**
- * Two layouts: one group at the top level up to version 7, a list of groups from 8 on. From version 2 null asks for
- * all topics; 7 waits for transactions to end, 9 is for the groups of KIP-848, 10 has topic ids for names.
+ * Up to version 7 there is one group at the top level, and from version 8 a list of groups. From
+ * version 2, a null topic list requests all topics. Version 7 can require stable offsets, 9
+ * supports KIP-848 groups, and 10 replaces topic names with ids.
  */
 export const offsetFetch = defineApi({
   key: 9,

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, string, structs } from '../schema.ts';
 
-/** Where the log of an epoch ends: a consumer asks after a change of leader, to see whether its log was cut. */
+/**
+ * Returns the end offset of a leader epoch. A consumer sends it after a leader change to detect log
+ * truncation.
+ */
 export const offsetForLeaderEpoch = defineApi({
   key: 23,
   name: 'OffsetForLeaderEpoch',

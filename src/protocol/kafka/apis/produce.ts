@@ -2,15 +2,17 @@ import { defineApi } from '../api.ts';
 import { int16, int32, int64, records, string, struct, structs, uuid } from '../schema.ts';
 
 /**
- * acks=0 gets no response at all. From version 8 a refused batch says which records are to blame, from 10 the
- * response names the new leader (KIP-951), 12 lets a transaction take in its partitions as it goes, 13 has topic ids
- * for names. Versions 0 to 2 carry message formats that no broker takes any more.
+ * acks=0 gets no response. From version 8, the response identifies the invalid records of a
+ * rejected batch, and from 10 it names the new leader (KIP-951). Version 12 adds partitions to a
+ * transaction implicitly, and 13 replaces topic names with ids. Versions 0 to 2 carry message
+ * formats that brokers no longer accept.
  */
 export const produce = defineApi({
   key: 0,
   name: 'Produce',
   versions: '3-13',
-  // librdkafka 2.0 compresses nothing unless versions 0 to 2 are announced (KAFKA-18659). They are refused.
+  // librdkafka 2.0 does not compress unless versions 0 to 2 are advertised (KAFKA-18659). Requests
+  // in those versions are still rejected.
   announced: '0-13',
   flexibleFrom: 9,
   request: {

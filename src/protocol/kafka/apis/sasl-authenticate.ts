@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { bytes, int16, int64, string } from '../schema.ts';
 
-/** One message of the mechanism. Version 1 adds how long the connection may be used before the next login. */
+/**
+ * Carries one SASL message. Version 1 adds the session lifetime, after which the client must
+ * re-authenticate.
+ */
 export const saslAuthenticate = defineApi({
   key: 36,
   name: 'SaslAuthenticate',

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, list, string } from '../schema.ts';
 
-/** After version 0 the messages of the mechanism follow as bare frames, after version 1 as SaslAuthenticate. */
+/**
+ * After version 0, the SASL messages follow as raw frames. After version 1, they are wrapped in
+ * SaslAuthenticate.
+ */
 export const saslHandshake = defineApi({
   key: 17,
   name: 'SaslHandshake',

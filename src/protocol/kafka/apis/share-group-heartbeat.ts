@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, list, string, struct, structs, uuid } from '../schema.ts';
 
-/** The member of a share group joins, stays or leaves (KIP-932). Null means unchanged. */
+/** Joins, stays in or leaves a share group (KIP-932). Null means unchanged. */
 export const shareGroupHeartbeat = defineApi({
   key: 76,
   name: 'ShareGroupHeartbeat',

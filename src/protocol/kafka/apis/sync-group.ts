@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { bytes, int16, int32, string, structs } from '../schema.ts';
 
-/** Version 3 has static members; from 5 on both sides name the protocol, so that a mix-up is noticed. */
+/**
+ * Version 3 adds static members. From version 5, both request and response name the protocol, so
+ * that a mismatch is detected.
+ */
 export const syncGroup = defineApi({
   key: 14,
   name: 'SyncGroup',

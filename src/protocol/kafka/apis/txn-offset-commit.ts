@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, int64, string, structs } from '../schema.ts';
 
-/** Version 2 has the leader epoch, 3 names the member (KIP-447), 5 needs no AddOffsetsToTxn before it (KIP-890). */
+/**
+ * Version 2 adds the leader epoch, and 3 the member's identity (KIP-447). Version 5 needs no
+ * preceding AddOffsetsToTxn (KIP-890).
+ */
 export const txnOffsetCommit = defineApi({
   key: 28,
   name: 'TxnOffsetCommit',

@@ -1,7 +1,7 @@
 import { defineApi } from '../api.ts';
 import { int16, int32, string } from '../schema.ts';
 
-/** Takes a broker out of the cluster for good. */
+/** Permanently removes a broker from the cluster. */
 export const unregisterBroker = defineApi({
   key: 64,
   name: 'UnregisterBroker',

@@ -1,7 +1,10 @@
 import { defineApi } from '../api.ts';
 import { bool, int16, int32, int64, int8, list, string, structs } from '../schema.ts';
 
-/** Kafka's coordinators send it to the leaders of partitions, and its admin client to abort a hanging transaction. */
+/**
+ * In Kafka, coordinators send this to partition leaders, and the admin client sends it to abort a
+ * hanging transaction.
+ */
 export const writeTxnMarkers = defineApi({
   key: 27,
   name: 'WriteTxnMarkers',

@@ -1,12 +1,12 @@
-// Goal: a tool that adds hundreds of users with one request has its answer soon, with what is wrong with each. Method: a session of
-// the Kafka door; each change of a cluster waits for its disks, so they are counted.
+// Goal: a request that adds hundreds of users is answered quickly, with an error for each invalid
+// user. Method: a Kafka session that counts metadata changes, because each one waits for the disks.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../../../src/broker/api.ts';
 import { ERRORS } from '../../../../src/model/errors.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-it('AlterUserScramCredentials is one change, without the users that are wrong', async () => {
+it('AlterUserScramCredentials makes one change that omits the invalid users', async () => {
   const changes: unknown[] = [];
   const ask: BrokerApi['ask'] = async (operation, request) => {
     changes.push(request);

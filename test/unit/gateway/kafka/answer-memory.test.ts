@@ -1,5 +1,6 @@
-// Goal: readers that are slow or many take no more memory than they may, and each still gets something. Method: sessions
-// that share one memory, with clients that do not read, and random lives of the accounts behind them.
+// Goal: slow or numerous consumers stay within the memory limit, and each still makes progress.
+// Method: sessions that share one memory pool, clients that do not read, and random sequences of
+// accounting operations.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadOutcome, ReadRequest } from '../../../../src/broker/local-api.ts';
@@ -42,7 +43,7 @@ describe('many clients that fetch and do not read', () => {
     () => new SessionWorld(localBroker({ read: readMuch }), limits),
   );
 
-  it('leave no more unread than they may have in all, and a little each', async () => {
+  it('hold no more unread data than the shared limit plus a minimum each', async () => {
     const sizes: number[] = [];
     for (const client of clients) {
       client.ask('Fetch', 12, FETCH);
@@ -60,7 +61,7 @@ describe('many clients that fetch and do not read', () => {
     expect(memory.usedBytes).toBe(unread);
   });
 
-  it('give it back when they have read, or a moment after their end', async () => {
+  it('release the memory when they have read, or shortly after they disconnect', async () => {
     const [first, ...others] = clients;
     const before = memory.usedBytes;
     const own = first!.connection.bufferedBytes;
@@ -76,7 +77,7 @@ describe('many clients that fetch and do not read', () => {
   });
 });
 
-it('an idle fetch takes none of it', async () => {
+it('an idle fetch reserves no memory', async () => {
   const memory = new AnswerMemory(ALL);
   const read = (): Promise<never> => new Promise(() => undefined);
   const client = new SessionWorld(localBroker({ read }), { memory });
@@ -85,7 +86,7 @@ it('an idle fetch takes none of it', async () => {
   expect(memory.usedBytes).toBe(0);
 });
 
-it('whatever connections do, the memory counts what they have, and ends at nothing', () => {
+it('memory accounting matches what the connections hold, and returns to zero', () => {
   const action = fc.record({
     kind: fc.constantFrom('open', 'take', 'keep', 'close', 'wait'),
     at: fc.nat(3),

@@ -1,4 +1,4 @@
-// Goal: where the messages of a WebSocket end means nothing to the session behind it. Method: a connection that the test plays.
+// Goal: WebSocket message boundaries do not affect the Kafka session. Method: a fake connection.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
@@ -24,7 +24,7 @@ class World {
 
 const framed = (body: Uint8Array): Buffer => Buffer.concat([frameHeader(body.length), body]);
 
-test('frames come whole, however the messages cut them', () => {
+test('frames are delivered whole, however the messages split them', () => {
   fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 }),
@@ -43,7 +43,7 @@ test('frames come whole, however the messages cut them', () => {
   );
 });
 
-test('what is sent is the same bytes with their size, in messages that are not too large', () => {
+test('sent frames get their size prefix and are split into messages within the size limit', () => {
   const world = new World();
   const chunks = [1, 3 * MESSAGE_BYTES_MAX, 0, 70].map((size, at) => Buffer.alloc(size, at + 1));
   world.stream.send(chunks);
@@ -52,21 +52,21 @@ test('what is sent is the same bytes with their size, in messages that are not t
   expect(Buffer.concat(sent).equals(framed(Buffer.concat(chunks)))).toBe(true);
 });
 
-test('one message without room means no room, though the last had some', () => {
+test('send reports congestion if any message did, even if the last one did not', () => {
   const world = new World();
   const answers = [true, false, true];
   world.connection.send = () => answers.shift()!;
   expect(world.stream.send([Buffer.alloc(2 * MESSAGE_BYTES_MAX)])).toBe(false);
 });
 
-test('a client on a slow line is seen to take parts of a large answer', () => {
+test('progress is visible while a slow client reads a large response', () => {
   const world = new World();
   world.stream.send([Buffer.alloc(3 * MESSAGE_BYTES_MAX)]);
   world.connection.takenBytes = 70_000;
   expect(world.stream.takenBytes).toBe(70_000);
 });
 
-test('while it is paused no frame comes, also none that is here already', async () => {
+test('no frame is delivered while paused, even one that has already arrived', async () => {
   const world = new World();
   world.stream.handle({
     frame: (frame) => {
@@ -86,7 +86,7 @@ test('while it is paused no frame comes, also none that is here already', async 
   expect(world.connection.isPaused).toBe(false);
 });
 
-test('a size beyond the limit closes it with 1009, and nothing is read behind it', () => {
+test('a frame over the size limit closes the connection with 1009, and nothing after it is read', () => {
   const world = new World();
   world.connection.deliver(Buffer.concat([frameHeader(100_001), framed(Buffer.of(1))]));
   expect(world.connection.closes).toEqual([
@@ -95,7 +95,7 @@ test('a size beyond the limit closes it with 1009, and nothing is read behind it
   expect(world.frames).toEqual([]);
 });
 
-test('a request that is never whole closes it, and one that is whole in time does not', () => {
+test('a frame that stays incomplete closes the connection, and one that completes in time does not', () => {
   const world = new World();
   world.connection.deliver(frameHeader(2));
   world.clock.pass(900);

@@ -7,7 +7,7 @@ it.each([
   ['::ffff:10.0.0.1', '/10.0.0.1'],
   ['10.0.0.1', '/10.0.0.1'],
   ['::1', '/0:0:0:0:0:0:0:1'],
-])('a member that comes from %s is at %s', (host, shown) => {
+])('a member that connects from %s is shown as %s', (host, shown) => {
   const asked: GroupRequest[] = [];
   const group = (request: GroupRequest): Promise<never> => {
     asked.push(request);

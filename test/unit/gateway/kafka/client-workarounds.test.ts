@@ -72,7 +72,7 @@ const fetchOf = (partition: object = {}) => ({
 });
 const ONE_TOPIC = { topics: [{ name: 't' }] };
 
-test('sarama is not taken for kafkajs', () => {
+test('sarama is not mistaken for kafkajs', () => {
   expect(workaroundsAfter(request('Fetch', 11, fetchOf()))).toHaveProperty('emptyBatchAs');
   expect(workaroundsAfter(request('Fetch', 11, fetchOf({ logStartOffset: 0 })))).toEqual({});
   expect(workaroundsAfter(request('Metadata', 6, ONE_TOPIC, { clientId: 'sarama' }))).toEqual({});
@@ -120,7 +120,7 @@ test('one request that kafkajs would not send rules it out for the rest of the c
   expect(workaroundsAfter(request('Fetch', 11, { ...fetchOf(), sessionEpoch: 0 }))).toEqual({});
 });
 
-test('a client without a name is taken for @platformatic/kafka only if it has sent no ApiVersions', () => {
+test('a client without a name is treated as @platformatic/kafka only if it has sent no ApiVersions', () => {
   expect(workaroundsAfter(produceIn(11)).failsOnLeaderHints).toBe(true);
   expect(workaroundsAfter(handshake(0), produceIn(11))).toEqual({});
 });

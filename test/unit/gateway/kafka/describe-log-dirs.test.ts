@@ -1,9 +1,9 @@
-// Goal: tools see the room on the disk of a broker. Method: a session, and a disk whose size is known.
+// Goal: tools can see a broker's free disk space. Method: a session, and a disk of known size.
 import { expect, it } from 'vitest';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-it('DescribeLogDirs has the size of the disk and the room on it', async () => {
+it('DescribeLogDirs reports the total and usable disk space', async () => {
   const world = new SessionWorld(localBroker());
   world.ask('DescribeLogDirs', 4, { topics: null });
   await settle();

@@ -1,12 +1,12 @@
-// Goal: whoever asks for an election hears how it went, once it is over. Method: a session of the Kafka door, and a broker
-// whose transfers end when the test says.
+// Goal: ElectLeaders responds with the outcome once the election is over. Method: a Kafka session,
+// and a broker whose leadership transfers the test completes.
 import { expect, it } from 'vitest';
 import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
 import { nodeId, term } from '../../../../src/model/ids.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-it('gives a partition back to its preferred replica, and says so when that leads', async () => {
+it('ElectLeaders transfers leadership to the preferred replica and responds once it leads', async () => {
   const [first, second] = [nodeId(1), nodeId(2)];
   const partitions = [second, second, first].map((leader, partition) => ({
     partition,

@@ -1,5 +1,5 @@
-// Goal: Kafka clients, which get fewer codes, are not told that nothing was written when something may have been.
-// Method: every error, in the words for each kind of write.
+// Goal: mapping errors to the codes that Kafka clients know never claims that nothing was written
+// when something may have been. Method: every error, mapped for each kind of write.
 import { describe, expect, it } from 'vitest';
 import {
   adminRefusal,
@@ -17,7 +17,7 @@ describe.each([
     (name) => ERRORS[name].written === 'maybe',
   );
 
-  it.each(open)('keeps the doubt of %s', (name) => {
+  it.each(open)('preserves the unknown outcome of %s', (name) => {
     const { errorCode } = refusalOf(new BrokerError(name));
     expect(ERRORS[errorNameOf(errorCode)].written).toBe('maybe');
   });

@@ -1,5 +1,6 @@
-// Goal: fetch sessions end when their client breaks the rules or their place is needed, and leave nothing behind. Method:
-// sessions of the door over an empty log. What clients learn is the matter of test/sim/fetch-sessions.
+// Goal: a fetch session ends when its client violates the protocol or its slot is needed, and leaks
+// nothing. Method: Kafka sessions over an empty log. test/sim/fetch-sessions checks the data that
+// clients receive.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { readSeveral, SeveralReads } from '../../../../src/broker/replicas/several-reads.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-sessions.ts';
@@ -70,7 +71,7 @@ async function fetch(
 const waiting = (): number => rig.replica.waiters.queueLength.length;
 
 describe('a client', () => {
-  it('names its partitions once, and hears only of news', async () => {
+  it('lists its partitions once, and then receives only changes', async () => {
     const client = connect();
     const { id } = await fetch(client, { epoch: 0, partitions: 3 });
     expect(id).toBeGreaterThan(0);
@@ -82,7 +83,7 @@ describe('a client', () => {
     expect(await fetch(client, { id, ...rest })).toEqual({ error: 0, id, told: 1 });
   });
 
-  it('that breaks the rules is told what to do, and may begin anew', async () => {
+  it('that violates the session protocol gets an error and can start a new session', async () => {
     const client = connect();
     const { id } = await fetch(client, { epoch: 0, partitions: 1 });
     const wrong = async (asked: Asked): Promise<number> => (await fetch(client, asked)).error;
@@ -98,13 +99,13 @@ describe('a client', () => {
     expect(sessions.size).toBe(1);
   });
 
-  it('cannot use the session of another one', async () => {
+  it("cannot use another client's session", async () => {
     const { id } = await fetch(connect(), { epoch: 0, partitions: 1 });
     const { error } = await fetch(connect(), { id, epoch: 1 });
     expect(error).toBe(ERRORS.FETCH_SESSION_ID_NOT_FOUND.code);
   });
 
-  it('leaves nothing behind, however it ends', async () => {
+  it('leaks nothing, however its session ends', async () => {
     const [closed, emptied, gone] = [connect(), connect(), connect()];
     const { id } = await fetch(closed, { epoch: 0, partitions: 2 });
     expect(waiting()).toBe(2);
@@ -118,7 +119,7 @@ describe('a client', () => {
     expect([waiting(), sessions.size]).toEqual([0, 0]);
   });
 
-  it('that never goes on with its sessions gets no more of them', async () => {
+  it('that never reuses its sessions gets no more of them', async () => {
     const client = connect();
     const ids: number[] = [];
     for (let turn = 0; turn < 5; turn += 1) {
@@ -129,13 +130,13 @@ describe('a client', () => {
   });
 });
 
-describe('when there is no place for another one', () => {
+describe('when the session cache is full', () => {
   const open = async (partitions: number): Promise<[SessionWorld, number]> => {
     const client = connect();
     return [client, (await fetch(client, { epoch: 0, partitions })).id];
   };
 
-  it('a newcomer gets none, until one was not used for two minutes', async () => {
+  it('a new client gets no session until one has been idle for two minutes', async () => {
     const [used, usedId] = await open(1);
     const [idle, idleId] = await open(1);
     expect((await open(1))[1]).toBe(0);
@@ -148,7 +149,7 @@ describe('when there is no place for another one', () => {
     expect((await fetch(used, { id: usedId, epoch: 2 })).error).toBe(0);
   });
 
-  it('one with more partitions takes the place of the smallest that is not new', async () => {
+  it('a session with more partitions evicts the smallest one that is not recent', async () => {
     const [large, largeId] = await open(3);
     const [small, smallId] = await open(2);
     expect((await open(4))[1]).toBe(0);
@@ -162,7 +163,7 @@ describe('when there is no place for another one', () => {
     expect(error).toBe(ERRORS.FETCH_SESSION_ID_NOT_FOUND.code);
   });
 
-  it('the partitions of all together have a limit, also when one grows', async () => {
+  it('the total number of partitions stays limited, even when a session grows', async () => {
     const [client, id] = await open(3);
     expect((await open(PARTITIONS_MAX - 2))[1]).toBe(0);
     const grown = await fetch(client, { id, epoch: 1, partitions: PARTITIONS_MAX + 1 });

@@ -1,5 +1,5 @@
-// Goal: of a topic that this broker has not heard of yet, no offset is said to be committed, or to be absent.
-// Method: a session, with a broker whose metadata arrives when the test says.
+// Goal: for a topic that this broker does not know yet, no offset is falsely reported as committed
+// or as absent. Method: a session, and a broker whose metadata arrives when the test chooses.
 import { describe, expect, it } from 'vitest';
 import type { TopicDescription } from '../../../../src/broker/api.ts';
 import type { OwnReplicas } from '../../../../src/broker/local-api.ts';
@@ -27,7 +27,7 @@ async function answerOf<Name extends ApiName>(
   return world.take<Name>()[0]!.body;
 }
 
-describe('a topic id that becomes known while the coordinator works', () => {
+describe('a topic id that becomes known while the coordinator handles the request', () => {
   /** The broker, and what its coordinator was asked for. */
   function learning(): { world: SessionWorld; asked: unknown[] } {
     let isKnown = false;
@@ -42,7 +42,7 @@ describe('a topic id that becomes known while the coordinator works', () => {
     return { world: new SessionWorld(localBroker({ topicName, ...answering }, answering)), asked };
   }
 
-  it('is unknown to OffsetCommit, which committed nothing of it', async () => {
+  it('is reported as unknown by OffsetCommit, which did not commit its offsets', async () => {
     const { world, asked } = learning();
     const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
     const { topics } = await answerOf(world, 'OffsetCommit', {
@@ -55,7 +55,7 @@ describe('a topic id that becomes known while the coordinator works', () => {
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ERRORS.UNKNOWN_TOPIC_ID.code);
   });
 
-  it('is unknown to OffsetFetch, which did not ask for it', async () => {
+  it('is reported as unknown by OffsetFetch, which did not fetch its offsets', async () => {
     const { world, asked } = learning();
     const topics = [{ topicId: TOPIC_ID, partitionIndexes: [0] }];
     const { groups } = await answerOf(world, 'OffsetFetch', { groups: [{ groupId: 'g', topics }] });
@@ -79,13 +79,13 @@ describe('a topic id that the broker learns when it catches up with the metadata
     return groups[0]!;
   };
 
-  it('has its offsets: Java consumers end when there is no such topic', async () => {
+  it('gets its offsets, because an unknown topic is fatal to Java consumers', async () => {
     const { errorCode, topics } = await answerTo(async (learn) => learn());
     expect(errorCode).toBe(0);
     expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, committedOffset: 7 }]);
   });
 
-  it('is to be asked for again when it cannot', async () => {
+  it('gets a retriable error if the broker cannot catch up', async () => {
     const { errorCode } = await answerTo(() =>
       Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE')),
     );
@@ -93,7 +93,7 @@ describe('a topic id that the broker learns when it catches up with the metadata
   });
 });
 
-describe('all offsets of a group, of whose topic the broker has not heard', () => {
+describe('a fetch of all offsets of a group', () => {
   const unknown = (name: ErrorName): TopicDescription => ({
     name: TOPIC,
     error: { name, message: '' },
@@ -127,18 +127,18 @@ describe('all offsets of a group, of whose topic the broker has not heard', () =
   const TOLD = { errorCode: 0, offsets: [[TOPIC_ID, 7]] };
   const AGAIN = { errorCode: ERRORS.COORDINATOR_LOAD_IN_PROGRESS.code, offsets: [] };
 
-  it('come at once when it knows the topic', async () => {
+  it('responds immediately if the broker knows the topic', async () => {
     expect(await fetched(KNOWN, new BrokerError('NETWORK_EXCEPTION'))).toEqual(TOLD);
   });
 
   it.each([GONE, unknown('LEADER_NOT_AVAILABLE')])(
-    'come when its metadata caught up ($error.name before)',
+    'responds once the metadata has caught up (initially $error.name)',
     async (before) => {
       expect(await fetched(before, KNOWN)).toEqual(TOLD);
     },
   );
 
-  it('are without those of a topic that is gone', async () => {
+  it('omits the offsets of a deleted topic', async () => {
     expect(await fetched(GONE, GONE)).toEqual({ errorCode: 0, offsets: [] });
   });
 
@@ -147,7 +147,7 @@ describe('all offsets of a group, of whose topic the broker has not heard', () =
     ['the metadata partition was out of reach', new BrokerError('NETWORK_EXCEPTION')],
     ['it cannot say what topics there are', unknown('LEADER_NOT_AVAILABLE')],
     ['it does not say', undefined],
-  ])('are to be asked for again when %s', async (_, then) => {
+  ])('gets a retriable error from the broker when %s', async (_, then) => {
     expect(await fetched(GONE, then)).toEqual(AGAIN);
   });
 });

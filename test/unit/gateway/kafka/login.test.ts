@@ -1,5 +1,6 @@
-// Goal: on a listener that asks who a client is, nobody gets anything before the login, and everything after it.
-// Method: frames in and out of a session; a mechanism in which the client says its name, or `more` for another round.
+// Goal: on a listener that requires a login, a client gets nothing before it and everything after
+// it. Method: frames sent to a session, with a fake mechanism in which the client sends its name,
+// or `more` for another round.
 import { describe, expect, it } from 'vitest';
 import type { Authentication } from '../../../../src/model/authentication.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
@@ -74,8 +75,8 @@ async function say(world: SessionWorld, message: string): Promise<string[]> {
   return world.connection.sent.splice(0).map((frame) => Buffer.from(frame).toString());
 }
 
-describe('a stranger', () => {
-  it('gets nothing but versions and a login', async () => {
+describe('an unauthenticated client', () => {
+  it('can only request API versions and log in', async () => {
     for (const api of SERVED) {
       const world = worldThatAsks();
       const isForAll = ['ApiVersions', 'SaslHandshake', 'SaslAuthenticate'].includes(api);
@@ -93,7 +94,7 @@ describe('a stranger', () => {
     expect(world.isEnded).toBe(false);
   });
 
-  it('cannot fill the log by coming back', () => {
+  it('cannot flood the log by reconnecting', () => {
     const [clock, logger] = [new ManualClock(), recordingLogger()];
     const sessions = new KafkaSessions(
       { autoCreatesTopics: false, bytesInFlightOfAllMax: 1e6, drainMs: 0 },
@@ -111,7 +112,7 @@ describe('a stranger', () => {
     ]);
   });
 
-  it('has little time, whatever it asks', async () => {
+  it('is disconnected after the login timeout, whatever it sends', async () => {
     const world = worldThatAsks({ limits: { loginMsMax: 5000 } });
     world.clock.pass(3000);
     world.ask('ApiVersions', 3, ASK_VERSIONS);
@@ -134,7 +135,7 @@ describe('a stranger', () => {
 });
 
 describe('a login', () => {
-  it('takes as many rounds as the mechanism wants, and opens everything', async () => {
+  it('takes as many rounds as the mechanism needs, and then allows all requests', async () => {
     const world = worldThatAsks();
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 0, { authBytes: utf8('more') });
@@ -153,7 +154,7 @@ describe('a login', () => {
     expect(world.isEnded).toBe(false);
   });
 
-  it('goes without headers after version 0 of the handshake', async () => {
+  it('uses raw frames after a version 0 handshake', async () => {
     const world = worldThatAsks();
     world.ask('SaslHandshake', 0, { mechanism: 'NAME' });
     await settle();
@@ -165,7 +166,7 @@ describe('a login', () => {
     expect(world.take()).toHaveLength(1);
   });
 
-  it('that fails is answered with the reason, and ends the connection', async () => {
+  it('that fails gets the reason, and closes the connection', async () => {
     const world = worldThatAsks();
     expect(await login(world, 'nobody')).toMatchObject({
       errorCode: 58,
@@ -180,7 +181,7 @@ describe('a login', () => {
     expect(bare.closeReason).toBe('Nobody may not come in.');
   });
 
-  it('that cannot be checked yet has no answer: clients try again when the connection closes', async () => {
+  it('that cannot be checked yet closes the connection without a response, so that clients retry', async () => {
     const world = worldThatAsks();
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 2, { authBytes: utf8('early') });
@@ -189,7 +190,7 @@ describe('a login', () => {
     expect(world.closeReason).toBe('Too early.');
   });
 
-  it('with a mechanism that is not offered names those that are, and ends the connection', async () => {
+  it('with an unsupported mechanism lists the supported ones, and closes the connection', async () => {
     const world = worldThatAsks();
     world.ask('SaslHandshake', 1, { mechanism: 'KERBEROS' });
     await settle();
@@ -198,7 +199,7 @@ describe('a login', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('ends with its user', async () => {
+  it('ends when its user is deleted', async () => {
     const watched = new Map<string, () => void>();
     const onUserGone: Authentication['onUserGone'] = ({ name }, gone) => {
       watched.set(name, gone);
@@ -220,7 +221,7 @@ describe('a login', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('where nobody has to log in is refused, and nothing else happens', async () => {
+  it('on a listener without authentication is rejected, and the connection stays open', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     await settle();
@@ -230,7 +231,7 @@ describe('a login', () => {
 });
 
 describe('a login that expires', () => {
-  it('says how long it lasts, and ends the connection when it is used after that', async () => {
+  it('reports its lifetime, and closes the connection on the first request after it', async () => {
     const world = worldThatAsks({ lastsMs: 60_000 });
     expect((await login(world, 'ada')).sessionLifetimeMs).toBe(60_000);
     world.clock.pass(59_999);
@@ -243,7 +244,7 @@ describe('a login that expires', () => {
     expect(world.logger.warnings).toEqual([]);
   });
 
-  it('does not take away the answers to earlier writes', async () => {
+  it('still delivers the responses to earlier writes', async () => {
     const receipt = deferred<ProduceReceipt>();
     const broker = localBroker({}, { produce: () => receipt.promise });
     const world = worldThatAsks({ lastsMs: 60_000, broker });
@@ -261,7 +262,7 @@ describe('a login that expires', () => {
     expect(world.closeReason).toMatch(/after the login has expired/);
   });
 
-  it('is renewed by another one while the connection is in use', async () => {
+  it('can be renewed while the connection is in use', async () => {
     const world = worldThatAsks({ lastsMs: 60_000 });
     await login(world, 'ada');
     for (let hour = 0; hour < 3; hour += 1) {
@@ -273,7 +274,7 @@ describe('a login that expires', () => {
     }
   });
 
-  it('is not renewed by another user, or in another way', async () => {
+  it('cannot be renewed with another user or mechanism', async () => {
     const world = worldThatAsks({ lastsMs: 60_000 });
     await login(world, 'ada');
     expect((await login(world, 'eve')).errorCode).toBe(58);

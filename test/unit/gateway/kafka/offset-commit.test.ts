@@ -1,5 +1,5 @@
-// Goal: kafkajs's -2 becomes the place where each log starts, and a partition that has none fails alone. Method: a session of
-// the Kafka door, with a broker that knows one topic of two.
+// Goal: kafkajs's offset -2 is committed as the log start offset, and a missing partition does not
+// fail the others. Method: a Kafka session, and a broker that knows one of two topics.
 import { expect, it } from 'vitest';
 import type { BrokerApi, ListedOffset } from '../../../../src/broker/api.ts';
 import type { OwnReplicas } from '../../../../src/broker/local-api.ts';
@@ -8,7 +8,7 @@ import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-it('commits the earliest offsets of the partitions that are there', async () => {
+it('OffsetCommit commits the earliest offsets of the partitions that exist', async () => {
   const committed: (readonly [string, number])[] = [];
   const group = async ({ offsets }: CommitOffsetsRequest) => {
     committed.push(...offsets.map(({ topic, offset }) => [topic, offset] as const));

@@ -1,4 +1,5 @@
-// Goal: null topics mean all offsets of a group, in each version that has them. Method: a session of the Kafka door.
+// Goal: a null topic list requests all offsets of a group, in each version that supports it.
+// Method: a Kafka session.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../../../src/broker/api.ts';
 import type { GroupRequest } from '../../../../src/group/requests.ts';
@@ -7,7 +8,7 @@ import { localBroker, SessionWorld } from './session-world.ts';
 
 const OFFSETS = [{ topic: 'orders', partition: 3, offset: 17, metadata: 'here' }];
 
-it.each([2, 3, 4, 5, 6, 7, 8, 9])('all offsets of a group, in version %i', async (version) => {
+it.each([2, 3, 4, 5, 6, 7, 8, 9])('OffsetFetch version %i returns all offsets of a group', async (version) => {
   const asked: GroupRequest[] = [];
   const group = (request: GroupRequest) => {
     asked.push(request);

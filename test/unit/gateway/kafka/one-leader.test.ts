@@ -1,5 +1,5 @@
-// Goal: kafkajs is told of one leader, the same by every broker, and everybody else of the real ones. Method: the naming by
-// itself, and Metadata through a session.
+// Goal: every broker reports the same single leader to kafkajs, and the real leaders to all other
+// clients. Method: the selection function alone, and Metadata through a session.
 import { describe, expect, it } from 'vitest';
 import type { ClusterDescription } from '../../../../src/broker/api.ts';
 import { byAddress, kafkaNodes } from '../../../../src/gateway/kafka/brokers.ts';
@@ -36,10 +36,10 @@ function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | unde
   );
 }
 
-describe('the leader that kafkajs is told of', () => {
+describe('the leader reported to kafkajs', () => {
   const clientIds = Array.from({ length: 300 }, (_, at) => `client ${at}`);
 
-  it('is spread over the brokers by the id of the client', () => {
+  it('is spread over the brokers by client id', () => {
     const counts = new Map<number | undefined, number>();
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(3), { clientId });
@@ -49,7 +49,7 @@ describe('the leader that kafkajs is told of', () => {
     expect(Math.min(...counts.values())).toBeGreaterThan(60);
   });
 
-  it('stays when another broker goes or comes', () => {
+  it('does not change when another broker leaves or joins', () => {
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(4), { clientId })!;
       const other = (leader % 4) + 1;
@@ -58,14 +58,14 @@ describe('the leader that kafkajs is told of', () => {
     }
   });
 
-  it('is one that is known to pass requests on', () => {
+  it('is a broker that is known to forward requests', () => {
     const isLeaderProxy = (id: number) => (id === 2 ? true : undefined);
     for (const clientId of clientIds) {
       expect(leaderOf(clusterOf(3), { clientId, isLeaderProxy })).toBe(2);
     }
   });
 
-  it('is the real one while a broker of an older build is there', () => {
+  it('is the real leader while a broker runs an older build', () => {
     const isLeaderProxy = (id: number) => id !== 2;
     expect(leaderOf(clusterOf(3), { isLeaderProxy })).toBeUndefined();
     expect(leaderOf(clusterOf(3, [2]), { isLeaderProxy })).toBeDefined();
@@ -98,7 +98,7 @@ describe('Metadata', () => {
     return topic!.partitions.map(({ errorCode, leaderId }) => [errorCode, leaderId]);
   };
 
-  it('names one leader to kafkajs, also where there is none: it fails on a partition without', async () => {
+  it('reports one leader to kafkajs even for a leaderless partition, which kafkajs would fail on', async () => {
     const leader = leaderOf(clusterOf(3), { clientId: 'test' });
     expect(await leadersIn(6)).toEqual([
       [0, leader],
@@ -107,7 +107,7 @@ describe('Metadata', () => {
     ]);
   });
 
-  it('tells others the truth', async () => {
+  it('reports the real leaders to other clients', async () => {
     const LEADER_NOT_AVAILABLE = 5;
     for (const version of [5, 7]) {
       expect(await leadersIn(version)).toEqual([

@@ -1,6 +1,7 @@
-// Goal: no consumer ends because a coordinator is away, moves, loads or is busy. Clients know few errors of each request, and take
-// all others as final: Java's consumer throws them out of poll(), kafkajs's crashes and starts again.
-// Method: the broker refuses with each error that passes; the answer has a code at which these clients ask again.
+// Goal: no consumer fails because a coordinator is unavailable, moving, loading or busy. Clients
+// handle few errors for each request and treat all others as fatal: the Java consumer throws them
+// from poll(), and kafkajs crashes and restarts. Method: the broker fails with each transient
+// error, and the response must have a code that these clients retry on.
 import { describe, expect, it } from 'vitest';
 import type { OwnReplicas } from '../../../../src/broker/local-api.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../../../src/model/errors.ts';
@@ -72,7 +73,7 @@ function errorCodeOf(answer: unknown): number | undefined {
 describe.each(Object.keys(REQUESTS) as ApiName[])('%s', (name) => {
   const { draft, known } = REQUESTS[name]!;
 
-  it.each(PASSING)('is sent again after %s', async (error) => {
+  it.each(PASSING)('gets a code that clients retry on after %s', async (error) => {
     const refuse = (): Promise<never> => Promise.reject(new BrokerError(error));
     const group = refuse as OwnReplicas['group'];
     const world = new SessionWorld(localBroker({ group }, { group, findCoordinator: refuse }));

@@ -1,5 +1,6 @@
-// Goal: one fetch over partitions of several leaders gives every record once and in order, waits as it is told to, and
-// leaves nothing behind. Method: a log for each partition, in memory, and a clock that is driven.
+// Goal: a fetch over partitions with different leaders returns every record once and in order,
+// honors its wait limits, and leaks nothing. Method: an in-memory log per partition, and a manual
+// clock.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/broker/api.ts';
@@ -81,7 +82,7 @@ class World {
 }
 
 describe('a fetch over several leaders', () => {
-  it('gives what is there of each, and then what comes', async () => {
+  it('returns the existing records of each partition, and then new ones', async () => {
     const world = new World(3);
     world.logs[0]!.append(2);
     world.logs[2]!.append();
@@ -102,7 +103,7 @@ describe('a fetch over several leaders', () => {
     expect(seen.map((offsets) => [...offsets])).toEqual([[0, 1, 2], [0, 1, 2], [0]]);
   });
 
-  it('tells a reader at the end where the log ends, before the first poll is over', async () => {
+  it('reports the log end to a caught-up consumer without waiting for a long poll', async () => {
     const world = new World(2);
     world.logs[0]!.append(3);
     world.offsets[0] = 3;
@@ -112,7 +113,7 @@ describe('a fetch over several leaders', () => {
     expect(await reading).toMatchObject([{ highWatermark: 3, batches: [] }, { highWatermark: 0 }]);
   });
 
-  it('waits for its time when nothing comes, and its polls wait on for the next one', async () => {
+  it('waits its full time if no records arrive, and the next fetch reuses its polls', async () => {
     const world = new World(2);
     for (let round = 0; round < 4; round += 1) {
       const reading = world.read();
@@ -130,7 +131,7 @@ describe('a fetch over several leaders', () => {
     expect(world.take(await quick)).toEqual([[], [0]]);
   });
 
-  it('gives nothing that it has read ahead to a client that has lost the right to it', async () => {
+  it('returns no buffered records to a client that has lost permission to read them', async () => {
     const world = new World(2);
     for (const log of world.logs) log.append();
     const reading = world.read({ bytesMin: 2, bytesMax: 2 });
@@ -141,7 +142,7 @@ describe('a fetch over several leaders', () => {
     expect(outcome).toMatchObject({ errorName: 'TOPIC_AUTHORIZATION_FAILED' });
   });
 
-  it('gathers min.bytes over all of them, however little comes at a time', async () => {
+  it('accumulates min.bytes across all partitions, even in small increments', async () => {
     const world = new World(2);
     const reading = world.read({ bytesMin: 1000 });
     let isOver = false;
@@ -161,14 +162,14 @@ describe('a fetch over several leaders', () => {
     expect(second).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
-  it('does not wait for more than one partition may bring', async () => {
+  it('does not wait for more bytes than one partition may return', async () => {
     const world = new World(2);
     world.logs[0]!.append(1, 4000);
     const outcomes = await world.read({ bytesMin: 7000, bytesMax: 8000 });
     expect(world.take(outcomes)).toEqual([[0], []]);
   });
 
-  it('brings no more than it may, and the rest with the next one', async () => {
+  it('stays within its byte limit, and leaves the rest for the next fetch', async () => {
     const world = new World(3);
     for (const log of world.logs) log.appendCopies(20, 1000);
     const seen: number[][] = [[], [], []];
@@ -181,7 +182,7 @@ describe('a fetch over several leaders', () => {
     expect(seen).toEqual(world.logs.map(() => Array.from({ length: 20 }, (_, at) => at)));
   });
 
-  it('ends when the client leaves', async () => {
+  it('ends when the client disconnects', async () => {
     const world = new World(1);
     const reading = world.read();
     await settle();
@@ -190,8 +191,8 @@ describe('a fetch over several leaders', () => {
   });
 });
 
-describe('a partition whose leader is away', () => {
-  it('holds up nobody, and goes on when it has one', async () => {
+describe('a partition whose leader is unavailable', () => {
+  it('does not hold up other partitions, and resumes once it has a leader', async () => {
     const world = new World(2);
     world.logs[0]!.append();
     world.logs[0]!.fault = 'NETWORK_EXCEPTION';
@@ -205,8 +206,8 @@ describe('a partition whose leader is away', () => {
   });
 });
 
-describe('a reader', () => {
-  it('that is elsewhere than what was read for it reads from where it is', async () => {
+describe('a consumer', () => {
+  it('that seeks away from the buffered records reads from its new offset', async () => {
     const world = new World(1);
     for (let i = 0; i < 4; i += 1) world.logs[0]!.append();
     expect(world.take(await world.read())).toEqual([[0, 1, 2, 3]]);
@@ -214,7 +215,7 @@ describe('a reader', () => {
     expect(world.take(await world.read())).toEqual([[2, 3]]);
   });
 
-  it('is refused what is not in the log, once for each time that it asks', async () => {
+  it('gets an error for each fetch outside the log', async () => {
     const world = new World(2);
     world.offsets[0] = 7;
     const [outcome] = await world.read();
@@ -224,7 +225,7 @@ describe('a reader', () => {
     expect(world.take(await world.read())).toEqual([[0], []]);
   });
 
-  it('that does not come again is forgotten', async () => {
+  it('that stops fetching has its buffer dropped', async () => {
     const world = new World(1);
     world.logs[0]!.append();
     await world.read();
@@ -237,7 +238,7 @@ describe('a reader', () => {
   });
 });
 
-describe('when the clients of the door have used up their memory', () => {
+describe('when the response memory is exhausted', () => {
   const PARTITIONS = 5;
   const BATCHES = 6;
   const BATCH_BYTES = 1000;
@@ -247,7 +248,7 @@ describe('when the clients of the door have used up their memory', () => {
     return world;
   };
 
-  it('a reader gets every record all the same, and what is read ahead for it goes first', async () => {
+  it('a consumer still gets every record, and its read-ahead data is dropped first', async () => {
     const world = full();
     const seen: number[][] = world.logs.map(() => []);
     let fetches = 0;
@@ -263,7 +264,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(world.memory.usedBytes).toBe(0);
   });
 
-  it('others get the room of what was read ahead, and it is read again', async () => {
+  it('read-ahead data is dropped for other clients and read again later', async () => {
     const world = full();
     await world.read({ bytesMax: BATCH_BYTES });
     await settle();
@@ -275,7 +276,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(first).toContain(0);
   });
 
-  it('also the room of what comes after others have taken it', async () => {
+  it('read-ahead data that arrives after others have taken the memory is dropped too', async () => {
     const world = new World(2, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(3, BATCH_BYTES);
     const room = { take: () => 1, keep: () => undefined };
@@ -289,7 +290,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(world.memory.usedBytes).toBe(0);
   });
 
-  it('one partition after the other is read from the disk, not all for the sake of one', async () => {
+  it('partitions are read from disk one at a time', async () => {
     const world = full();
     world.memory.change(3 * BATCH_BYTES);
     world.take(await world.read());
@@ -301,7 +302,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(asked() - before).toBe(1);
   });
 
-  it('a leader whose disk hangs holds up no other partition', async () => {
+  it('a leader with a stalled disk does not hold up other partitions', async () => {
     const world = full();
     world.memory.change(3 * BATCH_BYTES);
     // Where there is something is known.
@@ -317,7 +318,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(reads).toEqual([0, 1, 1, 1, 1]);
   });
 
-  it('what a poll brings that went on behind dropped records leaves no gap', async () => {
+  it('a poll that was in flight when records were dropped leaves no gap', async () => {
     const world = new World(1, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(2, BATCH_BYTES);
     // It waits for more than it gets in the end.
@@ -333,7 +334,7 @@ describe('when the clients of the door have used up their memory', () => {
     expect(world.take(await world.read())).toEqual([[1, 2]]);
   });
 
-  it('a reader misses nothing, whenever it is used up and free again', async () => {
+  it('a consumer misses no records, whenever the memory runs out and is freed', async () => {
     const step = fc.record({
       kind: fc.constantFrom('append', 'read', 'press', 'free', 'pass'),
       at: fc.nat(2),

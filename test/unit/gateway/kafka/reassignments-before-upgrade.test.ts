@@ -1,10 +1,10 @@
-// Goal: a cluster that is not upgraded to the end says so once, and not for every partition. Method: the handler alone, on a
-// broker that refuses as one does whose metadata has level 0.
+// Goal: a cluster whose upgrade is not finalized reports this once, not for every partition.
+// Method: the handler alone, with a broker that rejects moves as it would at metadata level 0.
 import { expect, it } from 'vitest';
 import { alterPartitionReassignments } from '../../../../src/gateway/kafka/handlers/alter-partition-reassignments.ts';
 import { requireLevel } from '../../../../src/metadata/level.ts';
 
-it('AlterPartitionReassignments refuses as a whole before the upgrade is finalized', async () => {
+it('AlterPartitionReassignments fails with a top-level error before the upgrade is finalized', async () => {
   const ask = async () => requireLevel({ level: 0 }, 1, 'Replicas can be moved');
   const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, replicas: [1] }));
   const body = { allowReplicationFactorChange: true, topics: [{ name: 't', partitions }] };

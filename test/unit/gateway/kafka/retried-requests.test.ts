@@ -1,5 +1,5 @@
-// Goal: a client whose leader changes sees no error, writes nothing twice by it, and keeps its order. Method: a broker that
-// answers what the test says, and a clock that is driven.
+// Goal: a leader change causes no client error, no duplicate and no reordering. Method: a fake
+// broker and a manual clock.
 import { describe, expect, it } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../../../src/broker/api.ts';
 import { RetriedRequests } from '../../../../src/gateway/kafka/retried-requests.ts';
@@ -45,7 +45,7 @@ class World {
 }
 
 describe('a write whose leader has changed', () => {
-  it('is made again with the bytes as they came, until somebody takes it', async () => {
+  it('is retried with its original bytes until a leader accepts it', async () => {
     const world = new World();
     world.refusals.push('NOT_LEADER_OR_FOLLOWER', 'LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER');
     const batch = plainBatch('a');
@@ -56,7 +56,7 @@ describe('a write whose leader has changed', () => {
     expect(world.clock.pendingTimers).toBe(0);
   });
 
-  it('holds up what comes behind it in its partition, and nothing else', async () => {
+  it('holds up later writes to its partition, and nothing else', async () => {
     const world = new World();
     world.refusals.push('NOT_LEADER_OR_FOLLOWER', 'NOT_LEADER_OR_FOLLOWER');
     const batches = ['a', 'b', 'c'].map((value) => plainBatch(value));
@@ -70,7 +70,7 @@ describe('a write whose leader has changed', () => {
     expect(world.seen).toEqual([batches[0], batches[0], batches[2], batches[0], batches[1]]);
   });
 
-  it('is given up after a while, with those behind it', async () => {
+  it('eventually fails, together with the writes queued behind it', async () => {
     const world = new World();
     for (let i = 0; i < 1000; i += 1) world.refusals.push('LEADER_NOT_AVAILABLE');
     const outcomes = [world.write(plainBatch('a')), world.write(plainBatch('b'))];
@@ -86,7 +86,7 @@ describe('a write whose leader has changed', () => {
   it.each([
     ['nobody leads', Array<ErrorName>(1000).fill('LEADER_NOT_AVAILABLE')],
     ['it is refused for good', ['TOPIC_AUTHORIZATION_FAILED'] as const],
-  ])('is in doubt after an attempt in doubt, also when then %s', async (_, refusals) => {
+  ])('reports an unknown outcome if one attempt had it, even if afterwards %s', async (_, refusals) => {
     const world = new World();
     world.refusals.push('REQUEST_TIMED_OUT', ...refusals);
     const failed = Promise.allSettled([world.write(producedBatch({ sequence: 0 }))]);
@@ -94,7 +94,7 @@ describe('a write whose leader has changed', () => {
     expect(await failed).toMatchObject([{ reason: { errorName: 'REQUEST_TIMED_OUT' } }]);
   });
 
-  it('is not made again for a client that went away', async () => {
+  it('is not retried after the client has disconnected', async () => {
     const world = new World();
     world.refusals.push('NOT_LEADER_OR_FOLLOWER');
     world.leaving.abort();
@@ -143,8 +143,8 @@ class LostLeader {
   }
 }
 
-describe('batches with sequences whose leader got lost', () => {
-  it('wait for an earlier one of which nothing is known yet', async () => {
+describe('idempotent batches whose leader was lost', () => {
+  it('wait for an earlier batch whose outcome is still pending', async () => {
     const world = new LostLeader();
     const first = world.write(0);
     world.isGone = true;
@@ -157,7 +157,7 @@ describe('batches with sequences whose leader got lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('keep their order when they are refused one after the other', async () => {
+  it('keep their order when they are rejected one after another', async () => {
     const world = new LostLeader();
     const writes = [world.write(0), world.write(1)];
     world.isGone = true;
@@ -170,7 +170,7 @@ describe('batches with sequences whose leader got lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('are refused for a gap that nothing closes', async () => {
+  it('are rejected for a sequence gap that no retry fills', async () => {
     const world = new LostLeader();
     world.isGone = true;
     await expect(world.write(1)).rejects.toMatchObject({
@@ -179,7 +179,7 @@ describe('batches with sequences whose leader got lost', () => {
   });
 });
 
-it('a client that goes away leaves no timer behind', async () => {
+it('a client that disconnects leaves no timer behind', async () => {
   const world = new World();
   for (let i = 0; i < 3; i += 1) world.refusals.push('NOT_LEADER_OR_FOLLOWER');
   const write = world.write(plainBatch('a'));
@@ -191,7 +191,7 @@ it('a client that goes away leaves no timer behind', async () => {
 });
 
 describe('a write with an unknown outcome', () => {
-  it('is made again when its batch has a sequence, and is then written once', async () => {
+  it('is retried if its batch has a sequence number, and is written once', async () => {
     const world = new World();
     world.refusals.push('NETWORK_EXCEPTION');
     const receipt = world.write(producedBatch({ sequence: 0 }));
@@ -199,7 +199,7 @@ describe('a write with an unknown outcome', () => {
     expect(await receipt).toBe(RECEIPT);
   });
 
-  it('is left to the client otherwise', async () => {
+  it('is left for the client to retry if it has no sequence number', async () => {
     const world = new World();
     world.refusals.push('NETWORK_EXCEPTION');
     await expect(world.write(plainBatch('a'))).rejects.toMatchObject({
@@ -209,7 +209,7 @@ describe('a write with an unknown outcome', () => {
   });
 });
 
-it('what a leader refuses for good is refused at once', async () => {
+it('a non-retriable error from the leader is returned immediately', async () => {
   const world = new World();
   world.refusals.push('MESSAGE_TOO_LARGE');
   await expect(world.write(plainBatch('a'))).rejects.toMatchObject({
@@ -217,8 +217,8 @@ it('what a leader refuses for good is refused at once', async () => {
   });
 });
 
-describe('a question to a leader that dies before it answers', () => {
-  it('is put to the next one', async () => {
+describe('an idempotent request whose leader dies before responding', () => {
+  it('is sent to the next leader', async () => {
     const world = new World();
     const answers = [new BrokerError('NETWORK_EXCEPTION'), new BrokerError('LEADER_NOT_AVAILABLE')];
     const answer = world.retried.ask(async () => {
@@ -230,7 +230,7 @@ describe('a question to a leader that dies before it answers', () => {
     expect(await answer).toBe(7);
   });
 
-  it('is given up after a while, and what is refused for good at once', async () => {
+  it('eventually fails, and fails immediately on a non-retriable error', async () => {
     const world = new World();
     const failing = (name: ErrorName) =>
       world.retried.ask(() => Promise.reject(new BrokerError(name)));

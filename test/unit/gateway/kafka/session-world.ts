@@ -1,4 +1,4 @@
-/** A session of the Kafka door, with a broker that answers what the test says and a client that speaks frames. */
+/** A Kafka session under test, with a fake broker and a client that sends and receives frames. */
 import type { LocalBroker, OwnReplicas } from '../../../../src/broker/local-api.ts';
 import { AnswerMemory } from '../../../../src/gateway/kafka/answer-memory.ts';
 import { byAddress } from '../../../../src/gateway/kafka/brokers.ts';

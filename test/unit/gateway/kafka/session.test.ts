@@ -1,5 +1,6 @@
-// Goal: a session keeps the order of its requests, its limits, and Kafka's habit to disconnect who cannot be answered.
-// Method: frames in and out of a session, with a broker that answers what the test says and a clock that it drives.
+// Goal: a session preserves request order, enforces its limits and, like Kafka, disconnects a
+// client that it cannot respond to. Method: frames sent to a session, with a fake broker and a
+// manual clock.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadOutcome, ReadRequest } from '../../../../src/broker/local-api.ts';
@@ -26,12 +27,12 @@ const fetchBody = {
 };
 const ASK_VERSIONS = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
 
-describe('what is announced', () => {
-  it('has a handler, and nothing else has one', () => {
+describe('API versions', () => {
+  it('exactly the advertised APIs have a handler', () => {
     expect(Object.keys(handlers).toSorted()).toEqual(SERVED.toSorted());
   });
 
-  it('is what ApiVersions says', async () => {
+  it('ApiVersions lists the advertised APIs', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('ApiVersions', 3, ASK_VERSIONS);
     await settle();
@@ -41,7 +42,7 @@ describe('what is announced', () => {
     expect(answer!.body.apiKeys[0]).toEqual({ apiKey: 0, minVersion: 0, maxVersion: 13 });
   });
 
-  it('is told also to who asks in a version that there is not, in version 0', async () => {
+  it('an ApiVersions request in an unknown version gets a version 0 response', async () => {
     const world = new SessionWorld(localBroker());
     const header = Buffer.from([0, 18, 0, 99, 0, 0, 0, 7, 0xff, 0xff]);
     world.connection.deliver(header);
@@ -53,7 +54,7 @@ describe('what is announced', () => {
     expect(world.isEnded).toBe(false);
   });
 
-  it('refuses a software name that is none', async () => {
+  it('an invalid software name is rejected', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('ApiVersions', 3, { ...ASK_VERSIONS, clientSoftwareName: '-no' });
     await settle();
@@ -62,7 +63,7 @@ describe('what is announced', () => {
 });
 
 describe('requests of one connection', () => {
-  it('reach the broker together, and are answered in their order', async () => {
+  it('reach the broker concurrently, and are answered in order', async () => {
     const receipts: Deferred<ProduceReceipt>[] = [];
     const world = new SessionWorld(
       localBroker(
@@ -86,7 +87,7 @@ describe('requests of one connection', () => {
     expect(world.take().map(({ id }) => id)).toEqual(ids);
   });
 
-  it('get no answer with acks=0, and those behind them do', async () => {
+  it('get no response with acks=0, while later ones still do', async () => {
     const world = new SessionWorld(localBroker({}, { produce: () => Promise.resolve(RECEIPT) }));
     world.ask('Produce', 7, produceBody(0));
     const second = world.ask('Produce', 7, produceBody(1));
@@ -94,14 +95,14 @@ describe('requests of one connection', () => {
     expect(world.take().map(({ id }) => id)).toEqual([second]);
   });
 
-  it('end the connection when a write with acks=0 fails: there is no other way to say so', async () => {
+  it('close the connection when a write with acks=0 fails, since it has no response', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('Produce', 7, produceBody(0));
     await settle();
     expect(world.closeReason).toMatch(/acks=0 failed/);
   });
 
-  it('stop being read when too many are in flight, and go on when one is answered', async () => {
+  it('are not read while too many are in flight, and resume when one is answered', async () => {
     const receipts: Deferred<ProduceReceipt>[] = [];
     const produce = () => {
       receipts.push(deferred());
@@ -121,7 +122,7 @@ describe('requests of one connection', () => {
     expect(world.connection.isPaused).toBe(false);
   });
 
-  it('fetch no more at once than ten seconds of their quota', async () => {
+  it("fetch at most ten seconds' worth of their quota at once", async () => {
     const wanted: number[] = [];
     const read = async ({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]> => {
       wanted.push(room!.take(bytesMax));
@@ -133,7 +134,7 @@ describe('requests of one connection', () => {
     expect(wanted).toEqual([10_000]);
   });
 
-  it('fetch less while earlier fetches wait behind a slow answer', async () => {
+  it('fetch less while earlier fetches wait behind a slow response', async () => {
     const wanted: number[] = [];
     const read = async ({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]> => {
       wanted.push(room!.take(bytesMax));
@@ -178,7 +179,7 @@ describe('requests of one connection', () => {
     expect(answer!.body).toMatchObject({ errorCode: 0, producerId: 7 });
   });
 
-  it('stop being read while all clients together have too much in flight', async () => {
+  it('are not read while all clients together have too much in flight', async () => {
     const receipt = deferred<ProduceReceipt>();
     const world = new SessionWorld(localBroker({}, { produce: () => receipt.promise }), {
       budgetBytes: 10,
@@ -190,7 +191,7 @@ describe('requests of one connection', () => {
     expect(world.connection.isPaused).toBe(false);
   });
 
-  it('stop being read while the client does not read its answers', async () => {
+  it('are not read while the client does not read its responses', async () => {
     const world = new SessionWorld(localBroker(), { stallMsMax: 30_000 });
     world.connection.hasRoom = false;
     world.ask('ApiVersions', 0, ASK_VERSIONS);
@@ -205,7 +206,7 @@ describe('requests of one connection', () => {
     expect(world.closeReason).toMatch(/slow reader/);
   });
 
-  it('that cannot be answered end the connection, and are logged', async () => {
+  it('that cannot be answered close the connection, and are logged', async () => {
     const broken = () => Promise.reject(new TypeError('a fault of ours'));
     const world = new SessionWorld(localBroker({}, { describeCluster: broken }));
     world.ask('DescribeCluster', 0, { includeClusterAuthorizedOperations: false });
@@ -216,14 +217,14 @@ describe('requests of one connection', () => {
 });
 
 describe('a client', () => {
-  it('that says nothing is let go', () => {
+  it('that sends nothing is disconnected', () => {
     const world = new SessionWorld(localBroker());
     world.clock.pass(10_000);
     expect(world.closeReason).toMatch(/no request within 10000 ms/);
     expect(world.isEnded).toBe(true);
   });
 
-  it('that is idle for long is let go, but not while it waits for an answer', async () => {
+  it('that stays idle is disconnected, but not while it waits for a response', async () => {
     const outcome = deferred<ReadOutcome[]>();
     const world = new SessionWorld(localBroker({ read: () => outcome.promise }));
     world.ask('Fetch', 12, fetchBody);
@@ -237,7 +238,7 @@ describe('a client', () => {
     expect(world.clock.pendingTimers).toBe(0);
   });
 
-  it('that goes away takes its long polls along', async () => {
+  it('that disconnects has its long polls canceled', async () => {
     let signal: AbortSignal | undefined;
     const read = (request: { readonly signal: AbortSignal }) => {
       ({ signal } = request);
@@ -250,7 +251,7 @@ describe('a client', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('gets what it waits for when the broker stops, and is then let go', async () => {
+  it('gets its pending responses when the broker stops, and is then disconnected', async () => {
     const receipt = deferred<ProduceReceipt>();
     const world = new SessionWorld(localBroker({}, { produce: () => receipt.promise }));
     world.ask('Produce', 7, produceBody(-1));
@@ -263,7 +264,7 @@ describe('a client', () => {
   });
 });
 
-it('a planned stop loses no answer that waits behind a long poll', async () => {
+it('a graceful shutdown loses no response that is queued behind a long poll', async () => {
   const read = ({ signal }: ReadRequest) =>
     new Promise<ReadOutcome[]>((resolve) => {
       signal.addEventListener('abort', () => resolve([fetchResult()]));
@@ -286,7 +287,7 @@ describe('hostile frames', () => {
     return world.closeReason;
   };
 
-  it('that are no requests end the connection', async () => {
+  it('that are not requests close the connection', async () => {
     expect(await closed(new Uint8Array(0))).toMatch(/without a header/);
     expect(await closed(Buffer.from('GET / HTTP/1.1\r\n'))).toMatch(/not supported/);
     expect(await closed(Buffer.from([0, 3, 0, 1, 0, 0, 0, 1, 0, 0]))).toMatch(/./);
@@ -294,7 +295,7 @@ describe('hostile frames', () => {
     expect(await closed(Buffer.alloc(1001, 1))).toMatch(/the maximum is 1000/);
   });
 
-  it('are logged with the client and the size, since the protocol has no answer', async () => {
+  it('are logged with the client and the size, since the protocol has no response for them', async () => {
     const world = new SessionWorld(localBroker(), { frameBytesMax: 1000 });
     world.ask('ApiVersions', 3, ASK_VERSIONS);
     world.ask('Produce', 7, produceBody(-1));
@@ -314,7 +315,7 @@ describe('hostile frames', () => {
     });
   });
 
-  it('in any number neither throw nor leave anything behind', async () => {
+  it('never throw or leak, however many arrive', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom(...API_NAMES),

@@ -1,5 +1,5 @@
-// Goal: a client behind a WebSocket reaches the broker that it names, or one that stands in for it, and a slow or vanished side
-// holds nothing. Method: connections that the test plays, a clock that it moves.
+// Goal: a Kafka client on a WebSocket reaches the broker that it names or a stand-in, and a slow or
+// dead side holds no resources. Method: fake connections and a manual clock.
 import { FrameRoom } from '../../../../src/base/frame-room.ts';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
@@ -88,7 +88,7 @@ class World {
     return { tunnel, opened: Promise.resolve() };
   }
 
-  /** To broker 2; its greeting is over. */
+  /** A tunnel to broker 2 that has completed its handshake. */
   async passedOn(): Promise<{
     connection: RecordingConnection;
     client: WebSocketClient;
@@ -110,7 +110,7 @@ function framed(name: 'ApiVersions' | 'Metadata'): Buffer {
 test.each([
   ['names this broker', 1],
   ['names none', undefined],
-])('a client that %s is served here, and hears of brokers by their names', async (_, wanted) => {
+])('a client that %s is served locally, and gets broker names instead of addresses', async (_, wanted) => {
   const world = new World();
   const { connection } = world.accept(wanted);
   const request = framed('Metadata');
@@ -125,7 +125,7 @@ test.each([
   expect(world.opened).toEqual([]);
 });
 
-test('a client that names another is passed on as it is, both ways, with its address', async () => {
+test('a client that names another broker is relayed unchanged in both directions, with its address', async () => {
   const world = new World();
   const { connection, tunnel } = await world.passedOn();
   expect(world.opened).toEqual([{ broker: 2, client: connection.remote, tunnel }]);
@@ -135,7 +135,7 @@ test('a client that names another is passed on as it is, both ways, with its add
   expect(String(connection.sent[0])).toBe('answer');
 });
 
-test('whoever serves a client asks for the login that its listener wants', async () => {
+test("the broker that serves a client requires the login of the client's listener", async () => {
   const world = new World();
   const login = { listener: 'WEB', isEncrypted: true };
   const here = world.accept(undefined, login).connection;
@@ -160,7 +160,7 @@ test('whoever serves a client asks for the login that its listener wants', async
   expect(passedOn.sent.map(([kind]) => kind)).toEqual([1]);
 });
 
-test('nothing is read from a client before the way to its broker is open', async () => {
+test('nothing is read from a client until the tunnel to its broker is open', async () => {
   const world = new World();
   const { connection } = world.accept(2);
   expect(connection.isPaused).toBe(true);
@@ -169,7 +169,7 @@ test('nothing is read from a client before the way to its broker is open', async
   expect(connection.isPaused).toBe(false);
 });
 
-test('whoever does not read holds up the other side, and nobody else', async () => {
+test('a side that does not read blocks only the other side', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   world.far.hasRoom = false;
@@ -186,7 +186,7 @@ test('whoever does not read holds up the other side, and nobody else', async () 
   expect(connection.closes).toEqual([]);
 });
 
-test('a client that reads nothing for too long is given up, and its tunnel with it', async () => {
+test('a client that reads nothing for too long is disconnected, and its tunnel is closed', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.hasRoom = false;
@@ -215,7 +215,7 @@ test('a client that reads slowly keeps its tunnel until it stops reading', async
   expect(connection.closes[0]?.code).toBe(1013);
 });
 
-test('the other broker’s reason and code reach the client; a lost one is 1013', async () => {
+test("the other broker's close reason and code reach the client, and a lost tunnel gives 1013", async () => {
   const world = new World();
   const told = await world.passedOn();
   const close = Buffer.concat([Buffer.of(1, 1009 >> 8, 1009 & 255), shortText('too large')]);
@@ -229,14 +229,14 @@ test('the other broker’s reason and code reach the client; a lost one is 1013'
   });
 });
 
-test('a client that goes away takes its tunnel along', async () => {
+test("a client's tunnel is closed when the client disconnects", async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.close('gone');
   expect(world.far.closes).toEqual([{ code: undefined, reason: 'gone' }]);
 });
 
-test('a planned stop asks the other broker to answer what is in flight', async () => {
+test('a graceful shutdown asks the other broker to finish the requests in flight', async () => {
   const world = new World();
   const { connection, client } = await world.passedOn();
   client.drain();
@@ -246,7 +246,7 @@ test('a planned stop asks the other broker to answer what is in flight', async (
   expect(connection.closes[0]).toEqual({ code: 1001, reason: 'the broker is stopping' });
 });
 
-test('for a broker that is away this one stands in, until that one is back', async () => {
+test('this broker stands in for an unreachable broker until that broker is back', async () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(framed('ApiVersions'));
@@ -259,7 +259,7 @@ test('for a broker that is away this one stands in, until that one is back', asy
   expect(connection.closes).toEqual([{ code: 1001, reason: 'broker 3 can be reached again' }]);
 });
 
-test('a stand-in whose client has left looks no more', () => {
+test('a stand-in stops checking for the other broker once its client has left', () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(Buffer.concat([frameHeader(1), Buffer.of(0)]));
@@ -267,14 +267,14 @@ test('a stand-in whose client has left looks no more', () => {
   expect(world.clock.pendingTimers).toBe(0);
 });
 
-test('a broker that is none of this cluster is refused by name', () => {
+test('a request for a broker outside the cluster is rejected with a message that names it', () => {
   const { connection } = new World().accept(9);
   expect(connection.closes).toEqual([
     { code: 1008, reason: 'There is no broker 9 in this cluster.' },
   ]);
 });
 
-test('what arrives through a tunnel is served here', async () => {
+test('a client that arrives through a tunnel is served locally', async () => {
   const world = new World();
   const quiet = { opened: () => undefined, draining: () => undefined, ended: () => undefined };
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);
@@ -288,7 +288,7 @@ test('what arrives through a tunnel is served here', async () => {
   expect(world.far.closes).toHaveLength(1);
 });
 
-test('an answer that has left through a tunnel takes no memory any more', async () => {
+test('a response releases its memory once it has been sent through a tunnel', async () => {
   const world = new World();
   const quiet = { opened: () => undefined, draining: () => undefined, ended: () => undefined };
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);

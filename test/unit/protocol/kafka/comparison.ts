@@ -1,4 +1,7 @@
-/** To compare what we decode with what other libraries do, who name and type the same things otherwise. */
+/**
+ * Helpers to compare decoded values with those of other libraries, which use different names and
+ * types.
+ */
 import { expect } from 'vitest';
 import { decodeRequest } from '../../../../src/protocol/kafka/frames.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/registry.ts';

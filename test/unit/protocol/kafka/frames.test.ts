@@ -1,5 +1,5 @@
-// Goal: whole frames: headers of each kind, what cannot be decoded, what librdkafka sends. Method: bytes by hand, and both
-// ends of our own codec.
+// Goal: whole frames are handled correctly, including each kind of header, undecodable input and
+// librdkafka's requests. Method: hand-written bytes, and both ends of our own codec.
 import * as fc from 'fast-check';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type { Uuid } from '../../../../src/model/ids.ts';
@@ -27,8 +27,8 @@ function join(chunks: readonly Uint8Array[]): Uint8Array {
   return Uint8Array.from(Buffer.concat(chunks));
 }
 
-describe('a frame that is sent', () => {
-  it('begins with its size, over all of its chunks', () => {
+describe('an outgoing frame', () => {
+  it('begins with the total size of its chunks', () => {
     const records = new Uint8Array(5000).fill(1);
     const chunks = encodeRequest(
       { name: 'Produce', version: 9, correlationId: 1, clientId: null },
@@ -47,7 +47,7 @@ describe('a frame that is sent', () => {
     });
   });
 
-  it('has records as they are, without a copy, also in pieces', () => {
+  it('includes records without copying them, even from several chunks', () => {
     const pieces = [new Uint8Array(2000), new Uint8Array(3000)];
     const response = {
       responses: [
@@ -95,7 +95,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('of a version to come is told from others, with all that an answer needs', () => {
+  it('in a future version is recognized, with everything that a response needs', () => {
     expect(decodeRequest(hex('0012 0063 00000007 ffff 00'))).toEqual({
       kind: 'unknown',
       key: 18,
@@ -105,8 +105,8 @@ describe('ApiVersions', () => {
   });
 });
 
-describe('a frame that comes in', () => {
-  it('is unknown by its key, or by a version on either side of ours', () => {
+describe('an incoming frame', () => {
+  it('is unknown if its key is unknown or its version is too old or too new', () => {
     const keys = [-1, 4, 38, 999].map((key) => [key, 0] as const);
     for (const [key, version] of [...keys, [0, 2], [0, 14], [1, 3], [11, 10], [3, -1]] as const) {
       const frame = new Uint8Array(10);
@@ -116,7 +116,7 @@ describe('a frame that comes in', () => {
     }
   });
 
-  it('may have tagged fields that nobody knows, in the header and in the body', () => {
+  it('may have unknown tagged fields in the header and in the body', () => {
     const header = '000c 0004 00000001 0001 63 02 07 01 aa 89 01 02 bb cc';
     const body = '02 67 00000005 02 6d 00 01 05 03 010203';
     expect(decodeRequest(hex(`${header} ${body}`))).toMatchObject({
@@ -126,7 +126,7 @@ describe('a frame that comes in', () => {
     });
   });
 
-  it('is refused with the tagged fields out of order, twice, or of another size', () => {
+  it('is rejected if its tagged fields are out of order, duplicated or of the wrong size', () => {
     const request = '0012 0003 00000001 ffff';
     const names = '02 61 02 62';
     expect(() => decodeRequest(hex(`${request} 02 07 00 05 00 ${names} 00`))).toThrow('ascending');
@@ -168,7 +168,7 @@ describe('bytes that follow a request', () => {
     }
   });
 
-  it('do not excuse a request that is too short', () => {
+  it('do not make a truncated request valid', () => {
     const frame = goldenBytes('kafka/librdkafka-metadata-13-all-topics');
     const [extra, tags] = [3, 1];
     expect(decodeRequest(frame.subarray(0, -extra)).kind).toBe('request');
@@ -282,7 +282,7 @@ describe('the types', () => {
     }>();
   });
 
-  it('of a draft leave out what has a default of its own or is not in all versions, and nothing else', () => {
+  it('of a draft allow omitting only fields that have a default or are not in all versions', () => {
     expectTypeOf<ResponseDraft<'Heartbeat'>>().toEqualTypeOf<{
       readonly errorCode: number;
       readonly throttleTimeMs?: number | undefined;
@@ -295,7 +295,7 @@ describe('the types', () => {
     expect(silent).toEqual({});
   });
 
-  it('tell requests apart by their names', () => {
+  it('discriminate requests by name', () => {
     const read = (request: KafkaRequest): number =>
       request.name === 'Produce' ? request.body.acks : request.correlationId;
     const request = decodeRequest(goldenBytes('kafka/librdkafka-produce-7'));

@@ -1,4 +1,4 @@
-/** What kafkajs's encoders take, made from a value as we decode it. Only the names differ. */
+/** Converts a decoded value to the arguments of kafkajs's encoders. Only the names differ. */
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/registry.ts';
 

@@ -1,5 +1,6 @@
-// Goal: kafkajs and we mean the same by the same bytes, in every version that both have. Method: its encoders make a
-// request of a sample value, and ours reads the value back; its decoders read the sample response that ours encodes.
+// Goal: our codec and kafkajs agree on the wire format in every version that both support. Method:
+// its encoders turn a sample value into a request that ours decodes, and its decoders read a sample
+// response that ours encodes.
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { encodeResponse } from '../../../../src/protocol/kafka/frames.ts';

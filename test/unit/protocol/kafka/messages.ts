@@ -1,4 +1,7 @@
-/** Values of every message, made from its schema: arbitrary ones for properties, and one that is always the same. */
+/**
+ * Generates values of every message from its schema: arbitrary ones for property tests, and one
+ * fixed sample.
+ */
 import * as fc from 'fast-check';
 import type { Uuid } from '../../../../src/model/ids.ts';
 import { API_NAMES, APIS, type ApiName } from '../../../../src/protocol/kafka/registry.ts';

@@ -1,4 +1,7 @@
-/** What the encoders of @platformatic/kafka take, made from a value as we decode it. Its names are mostly Kafka's. */
+/**
+ * Converts a decoded value to the arguments of the encoders of @platformatic/kafka, whose names are
+ * mostly Kafka's.
+ */
 import type { ApiName } from '../../../../src/protocol/kafka/registry.ts';
 
 /** Loosely typed on purpose: it is the other library that decides what it takes. */

@@ -1,6 +1,7 @@
-// Goal: @platformatic/kafka and we mean the same by the same bytes, in every version that both have; nearly all of them
-// are flexible, while kafkajs's are not. Method: its encoders make a request of a sample value, and ours reads the value
-// back; its parsers read the sample response that ours encodes.
+// Goal: our codec and @platformatic/kafka agree on the wire format in every version that both
+// support. Unlike those of kafkajs, nearly all of these versions are flexible. Method: its encoders
+// turn a sample value into a request that ours decodes, and its parsers read a sample response that
+// ours encodes.
 import * as platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
 import { uuidToBytes } from '../../../../src/base/uuid.ts';

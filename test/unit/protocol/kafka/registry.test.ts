@@ -1,4 +1,4 @@
-// Goal: the registry is whole, and docs/kafka-api.md says what it says. Method: read both.
+// Goal: the API registry is complete, and docs/kafka-api.md matches it. Method: read both.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SERVED } from '../../../../src/gateway/kafka/answer-request.ts';
@@ -8,7 +8,7 @@ import { API_NAMES, apiNameOf, APIS } from '../../../../src/protocol/kafka/regis
 const ROOT = new URL('../../../../', import.meta.url);
 
 describe('the registry', () => {
-  it('has every API that has a file, under its name and key, in the order of the keys', () => {
+  it('has every API that has a file, under its name and key, sorted by key', () => {
     const files = readdirSync(new URL('src/protocol/kafka/apis/', ROOT));
     const kebab = (name: string): string => name.replaceAll(/(?<!^)[A-Z]/g, '-$&').toLowerCase();
     expect(API_NAMES.map((name) => `${kebab(name)}.ts`).sort()).toEqual(files.sort());
@@ -20,7 +20,7 @@ describe('the registry', () => {
     expect(keys).toEqual(keys.toSorted((a, b) => a - b));
   });
 
-  it('announces no version that is newer than what is decoded, and only Produce from an older one', () => {
+  it('advertises only versions that it decodes, except for old versions of Produce', () => {
     for (const name of API_NAMES) {
       const { min, max } = APIS[name].announced;
       expect(max).toBeLessThanOrEqual(APIS[name].versions.max);
@@ -28,7 +28,7 @@ describe('the registry', () => {
     }
   });
 
-  it('has what librdkafka and kafka-python take for granted', () => {
+  it('advertises the versions that librdkafka and kafka-python require', () => {
     const covers = (name: keyof typeof APIS, version: number): boolean =>
       APIS[name].announced.min <= version && APIS[name].announced.max >= version;
     // The features of librdkafka 2.0.2, and the versions that kafka-python 2.0.2 sends without asking.

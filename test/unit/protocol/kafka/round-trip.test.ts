@@ -1,5 +1,6 @@
-// Goal: what is encoded is decoded to the same, for every API, direction and version; bytes that are cut off or changed
-// give a value or MalformedBytes, and never more list elements than bytes. Method: values made from the schemas.
+// Goal: values survive a round trip for every API, direction and version. Truncated or modified
+// bytes give a value or MalformedBytes, and never more list elements than bytes. Method: values
+// generated from the schemas.
 import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -47,7 +48,7 @@ function layoutsOf(name: ApiName): Layout[] {
 }
 
 describe.each(API_NAMES)('%s', (name) => {
-  it('is decoded to what was encoded', () => {
+  it('survives a round trip', () => {
     for (const layout of layoutsOf(name)) {
       const values = arbitraryValue(layout.fields, layout.version);
       fc.assert(
@@ -72,14 +73,14 @@ describe.each(API_NAMES)('%s', (name) => {
     }
   });
 
-  it('is refused when a byte follows it', () => {
+  it('is rejected if it has a trailing byte', () => {
     for (const layout of layoutsOf(name)) {
       const longer = Uint8Array.of(...encode(layout, sampleValue(layout)), 0);
       expect(() => decode(layout, longer)).toThrow(MalformedBytes);
     }
   });
 
-  it('is refused or taken, and no larger than its bytes, when any byte is changed', () => {
+  it('with any byte changed is either rejected or decodes to a value no larger than its input', () => {
     for (const layout of layoutsOf(name)) {
       const whole = encode(layout, sampleValue(layout));
       for (let at = 0; at < whole.length; at += 1) {

@@ -1,5 +1,6 @@
-// Goal: the parts of the codec that the messages do not show: lengths and varints at their ends, bounds before anything
-// is allocated, and every type of the schema language. Method: bytes by hand, and a schema that no API has.
+// Goal: cover the parts of the codec that real messages do not exercise: extreme lengths and
+// varints, bounds checks before allocation, and every type of the schema language. Method:
+// hand-written bytes, and a synthetic schema.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../../src/base/byte-reader.ts';
@@ -65,7 +66,7 @@ const EVERYTHING = defineApi({
 });
 
 describe('unsigned varints', () => {
-  it('are read as they were written, over all 32 bits', () => {
+  it('survive a round trip over all 32 bits', () => {
     const edges = [0, 0x7f, 0x80, 0x3fff, 0x4000, 0xfff_ffff, 0x1000_0000, 0xffff_ffff];
     fc.assert(
       fc.property(fc.oneof(fc.nat(0xffff_ffff), fc.constantFrom(...edges)), (value) => {
@@ -86,7 +87,7 @@ describe('unsigned varints', () => {
 });
 
 describe('strings', () => {
-  it('keep every character, a byte order mark as well', () => {
+  it('keep every character, including a byte order mark', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.boolean(), (text, isCompact) => {
         const value = `\u{feff}${text}`;
@@ -97,7 +98,7 @@ describe('strings', () => {
     );
   });
 
-  it('end at 32,767 bytes, in both directions', () => {
+  it('are limited to 32,767 bytes in both directions', () => {
     const longest = 'x'.repeat(STRING_BYTES_MAX);
     expect(written((writer) => writer.text(longest, true))).toHaveLength(STRING_BYTES_MAX + 3);
     const tooLong = [`${longest}x`, `${longest.slice(1)}é`];
@@ -116,7 +117,7 @@ describe('strings', () => {
 describe('lists', () => {
   const { request } = APIS.DescribeGroups;
 
-  it('are refused before anything is allocated if their bytes cannot be there', () => {
+  it('are rejected before any allocation if the input is too short for them', () => {
     for (const count of [0x7fff_ffff, 3, -2]) {
       const encoded = written((writer) => writer.int32(count).int32(0));
       expect(() => request.read(new WireReader(encoded), 0)).toThrow('a list');
@@ -152,7 +153,7 @@ describe('64-bit numbers', () => {
 });
 
 describe('the schema language', () => {
-  it('reads what it wrote, with every type and in every version', () => {
+  it('round-trips every type in every version', () => {
     for (const version of [1, 2, 3, 4]) {
       fc.assert(
         fc.property(arbitraryValue(EVERYTHING.request.fields, version), (value) => {
@@ -165,7 +166,7 @@ describe('the schema language', () => {
     }
   });
 
-  it('gives every field, and the default of each that the version does not have', () => {
+  it('returns every field, with defaults for those that the version lacks', () => {
     const draft = {
       tiny: -1,
       port: 9092,
@@ -191,7 +192,7 @@ describe('the schema language', () => {
     });
   });
 
-  it('has versions that are ranges', () => {
+  it('parses version ranges', () => {
     expect(parseVersions('3')).toEqual({ min: 3, max: 3 });
     expect(parseVersions('3-7')).toEqual({ min: 3, max: 7 });
     expect(parseVersions('3+')).toEqual({ min: 3, max: Infinity });
