@@ -1,5 +1,7 @@
-// Goal: brokers that can reach each other at all find each other, whatever their addresses were, are or are said to be.
-// Method: whole simulated brokers with new ports and with addresses at which nobody answers; the network fails for a while.
+// Goal: brokers that can reach each other at all also find each other, whatever their old, current
+// or advertised addresses are.
+// Method: simulated brokers with new ports and with unreachable addresses. The network fails for a
+// while.
 import { describe, expect, test } from 'vitest';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -32,7 +34,7 @@ async function cutAll({ simulation, cluster }: World, ms: number): Promise<void>
   simulation.network.heal();
 }
 
-describe('an address at which no broker is', () => {
+describe('an address with no broker behind it', () => {
   test('does not keep brokers apart that were formatted with the right ones', async () => {
     const settings = { 'advertised.peer.port': 9999 };
     await inWorld({ brokers: 3, settings }, async (world) => {
@@ -47,7 +49,7 @@ describe('an address at which no broker is', () => {
 });
 
 describe('brokers that join', () => {
-  test('find each other although both say that they are at localhost', async () => {
+  test('find each other although both advertise localhost', async () => {
     const settingsOf = (id: number) => (id > 3 ? { 'advertised.host': 'localhost' } : {});
     await inWorld({ brokers: 3, settingsOf }, async (world) => {
       const { cluster } = world;
@@ -59,8 +61,8 @@ describe('brokers that join', () => {
   });
 });
 
-describe('brokers that get new addresses together', () => {
-  test('find each other through one that stayed', async () => {
+describe('brokers whose addresses change at the same time', () => {
+  test('find each other through a broker that kept its address', async () => {
     const ports = new Map<number, number>();
     const settingsOf = (id: number) => ({ 'peer.port': ports.get(id) ?? 9090 });
     await inWorld({ brokers: 3, settingsOf }, async (world) => {
@@ -77,7 +79,7 @@ describe('brokers that get new addresses together', () => {
     });
   });
 
-  test('start again when each has been told where all are now', async () => {
+  test('restart successfully when each is given all the new addresses', async () => {
     const ports = new Map<number, number>();
     const settingsOf = (id: number) => ({ 'peer.port': ports.get(id) ?? 9090 });
     await inWorld({ brokers: 3, settingsOf }, async (world) => {

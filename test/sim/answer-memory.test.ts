@@ -1,5 +1,7 @@
-// Goal: consumers that share too little memory get every record, however they ask, and give all of it back. Method: the Kafka door
-// of a broker in virtual time; its clients end their connections at random, also in the middle of a Fetch.
+// Goal: consumers that share a small response memory budget get every record, however they fetch,
+// and release all of the memory.
+// Method: a broker's Kafka gateway in virtual time. Its clients disconnect at random, including in
+// the middle of a Fetch.
 import { expect, test } from 'vitest';
 import { startKafkaGateway } from '../../src/gateway/kafka/gateway.ts';
 import { KafkaSessions } from '../../src/gateway/kafka/sessions.ts';
@@ -81,7 +83,7 @@ async function readToEnds({ simulation }: World, ends: readonly number[], reader
   client.close();
 }
 
-test.each(SEEDS)('seed %i: every record comes, and all memory comes back', async (seed) => {
+test.each(SEEDS)('seed %i: every record is delivered, and all memory is released', async (seed) => {
   await inWorld({ brokers: 2, seed, virtualMsMax: 1e7 }, async (world) => {
     const { simulation, cluster } = world;
     const broker = cluster.broker(1);

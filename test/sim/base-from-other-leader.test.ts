@@ -1,5 +1,7 @@
-// Goal: a new replica knows how every transaction ended, although it gets its base from one leader and its log from another.
-// Method: whole simulated brokers that have compacted differently. The leader changes during a throttled copy.
+// Goal: a new replica knows how every transaction ended, even if it gets its base from one leader
+// and its log from another.
+// Method: simulated brokers that have compacted differently. The leader changes during a throttled
+// copy.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/operations.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -98,7 +100,7 @@ test.each([
   });
 });
 
-test('a transaction that is open in the base of another replica keeps its marker everywhere', () =>
+test('a transaction that is open in the base of another replica keeps its marker on all replicas', () =>
   inWorld(OPTIONS, async (world) => {
     const { cluster, simulation } = world;
     const replica = await begin(world, [1, 2, 3], CONFIGS);

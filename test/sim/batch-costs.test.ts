@@ -1,5 +1,6 @@
-// Goal: a batch does not cost more work than it does today, whether a topic has few partitions or many.
-// Method: counts on simulated brokers at 8,000 batches a second. They do not depend on the machine. Lower a bound when you can.
+// Goal: the work per batch does not regress, whether a topic has few partitions or many.
+// Method: operation counts on simulated brokers at 8,000 batches per second. The counts do not
+// depend on the machine. Lower a bound when you can.
 import { expect, test } from 'vitest';
 import { countBatchCosts } from '../support/batch-costs.ts';
 

@@ -1,5 +1,6 @@
-// Goal: what a broker promises through its API holds whichever broker is asked, and when brokers die or are cut off.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: the guarantees of the broker API hold whichever broker receives the request, and when
+// brokers crash or are cut off.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -25,8 +26,8 @@ function write(value: string, partition = 0) {
   };
 }
 
-describe('any broker takes any request', () => {
-  test('topics are created, written, read, grown and deleted through brokers that do not lead', async () => {
+describe('any broker accepts any request', () => {
+  test('topics can be created, written, read, expanded and deleted through brokers that are not the leader', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const created = await cluster
         .broker(3)
@@ -75,7 +76,7 @@ describe('any broker takes any request', () => {
     });
   });
 
-  test('a topic that is made again under its old name starts anew', async () => {
+  test('a topic that is recreated under the same name starts empty', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const shape = { name: TOPIC, partitionCount: 1, replicationFactor: 3 };
       await cluster.broker(1).createTopic(shape);
@@ -119,7 +120,7 @@ describe('any broker takes any request', () => {
 });
 
 describe('when brokers die or are cut off', () => {
-  test('a long poll ends with the record that comes, and with nothing when its time is over', async () => {
+  test('a long poll returns when a record arrives, or returns nothing when it times out', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 300);
@@ -157,7 +158,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('with two of three brokers dead nothing is acknowledged, and all is there when they are back', async () => {
+  test('nothing is acknowledged while two of three brokers are down, and nothing is lost when they return', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 500);
@@ -172,7 +173,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('min.insync.replicas above the majority: refused before the append while a broker is away', async () => {
+  test('with min.insync.replicas above the majority, a write is rejected before the append while a broker is down', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const configs = { 'min.insync.replicas': '3' };
       await cluster
@@ -190,7 +191,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('min.insync.replicas up to the majority: a new leader that has heard nobody yet refuses no write for it', async () => {
+  test('with min.insync.replicas up to the majority, a new leader that has not heard from its followers rejects no write', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const configs = { 'min.insync.replicas': '2' };
       await cluster
@@ -206,7 +207,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('leadership is handed over on request, without a record lost and without an offset taken', async () => {
+  test('leadership is transferred on request, without losing a record or using up an offset', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 500);
@@ -221,7 +222,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('a broker that stops as planned hands its partitions over first: no election time-out passes', async () => {
+  test('a broker that shuts down gracefully transfers its partitions first, so no election timeout elapses', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 6, replicationFactor: 3 });
       await pause(simulation, 500);
@@ -234,7 +235,7 @@ describe('when brokers die or are cut off', () => {
     });
   });
 
-  test('a broker whose disk was wiped is refused; the others go on as a majority', async () => {
+  test('a broker whose disk was wiped is rejected, and the others continue as a majority', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 500);

@@ -1,5 +1,6 @@
-// Goal: a change that starts from the present configs of a topic starts from the newest ones, also at a broker that has not heard
-// of them yet. Method: three simulated brokers; two Kafka clients change the same topic, one right after the other.
+// Goal: a change that is based on a topic's current configs uses the latest ones, even on a broker
+// that has not received them yet.
+// Method: three simulated brokers. Two Kafka clients change the same topic in quick succession.
 import { expect, test } from 'vitest';
 import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
@@ -52,7 +53,7 @@ async function configsAfter(
   });
 }
 
-test('compact that was set a moment ago stays when delete is added', async () => {
+test('a compact policy that was just set is kept when delete is appended', async () => {
   const configs = await configsAfter(['cleanup.policy', 'compact'], (client, topic) =>
     change(client, topic, ['cleanup.policy', 'delete'], APPEND),
   );
@@ -61,7 +62,7 @@ test('compact that was set a moment ago stays when delete is added', async () =>
   );
 });
 
-test('two brokers add to a list at the same moment, and it has both', async () => {
+test('concurrent appends to a list config through two brokers both take effect', async () => {
   await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster } = world;
     const configs = { 'cleanup.policy': '' };
@@ -79,7 +80,7 @@ test('two brokers add to a list at the same moment, and it has both', async () =
   });
 });
 
-test('what was set a moment ago goes when all configs are replaced', async () => {
+test('a config that was just set is removed when all configs are replaced', async () => {
   const configs = await configsAfter(['retention.ms', '1000'], async (client, resourceName) => {
     const resources = [{ resourceType: TOPIC_RESOURCE, resourceName, configs: [] }];
     const { responses } = await client.ask('AlterConfigs', 1, { resources, validateOnly: false });

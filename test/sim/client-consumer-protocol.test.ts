@@ -1,5 +1,6 @@
-// Goal: with groupProtocol 'consumer', only partitions that move stop, and nothing is skipped or taken back. Method: simulated
-// brokers, and the client as applications have it.
+// Goal: with groupProtocol 'consumer', only the partitions that move are paused, and nothing is
+// skipped or rolled back.
+// Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { PartitionAssigners } from '../../src/client/consumer/assigners.ts';
 import { deferred } from '../../src/client/deferred.ts';
@@ -84,7 +85,7 @@ it('moves partitions long before the next heartbeat, and never stops the others'
     expect(await first.consumer.describeGroup()).toMatchObject({ state: 'Stable', members: [{}] });
   }));
 
-it('reads on while a handler keeps a partition that must go, and drops what that one does too late', () =>
+it("keeps consuming while a handler holds on to a revoked partition, and discards that handler's late results", () =>
   inCluster(async (cluster) => {
     const late = deferred<void>();
     const seen: number[] = [];
@@ -124,7 +125,7 @@ it('reads on while a handler keeps a partition that must go, and drops what that
     expect([await committed(cluster), first.crashes]).toEqual([[2, 2, 2, 2], []]);
   }));
 
-it('keeps a seek until its partition has come from another member, and a pause while it is away', () =>
+it('keeps a seek until its partition arrives from another member, and keeps a pause while the partition is assigned elsewhere', () =>
   inCluster(async (cluster) => {
     await send(cluster, 3);
     const first = await new Member(cluster).run();
@@ -149,7 +150,7 @@ it('keeps a seek until its partition has come from another member, and a pause w
   }));
 
 it.each([{ partitionsConsumedConcurrently: 4 }, { concurrency: 4 }])(
-  'hands a seek on to the next owner if a handler makes it while the partition must go (%o)',
+  'passes a seek to the next owner if a handler seeks while the partition is being revoked (%o)',
   (options) =>
     inCluster(async (cluster) => {
       const gate = deferred<void>();
@@ -177,7 +178,7 @@ it.each([{ partitionsConsumedConcurrently: 4 }, { concurrency: 4 }])(
     }),
 );
 
-it('finds new topics by a JavaScript pattern, and goes on when one is deleted and made again', () =>
+it('finds new topics by a JavaScript pattern, and continues when one is deleted and recreated', () =>
   inCluster(async (cluster) => {
     const seen: string[] = [];
     const member = await new Member(cluster, { metadataMaxAge: 1000 }).run(
@@ -195,7 +196,7 @@ it('finds new topics by a JavaScript pattern, and goes on when one is deleted an
     expect([seen, member.crashes]).toEqual([['logs/0', 'logs/1', 'logs/0'], []]);
   }));
 
-it('joins again when the group has forgotten it', () =>
+it('rejoins after the group has removed it', () =>
   inCluster(async (cluster) => {
     let seen = 0;
     const member = await new Member(cluster).run({ eachMessage: async () => void (seen += 1) });
@@ -208,7 +209,7 @@ it('joins again when the group has forgotten it', () =>
     expect(member.crashes).toEqual([]);
   }));
 
-it('shares a group with classic members, and is classic itself with assigners of its own', () =>
+it('shares a group with classic members, and uses the classic protocol itself if it has custom assigners', () =>
   inCluster(async (cluster) => {
     const own = { partitionAssigners: [PartitionAssigners.roundRobin] };
     const classic = await new Member(cluster, own).run();
@@ -230,7 +231,7 @@ it('uses the classic protocol where the group cannot be converted', () =>
     { config: { 'group.consumer.migration.policy': 'disabled' } },
   ));
 
-it('lets a static member return to its partitions, and a second one with its id wait and fail', () =>
+it('gives a returning static member its partitions back, and makes a second member with the same id wait and fail', () =>
   inCluster(async (cluster) => {
     const config = { groupInstanceId: 'one', sessionTimeout: 10_000 };
     const before = await new Member(cluster, config).run();
@@ -247,7 +248,7 @@ it('lets a static member return to its partitions, and a second one with its id 
 it.each([
   ['all of their work is committed', true, 'sent'],
   ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
-])('a transaction while other partitions go, if %s', (_, autoCommit, outcome) =>
+])('handles a transaction during the revocation of other partitions if %s', (_, autoCommit, outcome) =>
   inCluster(async (cluster) => {
     await send(cluster);
     const kafka = cluster.kafka();
@@ -283,7 +284,7 @@ it.each([
 );
 
 it.each([1, 2])(
-  'members come and go while brokers die: one reader for each partition, and nothing skipped (seed %i)',
+  'keeps one reader per partition and skips nothing while members come and go and brokers crash (seed %i)',
   (seed) =>
     inCluster(
       async (cluster) => {
@@ -322,7 +323,7 @@ it.each([1, 2])(
   60_000,
 );
 
-it('refuses a protocol that there is not', () =>
+it('rejects an unknown group protocol', () =>
   inCluster(async (cluster) => {
     const config = { groupId: GROUP, groupProtocol: 'modern' as never };
     expect(() => cluster.kafka().consumer(config)).toThrow(/'consumer' or 'classic'/);

@@ -1,6 +1,7 @@
-// Goal: an application that consumes, transforms and produces gives each input exactly one output, through 20 kills of leaders,
-// coordinators and itself. Method: whole simulated brokers, and two instances of a program like that of docs/client.md. Each kill
-// follows a request of a transaction by a random moment. FLOTILLA_RUNS=100 tries more seeds.
+// Goal: a consume-transform-produce application writes exactly one output per input, through 20
+// kills of leaders, coordinators and the application itself.
+// Method: simulated brokers, and two instances of a program like the one in docs/client.md. Each
+// kill happens a random time after a transactional request. FLOTILLA_RUNS=100 tries more seeds.
 import { expect, test } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../src/model/topic-partition.ts';

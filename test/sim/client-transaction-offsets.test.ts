@@ -1,5 +1,7 @@
-// Goal: offsets that a transaction sends agree with its records, whatever the consumer beside it and the group do.
-// Method: a simulated broker and the client as applications have it; tests delay requests between door and broker.
+// Goal: the offsets that a transaction sends are consistent with its records, whatever its consumer
+// and the group do.
+// Method: a simulated broker and the public client API. The tests delay requests between gateway
+// and broker.
 import { expect, test } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import type { Kafka } from '../../src/client/kafka.ts';
@@ -82,7 +84,7 @@ test.each([
 test.each([
   ['commit', ['b']],
   ['abort', ['a', 'b']],
-] as const)('a consumer waits for the %s of a transaction that has its offset', (end, expected) =>
+] as const)('a consumer waits for the %s of a transaction that contains its offset', (end, expected) =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'a', 'b'));
@@ -105,7 +107,7 @@ test.each([
   'is on its way',
   'is due while the transaction is open',
   'is due after the transaction',
-])('a commit of the consumer that %s does not undercut the transaction', (moment) =>
+])('a consumer commit that %s does not roll back the offset of the transaction', (moment) =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'skipped', 'copied'));
@@ -134,7 +136,7 @@ test.each([
   }, ONE),
 );
 
-test('the consumer commits by itself again after a transaction, and after a seek', () =>
+test('the consumer resumes automatic commits after a transaction, and after a seek', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'copied', 'aborted'));
@@ -152,7 +154,7 @@ test('the consumer commits by itself again after a transaction, and after a seek
     await until(world, async () => (await committed(world)) === 0);
   }, ONE));
 
-test('the group refuses the offsets of a member that does not know yet that it was replaced', () =>
+test('the group rejects the offsets of a member that does not know yet that it was replaced', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'a'));
@@ -188,7 +190,7 @@ async function rejoin(world: TransactionWorld, consumer: Consumer): Promise<void
   await joined.promise;
 }
 
-test('a handler that outlives its generation cannot send offsets in the name of the next', () =>
+test('a handler that outlives its generation cannot send offsets as part of the next generation', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'a'));
@@ -226,7 +228,7 @@ test('a transaction that began before a rebalance cannot send offsets after it',
     expect(await committed(world)).toBe(1);
   }, ONE));
 
-test('offsets of a consumer whose records finish in any order are refused', () =>
+test('offsets are rejected for a consumer whose records finish out of order', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await running(world.kafka, { concurrency: 2, eachMessage: async () => undefined });
@@ -370,7 +372,7 @@ test('a seek lowers an offset that a producer of another Kafka object has commit
     expect(await committed(world)).toBe(2);
   }, ONE));
 
-test('a new owner on the same Kafka object waits for the slow handler of the old one', () =>
+test('a new partition owner on the same Kafka object waits for the slow handler of the old owner', () =>
   withTopics(
     async (world) => {
       const { kafka, simulation } = world;
@@ -405,7 +407,7 @@ test('a new owner on the same Kafka object waits for the slow handler of the old
     { ...ONE, partitionCount: 2 },
   ));
 
-test('a hung handler does not block the new owner of its partition for good', () =>
+test('a hung handler does not block the new owner of its partition forever', () =>
   withTopics(
     async ({ kafka, simulation }) => {
       const producer = await producerOf(kafka);

@@ -1,5 +1,6 @@
-// Goal: every way to read sees committed transactions only, ends at the first open one, and gets past markers.
-// Method: a simulated broker and the client as applications have it, in virtual time.
+// Goal: every way of reading sees only committed transactions, stops at the first open one, and
+// gets past markers.
+// Method: a simulated broker and the public client API, in virtual time.
 import { expect, test } from 'vitest';
 import type {
   ConsumerRunConfig,
@@ -61,7 +62,7 @@ test.each<[string, (handle: Handle) => ConsumerRunConfig]>([
       eachMessage: ({ message }) => handle([message]),
     }),
   ],
-])('a consumer with %s skips what aborted, and commits past the last marker', (_, configOf) =>
+])('a consumer with %s skips aborted records, and commits past the last marker', (_, configOf) =>
   withTopics(async (world) => {
     const open = await withOpenTransaction(world);
     const consumer = world.kafka.consumer({ groupId: 'g' });
@@ -88,7 +89,7 @@ test.each<[string, (handle: Handle) => ConsumerRunConfig]>([
   }, ONE),
 );
 
-test('readUncommitted gives open and aborted records, and no markers', () =>
+test('readUncommitted returns open and aborted records, but no markers', () =>
   withTopics(async (world) => {
     await withOpenTransaction(world);
     const consumer = world.kafka.consumer({ readUncommitted: true });
@@ -102,7 +103,7 @@ test('readUncommitted gives open and aborted records, and no markers', () =>
     expect(seen).toEqual(['kept', 'aborted', 'open', 'plain']);
   }, ONE));
 
-test('a consumer that begins at the end gets all of a transaction that is open', () =>
+test('a consumer that starts at the end gets all records of a transaction that is still open', () =>
   withTopics(async (world) => {
     const open = await withOpenTransaction(world);
     const consumer = world.kafka.consumer({ groupId: 'g' });
@@ -121,7 +122,7 @@ test('a consumer that begins at the end gets all of a transaction that is open',
     expect(seen).toEqual(['open', 'plain']);
   }, ONE));
 
-test('read, table and admin end before an open transaction, and behind the last marker', () =>
+test('read, table and admin stop before an open transaction, and after the last marker', () =>
   withTopics(async (world) => {
     const { kafka } = world;
     const read = async (options: ReadOptions = {}): Promise<string[]> => {

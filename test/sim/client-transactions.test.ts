@@ -1,5 +1,7 @@
-// Goal: `producer.transaction()` writes all or nothing, and tells the application the truth about which it was.
-// Method: whole simulated brokers and the client as applications have it; tests lose and delay requests between door and broker.
+// Goal: `producer.transaction()` writes all or nothing, and reports the true outcome to the
+// application.
+// Method: simulated brokers and the public client API. The tests drop and delay requests between
+// gateway and broker.
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { CompressionCodecs } from '../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../src/client/constants.ts';
@@ -31,7 +33,7 @@ const ONE = { brokers: 1 };
 const written = (world: TransactionWorld, tp = OUT) => valuesIn(anyBroker(world), tp);
 
 describe('a transaction', () => {
-  test('shows in all its partitions when it commits, and in none when it aborts', () =>
+  test('is visible in all its partitions when it commits, and in none when it aborts', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       for (const [name, end] of [
@@ -59,7 +61,7 @@ describe('a transaction', () => {
       expect(await written(world, IN)).toEqual(['a', 'c']);
     }, ONE));
 
-  test('is the only one of its producer, and a plain send stays outside it', () =>
+  test('is the only open one of its producer, and does not include a plain send', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { idempotent: false });
       const [first, second] = [producer.transaction(), producer.transaction()];
@@ -82,7 +84,7 @@ describe('a transaction', () => {
       await (await producer.transaction()).abort();
     }, ONE));
 
-  test('waits at its commit for sends that nobody awaited, and cuts lingering short', () =>
+  test('waits for unawaited sends when it commits, and does not linger', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { lingerMs: 3_600_000 });
       await producer.transaction((transaction) => {
@@ -91,7 +93,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['a', 'b', 'c']);
     }, ONE));
 
-  test('in the short form gives the result, or aborts and throws', () =>
+  test('in callback form returns the result, or aborts and throws', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const failing = producer.transaction(async ({ send }) => {
@@ -108,7 +110,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['kept']);
     }, ONE));
 
-  test('in the short form waits for the one before, but not for ever', () =>
+  test('in callback form waits for the previous one, but not forever', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const write = (value: string) => producer.transaction(({ send }) => send(to(OUT, value)));
@@ -149,7 +151,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(values);
     }, ONE));
 
-  test('is aborted by disconnect, and the short form then rejects', () =>
+  test('is aborted by disconnect, and the callback form then rejects', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const interrupted = producer.transaction(async ({ send }) => {
@@ -167,7 +169,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['plain', 'last']);
     }, ONE));
 
-  test('cannot begin with a time-out above the limit, or before the cluster knows transactions', () =>
+  test('cannot begin with a timeout above the limit, or before the cluster supports transactions', () =>
     withTopics(async (world) => {
       const patient = await producerOf(world.kafka, { transactionTimeout: Infinity });
       await expect(patient.transaction()).rejects.toMatchObject({
@@ -182,7 +184,7 @@ describe('a transaction', () => {
     }, ONE));
 });
 
-describe('after a failed send only abort is left', () => {
+describe('after a failed send, a transaction can only be aborted', () => {
   const large = 'x'.repeat(2000);
   test.each([
     ['a record that the broker refuses', to(OUT, large)],
@@ -234,7 +236,7 @@ describe('after a failed send only abort is left', () => {
 });
 
 describe('retries', () => {
-  test('write each record once when the first answer to every request is lost', () =>
+  test('write each record once when the first response to every request is lost', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       let count = 0;
@@ -253,7 +255,7 @@ describe('retries', () => {
       expect(count).toBe(14);
     }, ONE));
 
-  test('send a batch again that overtook the one before', () =>
+  test('resend a batch that overtook the previous one', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { batchBytes: 1 });
       const transaction = await producer.transaction();
@@ -274,7 +276,7 @@ describe('retries', () => {
     ['out', 'end'],
     [TRANSACTIONS_TOPIC, 'produce'],
     [TRANSACTIONS_TOPIC, 'end'],
-  ])('outlast the leader of %s, which dies during %s', (topic, kind) =>
+  ])('survive the leader of %s crashing during %s', (topic, kind) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const transaction = await producer.transaction();
@@ -297,7 +299,7 @@ describe('retries', () => {
   );
 });
 
-describe('a commit without an answer', () => {
+describe('a commit that gets no response', () => {
   /** The commit has rejected. `arrives`: the coordinator got it. */
   async function inDoubt(world: TransactionWorld, arrives: boolean, config: ProducerConfig = {}) {
     const producer = await producerOf(world.kafka, { deliveryTimeoutMs: 2000, ...config });
@@ -324,7 +326,7 @@ describe('a commit without an answer', () => {
       }, ONE),
   );
 
-  test.each([true, false])('does not reach into the next transaction (arrived: %s)', (arrives) =>
+  test.each([true, false])('does not affect the next transaction (arrived: %s)', (arrives) =>
     withTopics(async (world) => {
       const { producer, transaction } = await inDoubt(world, arrives);
       const next = await producer.transaction();
@@ -335,7 +337,7 @@ describe('a commit without an answer', () => {
     }, ONE),
   );
 
-  test('stays unknown when a successor has taken the id meanwhile', () =>
+  test('keeps an unknown outcome if a successor has taken over the id', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const successor = await producerOf(world.kafka);
@@ -352,7 +354,7 @@ describe('a commit without an answer', () => {
       await expect(producer.transaction()).rejects.toMatchObject(FENCED);
     }, ONE));
 
-  test('turns out aborted when the time-out came first', () =>
+  test('is reported as aborted if the transaction timed out first', () =>
     withTopics(async (world) => {
       const { transaction } = await inDoubt(world, false, { transactionTimeout: 1000 });
       await expect(transaction.commit()).rejects.toThrow(/time-out of 1000 ms/);
@@ -362,7 +364,7 @@ describe('a commit without an answer', () => {
 });
 
 describe('a producer', () => {
-  test.each(['send', 'commit'] as const)('goes on after a time-out that %s reports', (step) =>
+  test.each(['send', 'commit'] as const)('continues after a timeout that %s reports', (step) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { transactionTimeout: 1000 });
       const late = producer.transaction(async ({ send }) => {
@@ -376,7 +378,7 @@ describe('a producer', () => {
     }, ONE),
   );
 
-  test('that is fenced stays so, and leaves its successor alone', () =>
+  test('that is fenced stays fenced, and does not disturb its successor', () =>
     withTopics(async (world) => {
       const [old, successor] = [await producerOf(world.kafka), await producerOf(world.kafka)];
       const zombie = await old.transaction();
@@ -392,7 +394,7 @@ describe('a producer', () => {
       expect(await written(world)).toEqual(['new']);
     }, ONE));
 
-  test('goes on after an abort that never arrived', () =>
+  test('continues after an abort that never arrived', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { deliveryTimeoutMs: 2000 });
       const transaction = await producer.transaction();
@@ -406,7 +408,7 @@ describe('a producer', () => {
       expect(await written(world)).toEqual(['next']);
     }, ONE));
 
-  test('goes on after its id has expired, at the cost of one transaction', () =>
+  test('continues after its id has expired, at the cost of one transaction', () =>
     withTopics(
       async (world) => {
         const producer = await producerOf(world.kafka);

@@ -1,6 +1,8 @@
-// Goal: the kafkajs-shaped client on real brokers: an idempotent producer writes each record once and in order, and a consumer that
-// resumes sees 1..N once and in order, while leaders are killed, cut off and hand over and connections break.
-// Method: whole simulated brokers, real sessions, the client as applications have it; the log is compared with what was sent.
+// Goal: the kafkajs-style client works against real brokers. An idempotent producer writes each
+// record once and in order, and a consumer that resumes sees 1..N once and in order, while leaders
+// are killed, cut off or transferred, and connections break.
+// Method: simulated brokers, real sessions and the public client API. The log is compared with what
+// was sent.
 import { describe, expect, test } from 'vitest';
 import type { RecordMetadata } from '../../src/client/types.ts';
 import { hostOf } from '../../src/sim/cluster.ts';

@@ -1,5 +1,6 @@
-// Goal: whole brokers in a simulated world are deterministic, and keep their promises when brokers are killed.
-// Method: three brokers from one seed, producers with acks=all, kills; the same seed twice gives the same trace.
+// Goal: simulated brokers are deterministic, and keep their guarantees when brokers are killed.
+// Method: three brokers from one seed, producers with acks=all, and kills. The same seed must give
+// the same trace twice.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -118,7 +119,7 @@ async function run(seed: number, kill: 'nobody' | 'process' | 'power'): Promise<
 }
 
 describe('a simulated cluster of three brokers', () => {
-  test('the same seed is the same run, byte for byte; another seed is another run', async () => {
+  test('the same seed gives the same run, byte for byte, and another seed gives a different run', async () => {
     const first = await run(7, 'process');
     const second = await run(7, 'process');
     const other = await run(8, 'process');
@@ -127,14 +128,14 @@ describe('a simulated cluster of three brokers', () => {
     expect(other.hash).not.toBe(first.hash);
   });
 
-  test('without faults every record is acknowledged, dense from offset 0', async () => {
+  test('without faults, every record is acknowledged, with consecutive offsets from 0', async () => {
     const { acknowledged, read } = await run(1, 'nobody');
     expect(read).toEqual(Array.from({ length: 60 }, (_, n) => `value-${n}`));
     expect([...acknowledged.values()]).toEqual(read.map((_, offset) => offset));
   });
 
   test.each([11, 12, 13, 14, 15])(
-    'seed %i: leaders are killed with their page cache, and no acknowledged record is lost',
+    'seed %i: no acknowledged record is lost when leaders are killed and lose their page cache',
     async (seed) => {
       const { acknowledged, read } = await run(seed, 'power');
       expect(acknowledged.size).toBeGreaterThan(40);

@@ -1,5 +1,6 @@
-// Goal: whoever reads a compacted partition gets what is left of it, and reaches its end with few requests. Method: whole
-// simulated brokers with their doors; the test says what is removed.
+// Goal: a reader of a compacted partition gets the remaining records, and reaches the end with few
+// requests.
+// Method: simulated brokers with their gateways. The test decides which records are removed.
 import { describe, expect, test } from 'vitest';
 import type { ListOffsetsRequest } from '../../src/broker/api.ts';
 import { PartitionReader } from '../../src/cli/consume/partition-reader.ts';
@@ -106,7 +107,7 @@ async function fetch(
 const endOf = (batch: Uint8Array): number => baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
 
 describe('a Kafka client', () => {
-  test('inside a gap gets the next batch behind it', async () => {
+  test('that fetches inside a gap gets the next batch after it', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 27 ? batch : undefined),
       async (world) => {
@@ -119,7 +120,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('gets a header without records that ends at the high watermark when only a gap follows', async () => {
+  test('gets an empty batch that ends at the high watermark when only a gap follows', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -153,7 +154,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that sends no software name gets no made-up record at or after its offset', async () => {
+  test('that sends no software name gets no synthetic record at or after its offset', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -171,7 +172,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that is kafkajs gets a control record there, and kafka-python 2.0 an earlier record', async () => {
+  test('gets a control record for a trailing gap if it is kafkajs, and an earlier record if it is kafka-python 2.0', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -198,7 +199,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('gets no batch that has only earlier records left', async () => {
+  test('gets no batch whose remaining records are all before its offset', async () => {
     const firstKey = [new TextEncoder().encode('k0')];
     await withTable(
       (batch) => keepRecords(batch, firstKey),
@@ -231,7 +232,7 @@ function flotillaIn({ simulation, cluster }: World): Kafka {
   );
 }
 
-test('the log begins and ends where it did, and a time leads to the first record that is left', async () => {
+test('compaction leaves the log start and end unchanged, and a timestamp finds the first remaining record', async () => {
   await withTable(
     (batch) => (baseOffsetAt(batch) === 27 ? batch : undefined),
     async ({ cluster }) => {
@@ -246,7 +247,7 @@ test('the log begins and ends where it did, and a time leads to the first record
   );
 });
 
-test('consume -e ends behind a gap at the end', async () => {
+test('consume -e exits after a gap at the end of the log', async () => {
   await withTable(
     (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
     async ({ cluster }) => {
@@ -273,7 +274,7 @@ test('consume -e ends behind a gap at the end', async () => {
 });
 
 describe('a consumer of flotilla/client', () => {
-  test('goes on across gaps without a word, and commits the end behind the last of them', async () => {
+  test('skips gaps silently, and commits the end offset after the last gap', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) % 15 === 0 ? batch : undefined),
       async (world) => {
@@ -302,7 +303,7 @@ describe('a consumer of flotilla/client', () => {
     );
   });
 
-  test('is not handed a batch without messages', async () => {
+  test('never receives a batch without messages', async () => {
     await withTable(
       () => undefined,
       async (world) => {
@@ -325,7 +326,7 @@ describe('a consumer of flotilla/client', () => {
   });
 });
 
-test('reading without a group ends where only a gap follows, with a filter, too', async () => {
+test('reading without a group ends when only a gap follows, with or without a filter', async () => {
   await withTable(
     (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
     async (world) => {
@@ -346,7 +347,7 @@ test('reading without a group ends where only a gap follows, with a filter, too'
 });
 
 describe('a subscription', () => {
-  test('is told of a gap at the end once, and then waits', async () => {
+  test('is notified once of a gap at the end, and then waits', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {

@@ -1,5 +1,7 @@
-// Goal: operators see how compaction goes, whichever broker they ask, and what it waits for.
-// Method: whole simulated brokers, whose own compaction is at work; one is away, or its disk has lost a segment.
+// Goal: operators see the compaction status, and what compaction is waiting for, whichever broker
+// they query.
+// Method: simulated brokers that run their own compaction. One is down, or its disk has lost a
+// segment.
 import { expect, test } from 'vitest';
 import { showWait } from '../../src/broker/operations/compaction-view.ts';
 import { partitionSizes, type PartitionSize } from '../../src/broker/operations/log-sizes.ts';
@@ -15,7 +17,7 @@ async function viewAt({ cluster }: World, id: number): Promise<PartitionSize['co
   return sizes[0]?.compaction;
 }
 
-test('a replica that is away is named, and deletions wait for it', async () => {
+test('the status names a replica that is down, and tombstones are kept for it', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS, limits }, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);
@@ -41,7 +43,7 @@ test('a replica that is away is named, and deletions wait for it', async () => {
   });
 });
 
-test('a partition that cannot be compacted is named in health, and the others go on', async () => {
+test('health reports a partition that cannot be compacted, and the others are still compacted', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS, limits }, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1]);

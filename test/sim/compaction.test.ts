@@ -1,5 +1,6 @@
-// Goal: a compacted topic keeps the newest record of each key, whatever happens to its replicas, and gives the rest of its disk back.
-// Method: whole simulated brokers, whose own compaction is at work.
+// Goal: a compacted topic keeps the newest record of each key, whatever happens to its replicas,
+// and frees the rest of its disk space.
+// Method: simulated brokers that run their own compaction.
 import { expect, test } from 'vitest';
 import { SipHash } from '../../src/base/sip-hash.ts';
 import { offset } from '../../src/model/ids.ts';
@@ -94,7 +95,7 @@ test('a tombstone stays while an older value is stuck in a batch that cannot be 
   });
 });
 
-test('a deletion that is to stay for ever does', async () => {
+test('a tombstone with unlimited retention is never removed', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: HOUR_MS }, async (world) => {
     const configs = { 'segment.ms': '1000', 'delete.retention.ms': '9223372036854775807' };
     const replica = (await begin(world, [1], configs))(1);
@@ -146,7 +147,7 @@ test.each([
   });
 });
 
-test('records that are deleted during a pass end it, and nothing is wrong', async () => {
+test('deleting records during a pass ends the pass without an error', async () => {
   const rate = { 'log.cleaner.io.max.bytes.per.second': 10_000 };
   const settings = { ...SETTINGS, ...rate, 'journal.bytes': 0 };
   await inWorld({ brokers: 1, settings, virtualMsMax: 20 * MINUTE_MS }, async (world) => {
@@ -166,7 +167,7 @@ test('records that are deleted during a pass end it, and nothing is wrong', asyn
   });
 });
 
-test('a topic that is no longer compacted keeps what it has from then on', async () => {
+test('a topic that is no longer compacted keeps all its records from then on', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: 20 * MINUTE_MS }, async (world) => {
     const broker = world.cluster.broker(1);
     const replica = (

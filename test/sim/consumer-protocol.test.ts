@@ -1,5 +1,6 @@
-// Goal: groups with the new consumer protocol work on whole brokers: through any of them, with permissions, and while
-// coordinators change. Method: simulated brokers; every test is one script in virtual time.
+// Goal: groups with the new consumer protocol work through any broker, with permissions, and across
+// coordinator changes.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { accessOf } from '../../src/broker/guard/access.ts';
@@ -48,7 +49,7 @@ function ownedBy({ assignment = [] }: Heard): string[] {
   return assignment.map(({ topic, partitions }) => `${topic} ${partitions.join()}`);
 }
 
-test('heartbeats that wait at another broker hear of a rebalance, and of new partitions, at once', async () => {
+test('heartbeats that are held at another broker report a rebalance or new partitions immediately', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { simulation, cluster } = world;
     const broker = cluster.broker(((await withCoordinator(world)) % 3) + 1);
@@ -65,7 +66,7 @@ test('heartbeats that wait at another broker hear of a rebalance, and of new par
   });
 });
 
-test('no epoch is told before its record is committed', async () => {
+test('no epoch is returned before its record is committed', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const coordinator = await withCoordinator(world);
     for (const id of world.cluster.ids) if (id !== coordinator) world.cluster.kill(id, 'power');
@@ -73,7 +74,7 @@ test('no epoch is told before its record is committed', async () => {
   });
 });
 
-test('while the next coordinator loads, members are told to try again, and then go on as they were', async () => {
+test('while the next coordinator loads, members get a retriable error, and then continue unchanged', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);
@@ -97,7 +98,7 @@ test('while the next coordinator loads, members are told to try again, and then 
   });
 });
 
-test('a member needs the group and the topics that it names, and its regex finds only what it may describe', async () => {
+test('a member needs permission for the group and its topics, and its regex only matches topics that it may describe', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS }, async (world) => {
     await withCoordinator(world);
     await world.cluster
@@ -127,7 +128,7 @@ test('a member needs the group and the topics that it names, and its regex finds
   });
 });
 
-test('the lag counts partitions that are assigned and not committed', async () => {
+test('the lag includes partitions that are assigned but have no committed offset', async () => {
   await inWorld({ brokers: 1, settings: SETTINGS }, async (world) => {
     await withCoordinator(world);
     const broker = world.cluster.broker(1);
@@ -148,7 +149,7 @@ test('the lag counts partitions that are assigned and not committed', async () =
   });
 });
 
-test('a cluster that is not finalised refuses the protocol', async () => {
+test('a cluster whose upgrade is not finalized rejects the protocol', async () => {
   await inWorld({ brokers: 1, metadataLevel: GROUPS_LEVEL - 1 }, async (world) => {
     await withCoordinator(world);
     expect(await errorOf(beat(world.cluster.broker(1), 'a'))).toBe('UNSUPPORTED_VERSION');

@@ -57,7 +57,7 @@ async function joinUntilRejected(stage: Stage, join: Join, groupId: string): Pro
 }
 
 describe.each(Object.entries(JOINS))('a %s group with large subscriptions', (_, join) => {
-  test('leaves room for other groups', () =>
+  test('leaves capacity for other groups', () =>
     onStage(SMALL, async (stage) => {
       const { errorName } = await joinUntilRejected(stage, join, 'greedy');
       expect(errorName).toBe('GROUP_MAX_SIZE_REACHED');
@@ -105,7 +105,7 @@ test('a share group rejects a member whose own subscription would exceed the gro
     expect(await errorOf(queue.join('cat'))).toBe('no error');
   }));
 
-test('a coordinator whose state is full says so in bytes', () =>
+test('a coordinator whose state is full reports its size in bytes', () =>
   onStage(SMALL, async (stage) => {
     for (const groupId of ['a', 'b', 'c']) await joinUntilRejected(stage, JOINS['share']!, groupId);
     await expect(stage.broker.group(commitOf('reader', A.topic, 1))).rejects.toThrow(

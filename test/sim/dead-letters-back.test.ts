@@ -1,5 +1,6 @@
-// Goal: each dead letter is put back once, for its own group, and an interruption loses none. Method: simulated brokers write the
-// letters; a connection that fails at a chosen write puts them back.
+// Goal: each dead letter is put back once, for its own group, and an interruption loses none.
+// Method: simulated brokers write the dead letters. They are put back over a connection that fails
+// at a chosen write.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import {
@@ -59,7 +60,7 @@ async function write(stage: Stage, said: Record<string, string>, value: string):
   await stage.broker.produce({ ...LETTERS, acks: -1, timeoutMs: 5000, records: builder.finish() });
 }
 
-it('puts a letter back once, though it was written twice, and leaves those of others', () =>
+it('puts a dead letter back once even if it was written twice, and leaves those of other groups alone', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await rejectAll(queue, stage, 3);
@@ -79,7 +80,7 @@ it('puts a letter back once, though it was written twice, and leaves those of ot
     await stage.until(ids, ['orders/0/2', 'orders/0/3']);
   }));
 
-it("takes no letter of another group for a receipt, whatever headers its record's writer chose", () =>
+it("does not mistake another group's dead letter for a receipt, whatever headers its producer set", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await write(stage, { group: 'other' }, 'must stay');
@@ -93,7 +94,7 @@ it("takes no letter of another group for a receipt, whatever headers its record'
     expect(await open(stage, 'other')).toHaveLength(1);
   }));
 
-it('ignores a letter that names what cannot be a topic or a partition', () =>
+it('ignores a dead letter that names an invalid topic or partition', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await write(stage, { topic: '\u001B[2J' }, 'x');
@@ -101,7 +102,7 @@ it('ignores a letter that names what cannot be a topic or a partition', () =>
     expect(await open(stage)).toEqual([]);
   }));
 
-it('keeps two letters with one id and different records apart', () =>
+it('distinguishes two dead letters that have the same id but different records', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await write(stage, {}, 'of the old topic');
@@ -109,7 +110,7 @@ it('keeps two letters with one id and different records apart', () =>
     expect(await open(stage)).toHaveLength(2);
   }));
 
-it.each([false, true])('never puts back a forged letter, with trustsCopies: %s', (trustsCopies) =>
+it.each([false, true])('never puts back a forged dead letter, with trustsCopies: %s', (trustsCopies) =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.add(['lamp=80']);
@@ -126,7 +127,7 @@ it.each([false, true])('never puts back a forged letter, with trustsCopies: %s',
   }),
 );
 
-it('puts back the copy of a record that is gone only if the operator trusts it', () =>
+it('puts back the copy of a deleted record only if the operator trusts copies', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await rejectAll(queue, stage, 3);
@@ -140,7 +141,7 @@ it('puts back the copy of a record that is gone only if the operator trusts it',
     expect(await open(stage)).toEqual([]);
   }));
 
-it('writes a letter for each rejected record, also if they do not fit into one batch', () =>
+it('writes a dead letter for each rejected record, even if they do not fit into one batch', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.add(['a', 'b', 'c'].map((letter) => letter.repeat(40_000)));
@@ -149,7 +150,7 @@ it('writes a letter for each rejected record, also if they do not fit into one b
     await stage.until(async () => (await open(stage)).length, 3);
   }));
 
-it('reads a record from its topic if the letter has no copy, and keeps the letter if it is gone', () =>
+it('reads the record from its topic if the dead letter has no copy, and keeps the dead letter if the record is gone', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.configure({ 'errors.deadletterqueue.copy.record.enable': 'false' });
@@ -190,7 +191,7 @@ it.each([
   }),
 );
 
-it('refuses a letter that names a topic which the group does not read', () =>
+it('rejects a dead letter that names a topic that the group does not read', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.join('ann');
@@ -199,7 +200,7 @@ it('refuses a letter that names a topic which the group does not read', () =>
     await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read payments');
   }));
 
-it('is not satisfied by a subscription, which needs no right to read the topic', () =>
+it('does not accept a mere subscription as proof, because subscribing needs no read permission on the topic', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await queue.join('ann');

@@ -1,6 +1,7 @@
-// Goal: records that were deleted stay deleted, whoever was away then and whoever leads next; and a search that meets the
-// deletion finds what is left. Method: whole simulated brokers; one is down while the others delete, comes back, and is made
-// to lead; one searches and deletes at once.
+// Goal: deleted records stay deleted, whichever replica was down at the time and whichever leads
+// next. A search that races with a deletion finds the remaining records.
+// Method: simulated brokers. One is down while the others delete, then returns and becomes the
+// leader. One searches and deletes concurrently.
 import { describe, expect, test } from 'vitest';
 import { deleteRecords, listMoves, movePartitions } from '../../src/broker/operations.ts';
 import type { OwnListOffsetsRequest } from '../../src/broker/local-api.ts';
@@ -54,8 +55,8 @@ async function makeLead(world: World, id: number): Promise<void> {
   }
 }
 
-describe('records that were deleted', () => {
-  test('are deleted on a replica that was away as soon as it is back', async () => {
+describe('deleted records', () => {
+  test('are deleted on a replica that was down as soon as it returns', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -91,7 +92,7 @@ describe('records that were deleted', () => {
     });
   });
 
-  test('likewise when those who knew of it were started again before', async () => {
+  test('are deleted on a returning replica even if the other brokers have restarted since', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -106,7 +107,7 @@ describe('records that were deleted', () => {
     });
   });
 
-  test('are not deleted from another topic that has the name by then', async () => {
+  test('are not deleted from a new topic with the same name', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -122,7 +123,7 @@ describe('records that were deleted', () => {
     });
   });
 
-  test('all of them, when those who knew of it were started again before the one that was away', async () => {
+  test('are deleted on a returning replica even if they were the whole log and all brokers restarted', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -139,7 +140,7 @@ describe('records that were deleted', () => {
   });
 });
 
-describe('records that acks=1 has acknowledged and the others have not stored yet', () => {
+describe('records that were acknowledged with acks=1 but are not replicated yet', () => {
   /** The eleventh record is only in the leader's log while the disks of the others stand still. */
   async function withUncommitted(
     stallMs: number,
@@ -166,7 +167,7 @@ describe('records that acks=1 has acknowledged and the others have not stored ye
   const errorOf = (work: Promise<unknown>): Promise<unknown> =>
     work.catch((error: BrokerError) => error.errorName);
 
-  test('are deleted as soon as they are committed, whichever broker is asked', async () => {
+  test('are deleted as soon as they are committed, whichever broker gets the request', async () => {
     await withUncommitted(500, async ({ cluster }, leader) => {
       expect(await cluster.broker(leader).own.deleteRecords({ ...TP, beforeOffset: 11 })).toBe(11);
     });
@@ -176,7 +177,7 @@ describe('records that acks=1 has acknowledged and the others have not stored ye
     });
   });
 
-  test('may be deleted later if that takes long; what no log has is out of range at once', async () => {
+  test('may be deleted later if the commit is slow, while an offset beyond the log is rejected immediately', async () => {
     await withUncommitted(6000, async ({ cluster, simulation }, leader) => {
       const { own } = cluster.broker(leader);
       expect(await errorOf(own.deleteRecords({ ...TP, beforeOffset: 12 }))).toBe(
@@ -207,7 +208,7 @@ async function search(
 const SEARCHES = [{ kind: 'timestamp', timestampMs: 0 }, { kind: 'latest-timestamp' }] as const;
 
 describe.each(SEARCHES)('a search by $kind', (at) => {
-  test.each([1, 2, 3])('outlives that its segment is deleted (%i)', async (seed) => {
+  test.each([1, 2, 3])('survives the deletion of its segment (%i)', async (seed) => {
     // Small segments, which are read from the disk.
     const settings = { 'log.segment.bytes': 1024 };
     const limits = { host: { tailCacheBytes: 0, cacheBytesMax: 1 } };
@@ -235,7 +236,7 @@ describe.each(SEARCHES)('a search by $kind', (at) => {
   });
 });
 
-test('an administrator empties the topic that was meant, through any broker', async () => {
+test('an administrator can empty the intended topic through any broker', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { leader, away } = await withRecords(world);
     const broker = world.cluster.broker(away);

@@ -1,7 +1,9 @@
-// Goal: who waits at a leader that is cut off and deposed does not wait in vain: it is answered as soon as that broker can
-// know, and who can send the same again without harm also when it hears nothing; not when the request's time (30 s) is over.
-// Who could only write twice is told the truth, however long it takes. Method: the only producer sends to the leader while
-// that is cut off, for a moment, for long, in one direction; while all others are down; while its own disk hangs.
+// Goal: a producer that is waiting at a cut-off, deposed leader does not have to wait for the
+// request timeout (30 s). It gets a response as soon as that broker can know the outcome. A
+// producer that can retry safely gets one even if the broker hears nothing. A producer whose retry
+// could write a duplicate gets the true outcome, however long that takes.
+// Method: a single producer sends to the leader while it is cut off briefly, for a long time, or in
+// one direction; while all other brokers are down; and while the leader's disk hangs.
 import { describe, expect, it } from 'vitest';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
 
@@ -48,7 +50,7 @@ async function recordsIn(cluster: SimulatedCluster): Promise<number> {
   return Number(partition?.high);
 }
 
-it.each(SEEDS)('a leader that comes back lets go of what was never written (%i)', async (seed) => {
+it.each(SEEDS)('a deposed leader that reconnects fails the requests that were never written (%i)', async (seed) => {
   await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
     const { leader, send } = await sending(cluster, true);
     await cluster.isolateLeader('orders');
@@ -61,7 +63,7 @@ it.each(SEEDS)('a leader that comes back lets go of what was never written (%i)'
   });
 });
 
-it.each(SEEDS)('a leader that stays away lets go, too (%i)', async (seed) => {
+it.each(SEEDS)('a deposed leader that stays cut off also fails its waiting requests (%i)', async (seed) => {
   await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
     const { send } = await sending(cluster, true);
     await cluster.isolateLeader('orders');
@@ -73,7 +75,7 @@ it.each(SEEDS)('a leader that stays away lets go, too (%i)', async (seed) => {
   });
 });
 
-it.each(SEEDS)('and one that hears the others, and is not heard (%i)', async (seed) => {
+it.each(SEEDS)('a leader that can receive but not send also fails its waiting requests (%i)', async (seed) => {
   await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
     const { leader, others, send } = await sending(cluster, true);
     cluster.partition(leader, others, 'a-to-b');
@@ -86,7 +88,7 @@ it.each(SEEDS)('and one that hears the others, and is not heard (%i)', async (se
 });
 
 describe.each([true, false])(
-  'an outage is seen through, and the record is there once (idempotent: %s)',
+  'a producer rides out an outage, and its record is written once (idempotent: %s)',
   (isIdempotent) => {
     it('while both followers are down', async () => {
       await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
@@ -127,7 +129,7 @@ describe.each([true, false])(
   },
 );
 
-it('a topic that was made in spite of an outage is not said to have been there before', async () => {
+it('a topic that was created despite an outage is not reported as already existing', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
     const { controller } = await (await cluster.client()).describeCluster();
     const admin = cluster.kafka({ brokers: [cluster.urls[controller! - 1]!] }).admin();

@@ -1,5 +1,6 @@
-// Goal: a fault of a disk that takes away no promise fails no replica, and what nothing was written for is tried again.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: a disk fault that breaks no guarantee does not fail a replica, and an operation that wrote
+// nothing is retried.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { removeDirectory } from '../support/directory-copy.ts';
@@ -42,11 +43,11 @@ async function lead({ cluster, simulation }: World, id: number): Promise<void> {
   await pause(simulation, 500);
 }
 
-describe('old places that cannot be read', () => {
+describe('unreadable ranges in old segments', () => {
   // Each write is a run of its own in the log's file.
   const settings = { 'journal.bytes': 0, 'log.retention.ms': -1 };
 
-  test('on two brokers are read from each other, and all go on voting', async () => {
+  test('on two brokers are repaired from each other, and all replicas keep voting', async () => {
     await inWorld({ brokers: 3, settings, virtualMsMax: 600_000 }, async (world) => {
       const { cluster } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -91,7 +92,7 @@ describe('old places that cannot be read', () => {
     });
   });
 
-  test('cost a partition with one replica only what is there', async () => {
+  test('cost a partition with one replica only the records in those ranges', async () => {
     await inWorld({ brokers: 1, settings }, async (world) => {
       const { cluster } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1]] });
@@ -103,7 +104,7 @@ describe('old places that cannot be read', () => {
     });
   });
 
-  test('make a leader hand over when it cannot have them written again', async () => {
+  test('make a leader transfer leadership if it cannot rewrite them', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -119,7 +120,7 @@ describe('old places that cannot be read', () => {
     });
   });
 
-  test('of the metadata are read from other brokers when one starts', async () => {
+  test('of the metadata log are read from other brokers at startup', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       for (let n = 0; n < 30; n += 1) {
@@ -136,7 +137,7 @@ describe('old places that cannot be read', () => {
   });
 });
 
-describe('a log that could not be written once', () => {
+describe('a log that had one failed write', () => {
   for (const bytes of [0, 1024 * 1024]) {
     test(`takes records again seconds later, ${bytes === 0 ? 'without' : 'with'} a journal`, async () => {
       const settings = { 'journal.bytes': bytes };
@@ -169,7 +170,7 @@ describe('a log that could not be written once', () => {
     });
   }
 
-  test('is opened again for the metadata, too, which go on where they were', async () => {
+  test('is also reopened for the metadata partition, which continues where it was', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -182,7 +183,7 @@ describe('a log that could not be written once', () => {
     });
   });
 
-  test('is opened again also when its file could not even be closed', async () => {
+  test('is reopened even if its file could not be closed', async () => {
     await inWorld({ brokers: 1, settings: { 'journal.bytes': 0 } }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1]] });
@@ -195,7 +196,7 @@ describe('a log that could not be written once', () => {
     });
   });
 
-  test('does not keep its broker from stopping while the vote finds no room', async () => {
+  test("does not block its broker's shutdown while there is no space to store the vote", async () => {
     const settings = { 'journal.bytes': 0, 'disk.reserve.bytes': 0 };
     await inWorld({ brokers: 1, settings }, async (world) => {
       const { cluster, simulation } = world;
@@ -209,7 +210,7 @@ describe('a log that could not be written once', () => {
     });
   });
 
-  test('does not go back to older metadata when a read of the failed log ends late', async () => {
+  test('does not revert to older metadata when a read of the failed log completes late', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
@@ -240,7 +241,7 @@ describe('a log that could not be written once', () => {
   });
 });
 
-test('a sector that cannot be read when a broker starts has the replica copied anew', async () => {
+test('a replica with an unreadable sector at startup is copied again', async () => {
   const settings = { 'journal.bytes': 0 };
   await inWorld({ brokers: 3, settings, virtualMsMax: 600_000 }, async (world) => {
     const { cluster, simulation } = world;
@@ -259,7 +260,7 @@ test('a sector that cannot be read when a broker starts has the replica copied a
   });
 });
 
-test('seconds without a free file descriptor on all brokers stop nothing for longer', async () => {
+test('running out of file descriptors on all brokers for a few seconds has no lasting effect', async () => {
   const settings = { 'journal.bytes': 0, 'log.segment.bytes': 1024 * 1024 };
   await inWorld({ brokers: 3, settings }, async (world) => {
     const { cluster, simulation } = world;

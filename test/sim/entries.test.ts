@@ -1,4 +1,5 @@
-// Goal: users and quotas that are changed at once through several brokers all come to be. Method: whole simulated brokers.
+// Goal: concurrent changes to users and quotas through several brokers all take effect.
+// Method: simulated brokers.
 import { expect, test } from 'vitest';
 import { changeQuotas, changeUsers, listQuotas, listUsers } from '../../src/broker/operations.ts';
 import { QUOTA_LIMITS } from '../../src/model/quotas.ts';
@@ -11,7 +12,7 @@ function credentialOf(user: string): UserCredential {
   return { user, mechanism: 'SCRAM-SHA-256', credential };
 }
 
-test('limits of one user that are set at once through different brokers all count', async () => {
+test('limits for one user that are set concurrently through different brokers all take effect', async () => {
   await inWorld({ brokers: 3 }, async ({ cluster }) => {
     const set = QUOTA_LIMITS.map((limit, at) =>
       cluster.broker(at + 1).ask(changeQuotas, [{ user: 'ada', limits: { [limit]: at + 1 } }]),
@@ -22,7 +23,7 @@ test('limits of one user that are set at once through different brokers all coun
   });
 });
 
-test('the first users bring one secret, also when several brokers are asked at once', async () => {
+test('the first users create a single secret, even if they are added concurrently through several brokers', async () => {
   await inWorld({ brokers: 3 }, async ({ cluster }) => {
     const seen = new Set<string>();
     const add = async (id: number): Promise<void> => {

@@ -1,5 +1,7 @@
-// Goal: a consumer with a fetch session learns the same as one that names all its partitions in every Fetch. Method: brokers
-// in virtual time, and random writes, deletions, moves of leaders and lost answers; after each step, the two are compared.
+// Goal: a consumer with a fetch session sees the same as one that lists all its partitions in every
+// Fetch.
+// Method: brokers in virtual time, with random writes, deletions, leader changes and lost
+// responses. The two consumers are compared after each step.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import type { RequestDraft, ResponseBody } from '../../src/protocol/kafka/registry.ts';
@@ -239,4 +241,4 @@ async function live(seed: number): Promise<void> {
   });
 }
 
-test.each(SEEDS)('seed %i: with a session and without, a consumer learns the same', live);
+test.each(SEEDS)('seed %i: a consumer sees the same with and without a fetch session', live);

@@ -1,5 +1,7 @@
-// Goal: a full disk heals by itself. Retention, a deleted topic or a restart needs nobody who makes room by hand first.
-// Method: whole simulated brokers whose disks have no free room left: what is removed or cut is all that there is again.
+// Goal: a broker recovers from a full disk by itself. Retention, topic deletion and restarts work
+// without an operator freeing space first.
+// Method: simulated brokers whose disks have no free space. Only space that is deleted or truncated
+// becomes available again.
 import { describe, expect, test } from 'vitest';
 import type { SimCluster } from '../../src/sim/cluster.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
@@ -90,7 +92,7 @@ describe('while the disks of all brokers are full', () => {
     });
   });
 
-  test('a deleted topic makes room, and writes to others go on', async () => {
+  test('deleting a topic frees space, and writes to other topics resume', async () => {
     await inWorld(options, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ ...SHAPE, name: 'other' });
       await fillUp(simulation, cluster);
@@ -123,7 +125,7 @@ describe('while the disks of all brokers are full', () => {
   );
 });
 
-test('a full leader and a broker that restarts do not stop writes: two of three have room', async () => {
+test('a leader with a full disk and a restarting broker do not stop writes, because two of three have space', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS, virtualMsMax: 900_000 }, async (world) => {
     const { simulation, cluster } = world;
     await fillUp(simulation, cluster, []);

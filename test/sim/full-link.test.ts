@@ -1,6 +1,7 @@
-// Goal: what a full link to another broker drops is made good when the link is well again: who leads is known, and whoever
-// waits for an answer gets it. Method: for a moment nothing comes through from one broker to another, and a partition fills
-// the link between them, which has little room.
+// Goal: messages that a full peer link drops are made up for when the link recovers: leaders become
+// known, and waiting requests get their responses.
+// Method: traffic from one broker to another stalls briefly, and a partition fills the small buffer
+// of the link between them.
 import { expect, it } from 'vitest';
 import type { ProduceRequest } from '../../src/broker/api.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -52,7 +53,7 @@ async function fillLink({ simulation, cluster }: World): Promise<void> {
   }
 }
 
-it.each(SEEDS)('who has come to lead meanwhile is found (%i)', async (seed) => {
+it.each(SEEDS)('a leader that was elected while the link was full is discovered (%i)', async (seed) => {
   await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
     const { simulation, cluster } = world;
     await createTopics(world);
@@ -65,7 +66,7 @@ it.each(SEEDS)('who has come to lead meanwhile is found (%i)', async (seed) => {
   });
 });
 
-it.each(SEEDS)('a write that was forwarded meanwhile is answered (%i)', async (seed) => {
+it.each(SEEDS)('a write that was forwarded while the link was full gets a response (%i)', async (seed) => {
   await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
     const { simulation, cluster } = world;
     await createTopics(world);

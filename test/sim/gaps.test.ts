@@ -1,5 +1,6 @@
-// Goal: replicas whose logs have different gaps stay one partition: they join, fall behind, catch up, lead and serve readers.
-// Method: whole simulated brokers; the test says what each replica removes.
+// Goal: replicas whose logs have different compaction gaps still work as one partition: they join,
+// fall behind, catch up, lead and serve readers.
+// Method: simulated brokers. The test decides which records each replica removes.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/operations.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -72,7 +73,7 @@ async function caughtUp(
   }
 }
 
-test('a replica that was away gets what is left, and others with other gaps follow it', async () => {
+test('a replica that was down gets the remaining records, and replicas with different gaps can follow it', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { cluster } = world;
     const replica = await begin(world);
@@ -92,7 +93,7 @@ test('a replica that was away gets what is left, and others with other gaps foll
   });
 });
 
-test('a new replica copies a log with gaps, and leads', async () => {
+test('a new replica copies a log with gaps, and can lead', async () => {
   await inWorld({ brokers: 4, settings: SETTINGS }, async (world) => {
     const { cluster, simulation } = world;
     const replica = await begin(world);

@@ -1,5 +1,6 @@
-// Goal: when coordinators move, die, are cut off or cannot write, nobody is told what is not so, and everybody can go on.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: when coordinators move, crash, are cut off or cannot write, no client gets a false
+// response, and all clients can continue.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -29,7 +30,7 @@ import { inWorld, pause, type World } from '../support/sim-broker.ts';
 const SLOW_START = { 'group.initial.rebalance.delay.ms': 300 };
 
 describe('when the coordinator moves', () => {
-  test('it is killed while one joins, one syncs and one commits: all of them come to an end elsewhere', async () => {
+  test('a join, a sync and a commit that are in flight when it is killed all complete at the next coordinator', async () => {
     await inWorld({ brokers: 3, settings: SLOW_START }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -46,7 +47,7 @@ describe('when the coordinator moves', () => {
       await committing;
 
       expect(await persistently(() => committedOffset(a!, GROUP, TOPIC), wait)).toBe(41);
-      // The generation that was agreed on lives on, until the members join anew.
+      // The agreed generation stays valid until the members rejoin.
       const heartbeat = { kind: 'heartbeat', groupId: GROUP, ...identityOf(first) } as const;
       await persistently(() => a!.group(heartbeat), wait);
       const rejoin = () => a!.group(joinRequest(GROUP, first.memberId));
@@ -58,7 +59,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a leadership that is handed over keeps members, generation and offsets', async () => {
+  test('a leadership transfer keeps the members, the generation and the offsets', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -125,7 +126,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a commit that another coordinator has written over is not acknowledged by the old one', async () => {
+  test('the old coordinator does not acknowledge a commit that the new one has overwritten', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -144,7 +145,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a coordinator that starts with a long log knows its members before it answers them', async () => {
+  test('a coordinator that starts with a long log loads its members before it responds to them', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await withCoordinator(world);
@@ -167,7 +168,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a coordinator that is still loading says so, and never that there is no offset', async () => {
+  test('a loading coordinator reports that it is loading, and never that there is no offset', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
@@ -191,7 +192,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a coordinator that is still loading takes no member for dead, and knows the strangers afterwards', async () => {
+  test('a loading coordinator accepts heartbeats, and rejects unknown members once it has loaded', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
@@ -215,7 +216,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a client that looks for coordinators itself waits for one that loads, and is not refused', async () => {
+  test('a client that finds coordinators itself waits for a loading one instead of being rejected', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
@@ -242,7 +243,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('whoever is patient waits for one that loads, at any broker', async () => {
+  test('a request with isPatient waits for a loading coordinator, at any broker', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
@@ -261,13 +262,14 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('groups of a coordinator that nobody can ask are not said to be gone', async () => {
+  test('the groups of an unreachable coordinator are not reported as gone', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
       await cluster.broker(1).group(commitOf(GROUP, TOPIC, 1));
       const [asked, third] = cluster.ids.filter((id) => id !== coordinator);
-      // Only from one of the others: the third still hears it, so that it stays in office.
+      // Cut the coordinator off from only one broker. The third still hears it, so it remains the
+      // leader.
       simulation.network.partition(hostOf(coordinator), hostOf(asked!));
       await pause(simulation, 100);
       const broker = cluster.broker(asked!);
@@ -283,14 +285,16 @@ describe('when the coordinator moves', () => {
 });
 
 describe('a coordinator whose decisions are not committed', () => {
-  /** The disks of its followers hang; they still hear it, so it stays in office. */
+  /**
+   * The disks of the coordinator's followers hang. They still hear it, so it remains the leader.
+   */
   function hangFollowers({ simulation, cluster }: World, coordinator: number, ms: number): void {
     for (const id of cluster.ids) {
       if (id !== coordinator) simulation.disk(hostOf(id)).stall(ms);
     }
   }
 
-  test('lets late commits fail alone: members live on, and what was decided is committed in its order', async () => {
+  test('fails only the commits that time out, keeps its members, and later commits its decisions in order', async () => {
     const settings = { 'offsets.commit.timeout.ms': 300, 'group.min.session.timeout.ms': 500 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { simulation, cluster } = world;
@@ -329,7 +333,7 @@ describe('a coordinator whose decisions are not committed', () => {
     });
   });
 
-  test('takes many at once, but not without bound', async () => {
+  test('accepts many concurrent requests, up to a limit', async () => {
     const limits = { host: { uncommittedBytesMax: 100_000 } };
     await inWorld({ brokers: 3, limits }, async (world) => {
       const { cluster } = world;

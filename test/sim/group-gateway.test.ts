@@ -1,5 +1,7 @@
-// Goal: groups through the real door: what a client sends reaches a coordinator, and what it is told reaches the client.
-// Method: simulated brokers, each with sessions of the WebSocket door on a simulated listener, and the low-level client.
+// Goal: groups work through the real gateway: a client's requests reach a coordinator, and the
+// responses reach the client.
+// Method: simulated brokers, each with WebSocket sessions on a simulated listener, and the
+// low-level client.
 import { expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import { installGroupCodec } from '../../src/client/group-codec.ts';
@@ -43,7 +45,7 @@ async function connect({ simulation }: World, name: string, id: number): Promise
   return client;
 }
 
-test('members join, sync, beat, commit and leave over connections to different brokers', async () => {
+test('members join, sync, heartbeat, commit and leave over connections to different brokers', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const wait = (ms: number) => pause(simulation, ms);
@@ -72,7 +74,7 @@ test('members join, sync, beat, commit and leave over connections to different b
   });
 });
 
-test('each fault has its typed error', async () => {
+test('each kind of failure has its own typed error', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation } = world;
     const wait = (ms: number) => pause(simulation, ms);
@@ -100,7 +102,7 @@ test('each fault has its typed error', async () => {
   });
 });
 
-test('a connection that closes is forgotten by the coordinator that it waits for', async () => {
+test('a coordinator drops the waiting request of a connection that closes', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const wait = (ms: number) => pause(simulation, ms);

@@ -1,5 +1,6 @@
-// Goal: what a broker says of the groups that it coordinates, in numbers and in its log, is what they are.
-// Method: simulated brokers with the real meter; records are produced and offsets committed, and the text is read.
+// Goal: a broker's metrics and log lines about the groups that it coordinates are accurate.
+// Method: simulated brokers with the real meter. The tests produce records, commit offsets, and
+// read the metrics text.
 import { expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../src/client/consumer/assigner-protocol.ts';
 import { PromMeter } from '../../src/nodejs/meter.ts';
@@ -56,7 +57,7 @@ async function produce({ cluster }: World, topic: string, partition: number, cou
   }
 }
 
-test('states, commits, rebalances and lag, of partitions here and elsewhere', async () => {
+test('reports states, commits, rebalances and lag, for local and remote partitions', async () => {
   await measured({}, async (world) => {
     const { simulation, cluster, numbers } = world;
     // On one broker each: two of these partitions have no replica at the coordinator.
@@ -78,7 +79,8 @@ test('states, commits, rebalances and lag, of partitions here and elsewhere', as
     expect(lines).toContain('flotilla_group_rebalances_total 1');
     for (const partition of [0, 1, 2]) expect(lines).toContain(lag(partition, 2 + partition));
 
-    // Elsewhere the figure is a few seconds old at most, and asked for anew behind a scrape.
+    // For remote partitions the value is at most a few seconds old, and is refreshed after a
+    // scrape.
     for (const partition of [0, 1, 2]) await produce(world, 't', partition, 10);
     await pause(simulation, 5000);
     await numbers();
@@ -88,7 +90,7 @@ test('states, commits, rebalances and lag, of partitions here and elsewhere', as
   });
 });
 
-test('a member that is stuck at its first record has all records before it, also when it is gone', async () => {
+test('a member that is stuck at its first record has all records as lag, even after it is gone', async () => {
   await measured({}, async (world) => {
     const { simulation, cluster, numbers } = world;
     const broker = cluster.broker(1);
@@ -119,7 +121,7 @@ test('a member that is stuck at its first record has all records before it, also
   });
 });
 
-test('a group whose offsets go says so before, and when they have gone', async () => {
+test("the log warns before a group's offsets expire, and again when they have expired", async () => {
   const settings = {
     'offsets.retention.minutes': 2,
     'offsets.retention.check.interval.ms': 10_000,

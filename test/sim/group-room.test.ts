@@ -1,5 +1,7 @@
-// Goal: a full disk costs a coordinator nothing but the room: it stays in office, answers what needs none, and goes on by itself.
-// Method: whole simulated brokers whose disks are full; the log of the broker says when a coordinator ends.
+// Goal: a coordinator survives a full disk. It stays active, serves requests that need no space,
+// and recovers by itself.
+// Method: simulated brokers whose disks are full. The broker's log shows when a coordinator shuts
+// down.
 import { describe, expect, test } from 'vitest';
 import {
   commitOf,
@@ -36,8 +38,8 @@ async function endedIn(script: (world: World) => Promise<void>): Promise<number>
   return lines.filter((line) => line.includes('group-coordinator-ended')).length;
 }
 
-describe('a coordinator on a full disk stays in office', () => {
-  test('and refuses only what it would have to write', async () => {
+describe('a coordinator on a full disk stays active', () => {
+  test('and rejects only requests that it would have to write', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);
@@ -67,7 +69,7 @@ describe('a coordinator on a full disk stays in office', () => {
     expect(ended).toBe(0);
   });
 
-  test('and takes no member for dead whose joins it refused meanwhile', async () => {
+  test('and does not expire a member whose joins it rejected in the meantime', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);
@@ -85,7 +87,7 @@ describe('a coordinator on a full disk stays in office', () => {
     expect(ended).toBe(0);
   });
 
-  test('and forgets the offsets of a topic that is deleted meanwhile, but not those of its successor', async () => {
+  test('and removes the offsets of a topic that is deleted in the meantime, but not those of its successor', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);

@@ -1,5 +1,6 @@
-// Goal: consumer groups hold what they promise whichever broker is asked, over restarts and deletions.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: consumer groups keep their guarantees through any broker, and across restarts and
+// deletions.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
@@ -39,7 +40,7 @@ test('the partition of a group is the one that Kafka chooses', () => {
   expect(partitionOfGroup('polygenelubricants', 50)).toBe(0);
 });
 
-describe('any broker takes any request', () => {
+describe('any broker accepts any request', () => {
   test('two members share a group through brokers that do not coordinate it', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const coordinator = await withCoordinator({ simulation, cluster });
@@ -77,7 +78,7 @@ describe('any broker takes any request', () => {
     });
   });
 
-  test('a sync waits for a leader that assigns late, longer than any commit may take', async () => {
+  test('a sync waits for a slow group leader, even beyond the commit timeout', async () => {
     const settings = { 'offsets.commit.timeout.ms': 100 };
     await inWorld({ brokers: 3, settings }, async ({ simulation, cluster }) => {
       const coordinator = await withCoordinator({ simulation, cluster });
@@ -97,7 +98,7 @@ describe('any broker takes any request', () => {
     });
   });
 
-  test('a commit to a topic that does not exist is refused, partition by partition', async () => {
+  test('a commit to a topic that does not exist is rejected per partition', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await withCoordinator(world);
       const { cluster } = world;
@@ -118,8 +119,8 @@ describe('any broker takes any request', () => {
   });
 });
 
-describe('the topic of the groups', () => {
-  test('is made once, by whoever comes first, on all brokers', async () => {
+describe('the __consumer_offsets topic', () => {
+  test('is created once, on all brokers, by the first request that needs it', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const asked = cluster.ids.flatMap((id) => ['a', 'b', 'c'].map((group) => ({ id, group })));
       const found = await Promise.all(
@@ -140,7 +141,7 @@ describe('the topic of the groups', () => {
     });
   });
 
-  test('is not made by those who only look', async () => {
+  test('is not created by read-only requests', async () => {
     await inWorld({ brokers: 3 }, async ({ cluster }) => {
       for (const id of cluster.ids) {
         expect((await cluster.broker(id).group({ kind: 'list' })).groups).toEqual([]);
@@ -154,7 +155,7 @@ describe('the topic of the groups', () => {
     });
   });
 
-  test('waits for the brokers that are still to come, so that it has their replicas for good', async () => {
+  test('waits for the expected brokers to register, so that it gets its full replication factor', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const cluster = new SimCluster(simulation, { brokers: 3 });
     const script = async (): Promise<void> => {
@@ -174,7 +175,7 @@ describe('the topic of the groups', () => {
     await simulation.run(script(), 60_000);
   });
 
-  test('is read by clients, but not written, grown, deleted or made', async () => {
+  test('can be read by clients, but not written, expanded, deleted or created', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster } = world;
       await withCoordinator(world);
@@ -196,8 +197,8 @@ describe('the topic of the groups', () => {
   });
 });
 
-describe('what was committed stays', () => {
-  test('through snapshots and a power cut of every broker', async () => {
+describe('committed offsets survive', () => {
+  test('snapshots and a power failure of every broker', async () => {
     await inWorld({ brokers: 3, ...SMALL_SNAPSHOTS }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -221,7 +222,7 @@ describe('what was committed stays', () => {
     });
   });
 
-  test('on a broker that was away so long that it got a snapshot, and then coordinates', async () => {
+  test('on a broker that was down long enough to need a snapshot, and then becomes the coordinator', async () => {
     await inWorld({ brokers: 3, ...SMALL_SNAPSHOTS }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -264,8 +265,8 @@ describe('what was committed stays', () => {
   });
 });
 
-describe('a topic that is deleted', () => {
-  test('takes the offsets that groups have in it along, and only those', async () => {
+describe('deleting a topic', () => {
+  test("removes the groups' offsets for that topic, and no others", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await withCoordinator(world);
@@ -288,7 +289,7 @@ describe('a topic that is deleted', () => {
     });
   });
 
-  test('while no coordinator looked: the next one finds out', async () => {
+  test('while no coordinator is active is detected by the next coordinator', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -310,7 +311,7 @@ describe('a topic that is deleted', () => {
   });
 });
 
-test('one who goes away while it waits is forgotten', async () => {
+test('a client that disconnects while its request is waiting is removed', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);
@@ -326,7 +327,7 @@ test('one who goes away while it waits is forgotten', async () => {
   });
 });
 
-describe('one who dies while its join waits is no member 10 s later', () => {
+describe('a client that dies while its join is waiting is no longer a member 10 s later', () => {
   /** Its session would last much longer. */
   const sessionTimeoutMs = 100_000;
   const options = { brokers: 3, virtualMsMax: 200_000 };
@@ -361,7 +362,7 @@ describe('one who dies while its join waits is no member 10 s later', () => {
     });
   });
 
-  test('when the broker dies that had its connection', async () => {
+  test('when the broker that held its connection crashes', async () => {
     await inWorld(options, async (world) => {
       const die = (_: AbortController, broker: number) => world.cluster.kill(broker);
       expect(await membersAfter(world, die)).toBe(1);
@@ -369,7 +370,7 @@ describe('one who dies while its join waits is no member 10 s later', () => {
   });
 });
 
-test('others are answered while many groups are deleted', async () => {
+test('other requests are served while many groups are being deleted', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster } = world;
     const broker = cluster.broker(await withCoordinator(world));

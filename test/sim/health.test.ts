@@ -1,5 +1,6 @@
-// Goal: `cluster health` says why a partition is out of sync, and what helps a broker whose metadata is damaged.
-// Method: whole simulated brokers; one is away, or its metadata log is damaged.
+// Goal: `cluster health` reports why a partition is out of sync, and how to fix a broker whose
+// metadata is damaged.
+// Method: simulated brokers. One is down, or its metadata log is damaged.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
@@ -14,7 +15,7 @@ async function reasonsAt({ cluster }: World, id: number): Promise<readonly strin
   return (await cluster.broker(id).clusterHealth()).reasons;
 }
 
-test('a partition that moves shows the reason, and what it waits for', async () => {
+test('a moving partition shows the reason for the move, and what it is waiting for', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster, simulation } = world;
     await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2]] });
@@ -34,7 +35,7 @@ test('a partition that moves shows the reason, and what it waits for', async () 
   });
 });
 
-test('a damaged replica of the metadata is named with the command that helps, and another broker votes', async () => {
+test('a damaged metadata replica is reported with the command that fixes it, and another broker becomes a voter', async () => {
   const settings = { 'metadata.voters': 3, 'journal.bytes': 0 };
   await inWorld({ brokers: 3, settings }, async (world) => {
     const { cluster, simulation } = world;
@@ -62,7 +63,7 @@ test('a damaged replica of the metadata is named with the command that helps, an
   });
 });
 
-test('a partition is described by its leader, however few requests may leave at once', async () => {
+test("a partition's description includes its leader, however low the limit on in-flight requests is", async () => {
   const limits = { host: { forwardedMax: 2 } };
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;

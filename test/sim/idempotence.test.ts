@@ -1,6 +1,8 @@
-// Goal: what a producer with an id sends again is written once, in its order, and gets its first receipt, whoever leads by then.
-// Method: whole simulated brokers. A producer with five batches in flight sends each until somebody says that it is
-// written, while leaders are killed, lose power, are cut off or hand over; then the log is read and compared.
+// Goal: a batch that an idempotent producer retries is written once and in order, and gets its
+// original receipt, whichever broker leads by then.
+// Method: simulated brokers. A producer with five batches in flight retries each one until it is
+// acknowledged, while leaders are killed, lose power, are cut off or are transferred. Then the log
+// is read and compared.
 import { describe, expect, test } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../src/broker/api.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
@@ -167,9 +169,9 @@ const SEEDS = Array.from(
   (_, n) => 100 + n,
 );
 
-describe('a producer that sends again whatever it has no answer to', () => {
+describe('a producer that retries every batch that got no response', () => {
   test.each(SEEDS)(
-    'seed %i: is written once and in order through faults of every kind',
+    'seed %i: writes each batch once and in order through faults of every kind',
     async (seed) => {
       const limits = { host: { producerCheckpointBytes: 2000 } };
       await inWorld({ brokers: 3, seed, limits, virtualMsMax: 600_000 }, async (world) => {
@@ -188,7 +190,7 @@ describe('a producer that sends again whatever it has no answer to', () => {
 });
 
 describe('a retry gets the first receipt', () => {
-  test('after every broker lost power, and an older one is a duplicate', async () => {
+  test('gets its original receipts after every broker lost power, and a duplicate error for older batches', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
@@ -207,7 +209,7 @@ describe('a retry gets the first receipt', () => {
     });
   });
 
-  test('after planned stops: what a broker knows of producers it reads from its checkpoint', async () => {
+  test('is recognized after graceful restarts, from the producer state in the checkpoint', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
@@ -283,7 +285,7 @@ describe('a retry gets the first receipt', () => {
 });
 
 describe('a leader that was deposed', () => {
-  test('does not refuse from memory what the new leader takes', async () => {
+  test('does not use stale state to reject a batch that the new leader accepts', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
@@ -301,7 +303,7 @@ describe('a leader that was deposed', () => {
 });
 
 describe('a leader that was deposed and leads again', () => {
-  test('has forgotten what was truncated: it is written when it comes again, and only then', async () => {
+  test('has forgotten its truncated batches, and writes each one only when it is sent again', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
@@ -337,7 +339,7 @@ describe('a leader that was deposed and leads again', () => {
 });
 
 describe('producer ids', () => {
-  test('are given once, by every broker, over restarts and changes of the controller', async () => {
+  test('are unique across all brokers, restarts and controller changes', async () => {
     await inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
       const given: number[] = [];
       const take = async (id: number, count: number): Promise<void> => {

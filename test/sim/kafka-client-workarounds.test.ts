@@ -49,7 +49,7 @@ describe('Metadata 6', () => {
       expect(await leadersFor(sarama)).toEqual([1, -1, 3]);
     }));
 
-  test('does not strand a client that was taken for kafkajs: only the named broker forwards its reads', () =>
+  test('does not strand a client that was mistaken for kafkajs: only the named broker forwards its reads', () =>
     withSpreadTopic(async (world) => {
       const name = 'sarama for Kafka 2.0';
       const [named] = await leadersFor(await ProfiledClient.connect(world, name), ['spread']);
@@ -100,7 +100,7 @@ describe('Fetch', () => {
   test.each([
     ['aiokafka', 1],
     ['kafkajs', 6],
-  ] as const)('shows %s a high watermark behind an open transaction within %i fetches', (name, n) =>
+  ] as const)('shows %s a high watermark beyond an open transaction within %i fetches', (name, n) =>
     onStage(ALONE, async (stage) => {
       const client = await ProfiledClient.connect(stage, name);
       const fetch = async () => (await client.fetch([A], { isolationLevel: 1 }))[0];

@@ -1,5 +1,6 @@
-// Goal: the Kafka door announces the new kinds of groups only when they work, shows them to old and new tools, and answers bad
-// heartbeats with Kafka's codes while the group goes on. Method: one simulated broker, and single requests.
+// Goal: the Kafka gateway advertises the new group types only when they work, shows them to old and
+// new tools, and rejects bad heartbeats with Kafka's error codes without disturbing the group.
+// Method: one simulated broker, and single requests.
 import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/operations.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
@@ -48,7 +49,7 @@ async function announced(client: RawKafkaClient) {
   };
 }
 
-test('the requests are announced and served once the upgrade is finalized', () =>
+test('the APIs are advertised and served once the upgrade is finalized', () =>
   atGateway(
     async ({ client, cluster }) => {
       expect(await announced(client)).toEqual({
@@ -71,7 +72,7 @@ test('the requests are announced and served once the upgrade is finalized', () =
     { metadataLevel: 5 },
   ));
 
-test('a broker announces them right after its start, before it has its metadata', () =>
+test('a broker advertises the APIs right after startup, before it has its metadata', () =>
   atGateway(
     async ({ cluster, connect, simulation }) => {
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
@@ -85,7 +86,7 @@ test('a broker announces them right after its start, before it has its metadata'
     { brokers: 3, metadataLevel: 5 },
   ));
 
-test('tools see the type of a group, and old ones do not take it for dead', () =>
+test('tools see the type of a group, and old tools do not mistake it for dead', () =>
   atGateway(async (world) => {
     const { client } = world;
     await settled(world);
@@ -134,7 +135,7 @@ test('a commit needs version 9, and an epoch that the member has had', () =>
     expect([await fetch(epoch + 1), await fetch(epoch)]).toEqual(['STALE_MEMBER_EPOCH', 'ok']);
   }));
 
-test('an assigned topic is found by its id, also with the empty name that Java sends', () =>
+test('an assigned topic is found by its id, even with the empty name that the Java client sends', () =>
   atGateway(async ({ client, topicId }) => {
     const { topics } = await client.ask('Metadata', 13, { topics: [{ name: '', topicId }] });
     expect(topics).toMatchObject([{ errorCode: 0, name: JOBS, topicId }]);
@@ -150,7 +151,7 @@ describe('a bad heartbeat', () => {
     ['with a broken regex', { subscribedTopicRegex: '(' }, 'INVALID_REGULAR_EXPRESSION'],
     ['with a backreference', { subscribedTopicRegex: '(a)\\1' }, 'INVALID_REGULAR_EXPRESSION'],
     ['with the instance id of another', { instanceId: 'one' }, 'UNRELEASED_INSTANCE_ID'],
-  ])('%s is refused, and the group stays as it is', (_, fields, error) =>
+  ])('%s is rejected, and the group is unchanged', (_, fields, error) =>
     atGateway(async (world) => {
       const own = { instanceId: 'one' };
       const memberEpoch = await settled(world, own);

@@ -1,5 +1,6 @@
-// Goal: a group's configs can be set, read and listed, wrong ones are refused with a reason, and the broker works with what was
-// set. Method: one simulated broker, and single requests at its Kafka door.
+// Goal: a group's configs can be set, read and listed, invalid ones are rejected with a reason, and
+// the broker applies them.
+// Method: one simulated broker, and single requests to its Kafka gateway.
 import { expect, test } from 'vitest';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { changeOfGroupConfigs, groupConfigOf } from '../../src/metadata/group-configs.ts';
@@ -33,7 +34,7 @@ async function own(client: RawKafkaClient): Promise<Record<string, string | null
   return Object.fromEntries(set.map(({ name, value }) => [name, value]));
 }
 
-test('configs are set one by one or all at once, listed, and count at once', () =>
+test('configs can be set individually or all at once, are listed, and take effect immediately', () =>
   atGateway(async ({ client }) => {
     const listed = async () =>
       (await client.ask('ListConfigResources', 1, { resourceTypes: [32] })).configResources;
@@ -69,7 +70,7 @@ test.each([
   [{ [LETTERS]: JOBS }, 'must begin with "dlq."'],
   [{ [LETTERS]: '__consumer_offsets' }, 'two underscores'],
   [{ [LETTERS]: 'dlq.none' }, 'There is no topic dlq.none'],
-])('%j is refused, and nothing of the request is set', (changes, reason) =>
+])('%j is rejected, and no part of the request is applied', (changes, reason) =>
   atGateway(async ({ client }) => {
     const answer = await alter(client, {
       'share.isolation.level': 'read_committed',
@@ -81,7 +82,7 @@ test.each([
   }),
 );
 
-test('a topic has to agree to dead letters; when it is gone, other configs can still change', () =>
+test('a topic has to opt in to dead letters, and other configs can still be changed after it is deleted', () =>
   atGateway(async ({ client, cluster }) => {
     const broker = cluster.broker(1);
     await broker.createTopic({ name: 'dlq.mails' });

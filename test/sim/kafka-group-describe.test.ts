@@ -1,4 +1,5 @@
-// Goal: descriptions of repeated and unknown groups are those of Kafka. Method: one simulated broker, and single requests.
+// Goal: repeated and unknown groups are described in the same way as in Kafka.
+// Method: one simulated broker, and single requests.
 import { expect, test } from 'vitest';
 import { atGateway, JOBS } from '../support/kafka-gateway-world.ts';
 

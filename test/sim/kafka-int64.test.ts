@@ -60,7 +60,7 @@ test('the largest offset is out of range for its own partition, and no record ha
     expect(partitions[1]!.records!.length).toBeGreaterThan(0);
   }));
 
-test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields is answered', (value) =>
+test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields gets a response', (value) =>
   onStage({ hasGateways: true }, async (stage) => {
     await stage.plain(A, 'a');
     await stage.producer('pay');

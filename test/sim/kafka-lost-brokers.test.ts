@@ -1,5 +1,6 @@
-// Goal: a new librdkafka hears of a dead broker for as long as it would from Kafka, and no other client does. Method: three
-// simulated brokers, of which one is killed twice.
+// Goal: recent librdkafka versions see a dead broker in Metadata for as long as they would with
+// Kafka, and no other client does.
+// Method: three simulated brokers, one of which is killed twice.
 import { expect, test } from 'vitest';
 import { KAFKA_PORT } from '../../src/sim/gateways.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';

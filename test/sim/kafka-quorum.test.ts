@@ -1,5 +1,7 @@
-// Goal: Kafka's tools see who votes on the metadata, who only follows, and how far each of them is. Method: a cluster in
-// virtual time that a broker joins and another leaves; questions come through the Kafka door.
+// Goal: Kafka's tools see the voters and observers of the metadata partition, and the progress of
+// each.
+// Method: a cluster in virtual time that one broker joins and another leaves. Requests go through
+// the Kafka gateway.
 import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
@@ -26,7 +28,7 @@ const idsOf = (replicas: readonly { readonly replicaId: number }[]) =>
   replicas.map(({ replicaId }) => replicaId).toSorted((a, b) => a - b);
 
 describe('DescribeQuorum', () => {
-  test('tells voters from observers, and since when each has not been heard', async () => {
+  test('distinguishes voters from observers, and reports when each was last heard from', async () => {
     await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.join(4);
@@ -57,7 +59,7 @@ describe('DescribeQuorum', () => {
 });
 
 describe('AddRaftVoter and RemoveRaftVoter', () => {
-  test('change nothing, and say what leads to the wish', async () => {
+  test('change nothing, and explain how to get the requested result', async () => {
     await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
       await world.cluster.join(4);
       await pause(world.simulation, 5000);

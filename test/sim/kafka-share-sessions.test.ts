@@ -1,5 +1,6 @@
-// Goal: share sessions count their requests, end with their connection, and answer bad input with Kafka's codes without
-// disturbing anybody. Method: one simulated broker with three records, and single requests at its Kafka door.
+// Goal: share sessions track their request epochs, end with their connection, and reject bad input
+// with Kafka's error codes without disturbing other members.
+// Method: one simulated broker with three records, and single requests to its Kafka gateway.
 import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/registry.ts';
@@ -79,7 +80,7 @@ function withQueue(script: (a: Member, world: GatewayWorld) => Promise<void>): P
 }
 
 describe('a share session', () => {
-  test('counts fetches and acknowledgements together', () =>
+  test('uses one epoch sequence for fetches and acknowledgements', () =>
     withQueue(async (a) => {
       expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
       expect(await a.fetch(0, { topics: a.topics([0, 0, ACCEPT]) })).toBe('INVALID_REQUEST');
@@ -90,7 +91,7 @@ describe('a share session', () => {
       expect(await a.fetch(2, { topics: a.topics([1, 2, ACCEPT, RELEASE]) })).toBe('2-2#2');
     }));
 
-  test('that is closed stores its last acknowledgements, and gives the rest back', () =>
+  test('that is closed stores its last acknowledgements, and releases the remaining records', () =>
     withQueue(async (a, world) => {
       await a.fetch(0);
       expect(await a.acknowledge(-1, [0, 0, ACCEPT])).toBe('ok');
@@ -108,7 +109,7 @@ describe('a share session', () => {
       expect(await new Member(world, 'b').fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
     }));
 
-  test('that begins again on its connection keeps its records', () =>
+  test('that is restarted on the same connection keeps its records', () =>
     withQueue(async (a) => {
       await a.fetch(0);
       expect(await a.fetch(0)).toBe('');
@@ -124,14 +125,14 @@ describe('a share session', () => {
       expect(await new Member(world, 'b').fetch(0)).toBe('0-2#2');
     }));
 
-  test('answers acknowledgements without waiting for records', () =>
+  test('responds to acknowledgements without waiting for records', () =>
     withQueue(async (a) => {
       await a.fetch(0);
       // The world ends before this wait would.
       expect(await a.fetch(1, { topics: a.topics([0, 2, ACCEPT]), maxWaitMs: 300_000 })).toBe('');
     }));
 
-  test('limits the records exactly if it is told to, and renews locks', () =>
+  test('enforces an exact record limit on request, and renews locks', () =>
     withQueue(async (a, world) => {
       expect(await a.fetch(0, { maxBytes: 0 })).toBe('');
       expect(await a.fetch(0, { maxRecords: 2, shareAcquireMode: 1 })).toBe('0-1#1');
@@ -163,7 +164,7 @@ describe('bad input', () => {
     ['with too few types', [[0, 2, ACCEPT, ACCEPT]], 'INVALID_REQUEST'],
     ['of an unknown type', [[0, 2, 5]], 'INVALID_REQUEST'],
     ['that renews without saying so', [[0, 2, RENEW]], 'INVALID_REQUEST'],
-  ])('an acknowledgement %s is refused, and changes nothing', (_, ranges, error) =>
+  ])('an acknowledgement %s is rejected, and changes nothing', (_, ranges, error) =>
     withQueue(async (a) => {
       await a.fetch(0);
       expect(await a.acknowledge(1, ...ranges)).toBe(error);
@@ -171,7 +172,7 @@ describe('bad input', () => {
     }),
   );
 
-  test('nobody acknowledges the records of another', () =>
+  test('a member cannot acknowledge the records of another member', () =>
     withQueue(async (a, world) => {
       await a.fetch(0);
       const b = new Member(world, 'b');
@@ -180,7 +181,7 @@ describe('bad input', () => {
       expect(await a.acknowledge(1, [0, 2, ACCEPT])).toBe('ok');
     }));
 
-  test('unknown partitions have their error, beside the records of the others', () =>
+  test('unknown partitions get an error, while the other partitions return records', () =>
     withQueue(async (a, { topicId, simulation }) => {
       const partitions = [{ partitionIndex: 7, acknowledgementBatches: [] }];
       const unknown = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partitions };
@@ -191,7 +192,7 @@ describe('bad input', () => {
       expect(`${words} ${await a.fetch(1)}`).toContain('0-2#1');
     }));
 
-  test('a session has a member, a known mode, and not too many partitions', () =>
+  test('a session needs a member, a known mode, and a limited number of partitions', () =>
     withQueue(async (a, { topicId }) => {
       const partitions = Array.from({ length: 10_001 }, (_, partitionIndex) => ({
         partitionIndex,
@@ -208,7 +209,7 @@ describe('bad input', () => {
       expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
     }));
 
-  test('session 2,001 is refused until another ends, and the others go on', () =>
+  test('session 2,001 is rejected until another one ends, and the others continue', () =>
     withQueue(async (a, world) => {
       await a.fetch(0);
       const crowd = await world.connect();

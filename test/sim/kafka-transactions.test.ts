@@ -1,5 +1,6 @@
-// Goal: the Kafka door answers transactional clients with Kafka's codes for their version, and nothing is half visible after a
-// refusal. Method: one simulated broker with its doors, and a client that sends single requests.
+// Goal: the Kafka gateway gives transactional clients Kafka's error codes for their version, and
+// nothing is partially visible after a rejection.
+// Method: one simulated broker with its gateways, and a client that sends single requests.
 import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/operations.ts';
 import { ERRORS, errorNameOf } from '../../src/model/errors.ts';
@@ -129,8 +130,8 @@ function withClient(
   });
 }
 
-describe('a reader of committed records', () => {
-  test('waits at an open transaction, and gets its records with the commit', () =>
+describe('a read-committed consumer', () => {
+  test('waits at an open transaction, and gets its records when it commits', () =>
     withClient(async (client, world) => {
       const producer = await client.start('pay');
       await client.write(producer, 'a');
@@ -158,7 +159,7 @@ describe('a reader of committed records', () => {
       expect(world.simulation.now - askedMs).toBeLessThan(3000);
     }));
 
-  test('gets only the marker of an aborted transaction, and no list to filter by', () =>
+  test('gets only the marker of an aborted transaction, and no list of aborted transactions', () =>
     withClient(async (client) => {
       const producer = await client.start('pay');
       await client.write(producer, 'a');
@@ -172,7 +173,7 @@ describe('a reader of committed records', () => {
       expect((await client.fetch(12, 0)).batches).toEqual(['records', 'marker']);
     }));
 
-  test('is told to ask again for an offset that a transaction is about to change', () =>
+  test('gets a retriable error for an offset that a transaction is about to change', () =>
     withClient(async (client) => {
       const producer = await client.start('pay');
       const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
@@ -199,7 +200,7 @@ describe('a reader of committed records', () => {
 });
 
 describe('bad input', () => {
-  test('a fenced producer hears the error that its version knows', () =>
+  test('a fenced producer gets the error that its version supports', () =>
     withClient(async (client, world) => {
       const old = await client.start('pay');
       await client.write(old, 'old');
@@ -216,7 +217,7 @@ describe('bad input', () => {
       expect(await world.committed()).toEqual([]);
     }));
 
-  test('an unknown or empty id, and a time-out out of range', () =>
+  test('an unknown or empty id and an out-of-range timeout are rejected', () =>
     withClient(async (client) => {
       const unknown = { transactionalId: 'nobody', producerId: 77, producerEpoch: 0 };
       expect(await client.add(unknown)).toEqual(['INVALID_PRODUCER_ID_MAPPING']);
@@ -234,7 +235,7 @@ describe('bad input', () => {
       expect((await client.fetch(12, 0)).highWatermark).toBe(0);
     }));
 
-  test('a write to a partition that was not added, or that is not there', () =>
+  test('a write to a partition that was not added, or does not exist, is rejected', () =>
     withClient(async (client) => {
       const producer = await client.start('pay');
       expect(await client.add(producer, 3, [0, 9])).toEqual([
@@ -263,7 +264,7 @@ describe('bad input', () => {
       expect(await world.committed()).toEqual(['own']);
     }));
 
-  test('a commit after the time-out is refused, and the producer can go on after an abort', () =>
+  test('a commit after the timeout is rejected, and the producer can continue after an abort', () =>
     withClient(async (client, world) => {
       const producer = await client.start('pay', 1000);
       await client.write(producer, 'late');
@@ -345,7 +346,7 @@ test("Kafka's tools find an open transaction in a partition, and abort it", () =
     expect(await client.fetch(12, 1)).toMatchObject({ batches: ['marker'], lastStableOffset: 2 });
   }));
 
-test('transactions begin when the upgrade is finalized, and a refusal before names the command', () =>
+test('transactions work once the upgrade is finalized, and an earlier rejection names the command to run', () =>
   withClient(
     async (client, world) => {
       const { cluster } = world;

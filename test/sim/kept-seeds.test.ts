@@ -1,5 +1,5 @@
-// Goal: what random lives of a cluster have found in the product stays mended. Method: of seeds.txt, one seed for each fault of
-// the product.
+// Goal: product bugs that random cluster runs have found stay fixed.
+// Method: one seed from seeds.txt for each product bug.
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'vitest';
 import { expectPromisesKept } from '../support/swarm-seed.ts';
@@ -9,6 +9,6 @@ const KEPT = readFileSync(new URL('seeds.txt', import.meta.url), 'utf8')
   .filter((line) => /^\d+ \w+ product: (?!as )/.test(line))
   .map((line) => Number.parseInt(line, 10));
 
-describe('a random life of a cluster', () => {
+describe('a random run of a cluster', () => {
   test.each([...new Set(KEPT)])('seed %i', { timeout: 300_000 }, expectPromisesKept);
 });

@@ -1,6 +1,7 @@
-// Goal: some seconds after a broker returned, every partition is led by its preferred leader again, and clients do not notice.
-// What an operator chose stays. Method: whole simulated brokers and our client; one broker ends and returns while a producer
-// and a consumer work.
+// Goal: a few seconds after a broker returns, every partition is led by its preferred leader again,
+// and clients do not notice. A leader that an operator chose stays.
+// Method: simulated brokers and our client. One broker goes down and returns while a producer and a
+// consumer are running.
 import { expect, it } from 'vitest';
 import type { TopicDescription } from '../../src/broker/api.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -71,7 +72,7 @@ async function atWork(cluster: SimulatedCluster): Promise<() => Promise<void>> {
 }
 
 it.each(['stop', 'kill'] as const)(
-  'leaders spread again after a broker was away (%s)',
+  'leaders are rebalanced after a broker was down (%s)',
   async (end) => {
     await simulate({ topics: TOPICS, seed: 1, config: OFTEN }, async (cluster) => {
       const finish = await atWork(cluster);
@@ -85,7 +86,7 @@ it.each(['stop', 'kill'] as const)(
   },
 );
 
-it('a leader that an operator chose stays, until it is lost', async () => {
+it('a leader that an operator chose stays until it loses leadership', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1, config: OFTEN }, async (cluster) => {
     const [preferred, chosen, other] = (await topicsOf(cluster))[0]!.partitions[0]!.replicas;
     const ask = await cluster.client({ broker: other! });
@@ -101,7 +102,7 @@ it('a leader that an operator chose stays, until it is lost', async () => {
   });
 });
 
-it('a leader that took over by itself stays, too, if an operator chooses it', async () => {
+it('a leader that was elected in a failover also stays if an operator chooses it', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1, config: OFTEN }, async (cluster) => {
     const preferred = await cluster.leaderOf('orders');
     await cluster.stop(preferred);
@@ -115,7 +116,7 @@ it('a leader that took over by itself stays, too, if an operator chooses it', as
   });
 });
 
-it('leaders stay where they are if that is switched off', async () => {
+it('leaders stay where they are if rebalancing is turned off', async () => {
   const config = { ...OFTEN, 'auto.leader.rebalance.enable': false };
   await simulate({ topics: { orders: 1 }, seed: 1, config }, async (cluster) => {
     const preferred = await cluster.leaderOf('orders');

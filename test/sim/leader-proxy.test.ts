@@ -1,5 +1,6 @@
-// Goal: what a broker does for clients that ask it for partitions of others is what their leaders would do. Method: whole
-// simulated brokers; one that does not lead is asked.
+// Goal: a broker that proxies requests for partitions that it does not lead behaves as their
+// leaders would.
+// Method: simulated brokers. Requests go to a broker that is not the leader.
 import { expect, test } from 'vitest';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
@@ -28,7 +29,7 @@ async function withRecords({ simulation, cluster }: World): Promise<[number, ...
   return [leader, ...cluster.ids.filter((id) => id !== leader)];
 }
 
-test('every replica gives what it knows to be committed, and nothing else', async () => {
+test('every replica returns what it knows to be committed, and nothing else', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster } = world;
     const [leader, ...others] = await withRecords(world);
@@ -63,7 +64,7 @@ test('any broker deletes records on all replicas', async () => {
   });
 });
 
-test('while the disk of the broker hangs that is asked, the records come from their leader', async () => {
+test('records are fetched from the leader while the disk of the proxying broker hangs', async () => {
   await inWorld({ brokers: 3, hasGateways: true }, async ({ simulation, cluster }) => {
     await cluster.broker(2).createTopic({ name: TP.topic, placed: [[2, 1, 3]] });
     const request = { ...TP, acks: -1 as const, timeoutMs: 5000 };

@@ -1,5 +1,7 @@
-// Goal: nothing stays on a disk of partitions that the cluster has given up, and nothing else is ever deleted.
-// Method: whole simulated brokers; one is killed while it deletes, or away while partitions go; then its disk is looked at.
+// Goal: no files remain of partitions that the cluster has deleted or moved, and nothing else is
+// ever deleted.
+// Method: simulated brokers. One is killed during a deletion, or is down while partitions are
+// removed. Then its disk is inspected.
 import { describe, expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/operations.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
@@ -60,7 +62,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('go, though the broker was away, and the metadata no longer speaks of the topic', async () => {
+  test('are removed even if the broker was down and the metadata no longer mentions the topic', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 3);
       await write(world);
@@ -75,7 +77,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('go, though the disk failed while their directory was made', async () => {
+  test('are removed even if the disk failed while their directory was being created', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       world.simulation.disk(hostOf(3)).failAll('write', 'orders-0/partition.metadata', 'io');
       await world.cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -87,7 +89,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('are found, though their successor could not be opened when the broker looked', async () => {
+  test('are found even if their successor could not be opened when the broker checked', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
       const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);
@@ -105,7 +107,7 @@ describe('the files of a deleted topic', () => {
   });
 });
 
-test('the files of a partition that moved away go, though the broker was away', async () => {
+test('the files of a partition that moved away are removed even if the broker was down', async () => {
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;
     await create(world, 1);
@@ -122,7 +124,7 @@ test('the files of a partition that moved away go, though the broker was away', 
   });
 });
 
-describe('what stays', () => {
+describe('the cleanup', () => {
   test('is a topic that the metadata does not know after a restore from backups', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
@@ -158,7 +160,7 @@ describe('what stays', () => {
     });
   });
 
-  test('is whatever a person has put there', async () => {
+  test('keeps everything that an operator has put into the data directory', async () => {
     await inWorld({ brokers: 4 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 4]] });

@@ -1,5 +1,6 @@
-// Goal: a read over several partitions is fair, bounded and authorized, and a replica says why it has failed.
-// Method: one whole broker in virtual time.
+// Goal: a read over several partitions is fair, bounded and authorized, and a replica reports why
+// it has failed.
+// Method: one broker in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { PartitionRead, ReadOutcome } from '../../src/broker/local-api.ts';
 import { isResult } from '../../src/broker/replicas/several-reads.ts';
@@ -24,7 +25,7 @@ function write({ cluster }: World, partition: number, value: string) {
   return cluster.broker(1).own.produce({ ...request, acks: -1 });
 }
 
-test('with room for one batch, no partition starves', () =>
+test('no partition starves when a response only fits one batch', () =>
   withTopic(6, async (world) => {
     const partitions = Array.from({ length: 6 }, (_, partition) => partition);
     for (const partition of partitions) await write(world, partition, 'x'.repeat(1000));
@@ -41,7 +42,7 @@ test('with room for one batch, no partition starves', () =>
     expect([...served].toSorted((a, b) => a - b)).toEqual(partitions);
   }));
 
-test('a replica that cannot be opened says why', () =>
+test('a replica that cannot be opened reports why', () =>
   withTopic(1, async (world) => {
     const { cluster, simulation } = world;
     const disk = () => simulation.disk('broker-1');
@@ -69,7 +70,7 @@ describe('a read over several partitions', () => {
   const counts = (outcomes: readonly ReadOutcome[]) =>
     outcomes.map((one) => (isResult(one) ? one.batches.length : (one as BrokerError).errorName));
 
-  test('ends with the first record in any of them, or when its time is up', () =>
+  test('returns at the first record in any partition, or when it times out', () =>
     withTopic(PARTITIONS.length, async (world) => {
       const startedMs = world.simulation.now;
       expect(counts(await read(world))).toEqual([0, 0, 0, 0, 0, 0]);
@@ -83,7 +84,7 @@ describe('a read over several partitions', () => {
       }
     }));
 
-  test('waits until all of them together have enough', () =>
+  test('waits until all partitions together have enough bytes', () =>
     withTopic(PARTITIONS.length, async (world) => {
       const waiting = read(world, { bytesMin: 5500, waitMsMax: 200_000 });
       for (const partition of PARTITIONS) {
@@ -93,7 +94,7 @@ describe('a read over several partitions', () => {
       expect(counts(await waiting)).toEqual([1, 1, 1, 1, 1, 1]);
     }));
 
-  test('brings no more than it may, and each partition gets its turn', () =>
+  test('stays within its byte limit, and serves each partition in turn', () =>
     withTopic(PARTITIONS.length, async (world) => {
       for (const partition of PARTITIONS) await write(world, partition, 'x'.repeat(1000));
       const reader = world.cluster.broker(1).own.openReader();
@@ -108,7 +109,7 @@ describe('a read over several partitions', () => {
       expect(served.toSorted((a, b) => a - b)).toEqual(PARTITIONS);
     }));
 
-  test('names what does not exist, and gives nothing that the client may no longer read', () =>
+  test('reports unknown partitions, and returns nothing that the client may no longer read', () =>
     withTopic(PARTITIONS.length, async (world) => {
       const unknown = [...READS, { ...READS[0]!, partition: 6 }];
       expect(counts(await read(world, {}, unknown)).at(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION');

@@ -1,12 +1,13 @@
-// Goal: metadata of any size reaches a broker that joins. Method: a simulated cluster whose frames are much shorter than its
-// snapshot; a cut of the connection on the way.
+// Goal: metadata of any size reaches a broker that joins.
+// Method: a simulated cluster whose frames are much smaller than its snapshot. The connection is
+// cut during the transfer.
 import { expect, test } from 'vitest';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 
 const FRAME_BYTES = 2000;
 
-test('a snapshot that is longer than a frame travels in pieces, also after a lost connection', async () => {
+test('a snapshot that is larger than a frame is sent in chunks, even after a lost connection', async () => {
   const limits = {
     host: { peerFrameBytesMax: FRAME_BYTES, snapshotEveryBytes: 1000 },
     metadataSegmentBytes: 2000,

@@ -1,5 +1,5 @@
-// Goal: a broker that hears of no more metadata holds up nothing. Method: whole simulated brokers; the metadata replica of
-// one that leads partitions fails.
+// Goal: a broker that no longer receives metadata does not block anything.
+// Method: simulated brokers. The metadata replica fails on a broker that leads partitions.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions, setBrokerState } from '../../src/broker/operations.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
@@ -34,7 +34,7 @@ test('a broker whose metadata replica has failed leads nothing, so its partition
   });
 });
 
-test('nor does one whose metadata turned out to be damaged when their log was opened again', async () => {
+test('a broker leads nothing if its metadata log turns out to be damaged when it is reopened', async () => {
   const settings = { 'journal.bytes': 0 };
   await inWorld({ brokers: 3, settings }, async ({ cluster, simulation }) => {
     await cluster.broker(2).createTopic({ name: 't', placed: [[1, 2, 3]] });
@@ -52,7 +52,7 @@ test('nor does one whose metadata turned out to be damaged when their log was op
   });
 });
 
-test('it looks for one that can lead, also when the first of the others has lost its metadata, too', async () => {
+test('a broker without metadata finds a successor that can lead, even if the first candidate has also lost its metadata', async () => {
   await inWorld({ brokers: 5 }, async ({ cluster, simulation }) => {
     await cluster.broker(3).createTopic({ name: 't', placed: [[1, 2, 3]] });
     await pause(simulation, 2000);

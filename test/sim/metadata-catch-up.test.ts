@@ -1,5 +1,7 @@
-// Goal: a broker says that its metadata caught up only when it knows every topic that was made before it was asked.
-// Method: whole simulated brokers; one that does not lead the metadata partition is cut off while the others make a topic.
+// Goal: a metadata catch-up only succeeds once the broker knows every topic that was created before
+// the call.
+// Method: simulated brokers. A follower of the metadata partition is cut off while the others
+// create a topic.
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
 import { hostOf } from '../../src/sim/cluster.ts';

@@ -1,5 +1,6 @@
-// Goal: replicas move between brokers while clients work, and nothing acknowledged is lost or doubled.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: replicas move between brokers while clients are running, and nothing acknowledged is lost
+// or duplicated.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import {
   listBrokers,
@@ -79,7 +80,7 @@ async function arrived(world: World): Promise<void> {
 }
 
 describe('a partition moves', () => {
-  test('to other brokers, its leader included, while a producer works', async () => {
+  test('to other brokers, including its leader, while a producer is writing', async () => {
     await inWorld({ brokers: 5 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({
@@ -110,7 +111,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('anew to a broker that lost its log, without a command', async () => {
+  test('back automatically to a broker that lost its log', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -125,7 +126,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('anew to a broker that finds the end of its log damaged when it starts', async () => {
+  test('back to a broker that finds the end of its log damaged at startup', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const writer = await restartWithDamage(world);
@@ -136,7 +137,7 @@ describe('a partition moves', () => {
   });
 });
 
-test('a replica that came back to its broker keeps its small writes over a restart', async () => {
+test('a replica that moved back to its broker keeps its small writes across a restart', async () => {
   await inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
     await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
     const admin = cluster.broker(1);
@@ -165,7 +166,7 @@ test('a replica that came back to its broker keeps its small writes over a resta
   });
 });
 
-describe('a replica that lost its log is copied anew, though a dead broker holds up', () => {
+describe('a replica that lost its log is copied again even if a dead broker blocks', () => {
   /** Broker 2 loses `t-0` while partitions move to broker 4: others, or this one. */
   async function heals(movesOf: {
     readonly lost: boolean;
@@ -223,7 +224,7 @@ test('a replica that moved here is still the same when the file is gone that say
   });
 });
 
-test('a move that was cancelled does not go on after a restart from an older snapshot', async () => {
+test('a canceled move does not resume after a restart from an older snapshot', async () => {
   const limits = { host: { snapshotEveryBytes: 500 } };
   await inWorld({ brokers: 3, limits, virtualMsMax: 400_000 }, async (world) => {
     const { cluster, simulation } = world;
@@ -289,7 +290,7 @@ describe('a move with a rate', () => {
     await cluster.broker(1).produce(request);
   }
 
-  test('takes the time that the rate gives it', async () => {
+  test('takes as long as its rate implies', async () => {
     expect(await copyMs(undefined)).toBeLessThan(3000);
     expect(await copyMs(0)).toBeLessThan(3000);
     const ms = await copyMs(RATE);
@@ -297,14 +298,14 @@ describe('a move with a rate', () => {
     expect(ms).toBeLessThan((1000 * BYTES * 1.3) / RATE);
   });
 
-  test('follows the broker that leads if it has none', async () => {
+  test("uses the rate of the leader's broker if it has none of its own", async () => {
     const ms = await copyMs(undefined, undefined, async ({ cluster }) => {
       for (const id of [1, 2, 3]) await cluster.broker(id).limitCopies(RATE);
     });
     expect(ms).toBeGreaterThan((1000 * BYTES * 0.9) / RATE);
   });
 
-  test('ends as soon when more is written than the rate', async () => {
+  test('finishes in time even if producers write faster than the rate', async () => {
     const ms = await copyMs(RATE, async (world) => {
       for (let i = 0; i < 100; i += 1) {
         await write(world, 50_000);
@@ -314,7 +315,7 @@ describe('a move with a rate', () => {
     expect(ms).toBeLessThan((1000 * BYTES * 1.5) / RATE);
   });
 
-  test('keeps it when another broker leads, and gets another while it runs', async () => {
+  test('keeps its rate after a leader change, and accepts a new rate while it runs', async () => {
     const ms = await copyMs(RATE, async ({ cluster, simulation }) => {
       await pause(simulation, 2000);
       await cluster.broker(1).transferLeadership({ topic: TOPIC, partition: 0 }, nodeId(2));
@@ -343,7 +344,7 @@ async function remove({ cluster, simulation }: World, id: number): Promise<void>
 }
 
 describe('a cluster outlives its brokers', () => {
-  test('two join, take over everything, and the first three leave for good', async () => {
+  test('two brokers join and take over everything, and the original three leave permanently', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 4, replicationFactor: 3 });
@@ -402,7 +403,7 @@ describe('a cluster outlives its brokers', () => {
 
 const OTHER_TARGET_MS = 6 * 60_000;
 
-describe('a broker that dies before it has its copy', () => {
+describe('a target broker that dies before it has its copy', () => {
   /** Broker 1 leaves, and 4 takes its place; gives where the replica is after 4 died at once. */
   const outcome = (reason: string, alsoKilled?: 'controller') =>
     inWorld({ brokers: 5, virtualMsMax: 900_000 }, async (world) => {
@@ -435,17 +436,17 @@ describe('a broker that dies before it has its copy', () => {
       return { early, moves, replicas: await replicasOf({ cluster, simulation }) };
     });
 
-  test('gives it up to another one, but not for a restart', async () => {
+  test('is replaced by another broker, but not during a short restart', async () => {
     const { early, moves, replicas } = await outcome('broker 1 leaves');
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
 
-  test('does so also when the leader of the metadata dies meanwhile', async () => {
+  test('is also replaced if the controller dies in the meantime', async () => {
     const { early, moves, replicas } = await outcome('broker 1 leaves', 'controller');
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
 
-  test('is waited for when somebody named it', async () => {
+  test('is not replaced if an operator named it', async () => {
     const { moves } = await outcome('reassigned by hand');
     expect(moves.map(({ target }) => target)).toEqual([[4, 2, 3]]);
   });
@@ -488,11 +489,11 @@ describe('a broker that joins', () => {
       return [first, await count()];
     });
 
-  test('gets its share by itself if auto.balance says so, once', async () => {
+  test('gets its share of replicas automatically, once, if auto.balance is on', async () => {
     expect(await joined({ 'auto.balance': true })).toEqual([6, 0]);
   });
 
-  test('waits for a command otherwise', async () => {
+  test('gets no replicas without a command if auto.balance is off', async () => {
     expect(await joined({})).toEqual([0, 0]);
   });
 });

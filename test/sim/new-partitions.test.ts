@@ -1,5 +1,6 @@
-// Goal: a group begins partitions that are younger than itself at their first record, also when brokers hear of them late
-// and when retention has taken records. Method: whole simulated brokers; a member that assigns itself what the test says.
+// Goal: a group starts partitions that are newer than the group at their first record, even if
+// brokers learn of them late or retention has removed records.
+// Method: simulated brokers, and a member that assigns itself the partitions that the test chooses.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { encodeMemberAssignment } from '../../src/client/consumer/assigner-protocol.ts';
@@ -31,7 +32,7 @@ async function join(broker: BrokerApi, groupId: string, memberId: string) {
     : Promise.resolve(joined);
 }
 
-test('a partition that the coordinator has not heard of yet is new', async () => {
+test('a partition that the coordinator does not know yet counts as new', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster, simulation } = world;
     const controller = (await cluster.broker(1).describeCluster()).controller!;
@@ -68,7 +69,7 @@ test('a partition that the coordinator has not heard of yet is new', async () =>
   });
 });
 
-test('a group that is at offset 0 goes on at the first record that is left', async () => {
+test('a group at offset 0 continues at the first remaining record', async () => {
   await inWorld({ brokers: 3 }, async ({ cluster }) => {
     const broker = cluster.broker(1);
     await broker.createTopic({ name: TOPIC, partitionCount: 2, replicationFactor: 3 });
@@ -112,7 +113,7 @@ test('a group that is at offset 0 skips nothing when it starts before the partit
   });
 });
 
-test('a group is answered soon, also when many partitions have no leader', async () => {
+test('a group gets a response quickly, even if many partitions have no leader', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);

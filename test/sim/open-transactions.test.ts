@@ -1,5 +1,5 @@
-// Goal: operators learn which transaction holds readers back, and nobody else gets the blame. Method: whole simulated brokers;
-// every test is one script in virtual time.
+// Goal: operators learn which transaction is blocking readers, and nothing else gets the blame.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
 import type { BrokerApi } from '../../src/broker/api.ts';
@@ -88,7 +88,7 @@ function without(kind: string, broker: BrokerApi): BrokerApi {
 }
 
 describe('the list of open transactions', () => {
-  test('joins what the partitions have with what the coordinator knows', () =>
+  test('joins the state of the partitions with that of the coordinator', () =>
     withProducer(async ({ broker, producer, wait }) => {
       await produce(broker, 'before');
       await producer.send(A, 'a1', 'a2');
@@ -116,7 +116,7 @@ describe('the list of open transactions', () => {
       expect(await statesOf(broker)).toEqual([]);
     }));
 
-  test('never calls one hanging that begins or ends meanwhile', () =>
+  test('never reports a transaction as hanging if it begins or ends during the query', () =>
     withProducer(async ({ cluster, producer }) => {
       const seen = new Set<string>();
       const run = { isOver: false };
@@ -133,7 +133,7 @@ describe('the list of open transactions', () => {
       expect(seen).not.toContain('Hanging');
     }));
 
-  test('finds one that hangs, also if its producer has gone on elsewhere', () =>
+  test('finds a hanging transaction, even if its producer has moved on to other partitions', () =>
     withProducer(async (scene) => {
       const { broker, producer, wait } = scene;
       const { producerId } = producer.identity;
@@ -154,7 +154,7 @@ describe('the list of open transactions', () => {
       expect(await statesOf(broker)).toEqual(['Ongoing']);
     }));
 
-  test('calls none hanging while its coordinator is away', () =>
+  test('reports no transaction as hanging while its coordinator is down', () =>
     withProducer(async ({ cluster, broker, producer, wait }) => {
       await producer.send(A, 'a1');
       const leader = (await leaderOf(broker, 'orders'))!;
@@ -183,7 +183,7 @@ describe('the list of open transactions', () => {
 });
 
 describe('a group', () => {
-  test('that waits for a transaction is not blamed, and only a long one raises an alarm', () =>
+  test('that waits for a transaction is not blamed, and only a long transaction is reported as a problem', () =>
     withProducer(async (scene) => {
       const { broker, producer } = scene;
       await produce(broker, 'read');
@@ -216,7 +216,7 @@ describe('a group', () => {
       expect(groupChecks(await groupsOf(broker))).toMatchObject([{ isOk: true }]);
     }));
 
-  test('that stands before records that it could read is blamed all the same', () =>
+  test('that has not consumed records that it could read is still blamed', () =>
     withProducer(async (scene) => {
       await produce(scene.broker, 'unread');
       const stay = await memberAt(scene, 0);
@@ -225,7 +225,7 @@ describe('a group', () => {
       expect(await kindsOf(scene.broker)).toEqual(['handler-busy', 'falls-behind']);
     }));
 
-  test('whose offsets wait in a transaction is told so', () =>
+  test('whose offsets are pending in a transaction gets that as its explanation', () =>
     withProducer(async (scene) => {
       await produce(scene.broker, 'read');
       const stay = await memberAt(scene, 0);

@@ -1,7 +1,9 @@
-// Goal: two brokers that do not hear each other, and a third that hears both, stop nobody: each partition has a leader with a
-// majority, and a client whose broker cannot reach one of the leaders goes to one that can. The same for followers whose broker
-// is cut off from all. Method: every pair, and every broker, is cut off while a producer writes to partitions that are led
-// by all three. Where no broker reaches a leader, connections are counted.
+// Goal: a partial network partition, in which two brokers cannot reach each other but a third
+// reaches both, blocks no client. Each partition has a leader with a majority, and a client whose
+// broker cannot reach a leader switches to one that can. The same applies to readers that follow a
+// topic through a broker that is cut off from all others.
+// Method: every pair of brokers, and every single broker, is cut off while a producer writes to
+// partitions that are led by all three. Where no broker reaches a leader, connections are counted.
 import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
@@ -169,7 +171,7 @@ it.each([1, 2, 3])(
   },
 );
 
-it('followers do not hurry from broker to broker while there is no leader, and go on when there is', async () => {
+it('readers do not hop rapidly between brokers while there is no leader, and resume when there is one', async () => {
   await simulate({ topics: { orders: PARTITIONS.length }, seed: 1 }, async (cluster) => {
     const followers = await Promise.all([follow(cluster, 1), follow(cluster, 2, 'group')]);
     await writeFor(cluster, 1, 1000);

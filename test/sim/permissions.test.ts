@@ -1,5 +1,6 @@
-// Goal: queues, groups and transactions give nobody a permission that the ACLs do not give.
-// Method: a simulated broker, used through the guard of users who each lack one permission.
+// Goal: queues, groups and transactions grant no permission that the ACLs do not grant.
+// Method: a simulated broker, used through the authorization layer by users who each lack one
+// permission.
 import { describe, expect, test } from 'vitest';
 import type { LocalBroker } from '../../src/broker/local-api.ts';
 import { deleteAcls } from '../../src/broker/operations/delete-acls.ts';

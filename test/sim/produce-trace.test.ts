@@ -1,5 +1,6 @@
-// Goal: a traced receipt says where the time went, whichever broker took the request, and a batch that is not committed
-// says how far it came. Method: simulated brokers in virtual time, so the order of the steps is the same in each run.
+// Goal: a traced receipt has a latency breakdown, whichever broker received the request, and the
+// error for an uncommitted batch reports how far it got.
+// Method: simulated brokers in virtual time, so the order of the steps is the same in each run.
 import { expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
@@ -36,7 +37,7 @@ function expectInOrder(...times: readonly (number | undefined)[]): void {
   expect(times).toEqual(times.toSorted((a, b) => a! - b!));
 }
 
-test('a receipt has the steps of its batch in order, and every replica', async () => {
+test('a receipt lists the steps of its batch in order, and every replica', async () => {
   await withTopic(async ({ cluster }, leader) => {
     const trace = (await cluster.broker(leader).produce(write())).trace!;
     const { queuedMs, appendedMs, syncedMs, committedMs, answeredMs, replicas } = trace;
@@ -67,7 +68,7 @@ test('a receipt without the option has no trace', async () => {
   });
 });
 
-test('the answer waits for a late replica, and not for one that is away', async () => {
+test('the response waits for a slow replica, but not for one that is down', async () => {
   await withTopic(async ({ simulation, cluster }, leader, [late, away]) => {
     cluster.kill(away!);
     await pause(simulation, 3000);
@@ -79,7 +80,7 @@ test('the answer waits for a late replica, and not for one that is away', async 
   });
 });
 
-test('a batch that no majority has says how far it came', async () => {
+test('a batch that did not reach a majority reports how far it got', async () => {
   await withTopic(async ({ simulation, cluster }, leader, others) => {
     for (const id of others) simulation.network.partition(`broker-${leader}`, `broker-${id}`);
     const failed = cluster.broker(leader).produce(write());

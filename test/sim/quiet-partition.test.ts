@@ -1,5 +1,7 @@
-// Goal: a quiet partition keeps its acknowledged records when a power cut and one damaged or missing file come together.
-// Method: whole simulated brokers; one was away, and one of the other two has the damage when they start again.
+// Goal: an idle partition keeps its acknowledged records when a power failure coincides with one
+// damaged or missing file.
+// Method: simulated brokers. One was down, and one of the other two has the damage when they
+// restart.
 import { expect, test } from 'vitest';
 import type { SimDisk } from '../../src/sim/disk.ts';
 import { hostOf } from '../../src/sim/cluster.ts';

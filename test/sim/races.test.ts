@@ -1,5 +1,5 @@
-// Goal: rare orders of events do no harm: restarts, stale answers, races, disk faults.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: rare orderings of events do no harm: restarts, stale responses, races and disk faults.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -27,7 +27,7 @@ async function errorOf(work: Promise<unknown>): Promise<string> {
 }
 
 describe('restarts', () => {
-  test('a topic made again under its old name keeps its records when every broker restarts and replays both', async () => {
+  test('a recreated topic keeps its records when every broker restarts and replays the metadata of both topics', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 300);
@@ -43,7 +43,7 @@ describe('restarts', () => {
     });
   });
 
-  test('a broker that restarts takes no answer to a request of its former life for one of its own', async () => {
+  test('a restarted broker ignores responses to requests from its previous incarnation', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);
@@ -84,7 +84,7 @@ async function wipe(disk: SimDisk, directory: string): Promise<void> {
 }
 
 describe('faults', () => {
-  test('a replica whose directory was deleted takes no part: the record that it acknowledged is not lost by its vote', async () => {
+  test('a replica whose directory was deleted does not vote, so a record that it acknowledged is not lost', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);
@@ -127,7 +127,7 @@ describe('faults', () => {
     });
   });
 
-  test('a broker whose disk is full gives its leadership away, and takes part again once there is room', async () => {
+  test('a broker whose disk is full gives up leadership, and takes part again once there is space', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);
@@ -184,7 +184,7 @@ describe('faults', () => {
     },
   );
 
-  test('a topic can be deleted to make room on full disks, if the metadata had nothing to write before', async () => {
+  test('a topic can be deleted to free space on full disks, if the metadata had nothing to write before', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 30_000);
@@ -201,7 +201,7 @@ describe('faults', () => {
     });
   });
 
-  test('a partition without other replicas goes on with reads on a full disk, refuses writes, and says why', async () => {
+  test('a partition with a single replica on a full disk serves reads, rejects writes, and reports why', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 1, settings }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ ...SHAPE, replicationFactor: 1 });
@@ -220,7 +220,7 @@ describe('faults', () => {
     });
   });
 
-  test('a broker that can store no votes any more says so, also when the topic that showed it is gone', async () => {
+  test('a broker that can no longer store votes reports that, even after the affected topic is deleted', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);
@@ -239,7 +239,7 @@ describe('faults', () => {
     });
   });
 
-  test('a change of metadata is not decided beside one that is still being committed', async () => {
+  test('a metadata change is not decided while another one is still being committed', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       // A new cluster writes its level once all brokers have registered.
       await pause(simulation, 500);
@@ -258,7 +258,7 @@ describe('faults', () => {
     });
   });
 
-  test('a leader whose log cannot be read any more gives its office to a replica that can', async () => {
+  test('a leader whose log becomes unreadable transfers leadership to a replica with a readable log', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);

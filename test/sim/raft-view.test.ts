@@ -1,5 +1,6 @@
-// Goal: any broker shows the Raft group of a partition at work: its servers, their messages, and why the leader leads.
-// Method: three simulated brokers; the leader's process ends, or nobody hears it any more.
+// Goal: any broker shows the live state of a partition's Raft group: its servers, their messages,
+// and why the leader changed.
+// Method: three simulated brokers. The leader's process exits, or the leader is cut off.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
 import { leaderMap } from '../../src/broker/leaders/leader-map.ts';
@@ -35,7 +36,7 @@ function leaderOf({ servers }: RaftGroup) {
   return leaders.toSorted((a, b) => b.term - a.term)[0];
 }
 
-test('each server says how it sees itself, and the messages between them pass by', async () => {
+test('each server reports its own state, and the messages between the servers are shown', async () => {
   await withTopic(async (world) => {
     const group = await watch(world, 2);
     expect(group.servers.map(({ nodeId }) => nodeId)).toEqual([1, 2, 3]);
@@ -60,7 +61,7 @@ test('each server says how it sees itself, and the messages between them pass by
   });
 });
 
-test('after its process has ended, the others say that it closed its connections', async () => {
+test("after the leader's process has exited, the others report that it closed its connections", async () => {
   await withTopic(async (world) => {
     await raftGroup(world.cluster.broker(2), TP);
     world.cluster.kill(1);
@@ -81,7 +82,7 @@ test('after its process has ended, the others say that it closed its connections
   });
 });
 
-test('every broker can be asked about a date before 1970', async () => {
+test('every broker accepts a history query for a date before 1970', async () => {
   await withTopic(async ({ cluster }) => {
     const atMs = Date.UTC(1969, 0);
     const { at, notAsked } = await partitionHistory(cluster.broker(2), TP, atMs);
@@ -116,7 +117,7 @@ test('the metadata partition is shown like any other', async () => {
   });
 });
 
-test('a partition that is not there is refused by name', async () => {
+test('an unknown partition is rejected with an error that names it', async () => {
   await withTopic(async ({ cluster }) => {
     await expect(raftGroup(cluster.broker(2), { ...TP, partition: 7 })).rejects.toThrow(
       'Topic "orders" has partitions 0 to 0, not 7.',
@@ -124,7 +125,7 @@ test('a partition that is not there is refused by name', async () => {
   });
 });
 
-test('the map has who leads, and more only where something is unusual', async () => {
+test('the leader map lists the leaders, and adds details only for partitions in an unusual state', async () => {
   await withTopic(async (world) => {
     const { cluster, simulation } = world;
     expect(await leaderMap(cluster.broker(3))).toEqual({

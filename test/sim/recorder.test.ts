@@ -1,4 +1,5 @@
-// Goal: what is recorded of a simulated Raft group is what it did. Method: three brokers, of which the leader is killed.
+// Goal: the recording of a simulated Raft group matches what the group did.
+// Method: three brokers, whose leader is killed.
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { RecordedEvent, RecordedState } from '../../src/raft/recording.ts';
 import { SimCluster } from '../../src/sim/cluster.ts';
@@ -52,7 +53,7 @@ describe('the recording of a Raft group', () => {
     recorded = await record();
   });
 
-  it('has the leader, its end, and the next leader in a later term', () => {
+  it('contains the leader, its failure, and the next leader in a later term', () => {
     const { group, killed, killedMs } = recorded;
     const before = leaderIn(group.events.filter(({ atMs }) => atMs < killedMs))!;
     const after = leaderIn(group.events)!;
@@ -79,7 +80,7 @@ describe('the recording of a Raft group', () => {
     for (const { atMs, arrivedMs } of arrived) expect(arrivedMs).toBeGreaterThan(atMs);
   });
 
-  it('survives JSON', () => {
+  it('survives a JSON round trip', () => {
     const { events } = recorded.group;
     expect(JSON.parse(JSON.stringify(events))).toEqual(events);
   });
@@ -97,7 +98,7 @@ describe('an excerpt', () => {
     recordedState(2, 5000, { role: 'leader', term: 2 }),
   ];
 
-  it('of the highlights has both elections, and little of what lies between', () => {
+  it('of the highlights contains both elections, and little of the time between them', () => {
     expect(remarkable(events)).toEqual([2, events.length - 1]);
     const part = highlights(events);
     expect(part.length).toBeLessThan(100);
@@ -107,7 +108,7 @@ describe('an excerpt', () => {
     );
   });
 
-  it('around a moment begins with the servers as they were', () => {
+  it('around a point in time begins with the state that the servers had then', () => {
     const part = around(events, 2500);
     expect(part.length).toBeLessThanOrEqual(2002);
     expect(part[0]!.atMs).toBeLessThan(2500);

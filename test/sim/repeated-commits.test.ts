@@ -1,5 +1,6 @@
-// Goal: who looks at a group sees that it commits, also when it commits the same again and nothing is written. Method: one
-// simulated broker, and a client that commits two partitions as Java's consumers do.
+// Goal: an operator who inspects a group sees that it is committing, even if it repeats the same
+// offset and nothing is written.
+// Method: one simulated broker, and a client that commits two partitions as Java consumers do.
 import { expect, test } from 'vitest';
 import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { commitOf } from '../support/group-member.ts';
@@ -8,7 +9,7 @@ import { inWorld, pause } from '../support/sim-broker.ts';
 
 const INTERVAL_MS = 5000;
 
-test('an offset that is committed again and again is never older than the last commit', async () => {
+test('an offset that is committed repeatedly shows the time of the latest commit', async () => {
   await inWorld({ brokers: 1 }, async (world) => {
     await withCoordinator(world);
     const broker = world.cluster.broker(1);

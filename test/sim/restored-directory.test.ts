@@ -1,5 +1,6 @@
-// Goal: an old copy of a broker's directory never erases what was acknowledged since; a whole backup can be restored.
-// Method: whole simulated brokers; their directories are copied and put back as an operator does it.
+// Goal: an old copy of a broker's directory never erases writes that were acknowledged since, and a
+// complete backup can be restored.
+// Method: simulated brokers, whose directories are copied and restored as an operator would do it.
 import { describe, expect, test } from 'vitest';
 import { acceptBackup } from '../../src/host/files/from-backup.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
@@ -91,7 +92,7 @@ async function operate(script: (operator: Operator) => Promise<void>): Promise<v
 }
 
 describe('an older copy of one directory', () => {
-  test('is refused at its start, and all that was acknowledged is there', async () => {
+  test('is rejected at startup, and no acknowledged record is lost', async () => {
     await operate(async (operator) => {
       await operator.stop(3);
       await operator.copy(3);
@@ -110,7 +111,7 @@ describe('an older copy of one directory', () => {
     });
   });
 
-  test('stays refused when those who knew better are gone', async () => {
+  test('is still rejected when the brokers that knew the newer state are down', async () => {
     await operate(async (operator) => {
       await operator.copy(3);
       await operator.stop(3);
@@ -123,7 +124,7 @@ describe('an older copy of one directory', () => {
     });
   });
 
-  test('that was taken from a running broker is refused once a mark has followed it', async () => {
+  test('that was taken from a running broker is rejected once the broker has stored a newer mark', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       await operator.copy(3);
@@ -136,7 +137,7 @@ describe('an older copy of one directory', () => {
     });
   });
 
-  test('that started while nobody knew better ends as soon as one does', async () => {
+  test('that started while no broker knew the newer state stops as soon as one does', async () => {
     await operate(async (operator) => {
       await operator.stop(2);
       await operator.stop(3);
@@ -157,7 +158,7 @@ describe('an older copy of one directory', () => {
     });
   });
 
-  test('is no fault of the broker that kept its directory', async () => {
+  test('does not affect a broker that kept its directory', async () => {
     await operate(async (operator) => {
       await operator.stop(3);
       await operator.copy(3);
@@ -174,7 +175,7 @@ describe('an older copy of one directory', () => {
 });
 
 describe('a backup of all directories', () => {
-  test('that was taken while all were stopped is restored without a word', async () => {
+  test('that was taken while all brokers were stopped is restored without confirmation', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       await operator.pause(11_000);
@@ -190,7 +191,7 @@ describe('a backup of all directories', () => {
     });
   });
 
-  test('whose files were copied while the broker wrote opens up to what is whole', async () => {
+  test('whose files were copied while the broker was writing opens up to the last intact data', async () => {
     const settings = { 'journal.bytes': 5000 };
     await inWorld({ brokers: 1, settings }, async (world) => {
       const operator = new Operator(world);
@@ -218,7 +219,7 @@ describe('a backup of all directories', () => {
     });
   });
 
-  test('that was taken one after another needs a word of the operator for each', async () => {
+  test("that was taken one broker at a time needs the operator's confirmation for each broker", async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       for (const id of ALL) {

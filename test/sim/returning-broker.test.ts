@@ -1,5 +1,7 @@
-// Goal: a broker finds its cluster, however much changed while it was away, and hears of it when it belongs there no more.
-// Method: whole simulated brokers; while one of them is away, those that it knows leave.
+// Goal: a broker finds its cluster, however much changed while it was down, and learns if it has
+// been removed.
+// Method: simulated brokers. While one of them is down, the brokers that it knows leave the
+// cluster.
 import { describe, expect, test, vi } from 'vitest';
 import { setBrokerState } from '../../src/broker/operations.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -36,8 +38,8 @@ async function retire({ cluster, simulation }: World, ids: readonly number[]): P
   }
 }
 
-describe('a broker that was away', () => {
-  test('hears that it was removed, though the others do not call it any more', async () => {
+describe('a broker that was down', () => {
+  test('learns that it was removed, although the others no longer connect to it', async () => {
     await inWorld({ brokers: 4 }, async (world) => {
       const { cluster, simulation } = world;
       for (const id of [1, 2, 3]) simulation.network.partition(hostOf(id), hostOf(4));
@@ -49,7 +51,7 @@ describe('a broker that was away', () => {
     });
   });
 
-  test('tries again to catch up when the metadata has no leader for a moment', async () => {
+  test('retries catching up if the metadata partition briefly has no leader', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       cluster.kill(3);
@@ -66,7 +68,7 @@ describe('a broker that was away', () => {
     });
   });
 
-  test('returns, though every broker that it knew has left', async () => {
+  test('rejoins although every broker that it knew has left', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.stopBroker(3);
@@ -80,7 +82,7 @@ describe('a broker that was away', () => {
     });
   });
 
-  test('stays out with an old copy of its directory, though it knows nobody who could tell', async () => {
+  test('stays out with an old copy of its directory, although it knows no broker that could detect that', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       const disk = simulation.disk(hostOf(3));
@@ -98,7 +100,7 @@ describe('a broker that was away', () => {
     });
   });
 
-  test('hears that it was removed, though every broker that it knew has left', async () => {
+  test('learns that it was removed, although every broker that it knew has left', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.stopBroker(3);
@@ -112,7 +114,7 @@ describe('a broker that was away', () => {
   });
 });
 
-test('a new broker takes part, though the one that leads the metadata came after its list of contacts', async () => {
+test('a new broker takes part even if the controller joined after its contact list was written', async () => {
   await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
     const { cluster, simulation } = world;
     await cluster.admit(7, cluster.broker(1));

@@ -1,5 +1,7 @@
-// Goal: scheduled records arrive on time, can be replaced and cancelled, and respect limits and permissions.
-// Method: simulated brokers, used through the producer, through operations, and through the guard of users with tokens.
+// Goal: scheduled records arrive on time, can be replaced and canceled, and respect limits and
+// permissions.
+// Method: simulated brokers, used through the producer, through operations, and through the
+// authorization layer by users with tokens.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/broker/api.ts';
 import { cancelScheduled, finalizeUpgrade, listScheduled } from '../../src/broker/operations.ts';
@@ -42,7 +44,7 @@ function cancel(broker: BrokerApi, ...ids: string[]) {
 }
 
 describe('the producer', () => {
-  test('schedules a record that arrives whole and on time', () =>
+  test('schedules a record that arrives intact and on time', () =>
     withMails({ brokers: 3, partitionCount: 4 }, async (world) => {
       const { broker, sleep, now } = world;
       const producer = await producerIn(world);
@@ -87,7 +89,7 @@ describe('the producer', () => {
       });
     }));
 
-  test('divides a large call, and finishes it before it disconnects', () =>
+  test('splits a large call, and finishes it before it disconnects', () =>
     withMails({}, async (world) => {
       const producer = await producerIn(world);
       const messages = Array.from({ length: 2500 }, (_, at) => ({ value: String(at) }));

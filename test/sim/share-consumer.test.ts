@@ -1,4 +1,5 @@
-// Goal: a share consumer does what docs/queues.md says. Method: simulated brokers, and the client as applications have it.
+// Goal: a share consumer behaves as docs/queues.md describes.
+// Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceTypes } from '../../src/client/constants.ts';
 import { deferred } from '../../src/client/deferred.ts';
@@ -11,7 +12,7 @@ const never = (): Promise<void> => new Promise(() => undefined);
 const nameOf = ({ value, attempt }: SharedMessage): string => `${String(value)}#${attempt}`;
 
 describe('a handler', () => {
-  it('gets what was queued before, with keys and headers', () =>
+  it('receives the jobs that were queued before it started, with keys and headers', () =>
     withQueue(async (world) => {
       await using producer = world.kafka.producer();
       await producer.connect();
@@ -52,7 +53,7 @@ describe('a handler', () => {
       expect([most, new Set(done).size]).toEqual([4, 40]);
     }));
 
-  it('that throws gets its job again later and later, until it is a dead letter', () =>
+  it('that throws gets its job again with growing delays, until the job becomes a dead letter', () =>
     withQueue(async (world) => {
       await world.send('bad', 'good');
       const times: number[] = [];
@@ -70,7 +71,7 @@ describe('a handler', () => {
       ]);
     }));
 
-  it('decides by its first word', () =>
+  it('settles its job with the first ack, retry or reject, even if it throws afterward', () =>
     withQueue(async (world) => {
       await world.send('acked', 'later', 'rejected', 'final');
       const seen: string[] = [];
@@ -95,7 +96,7 @@ describe('a handler', () => {
       ]);
     }));
 
-  it('that never ends loses its job and its place', () =>
+  it('that never finishes loses its job and its concurrency slot', () =>
     withQueue(async (world) => {
       await world.send('hangs', 'next');
       const jobs: SharedMessage[] = [];
@@ -117,7 +118,7 @@ describe('a handler', () => {
       expect(seen).toEqual(['long#1']);
     }));
 
-  it('is retried though retryDelay fails, or it throws what is no error', () =>
+  it('is retried even if retryDelay fails, or if it throws a value that is not an Error', () =>
     withQueue(async (world) => {
       await world.send('a');
       const delays = [() => Number.NaN, () => -5, () => JSON.parse('{') as number];
@@ -149,7 +150,7 @@ describe('a handler', () => {
 });
 
 describe('a worker', () => {
-  it('that stops waits for its handlers as long as it may, and gives the rest back', () =>
+  it('that stops waits for its handlers during the grace period, and releases the remaining jobs', () =>
     withQueue(async (world) => {
       await world.send('quick', 'endless', 'untouched');
       const jobs: SharedMessage[] = [];
@@ -170,7 +171,7 @@ describe('a worker', () => {
       await worker.stop();
     }));
 
-  it('may be stopped at any moment of its start', () =>
+  it('can be stopped at any point during its startup', () =>
     withQueue(async (world) => {
       const worker = await world.worker();
       for (const afterMs of [0, 1, 2, 3, 5, 8, 13, 50, 400]) {
@@ -185,7 +186,7 @@ describe('a worker', () => {
       await worker.stop();
     }));
 
-  it('stays stopped if it is told to stop while a run waits for the stop before', () =>
+  it('stays stopped if stop is called while a run is waiting for the previous stop', () =>
     withQueue(async (world) => {
       const seen: SharedMessage[] = [];
       await using worker = await world.worker();
@@ -196,7 +197,7 @@ describe('a worker', () => {
       expect(seen.map(nameOf)).toEqual([]);
     }));
 
-  it('heeds the signal of its loop while it waits for a broker to start with', () =>
+  it('honors the abort signal of its loop while it waits for its first broker', () =>
     withQueue(async (world) => {
       await using worker = await world.worker();
       await world.cluster.kill(1);
@@ -237,7 +238,7 @@ describe('a worker', () => {
       expect(seen).toEqual([1]);
     }));
 
-  it('refuses what makes no sense', () =>
+  it('rejects invalid input', () =>
     withQueue(async (world) => {
       const { kafka } = world;
       expect(() => kafka.shareConsumer(undefined as never)).toThrow(/not a valid groupId/);
@@ -265,7 +266,7 @@ describe('a worker', () => {
       expect(() => retry({ afterMs: 86_400_001 })).toThrow(/86400000 ms at most/);
     }));
 
-  it('is refused by a consumer group, and leaves no topic behind', () =>
+  it('is rejected if its group id belongs to a consumer group, and leaves no topic behind', () =>
     withQueue(async (world) => {
       await using consumer = world.kafka.consumer({ groupId: QUEUE.groupId });
       await consumer.connect();
@@ -278,7 +279,7 @@ describe('a worker', () => {
 });
 
 describe('a loop', () => {
-  it('fetches only what it asks for, and gives back what it has not decided when it throws', () =>
+  it('fetches only what it asks for, and releases its unsettled jobs when it throws', () =>
     withQueue(async (world) => {
       await world.send('a', 'b', 'c');
       const worker = await world.worker();
@@ -297,7 +298,7 @@ describe('a loop', () => {
       await world.drained('1s');
     }));
 
-  it('may go on with up to `concurrency` open jobs, and ends when they are done after an abort', () =>
+  it('can continue with up to `concurrency` open jobs, and after an abort ends when they are done', () =>
     withQueue(async (world) => {
       await world.send(...numbers(20));
       const worker = await world.worker({ concurrency: 3 });
@@ -314,7 +315,7 @@ describe('a loop', () => {
 });
 
 describe('dead letters', () => {
-  it('go to the topic that is named, and later workers keep to it', () =>
+  it('go to the configured topic, which later workers keep using', () =>
     withQueue(async (world) => {
       for (const config of [{ deadLetterTopic: 'dlq.all' }, {}]) {
         await using worker = await world.worker(config);
@@ -326,7 +327,7 @@ describe('dead letters', () => {
       expect(await world.admin.listTopics()).not.toContain(QUEUE.deadLetters);
     }));
 
-  it('are set up once by workers that start together, beside the configs that the group has', () =>
+  it("are set up once by workers that start together, without changing the group's other configs", () =>
     withQueue(
       async (world) => {
         const configEntries = [{ name: 'share.delivery.count.limit', value: '2' }];
@@ -441,7 +442,7 @@ it.each([1, 2])(
 it.each([
   [undefined, ['committed']],
   ['read_uncommitted', ['aborted', 'committed']],
-])('a worker that sets nothing up, in a group with the isolation level %s', (level, expected) =>
+])("a worker that configures nothing follows the group's isolation level %s", (level, expected) =>
   withQueue(async (world) => {
     if (level !== undefined) {
       const configEntries = [{ name: 'share.isolation.level', value: level }];

@@ -1,5 +1,6 @@
-// Goal: what docs/queues.md says of postponing, pausing, rate limits, attempts and dead letters. Method: simulated brokers, and the
-// client as applications have it.
+// Goal: postponing, pausing, rate limits, attempts and dead letters work as docs/queues.md
+// describes.
+// Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceTypes } from '../../src/client/constants.ts';
 import type { SharedMessage } from '../../src/client/types.ts';
@@ -24,7 +25,7 @@ describe('a job', () => {
       expect([gaps.join(''), [...attempts]]).toEqual(['2222222', [1]]);
     }));
 
-  it('can extend its time beyond handlerTimeout, but no further than it said', () =>
+  it('can extend its time beyond handlerTimeout, but no further than it requested', () =>
     withQueue(async (world) => {
       await world.send('a');
       const seen: string[] = [];
@@ -124,7 +125,7 @@ describe('a worker', () => {
       for (const worker of workers) await worker.stop();
     }));
 
-  it('keeps to the rate limit when it restarts as the only worker of its group', () =>
+  it('respects the rate limit when it restarts as the only worker of its group', () =>
     withQueue(async (world) => {
       await world.send(...numbers(10));
       let started = 0;
@@ -137,7 +138,7 @@ describe('a worker', () => {
       expect(started).toBe(3);
     }));
 
-  it('creates the topic of the dead letters again if somebody has deleted it', () =>
+  it('recreates the dead letter topic if it has been deleted', () =>
     withQueue(async (world) => {
       const worker = await world.worker();
       await worker.run(() => undefined);
@@ -165,7 +166,7 @@ describe('an administrator', () => {
       expect(await world.deadLetters()).toHaveLength(10);
     }));
 
-  it('puts dead letters back, all or some', () =>
+  it('puts all or selected dead letters back into the queue', () =>
     withQueue(async (world) => {
       const done: string[] = [];
       let isRepaired = false;

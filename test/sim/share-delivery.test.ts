@@ -1,12 +1,14 @@
-// Goal: a share group hands each record to one member at a time until it is finished, and a slow or failing record holds up no other.
-// Method: whole simulated brokers; every test is one script in virtual time. Members come in at broker 1, which leads nothing.
+// Goal: a share group delivers each record to one member at a time until it is finished, and a slow
+// or failing record blocks no others.
+// Method: simulated brokers. Each test is one script in virtual time. Members connect to broker 1,
+// which leads nothing.
 import { describe, expect, test } from 'vitest';
 import { errorOf } from '../support/group-member.ts';
 import { numbered, onShareStage, QUEUE, seen } from '../support/share-stage.ts';
 import { A, B } from '../support/transaction-stage.ts';
 
 describe('records', () => {
-  test('go to one member each, and do not come again once they are accepted', () =>
+  test('go to one member each, and are not redelivered once they are accepted', () =>
     onShareStage({}, async (queue) => {
       await queue.add(['a', 'b', 'c']);
       const [one, other] = [await queue.join('one'), await queue.join('other', 3)];
@@ -26,7 +28,7 @@ describe('records', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 3, unfinished: 0, lag: 0 });
     }));
 
-  test('reach a waiting member at once, from whichever leader', () =>
+  test('reach a waiting member immediately, from any leader', () =>
     onShareStage({}, async (queue, stage) => {
       const member = await queue.join('one');
       for (const tp of [A, B, A]) {
@@ -55,7 +57,7 @@ describe('records', () => {
       expect(partitions.size).toBe(6);
     }));
 
-  test('come again after a release, a delay, the end of their lock or of the connection', () =>
+  test('are redelivered after a release, a delay, an expired lock or a closed connection', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.add(['a']);
       const member = await queue.join('one');
@@ -80,7 +82,7 @@ describe('records', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 1, lag: 0 });
     }));
 
-  test('go on behind one that is slow, and stop when too many are unfinished', () =>
+  test('keep flowing past a slow record, and stop when too many are unfinished', () =>
     onShareStage({}, async (queue) => {
       await queue.configure({ 'share.partition.max.record.locks': '10' });
       await queue.add(numbered(100));
@@ -99,7 +101,7 @@ describe('records', () => {
       expect(seen(await quick.fetch())).toEqual(['j82#2']);
     }));
 
-  test('that have failed often come in smaller portions, and at their last attempt alone', () =>
+  test('that have failed often are delivered in smaller portions, and alone on their last attempt', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(8));
       const member = await queue.join('one');
@@ -112,7 +114,7 @@ describe('records', () => {
       expect(sizes).toEqual([8, 8, 8, 4, 1]);
     }));
 
-  test('are cut out of a large batch, unless the member takes whole batches', () =>
+  test('are cut out of a large batch, unless the member accepts whole batches', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(1000));
       const member = await queue.join('one', 2);
@@ -132,7 +134,7 @@ describe('records', () => {
       expect([rest.length, rest[0]!.value]).toEqual([998, 'j2']);
     }));
 
-  test('of open and aborted transactions stay hidden from a group that reads committed ones', () =>
+  test('of open and aborted transactions stay hidden from a read-committed group', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.configure({ 'share.isolation.level': 'read_committed' });
       const [member, producer] = [await queue.join('one'), await stage.producer()];
@@ -148,7 +150,7 @@ describe('records', () => {
     }));
 });
 
-describe('a group begins', () => {
+describe('a group starts', () => {
   test.each([
     [{}, false, ['new#1']],
     [{}, true, ['old#1', 'new#1']],
@@ -166,7 +168,7 @@ describe('a group begins', () => {
     }),
   );
 
-  test('at the start of partitions and topics that are younger than its subscription', () =>
+  test('at the beginning of partitions and topics that are newer than its subscription', () =>
     onShareStage({}, async (queue, stage) => {
       const topics = [A.topic, 'later'];
       const member = await queue.join('one', 1, { fromBeginning: false, topics });
@@ -180,7 +182,7 @@ describe('a group begins', () => {
 });
 
 describe('dead letters', () => {
-  test('have the record, its place and the reason', () =>
+  test('contain the record, its original position and the reason', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.useDeadLetters();
       await queue.add(['rejected', 'failing']);
@@ -214,7 +216,7 @@ describe('dead letters', () => {
       await stage.until(async () => (await queue.progress())!.startOffset, 2);
     }));
 
-  test('that cannot be written wait, also for another leader, and hold up no others', () =>
+  test('that cannot be written are kept, even across a leader change, and block no other records', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.useDeadLetters({ 'max.message.bytes': '1000' });
       await queue.add(['x'.repeat(2000), 'small']);
@@ -233,7 +235,7 @@ describe('dead letters', () => {
 });
 
 describe('bad input', () => {
-  test('a lock lasts for a day at most, however long the member wants it', () =>
+  test('a lock lasts at most one day, whatever the member requests', () =>
     onShareStage({}, async (queue) => {
       await queue.add(['a']);
       expect(await (await queue.join('one')).fetch(1, { lockMs: 2 ** 31 - 1 })).toHaveLength(1);
@@ -261,7 +263,7 @@ describe('bad input', () => {
       ]);
     }));
 
-  test('a fetch is refused for no records, for the topics of the brokers, and without a subscription', () =>
+  test('a fetch is rejected if it asks for zero records, names an internal topic, or has no subscription', () =>
     onShareStage({}, async (queue, stage) => {
       await stage.broker.createTopic({ name: 'other', partitionCount: 1 });
       const member = await queue.join('one');

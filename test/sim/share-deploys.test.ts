@@ -1,5 +1,6 @@
-// Goal: a job loses an attempt only through its own failure or the crash of its worker, and never runs twice at the same time.
-// Method: simulated brokers, and workers with the client as applications have it, through restarts of both.
+// Goal: a job only loses an attempt through its own failure or the crash of its worker, and never
+// runs twice at the same time.
+// Method: simulated brokers and workers that use the public client API, through restarts of both.
 import { describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import type { ShareConsumer, SharedMessage } from '../../src/client/types.ts';
@@ -20,8 +21,8 @@ async function restartBrokers({ cluster }: QueueWorld, how: 'stop' | 'kill'): Pr
   }
 }
 
-describe.each(['stop', 'kill'] as const)('when the brokers %s and start again in turn', (how) => {
-  it('running jobs go on undisturbed', () =>
+describe.each(['stop', 'kill'] as const)('during a rolling restart of the brokers (%s)', (how) => {
+  it('running jobs continue undisturbed', () =>
     withQueue(async (world) => {
       const jobs: SharedMessage[] = [];
       const workers: ShareConsumer[] = [];
@@ -38,7 +39,7 @@ describe.each(['stop', 'kill'] as const)('when the brokers %s and start again in
       for (const worker of workers) await worker.stop();
     }, THREE));
 
-  it('a delayed job does not come early', () =>
+  it('a delayed job is not delivered early', () =>
     withQueue(async (world) => {
       const starts: number[] = [];
       await using worker = await world.worker();
@@ -118,7 +119,7 @@ describe('a worker', () => {
       await first.stop();
     }));
 
-  it('that is stopped again and again costs a long job no attempt', () =>
+  it('that is stopped repeatedly costs a long job no attempt', () =>
     withQueue(async (world) => {
       await world.send('long');
       const seen: string[] = [];
@@ -171,7 +172,7 @@ describe('a worker', () => {
       expect([attempts, await world.deadLetters()]).toEqual([[1, 2, 3], []]);
     }));
 
-  it('that three jobs crash again and again gives up only those', () =>
+  it('that three jobs crash repeatedly gives up on only those jobs', () =>
     withQueue(async (world) => {
       await world.send(...numbers(50));
       const stop = await world.supervised({}, async ({ offset }, crash) => {

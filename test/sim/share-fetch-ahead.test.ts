@@ -1,5 +1,6 @@
-// Goal: quick jobs share their requests and writes, and fetching ahead takes nothing from a job or from another worker.
-// Method: simulated brokers, the client as applications have it, and counts.
+// Goal: fast jobs share their requests and writes, and prefetching costs neither a job nor another
+// worker anything.
+// Method: simulated brokers, the public client API, and operation counts.
 import { describe, expect, it } from 'vitest';
 import type { ShareConsumerConfig, SharedMessage } from '../../src/client/types.ts';
 import type { Connection } from '../../src/platform/network.ts';
@@ -67,15 +68,15 @@ describe('1,000 jobs that do nothing', () => {
     expect(writes).toBeLessThan(25);
   });
 
-  it('need a fetch for every `concurrency` of them with fetchAhead: 0', async () => {
+  it('need one fetch per `concurrency` jobs with fetchAhead: 0', async () => {
     const { requests, writes } = await costs({ concurrency: 10, fetchAhead: 0 });
     expect(requests).toBeGreaterThan(100);
     expect(writes).toBeGreaterThan(25);
   });
 });
 
-describe('a worker with quick jobs', () => {
-  it('gives back what lies behind a slow one, at no cost', () =>
+describe('a worker with fast jobs', () => {
+  it('releases the jobs that it prefetched behind a slow one, without costing them an attempt', () =>
     withQueue(async (world) => {
       await world.send(...numbered(400));
       let isStuck = false;
@@ -101,7 +102,7 @@ describe('a worker with quick jobs', () => {
       }
     }));
 
-  it('never has more than `concurrency` at work, and starts them in order', () =>
+  it('never runs more than `concurrency` jobs, and starts them in order', () =>
     withQueue(async (world) => {
       await world.send(...numbered(500));
       const started: string[] = [];
@@ -150,7 +151,7 @@ describe('a worker with quick jobs', () => {
     }, THREE),
   );
 
-  it('that is killed by one job again and again takes no other to the dead letters', () =>
+  it('that one job crashes repeatedly turns no other job into a dead letter', () =>
     withQueue(async (world) => {
       await world.send(...numbered(400));
       const attempts = new Map<number, number>();
@@ -167,7 +168,7 @@ describe('a worker with quick jobs', () => {
 });
 
 describe('a leader', () => {
-  it('gives only first attempts ahead', () =>
+  it('lets workers prefetch only first attempts', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(9));
       const member = await queue.join('m');
@@ -180,7 +181,7 @@ describe('a leader', () => {
       expect(seen(await member.fetch(1, { aheadMax: 2 }))).toEqual(['j3#1', 'j4#1', 'j5#1']);
     }));
 
-  it('gives nothing ahead if a job has only one attempt', () =>
+  it('allows no prefetching if a job has only one attempt', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(9));
       const member = await queue.join('m');

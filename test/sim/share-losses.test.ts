@@ -1,5 +1,6 @@
-// Goal: no job disappears without a dead letter, or at least a log line, a metric and a finding; and nothing locks a queue for good.
-// Method: simulated brokers, and members that the test moves step by step.
+// Goal: no job disappears without a dead letter, or at least a log line, a metric and a finding.
+// Nothing blocks a queue permanently.
+// Method: simulated brokers, and members that the test drives step by step.
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { explanationOf } from '../../src/broker/diagnostics/groups/explanation.ts';
@@ -64,7 +65,7 @@ it('reports the jobs that left the log before they were done, before and after a
     ]);
   }));
 
-it('reports a job that left the log while it ran, because it cannot be tried again', () =>
+it('reports a job that left the log while it ran, because it cannot be retried', () =>
   watching(async (queue, stage, { lost }) => {
     await queue.add(numbered(1));
     const member = await queue.join('ann');
@@ -91,7 +92,7 @@ it('warns of a queue on a compacted topic', () =>
     expect(await finding('queue-compacted')).toContain('compaction removes a waiting job');
   }));
 
-it('tells an administrator to keep dead letters for ever', () =>
+it('advises an administrator to keep dead letters forever', () =>
   watching(async (queue) => {
     const named = queue.configure({ 'errors.deadletterqueue.topic.name': LETTERS.topic });
     await expect(named).rejects.toThrow(/--config retention\.ms=-1 --config message\.timestamp/);
@@ -112,7 +113,7 @@ it('writes the dead letter of a compressed job that is larger than the topic all
     );
   }));
 
-it('writes the dead letters that a previous leader left, when an operator looks at the group', () =>
+it('writes the dead letters that a previous leader left, when an operator inspects the group', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const allow = (text: string) =>
@@ -128,7 +129,7 @@ it('writes the dead letters that a previous leader left, when an operator looks 
     expect(await queue.letters()).toHaveLength(1);
   }));
 
-it('leaves its locks to a member that falls silent, because its job may block the event loop', () =>
+it('lets a silent member keep its locks, because its job may be blocking the event loop', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['heavy']);
     const [busy, other] = [await queue.join('busy'), await queue.join('other')];

@@ -1,5 +1,6 @@
-// Goal: the coordinator knows the members of a share group, and keeps it apart from consumer groups.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: the coordinator tracks the members of a share group, and keeps share groups separate from
+// consumer groups.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { errorOf } from '../support/group-member.ts';
@@ -9,7 +10,7 @@ import { A, GROUP, GROUPS } from '../support/transaction-stage.ts';
 const partitionsOf = ({ heard }: Member) =>
   heard?.assignment?.flatMap(({ partitions }) => partitions);
 
-test('members share the partitions, and hear of a change once', () =>
+test('members share the partitions, and are notified of each change once', () =>
   onShareStage({}, async (queue, stage) => {
     const one = await queue.join('one');
     expect(partitionsOf(one)).toEqual([0, 1]);
@@ -24,7 +25,7 @@ test('members share the partitions, and hear of a change once', () =>
     expect(partitionsOf(one)).toEqual([0, 3]);
   }));
 
-test('a member whose answers were lost hears them again, and one with an old epoch is fenced', () =>
+test('a member whose responses were lost gets them again, and a member with an old epoch is fenced', () =>
   onShareStage({}, async (queue) => {
     const one = await queue.join('one');
     const { memberEpoch } = one.heard!;
@@ -39,7 +40,7 @@ test('a member whose answers were lost hears them again, and one with an old epo
     expect(partitionsOf(await queue.join('one'))).toEqual([0]);
   }));
 
-test('a silent member is removed, also by the next coordinator, and only an empty group is reset or deleted', () =>
+test('a silent member is removed, even by the next coordinator, and only an empty group can be reset or deleted', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.configure({ 'share.session.timeout.ms': '6000' });
     await queue.add(['a']);
@@ -68,7 +69,7 @@ test('a silent member is removed, also by the next coordinator, and only an empt
     expect(await (await queue.join('one')).fetch()).toMatchObject([{ value: 'a', attempt: 1 }]);
   }));
 
-test('a group id is that of a share group or of a consumer group, never both', () =>
+test('a group id belongs to either a share group or a consumer group, never both', () =>
   onShareStage({}, async (queue, { broker }) => {
     const member = await queue.join('one');
     const commit = (groupId: string) =>
@@ -91,14 +92,14 @@ test('a group id is that of a share group or of a consumer group, never both', (
     ).toBe('GROUP_ID_NOT_FOUND');
   }));
 
-test('a cluster whose upgrade is not finalised names the command', () =>
+test('a cluster whose upgrade is not finalized names the command to run', () =>
   onShareStage({ metadataLevel: 5 }, async (_, { broker }) => {
     await expect(broker.share({ kind: 'describe', groupId: QUEUE })).rejects.toThrow(
       'cluster upgrade --finalize',
     );
   }));
 
-test('a full coordinator refuses new members, and the others go on with fewer records at a time', () =>
+test('a full coordinator rejects new members, and existing members continue with fewer records at a time', () =>
   onShareStage(
     {
       settings: {

@@ -1,5 +1,5 @@
-// Goal: operators see a share group as it is: its lag, and what is stuck. Method: simulated brokers, and members that the test
-// moves step by step into each state.
+// Goal: operators see the true state of a share group: its lag, and what is stuck.
+// Method: simulated brokers, and members that the test drives step by step into each state.
 import { expect, it } from 'vitest';
 import { explanationOf } from '../../src/broker/diagnostics/groups/explanation.ts';
 import type { Finding } from '../../src/broker/diagnostics/groups/finding.ts';
@@ -16,7 +16,7 @@ async function findings(stage: Stage, groupId = QUEUE): Promise<Record<string, F
   return Object.fromEntries(explanation!.findings.map((one) => [`${one.level} ${one.kind}`, one]));
 }
 
-it('counts as lag what is not finished, though the start offset stands still', () => {
+it('counts only unfinished records as lag, even if the start offset does not advance', () => {
   const meters = [1, 2, 3].map(() => new PromMeter({ processMetrics: false }));
   return onShareStage({ meterOf: (id) => meters[id - 1]! }, async (queue, stage) => {
     await queue.add(numbered(10));
@@ -47,7 +47,7 @@ it('counts as lag what is not finished, though the start offset stands still', (
   });
 });
 
-it('does not say that a queue keeps up when its last member has left', () =>
+it('does not report that a queue is keeping up after its last member has left', () =>
   onShareStage({}, async (queue, stage) => {
     const listed = async () =>
       (await stage.broker.group({ kind: 'list', withLag: true })).groups[0]!;
@@ -62,7 +62,7 @@ it('does not say that a queue keeps up when its last member has left', () =>
     expect((await listed()).trend).toBe('unread');
   }));
 
-it('names a member that holds a record for long, also if it renews the lock', () =>
+it('names a member that holds a record for a long time, even if it renews the lock', () =>
   onShareStage(PATIENT, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.add(['slow']);
@@ -80,7 +80,7 @@ it('names a member that holds a record for long, also if it renews the lock', ()
     });
   }));
 
-it('names records that fail, the locks that they take, and that they will be dropped', () =>
+it('reports failing records, the locks that they take, and that they will be dropped', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.configure({ 'share.partition.max.record.locks': '2' });
     await queue.add(numbered(5));
@@ -104,7 +104,7 @@ it('names records that fail, the locks that they take, and that they will be dro
     ]);
   }));
 
-it('says why dead letters cannot be written, with the command that helps', () =>
+it('reports why dead letters cannot be written, with the command that fixes it', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await stage.broker.deleteTopic(LETTERS.topic);
@@ -119,7 +119,7 @@ it('says why dead letters cannot be written, with the command that helps', () =>
     );
   }));
 
-it('tells members that do not fetch from members that have fallen silent', () =>
+it('distinguishes members that do not fetch from members that have gone silent', () =>
   onShareStage(PATIENT, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await queue.join('ann');
@@ -139,7 +139,7 @@ it('tells members that do not fetch from members that have fallen silent', () =>
     ]);
   }));
 
-it('names the member of a consumer group that does not give partitions back', () =>
+it('names the member of a consumer group that does not revoke its partitions', () =>
   onShareStage({}, async (_queue, stage) => {
     const beat = (memberId: string, memberEpoch: number) =>
       stage.insist(() =>

@@ -1,11 +1,11 @@
-// Goal: jobs that a worker fetched ahead from a leader that has gone since disturb no other job.
-// Method: simulated brokers, and the client as applications have it.
+// Goal: jobs that a worker prefetched from a leader that has since gone away disturb no other job.
+// Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { QUEUE, withQueue } from '../support/queue-world.ts';
 import { numbered } from '../support/share-stage.ts';
 
-describe('a worker that gives back unstarted jobs', () => {
-  it('keeps those that it has got again from the next leader', () =>
+describe('a worker that releases unstarted jobs', () => {
+  it('keeps those that it has acquired again from the next leader', () =>
     withQueue(
       async (world) => {
         const { cluster } = world;
@@ -36,7 +36,7 @@ describe('a worker that gives back unstarted jobs', () => {
     ));
 
   // With 0 ms the acknowledgements of the stock stay open, and with 150 ms its return.
-  it.each([0, 150])('goes on with other partitions while theirs has no leader (%i ms)', (ms) =>
+  it.each([0, 150])('continues with other partitions while their partition has no leader (%i ms)', (ms) =>
     withQueue(
       async (world) => {
         const { cluster, admin, kafka } = world;

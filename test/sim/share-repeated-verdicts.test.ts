@@ -1,5 +1,6 @@
-// Goal: a verdict that is sent again ends only the attempt that it is about. Method: simulated brokers and the real client. The
-// leader carries out the first acknowledgement, and answers that it has timed out.
+// Goal: a retried acknowledgement only ends the attempt that it refers to.
+// Method: simulated brokers and the real client. The leader applies the first acknowledgement, but
+// responds with a timeout.
 import { afterEach, expect, it, vi } from 'vitest';
 import { SharePartition } from '../../src/broker/share/share-partition.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -33,7 +34,7 @@ it('a repeated release leaves the next attempt of the same worker alone', () =>
     expect([attempts, outcomes]).toEqual([[1, 2], [true]]);
   }));
 
-it.each(['release', 'reject'] as const)('a leader refuses a %s for an earlier fetch', (type) =>
+it.each(['release', 'reject'] as const)('a leader rejects a %s that refers to an earlier fetch', (type) =>
   onShareStage({}, async (queue) => {
     await queue.add(numbered(1));
     const member = await queue.join('m');

@@ -1,5 +1,7 @@
-// Goal: share groups lose no record and waste no work when brokers lag, answers are lost, or workers and batches are many.
-// Method: whole simulated brokers; every test is one script in virtual time. Broker 2 leads A, and 3 leads B and coordinates.
+// Goal: share groups lose no record and waste no work when brokers lag, responses are lost, or
+// there are many workers and batches.
+// Method: simulated brokers. Each test is one script in virtual time. Broker 2 leads A, and broker
+// 3 leads B and is the coordinator.
 import { afterEach, expect, test, vi } from 'vitest';
 import { LedShares } from '../../src/broker/share/led-shares.ts';
 import { BatchReader } from '../../src/broker/share/recent-batches.ts';
@@ -31,7 +33,7 @@ async function configureLate(stage: Stage, changes: Record<string, string>): Pro
   await stage.broker.ask(changeGroupConfigs, { groupId: QUEUE, changes });
 }
 
-test('a group begins where its config says, although the leader hears of that after the fetch', () =>
+test('a group starts where its config says, even if the leader receives the config after the fetch', () =>
   onShareStage({ settings: SLOW_ELECTIONS }, async (queue, stage) => {
     await queue.add(['old']);
     const member = await queue.join('one', 2, { fromBeginning: false });
@@ -39,7 +41,7 @@ test('a group begins where its config says, although the leader hears of that af
     expect(seen(await member.fetch(1, { waitMsMax: 3000 }))).toEqual(['old#1']);
   }));
 
-test('a leader that has not heard of the dead letters yet drops no rejected record', () =>
+test('a leader that has not received the dead letter config yet drops no rejected record', () =>
   onShareStage({ settings: SLOW_ELECTIONS }, async (queue, stage) => {
     await queue.add(['bad']);
     const configs = { 'errors.deadletterqueue.group.enable': 'true' };
@@ -54,7 +56,7 @@ test('a leader that has not heard of the dead letters yet drops no rejected reco
     await stage.until(async () => (await queue.letters()).map(({ offset }) => offset), ['0']);
   }));
 
-test('an answer that never reached its member uses up no attempt', () =>
+test('a response that never reached its member uses up no attempt', () =>
   onShareStage({ settings: SLOW_ELECTIONS }, async (queue, stage) => {
     await queue.configure({ 'share.delivery.count.limit': '1' });
     await queue.add(['a', 'b']);
@@ -64,7 +66,7 @@ test('an answer that never reached its member uses up no attempt', () =>
     expect(seen(await member.fetch(1, LONG))).toEqual(['b#1']);
   }));
 
-test('a record wakes a few of the members that wait, and many records wake them all', () =>
+test('one record wakes only a few waiting members, and many records wake them all', () =>
   onShareStage({ brokers: 1 }, async (queue, stage) => {
     const members = await Promise.all(numbered(40).map((id) => queue.join(id)));
     const fetches = members.map((member) => member.fetch(1, LONG));
@@ -79,7 +81,7 @@ test('a record wakes a few of the members that wait, and many records wake them 
     expect(stage.simulation.now - beganMs).toBeLessThan(100);
   }));
 
-test('a record reaches a waiting member behind others that have stopped asking', () =>
+test('a record reaches a waiting member that is queued behind members that have stopped fetching', () =>
   onShareStage({ brokers: 1 }, async (queue, stage) => {
     const members = await Promise.all(numbered(30).map((id) => queue.join(id)));
     await Promise.all(members.map((member) => member.fetch(1, { waitMsMax: 200 })));

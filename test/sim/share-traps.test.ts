@@ -1,6 +1,7 @@
-// Goal: share groups avoid the faults that queues on logs are known for: at a change of leaders or coordinators, a reset, a deletion,
-// or a record that kills its consumer.
-// Method: whole simulated brokers; every test is one script in virtual time. Broker 2 leads A, and 3 leads B and coordinates.
+// Goal: share groups avoid the known bugs of log-based queues around leader and coordinator
+// changes, resets, deletions, and records that crash their consumer.
+// Method: simulated brokers. Each test is one script in virtual time. Broker 2 leads A, and broker
+// 3 leads B and is the coordinator.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
@@ -10,7 +11,7 @@ import { A, B, GROUPS } from '../support/transaction-stage.ts';
 
 const LONG = { waitMsMax: 10_000 };
 
-test('another leader delivers what was not acknowledged, with the attempts that had ended', () =>
+test('a new leader redelivers unacknowledged records, and counts the attempts that had ended', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(numbered(5));
     const member = await queue.join('one');
@@ -22,7 +23,7 @@ test('another leader delivers what was not acknowledged, with the attempts that 
     expect(seen(await member.fetch(10, LONG))).toEqual(['j0#1', 'j2#2', 'j4#1']);
   }));
 
-test('another coordinator costs no lock and no acknowledgement', () =>
+test('a coordinator change loses no lock and no acknowledgement', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['a', 'b']);
     const member = await queue.join('one');
@@ -37,7 +38,7 @@ test('another coordinator costs no lock and no acknowledgement', () =>
     expect(await queue.progress()).toMatchObject({ startOffset: 2, unfinished: 0 });
   }));
 
-test('an acknowledgement is answered only when it is stored, and a released record comes again only then', () =>
+test('an acknowledgement is confirmed, and a released record is redelivered, only after the change is stored', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['a', 'b']);
     const member = await queue.join('one', 2);
@@ -50,7 +51,7 @@ test('an acknowledgement is answered only when it is stored, and a released reco
     expect(await accepted).toBeGreaterThanOrEqual(400);
   }));
 
-test('a leader releases the records that went through a broker that it has lost', () =>
+test('a leader releases the records that were acquired through a broker that it can no longer reach', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['a']);
     const [one, other] = [await queue.join('one', 1), await queue.join('other', 3)];
@@ -59,7 +60,7 @@ test('a leader releases the records that went through a broker that it has lost'
     expect(seen(await other.fetch(1, LONG))).toEqual(['a#2']);
   }));
 
-test('records whose answer came too late for the broker that asked are released', () =>
+test('records are released if their response arrives too late for the requesting broker', () =>
   onShareStage(
     { settings: { 'raft.election.timeout.min.ms': 8000, 'raft.election.timeout.max.ms': 9000 } },
     async (queue, stage) => {
@@ -71,7 +72,7 @@ test('records whose answer came too late for the broker that asked are released'
     },
   ));
 
-test('a record that kills its consumer is the only dead letter, also among those of other leaders', () =>
+test('a record that crashes its consumer is the only dead letter, even alongside records from other leaders', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.add(['a', 'poison', 'b']);
@@ -95,7 +96,7 @@ test('a record that kills its consumer is the only dead letter, also among those
     );
   }));
 
-test('the next leader does not look for the end of the log again', () =>
+test('the next leader keeps the stored start offset instead of resolving latest again', () =>
   onShareStage({}, async (queue, stage) => {
     const member = await queue.join('one', 1, { fromBeginning: false });
     expect(await member.fetch()).toEqual([]);
@@ -135,7 +136,7 @@ test('a late write of the leader does not undo a reset', () =>
     expect(seen(await (await queue.join('other')).fetch())).toEqual(['a#1', 'b#1']);
   }));
 
-test('a position beyond the end means the end, and skips nothing that comes', () =>
+test('a position beyond the log end is clamped to the end, and skips no later record', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['old']);
     await stage.broker.share({
@@ -181,7 +182,7 @@ test('a record that compaction has removed is finished', () =>
     },
   ));
 
-test('a topic that is created again begins anew, also under a coordinator that missed the deletion', () =>
+test('a recreated topic starts from scratch, even under a coordinator that missed the deletion', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['old']);
     const member = await queue.join('one');
@@ -195,7 +196,7 @@ test('a topic that is created again begins anew, also under a coordinator that m
     expect(partitions).toHaveLength(1);
   }));
 
-test('a leader that has not yet heard where the group begins skips nothing', () =>
+test('a leader that has not yet learned where the group starts skips nothing', () =>
   onShareStage({}, async (queue, stage) => {
     const metadata = { topic: METADATA_TOPIC, partition: 0 };
     await stage.insist(() => stage.broker.transferLeadership(metadata, nodeId(1)));

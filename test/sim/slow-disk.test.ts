@@ -1,5 +1,7 @@
-// Goal: a slow disk fills no memory, and holds up nobody for long while other brokers keep up.
-// Method: whole simulated brokers with small limits; the disk of one takes a tenth of a second for everything.
+// Goal: a slow disk does not exhaust memory, and does not block clients for long while other
+// brokers keep up.
+// Method: simulated brokers with small limits. Every operation on the disk of one broker takes 100
+// ms.
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { Replica } from '../../src/partition/replica.ts';
@@ -38,7 +40,7 @@ async function writeOn(world: World, partitions: number, seconds: number): Promi
   return most;
 }
 
-test('a leader with a slow disk takes no more than its limit, and another one leads soon', async () => {
+test('a leader with a slow disk accepts no more than its limit, and another broker soon takes over', async () => {
   const limits = { host: { uncommittedBytesMax: LIMIT, inflightBytesMax: LIMIT / 4 } };
   await inWorld({ brokers: 3, limits }, async (world) => {
     const { cluster, simulation } = world;
@@ -51,7 +53,7 @@ test('a leader with a slow disk takes no more than its limit, and another one le
   });
 });
 
-test('a broker with a slow disk takes no more for all its partitions than its limit', async () => {
+test('a broker with a slow disk accepts no more than its limit across all its partitions', async () => {
   const limits = { host: { unsyncedBytesMax: LIMIT, appendBytesMax: LIMIT / 4 } };
   await inWorld({ brokers: 3, limits }, async (world) => {
     const { cluster, simulation } = world;
@@ -63,7 +65,7 @@ test('a broker with a slow disk takes no more for all its partitions than its li
   });
 });
 
-test('what waits for a full disk does not keep the broker from hearing what to delete', async () => {
+test('writes that wait for a full disk do not keep the broker from learning what to delete', async () => {
   const limits = { host: { unsyncedBytesMax: LIMIT } };
   const settings = { 'journal.bytes': 0, 'disk.reserve.bytes': 0 };
   await inWorld({ brokers: 3, limits, settings }, async ({ cluster, simulation }) => {

@@ -1,6 +1,8 @@
-// Goal: a replica of a state machine that was away while the log it misses was covered by a snapshot gets the snapshot and
-// then the log behind it, and has the same state as the others. Method: three simulated hosts with one group that has
-// a state machine and takes a snapshot every few records; power cuts while the snapshot is installed.
+// Goal: a state machine replica that was down while the entries that it missed were replaced by a
+// snapshot gets the snapshot and then the rest of the log, and reaches the same state as the
+// others.
+// Method: three simulated hosts with one Raft group whose state machine takes a snapshot every few
+// records. The power fails while the snapshot is being installed.
 import { expect, test } from 'vitest';
 import type { Host } from '../../src/host/host.ts';
 import { nodeId } from '../../src/model/ids.ts';
@@ -101,7 +103,7 @@ function play(seed: number, script: (group: Group, simulation: Simulation) => Pr
   return simulation.run(work(), 120_000);
 }
 
-test('a replica that was away gets the snapshot, and is then as good a leader as any', async () => {
+test('a replica that was down gets the snapshot, and can then lead like any other', async () => {
   await play(1, async (group, simulation) => {
     await group.write(0, 5);
     group.kill(3);
@@ -126,7 +128,7 @@ test('a replica that was away gets the snapshot, and is then as good a leader as
 });
 
 test.each([1, 2, 3, 4, 5, 6])(
-  'seed %i: its power fails again and again while it catches up; it still arrives at the same state',
+  'seed %i: a replica that loses power repeatedly while it catches up still reaches the same state',
   async (seed) => {
     await play(seed, async (group, simulation) => {
       const random = simulation.random('cuts');

@@ -1,6 +1,8 @@
-// Goal: a leader that was deposed and has not heard of it calls no offset out of range that the next one has: a reader without
-// epochs (kafkajs) begins elsewhere for good on that word. Method: a reader that has got to the end at the next leader asks
-// the old one, which is cut off, again and again.
+// Goal: a leader that does not know yet that it is deposed never reports an offset as out of range
+// if the next leader has it. On that error, a reader without epochs (kafkajs) would permanently
+// reset its position.
+// Method: a reader that has reached the end at the next leader repeatedly fetches from the old one,
+// which is cut off.
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../src/model/ids.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -52,7 +54,7 @@ async function outcomesAt(
   return outcomes;
 }
 
-it.each(SEEDS)('a place that only the next leader has is no reset (%i)', async (seed) => {
+it.each(SEEDS)('an offset that only the next leader has does not cause a reset (%i)', async (seed) => {
   await inWorld({ brokers: 3, seed }, async (world) => {
     const { simulation, cluster } = world;
     await cluster

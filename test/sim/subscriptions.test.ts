@@ -1,5 +1,6 @@
-// Goal: readers that are pushed to see the whole log once and in order, through whichever broker, while leaders die, are cut off
-// and come back, and are told what retention took. Method: whole simulated brokers, real sessions and clients over the network.
+// Goal: push subscribers see the whole log once and in order, through any broker, while leaders
+// crash, are cut off and return. They are notified of records that retention removed.
+// Method: simulated brokers, with real sessions and clients over the network.
 import { describe, expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
@@ -123,7 +124,7 @@ describe('subscriptions on real brokers', () => {
     });
   });
 
-  test('a reader whose topic was deleted and made again is told, though the new log looks the same', async () => {
+  test('a reader is notified if its topic was deleted and recreated, even if the new log looks the same', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);
@@ -181,7 +182,7 @@ describe('subscriptions on real brokers', () => {
     });
   });
 
-  test('a reader goes on at the next leader while the disk of its own broker hangs', async () => {
+  test('a reader continues at the next leader while the disk of its own broker hangs', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);

@@ -1,7 +1,8 @@
-// Goal: under any faults that leave the disks of a majority as they promised to be, no promise to a client is broken, and
-// the cluster is well soon after the last fault. Method: random lives of whole brokers (src/sim/swarm), a few
-// seeds by default, SIM_SEEDS=A..B for others; `npm run sim -- --seed N --trace` replays one.
-// A seed that is not the same run each time would be worth nothing: one is run twice.
+// Goal: under any faults that leave the disks of a majority intact, no guarantee to a client is
+// broken, and the cluster is healthy soon after the last fault.
+// Method: random runs of complete brokers (src/sim/swarm), with a few seeds by default and
+// SIM_SEEDS=A..B for others. `npm run sim -- --seed N --trace` replays one. A seed is only useful
+// if it is deterministic, so one seed is run twice.
 import { describe, expect, test } from 'vitest';
 import { runSwarm } from '../../src/sim/swarm/swarm.ts';
 import { fastTurns, settle } from '../../src/sim/command/turns.ts';
@@ -9,7 +10,7 @@ import { expectPromisesKept } from '../support/swarm-seed.ts';
 
 const [FIRST, LAST] = (process.env['SIM_SEEDS'] ?? '17..18').split('..').map(Number);
 
-describe('a random life of a cluster', () => {
+describe('a random run of a cluster', () => {
   const count = (LAST ?? FIRST!) - FIRST! + 1;
   const seeds = Array.from({ length: count }, (_, at) => FIRST! + at);
   test.each(seeds)('seed %i', { timeout: 300_000 }, expectPromisesKept);
@@ -23,7 +24,7 @@ test.each([
   ['delayed-requests', 900_014],
 ])('the scenario %s, seed %i', { timeout: 300_000 }, (_, seed) => expectPromisesKept(seed));
 
-test('a seed is the same run again, also with each event in a turn of its own', async () => {
+test('a seed reproduces the same run, even with each event in its own turn of the event loop', async () => {
   const runs = [
     await runSwarm({ seed: 16, settle }),
     await runSwarm({ seed: 16, settle: fastTurns() }),

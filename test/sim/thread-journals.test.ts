@@ -119,7 +119,7 @@ test('refuses to start without the thread journals', () =>
     }
   }));
 
-test('opens it as a backup', () =>
+test('opens the crashed directory as a backup', () =>
   withCrashedDirectory(async (world) => {
     await acceptBackup(diskOf(world), '/data');
     await world.cluster.startBroker(1);

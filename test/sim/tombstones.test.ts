@@ -1,5 +1,7 @@
-// Goal: a deleted key stays deleted, whichever replica leads: its tombstone stays until no replica has an older value.
-// Method: whole simulated brokers. Each test lets one replica keep or get the old value, and the others compact their logs.
+// Goal: a deleted key stays deleted, whichever replica leads. Its tombstone is kept until no
+// replica has an older value.
+// Method: simulated brokers. Each test lets one replica keep or get the old value, while the others
+// compact their logs.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
 import { acceptBackup } from '../../src/host/files/from-backup.ts';
@@ -29,7 +31,7 @@ test('a follower that was away when the key was deleted', async () => {
   });
 });
 
-test('a learner that was away when the key was deleted', async () => {
+test('a key stays deleted on a learner that was down during the deletion', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2]);
@@ -52,7 +54,7 @@ test('a learner that was away when the key was deleted', async () => {
   });
 });
 
-test('a replica that lost its disk, and was away again before it had copied the deletion', async () => {
+test('a key stays deleted on a replica that lost its disk, and went down again before it had copied the tombstone', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);
@@ -80,7 +82,7 @@ test('a replica that lost its disk, and was away again before it had copied the 
   });
 });
 
-test('a replica that begins anew where the log of the others begins now', async () => {
+test('a key stays deleted on a replica that starts over at the current log start of the others', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster } = world;
     const table = await Table.create(world, [1, 2, 3], { policy: 'compact,delete' });

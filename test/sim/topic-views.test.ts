@@ -1,5 +1,6 @@
-// Goal: any broker says how much there is in each topic, whoever leads its partitions, and who could not be asked. Method:
-// three simulated brokers with a topic that two of them lead.
+// Goal: any broker reports the size of each topic, whichever brokers lead its partitions, and names
+// the brokers that it could not query.
+// Method: three simulated brokers, two of which lead partitions of a topic.
 import { expect, test } from 'vitest';
 import { showTopic, showTopicSummaries } from '../../src/broker/diagnostics/topic-views.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
@@ -20,7 +21,7 @@ async function withTopic(script: (world: World) => Promise<void>): Promise<void>
   });
 }
 
-test('sizes come from the leaders, together for each topic and for each partition', async () => {
+test('sizes come from the leaders, both per topic and per partition', async () => {
   await withTopic(async ({ cluster }) => {
     expect(await showTopicSummaries(cluster.broker(3))).toMatchObject({
       topics: [
@@ -53,7 +54,7 @@ test('sizes come from the leaders, together for each topic and for each partitio
   });
 });
 
-test('what a broker leads that does not answer is unknown, and not nothing', async () => {
+test('the partitions of a broker that does not respond have an unknown size, not zero', async () => {
   await withTopic(async ({ cluster, simulation }) => {
     cluster.kill(1);
     await pause(simulation, 3000);
@@ -65,7 +66,7 @@ test('what a broker leads that does not answer is unknown, and not nothing', asy
   });
 });
 
-test('where compaction removes records, their number is said to be the most that there can be', async () => {
+test('the record count of a compacted topic is marked as an upper bound', async () => {
   await withTopic(async ({ cluster }) => {
     await cluster.broker(1).alterTopicConfig('orders', { 'cleanup.policy': 'compact' });
     expect(await showTopic(cluster.broker(1), 'orders')).toMatchObject({ isCompacted: true });

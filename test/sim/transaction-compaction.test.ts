@@ -1,5 +1,6 @@
-// Goal: compaction takes away nothing that a replica needs later to know how a transaction ended.
-// Method: whole simulated brokers, whose own compaction is at work. Replicas crash, or begin anew, after markers could go.
+// Goal: compaction removes nothing that a replica later needs to know how a transaction ended.
+// Method: simulated brokers that run their own compaction. Replicas crash or start over after
+// markers have become removable.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
 import { offset } from '../../src/model/ids.ts';
@@ -94,7 +95,7 @@ test('a transaction that was open when the log start moved is not open on a new 
     expect(replica(2).lastStableOffset).toBe(replica(2).highWatermark);
   }));
 
-test('a replica that mends its log from a less compacted one shows no aborted record', () => {
+test('a replica that repairs its log from a less compacted one shows no aborted record', () => {
   const settingsOf = (id: number) => (id === 1 ? {} : { 'log.cleaner.backoff.ms': 3_000_000 });
   return inWorld({ ...OPTIONS, brokers: 3, settingsOf }, async (world) => {
     const { simulation, cluster } = world;

@@ -1,5 +1,6 @@
-// Goal: an open transaction outlives what happens to its partitions and its coordinator, and then ends whole.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: an open transaction survives whatever happens to its partitions and its coordinator, and
+// then ends atomically.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/operations.ts';
 import { errorOf } from '../support/group-member.ts';
@@ -63,7 +64,7 @@ describe.each(OUTCOMES)('an open transaction that ends with %s', (outcome) => {
     });
   });
 
-  test('reaches a broker that was away by InstallSnapshot', () => {
+  test('reaches a broker that was down through InstallSnapshot', () => {
     const settings = {
       'transaction.state.log.segment.bytes': 1024,
       'offsets.topic.segment.bytes': 1024,
@@ -95,7 +96,7 @@ describe.each(OUTCOMES)('an open transaction that ends with %s', (outcome) => {
     });
   });
 
-  test('is finished by the next coordinator when the first dies before its markers', () =>
+  test('is finished by the next coordinator if the first one dies before writing its markers', () =>
     onStage({}, async (stage) => {
       const { cluster, simulation } = stage;
       const producer = await stage.producer();
@@ -119,7 +120,7 @@ describe.each(OUTCOMES)('an open transaction that ends with %s', (outcome) => {
     }));
 });
 
-test('a partition moves to other brokers under an open transaction', () =>
+test('a partition moves to other brokers while a transaction is open', () =>
   onStage({}, async (stage) => {
     const moved = { topic: 'moved', partition: 0 };
     await stage.broker.createTopic({ name: moved.topic, placed: [[2]] });
@@ -137,7 +138,7 @@ test('a partition moves to other brokers under an open transaction', () =>
     expect(await stage.values(moved)).toEqual(['before', 'after']);
   }));
 
-test('a deleted topic holds no transaction up, and a new one of its name is not part of it', () =>
+test('a deleted topic does not block a transaction, and a new topic with the same name is not part of it', () =>
   onStage({}, async (stage) => {
     const passing = { topic: 'passing', partition: 0 };
     const create = () => stage.broker.createTopic({ name: passing.topic, placed: [[2, 3, 1]] });
@@ -155,7 +156,7 @@ test('a deleted topic holds no transaction up, and a new one of its name is not 
     expect((await stage.replica(passing, 2)).highWatermark).toBe(0);
   }));
 
-test('a marker waits for room on a full disk', () =>
+test('a marker waits for space on a full disk', () =>
   onStage({}, async (stage) => {
     const full = { topic: 'full', partition: 0 };
     await stage.broker.createTopic({ name: full.topic, placed: [[2]] });
@@ -176,7 +177,7 @@ test('a marker waits for room on a full disk', () =>
     expect((await stage.values(full))[0]).toBe('waits');
   }));
 
-test('readers find aborted transactions that the list has forgotten', () =>
+test('readers still skip aborted transactions that were evicted from the in-memory list', () =>
   onStage({ brokers: 1, limits: { host: { abortedTransactionsMax: 1 } } }, async (stage) => {
     const [one, other] = [await stage.producer('one'), await stage.producer('other')];
     const committed: string[] = [];

@@ -1,5 +1,5 @@
-// Goal: what a transaction uses does not expire, and a transactional id that nobody uses does.
-// Method: a simulated broker with short retention times; every test is one script in virtual time.
+// Goal: nothing that a transaction uses expires, but an unused transactional id does.
+// Method: a simulated broker with short retention times. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
 import { commitOf, committedOffset, errorOf } from '../support/group-member.ts';
 import { A, GROUP, onStage } from '../support/transaction-stage.ts';
@@ -14,7 +14,7 @@ const SHORT_LIVED = {
   },
 };
 
-test('an offset does not expire under the transaction that replaces it (redpanda#31483)', () =>
+test('an offset does not expire while a transaction is replacing it (redpanda#31483)', () =>
   onStage(SHORT_LIVED, async (stage) => {
     for (const group of [GROUP, 'idle']) await stage.broker.group(commitOf(group, A.topic, 1));
     const producer = await stage.producer('pay', { timeoutMs: 100_000 });

@@ -1,5 +1,6 @@
-// Goal: a coordinator or a leader that may be out of date confirms nothing and rejects nothing before it knows.
-// Method: whole simulated brokers with cut or stalled links; every test is one script in virtual time.
+// Goal: a coordinator or leader that may be stale neither confirms nor rejects anything until it is
+// sure.
+// Method: simulated brokers with cut or stalled links. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';

@@ -1,5 +1,7 @@
-// Goal: compaction keeps the last committed value of each key, and in the end nothing else of a transaction.
-// Method: whole simulated brokers that compact small segments by themselves, with a map for ten keys.
+// Goal: compaction keeps the last committed value of each key, and eventually removes everything
+// else of a transaction.
+// Method: simulated brokers that compact small segments by themselves, with a key map that holds
+// ten keys.
 import { expect, test } from 'vitest';
 import { keysIn } from '../../src/partition/compaction/newest-offsets.ts';
 import { A, onStage, type Stage, type StageOptions } from '../support/transaction-stage.ts';
@@ -35,7 +37,7 @@ function untilOnly(stage: Stage, values: readonly string[]): Promise<void> {
 }
 
 test.each([10_000, 1])(
-  'aborted records over three segments displace nothing, with a list of %i',
+  'aborted records across three segments replace no committed value, with abortedTransactionsMax %i',
   (abortedTransactionsMax) => {
     const limits = {
       ...COMPACTED.limits,
@@ -60,7 +62,7 @@ test.each([10_000, 1])(
   },
 );
 
-test('a record of an open transaction displaces nothing', () =>
+test('a record of an open transaction replaces no committed value', () =>
   onStage({ ...COMPACTED, brokers: 1 }, async (stage) => {
     const producer = await stage.producer();
     await stage.plain(A, 'k=committed');
@@ -72,7 +74,7 @@ test('a record of an open transaction displaces nothing', () =>
     await untilOnly(stage, ['k=committed']);
   }));
 
-test("a user's key that looks like that of a marker is a key like any other", () =>
+test("a user's key that looks like a marker key is treated like any other key", () =>
   onStage({ ...COMPACTED, brokers: 1 }, async (stage) => {
     const values = ['\0\0\0\u0001=like a commit', '\0\0\0\0=like an abort'];
     const producer = await stage.producer();
@@ -83,7 +85,7 @@ test("a user's key that looks like that of a marker is a key like any other", ()
     await untilOnly(stage, values);
   }));
 
-test('markers stay for a replica that was away, and go when it has compacted too', () =>
+test('markers are kept for a replica that is down, and removed once it has compacted too', () =>
   onStage(COMPACTED, async (stage) => {
     const [kept, lost] = [await stage.producer('kept'), await stage.producer('lost')];
     await kept.send(A, 'k=committed');

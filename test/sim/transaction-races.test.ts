@@ -1,5 +1,7 @@
-// Goal: no moment between two steps of a replica shows a reader an open transaction, or hides one that has committed.
-// Method: whole simulated brokers. A test reads right after a step of the consensus core, before the effects of that step run.
+// Goal: between any two steps of a replica, a reader never sees an open transaction, and never
+// misses a committed one.
+// Method: simulated brokers. A test reads right after a step of the consensus core, before the
+// effects of that step run.
 import { expect, test } from 'vitest';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import { readNow, type ReadBatches } from '../../src/partition/reader.ts';
@@ -9,7 +11,7 @@ import { ScriptedProducer } from '../support/transaction-world.ts';
 
 const A = { topic: 'orders', partition: 0 };
 
-test('a read in the turn that commits a batch knows what the batch does to its transaction', () =>
+test('a read in the turn that commits a batch sees the effect of the batch on its transaction', () =>
   inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
     const broker = cluster.broker(1);
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });
@@ -32,7 +34,7 @@ test('a read in the turn that commits a batch knows what the batch does to its t
     expect(counts).toEqual([0, 1]);
   }));
 
-test('a follower shows nothing of a transaction whose commit its table has not heard of', () =>
+test('a follower shows nothing of a transaction until its transaction table has seen the commit', () =>
   inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
     const broker = cluster.broker(1);
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });

@@ -1,5 +1,6 @@
-// Goal: no late, repeated or overtaking request breaks a transaction. Other brokers had each of these faults.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: no late, repeated or reordered request breaks a transaction. Other brokers have had each of
+// these bugs.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { keyedRecordsOf } from '../../src/sim/checkers/last-values.ts';
@@ -19,7 +20,7 @@ async function repeatFirstCommit(stage: Stage, producer: ScriptedProducer, tp: T
   });
 }
 
-describe('a late write opens no transaction that nobody ends (KAFKA-14402)', () => {
+describe('a late write does not open a hanging transaction (KAFKA-14402)', () => {
   test.each([
     [1, 'TRANSACTION_ABORTABLE'],
     [2, 'INVALID_PRODUCER_EPOCH'],
@@ -35,7 +36,7 @@ describe('a late write opens no transaction that nobody ends (KAFKA-14402)', () 
     }),
   );
 
-  test('when the marker overtakes the answer of the coordinator', () =>
+  test('when the marker overtakes the response of the coordinator', () =>
     onStage({}, async (stage) => {
       const { cluster, simulation } = stage;
       const producer = await stage.producer('pay', OLD);
@@ -51,7 +52,7 @@ describe('a late write opens no transaction that nobody ends (KAFKA-14402)', () 
     }));
 });
 
-test('the refusal of a late copy does not hit a write of the next transaction', () =>
+test('the rejection of a late copy does not affect a write of the next transaction', () =>
   onStage({}, async (stage) => {
     const leader = stage.cluster.broker(2);
     const producer = await stage.producer('pay', OLD);
@@ -84,7 +85,7 @@ describe('a late marker does not end the next transaction (KAFKA-19446)', () => 
       expect(await stage.offset()).toBe(1);
     }));
 
-  test('that was idle for longer than producers are remembered (KAFKA-9144)', () => {
+  test('that was idle for longer than the producer id expiration (KAFKA-9144)', () => {
     const settings = { 'producer.id.expiration.ms': 1000 };
     const limits = { host: { producerCheckpointBytes: 1 } };
     return onStage({ ...ALONE, settings, limits }, async (stage) => {
@@ -103,7 +104,7 @@ describe('a late marker does not end the next transaction (KAFKA-19446)', () => 
   });
 });
 
-test('a late end does not end the next transaction in protocol 2', () =>
+test('a late EndTxn does not end the next transaction in protocol 2', () =>
   onStage(ALONE, async (stage) => {
     const producer = await stage.producer();
     await producer.send(A, 'first');
@@ -115,7 +116,7 @@ test('a late end does not end the next transaction in protocol 2', () =>
     expect(await stage.values(A)).toEqual(['first']);
   }));
 
-test('a transaction ends although the answer to its marker was lost (KAFKA-19999)', () =>
+test('a transaction ends even if the response to its marker was lost (KAFKA-19999)', () =>
   onStage({}, async (stage) => {
     const { network } = stage.simulation;
     const producer = await stage.producer();
@@ -159,7 +160,7 @@ describe('a producer gets a new id when its epochs run out (KAFKA-19367)', () =>
     }),
   );
 
-  test('at a commit, whose repetition gets the same id from the next coordinator', () =>
+  test('at a commit, and a retry of that commit gets the same id from the next coordinator', () =>
     onStage({}, async (stage) => {
       const producer = await producerAt(stage, 32_766);
       await producer.send(A, 'last');
@@ -204,7 +205,7 @@ test('no replica shows an open or aborted record around an election (redpanda#10
     expect([...seen]).toEqual(['plain']);
   }));
 
-test('five batches in flight keep their order while the coordinator is away (KAFKA-14920)', () =>
+test('five batches in flight keep their order while the coordinator is down (KAFKA-14920)', () =>
   onStage({}, async (stage) => {
     const producer = await stage.producer();
     producer.broker = stage.cluster.broker(2);
@@ -224,7 +225,7 @@ test('five batches in flight keep their order while the coordinator is away (KAF
   }));
 
 test.each([1, 2] as const)(
-  'a fenced producer of protocol %i hears just that (KAFKA-19690)',
+  'a fenced producer of protocol %i gets the fencing error and no other (KAFKA-19690)',
   (protocol) =>
     onStage(ALONE, async (stage) => {
       const old = await stage.producer('pay', { protocol });

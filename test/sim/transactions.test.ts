@@ -1,5 +1,6 @@
-// Goal: a transaction is seen whole or not at all, whichever broker is asked and whichever protocol the producer speaks.
-// Method: whole simulated brokers; every test is one script in virtual time.
+// Goal: a transaction is visible completely or not at all, through any broker and with either
+// producer protocol.
+// Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import { committedOffset, errorOf } from '../support/group-member.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
@@ -44,7 +45,7 @@ describe.each([1, 2] as const)('protocol %i', (protocol) => {
       ]);
     }));
 
-  test('offsets count when their transaction commits', () =>
+  test('offsets take effect when their transaction commits', () =>
     withTopic(async ({ simulation, cluster }) => {
       const producer = await ScriptedProducer.start(cluster.broker(2), 'pay', { protocol });
       await cluster.broker(1).findCoordinator('billing');
@@ -59,7 +60,7 @@ describe.each([1, 2] as const)('protocol %i', (protocol) => {
       expect(await committed()).toBe(5);
     }));
 
-  test('a new producer of the same id aborts what the old one left open, and fences it', () =>
+  test('a new producer with the same id aborts the open transaction of the old one, and fences it', () =>
     withTopic(async ({ cluster }) => {
       const old = await ScriptedProducer.start(cluster.broker(1), 'pay', { protocol });
       await old.send(A, 'old');
@@ -74,7 +75,7 @@ describe.each([1, 2] as const)('protocol %i', (protocol) => {
       expect(await valuesIn(cluster.broker(3), A)).toEqual(['new']);
     }));
 
-  test('a transaction that nobody ends holds readers back until its time-out', () =>
+  test('an abandoned transaction blocks readers until it times out', () =>
     withTopic(async ({ simulation, cluster }) => {
       const reader = cluster.broker(3);
       const producer = await ScriptedProducer.start(cluster.broker(1), 'pay', {

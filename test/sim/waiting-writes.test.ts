@@ -1,6 +1,7 @@
-// Goal: writes that no majority takes disturb nobody: who can send again hears of it as soon as the leader knows, and whoever waits
-// longer holds no memory. Method: whole simulated brokers; the leader is cut off from the other replicas, and the batches
-// are collected as garbage while their answers are awaited.
+// Goal: writes that reach no majority do no harm. A producer that can retry is notified as soon as
+// the leader knows, and a write that waits longer holds no memory.
+// Method: simulated brokers. The leader is cut off from the other replicas, and the batches are
+// garbage collected while their responses are pending.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
@@ -36,7 +37,7 @@ async function isolated({
   return { leader, other: cluster.ids.map(nodeId).find((id) => !replicas.includes(id))! };
 }
 
-test('a batch with a sequence is given up as soon as its leader has lost the majority', async () => {
+test('a batch with a sequence number fails as soon as its leader has lost the majority', async () => {
   await inWorld({ brokers: 4 }, async (world) => {
     const { leader } = await isolated(world);
     const clock = world.simulation.clock('test');
@@ -57,7 +58,7 @@ const BATCHES = 30;
 const KEPT_MAX = 16;
 
 test.each(['leader', 'other'] as const)(
-  'batches that wait for their commit are not kept in memory for that (at the %s)',
+  'batches are not kept in memory while they wait for their commit (at the %s)',
   async (via) => {
     setFlagsFromString('--expose-gc');
     const collectGarbage = runInNewContext('gc') as () => void;

@@ -1,5 +1,6 @@
-// Goal: workers with `concurrency` and `retryLater` finish each record, and keep the order of each key, while brokers and workers are
-// killed. Method: whole simulated brokers, real sessions, the client as applications have it.
+// Goal: workers with `concurrency` and `retryLater` finish every record and keep the order within
+// each key, while brokers and workers are killed.
+// Method: simulated brokers, real sessions and the public client API.
 import { expect, test } from 'vitest';
 import type { ConsumerRunConfig } from '../../src/client/types.ts';
 import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
@@ -27,7 +28,7 @@ test.each<[string, number, ConsumerRunConfig['retryLater']]>([
   ['in place', 1, undefined],
   ['later', 2, { delays: ['1s', '4s'] }],
 ])(
-  'workers that try failed records again %s finish all of them (seed %i)',
+  'workers that retry failed records %s finish all of them (seed %i)',
   async (_, seed, retryLater) => {
     // A consumer could not load it in virtual time.
     await import('../../src/client/consumer/by-record.ts');

@@ -1,10 +1,11 @@
 /**
  * Partition moves that the controller starts automatically.
  *
- * - If `auto.balance` is on, replicas are spread to a newly joined broker. This happens once per
+ * If `auto.balance` is on, replicas are spread to a newly joined broker. This happens once per
  * broker, and only while the cluster is otherwise quiet, so it never undoes an operator's moves and
  * cannot oscillate.
- * - If a target broker dies before it has its copy, another broker is chosen, unless an operator
+ *
+ * If a target broker dies before it has its copy, another broker is chosen, unless an operator
  * named that broker.
  */
 import type { Host } from '../../host/host.ts';

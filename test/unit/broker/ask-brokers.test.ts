@@ -1,5 +1,5 @@
-// Goal: who asks all brokers gets the answers that there are, and hears of the others why they have none. Method: hosts in a
-// simulated world, where the test plays the other brokers.
+// Goal: a query to all brokers returns the available responses, and a reason for each missing one.
+// Method: simulated hosts. The test plays the other brokers.
 import { expect, test } from 'vitest';
 import { answerForwarded, type ForwardedOperations } from '../../../src/broker/forwarding.ts';
 import { logSizes } from '../../../src/broker/operations.ts';
@@ -17,7 +17,7 @@ const ANSWERS: readonly ForwardedOperations['question'][] = [
   async () => Promise.reject(new BrokerError('KAFKA_STORAGE_ERROR', 'Its disk is broken.')),
 ];
 
-test('each broker that has no answer is named with the reason', async () => {
+test('each broker that gives no response is listed with the reason', async () => {
   const { simulation, clock } = simulatedWorld();
   const ids = [1, 2, 3, 4, 5];
   const work = async (): Promise<void> => {

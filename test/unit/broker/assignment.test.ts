@@ -1,5 +1,6 @@
-// Goal: a broker has the replicas that the metadata gives it, and no others, however fast the metadata changes.
-// Method: a whole host in a simulated world; the test changes what is wanted.
+// Goal: a broker has exactly the replicas that the metadata assigns to it, however fast the
+// metadata changes.
+// Method: a simulated host. The test changes the wanted replicas.
 import { describe, expect, test } from 'vitest';
 import { Assignment } from '../../../src/broker/replicas/assignment.ts';
 import type { PartitionSpec, Host } from '../../../src/host/host.ts';
@@ -97,7 +98,7 @@ function markOf({ id }: PartitionSpec, ending: string): string {
 }
 
 describe('the replicas of a broker', () => {
-  test('are opened when they are wanted, and closed with their files when they are not', async () => {
+  test('are opened when they are wanted, and closed and deleted when they are not', async () => {
     await play(async ({ host, want, settled, names }) => {
       const [a, b] = [specOf('a', 0), specOf('b', 1)];
       want(a, b);
@@ -112,7 +113,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('of a deleted topic do not come back while the metadata can still speak of it', async () => {
+  test('of a deleted topic do not come back while a metadata replay can still mention it', async () => {
     await play(async ({ host, want, settled, names, metadataStartsAt }) => {
       const [a, b] = [specOf('a', 0), specOf('b', 1)];
       want(a);
@@ -134,7 +135,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('that moved away leave term and vote behind, and a successor begins with them and an empty log', async () => {
+  test('that moved away keep their term and vote, and a successor starts with those and an empty log', async () => {
     await play(async ({ host, want, living, settled, names }) => {
       const first = specOf('a', 0);
       const second = successorOf(first, 7);
@@ -159,7 +160,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('keep their files when the broker replays older metadata, which wants the replica before them', async () => {
+  test('keep their files when the broker replays older metadata that names their predecessor', async () => {
     await play(async (rig) => {
       const { want, living, settled, names, restart } = rig;
       const first = specOf('a', 0);
@@ -179,7 +180,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('that left leave nothing once their topic is deleted', async () => {
+  test('that moved away leave nothing behind once their topic is deleted', async () => {
     await play(async ({ assignment, want, living, settled, names }) => {
       const spec = specOf('a', 0);
       living.add(spec.id.topicId);
@@ -197,7 +198,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('end as the last of many quick changes says', async () => {
+  test('match the last of many rapid changes', async () => {
     await play(async ({ host, want, settled, names }) => {
       const specs = Array.from({ length: 40 }, (_, n) => specOf('many', n));
       want(...specs);
@@ -213,7 +214,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('of a new topic need not wait until those of a large deleted one are gone', async () => {
+  test('of a new topic do not wait for the removal of a large deleted topic', async () => {
     await play(async ({ host, want, settled, names }) => {
       want(...Array.from({ length: 200 }, (_, n) => specOf('many', n)));
       await settled();
@@ -227,7 +228,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('of a topic that is made again under its old name begin with an empty log', async () => {
+  test('of a topic that is recreated under the same name start with an empty log', async () => {
     await play(async ({ host, disk, want, settled, names }) => {
       const old = specOf('orders', 0);
       const made = { ...specOf('another', 0), topic: 'orders' };
@@ -243,7 +244,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('that an earlier process left go, though a new topic of their name is still to be opened', async () => {
+  test('left by an earlier process are removed, even if a new topic with the same name is not open yet', async () => {
     await play(async (rig) => {
       const old = specOf('orders', 0);
       const made = { ...specOf('another', 0), topic: 'orders' };
@@ -258,7 +259,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('that cannot be opened are shown as failed, with the reason; the others are opened', async () => {
+  test('that cannot be opened are reported as failed with the reason, and the others are opened', async () => {
     await play(async ({ host, disk, want, settled }) => {
       const [bad, good] = [specOf('bad', 0), specOf('good', 0)];
       disk.failAll('open', 'bad-0', 'not-permitted');
@@ -274,7 +275,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('get changed settings without being opened again', async () => {
+  test('get changed settings without being reopened', async () => {
     await play(async ({ host, want, settled }) => {
       const spec = specOf('a', 0);
       want(spec);
@@ -286,7 +287,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('stay as they are once it was stopped', async () => {
+  test('no longer change once the assignment is stopped', async () => {
     await play(async ({ host, assignment, want, settled }) => {
       const spec = specOf('a', 0);
       want(spec);
@@ -298,7 +299,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('are removed later when their files could not be, whether the topic is gone or the replica', async () => {
+  test('are removed later if their files could not be deleted, whether the topic was deleted or the replica moved', async () => {
     await play(async ({ disk, want, living, settled, names }) => {
       const [a, b] = [specOf('a', 0), specOf('b', 1)];
       living.add(b.id.topicId);
@@ -313,7 +314,7 @@ describe('the replicas of a broker', () => {
     });
   });
 
-  test('are opened later when the disk is full, once there is room', async () => {
+  test('that hit a full disk are opened once there is space', async () => {
     await play(async ({ host, disk, want, settled, names }) => {
       const [a, b] = [specOf('a', 0), specOf('b', 1)];
       disk.isFull = true;

@@ -1,5 +1,6 @@
-// Goal: an operator finds every change and every kind of refusal in the log, and no flood of them. Method: the log alone, by a
-// clock that the test moves.
+// Goal: an operator finds every change and every kind of denial in the log, without a flood of
+// lines.
+// Method: the audit log alone, with a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Audit, type AuditedClient } from '../../../src/broker/guard/audit.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
@@ -29,8 +30,8 @@ beforeEach(() => {
 const refuse = (operation: string, client = alice) =>
   audit.tell('access-refused', client, { operation });
 
-describe('the audit', () => {
-  it('writes a refusal at once, and what repeats it once a minute with its number', () => {
+describe('the audit log', () => {
+  it('logs a denial immediately, and its repeats once a minute with a count', () => {
     for (let i = 0; i < 1000; i += 1) refuse('read');
     expect(lines).toEqual(['access-refused User:alice 10.0.0.1 kafka read']);
     clock.pass(60_000);
@@ -44,7 +45,7 @@ describe('the audit', () => {
     expect(lines).toHaveLength(1);
   });
 
-  it('counts a client that is refused ever new things, and hides no other', () => {
+  it('only counts the further denials of a client that causes many different ones, without hiding other clients', () => {
     for (let i = 0; i < 5000; i += 1) refuse(`read ${i}`);
     refuse('write', { ...alice, host: '10.0.0.2' });
     expect(lines).toHaveLength(11);
@@ -54,7 +55,7 @@ describe('the audit', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('has a bound for any number of clients', () => {
+  it('is bounded for any number of clients', () => {
     for (let i = 0; i < 5000; i += 1) {
       audit.tell('authentication-failed', { host: `host ${i}`, door: 'http' }, { reason: 'x' });
     }
@@ -63,13 +64,13 @@ describe('the audit', () => {
     expect(lines.slice(500)).toEqual(['authentication-failed 4500']);
   });
 
-  it('writes every change', () => {
+  it('logs every change', () => {
     for (let i = 0; i < 20; i += 1) audit.tell('permissions-changed', alice, { added: 'x' });
     expect(lines).toHaveLength(20);
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('cuts what a client made long', () => {
+  it('truncates long client-supplied text', () => {
     refuse('x'.repeat(100_000));
     expect(lines[0]!.length).toBeLessThan(1000);
   });

@@ -1,5 +1,6 @@
-// Goal: every login leaves a line, the failed ones too, and none holds a secret. Method: an authentication that knows the test's
-// clients, and an audit that writes down what it is told.
+// Goal: every login is logged, including failed ones, and no line contains a secret.
+// Method: a fake authentication that knows the test's clients, and an audit log that records its
+// calls.
 import { beforeEach, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { audited } from '../../../src/broker/guard/audited-logins.ts';
@@ -20,13 +21,13 @@ beforeEach(() => {
   });
 });
 
-it('names who has logged in, and how', async () => {
+it('logs who has logged in, and with which mechanism', async () => {
   const { principal } = await logins.begin('PLAIN', place)!.answer(bytes('\0alice\0secret'));
   expect(principal?.name).toBe('alice');
   expect(told).toEqual(['authenticated alice 10.0.0.1 PLAIN']);
 });
 
-it('says why a login failed, and nothing of what was sent', async () => {
+it('logs why a login failed, but nothing that the client sent', async () => {
   const answer = logins.begin('PLAIN', place)!.answer(bytes('\0alice\0geheim'));
   await expect(answer).rejects.toThrow('Nobody knows this client.');
   expect(logins.begin('KERBEROS', place)).toBeUndefined();

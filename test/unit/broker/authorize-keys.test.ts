@@ -1,5 +1,6 @@
-// Goal: clients that may read some keys of a topic get all of theirs, and cost the broker little, however many there are. Method:
-// the records of one fetch for each of them.
+// Goal: clients that may read only some keys of a topic get all of their records, and cost the
+// broker little, however many there are.
+// Method: the records of one fetch are filtered for each client.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeEach, expect, it } from 'vitest';
 import type { Access } from '../../../src/broker/guard/access.ts';
@@ -55,7 +56,7 @@ async function offsetsFor(client: number, batches: readonly Uint8Array[]): Promi
   return allowed.flatMap((batch) => [...iterateRecords(batch)].map(({ offset }) => offset));
 }
 
-it('a batch is decompressed once for all clients that get it together', async () => {
+it('a batch is decompressed once for all clients that fetch it together', async () => {
   const batch = batchAt(5000);
   let times = 0;
   const decompress = (bytes: Uint8Array): Uint8Array => {
@@ -68,7 +69,7 @@ it('a batch is decompressed once for all clients that get it together', async ()
   expect(times).toBe(1);
 });
 
-it('a batch that is too large to look into is an error, behind what comes before it', async () => {
+it('a batch that is too large to filter causes an error, after the preceding batches are returned', async () => {
   const tooLarge = batchAt(CLIENTS, 70_000);
   expect(await offsetsFor(7, [batchAt(0), tooLarge, batchAt(2 * CLIENTS)])).toEqual([7]);
   await expect(offsetsFor(7, [tooLarge, batchAt(2 * CLIENTS)])).rejects.toMatchObject({
@@ -77,7 +78,7 @@ it('a batch that is too large to look into is an error, behind what comes before
   });
 });
 
-it('batches that are much larger than they look come with several fetches, so that nobody waits for all of them', async () => {
+it('highly compressed batches are spread over several fetches, so that filtering does not block the broker', async () => {
   const batches = [0, 1, 2, 3].map((at) => batchAt(at * CLIENTS, 10_000));
   expect(await offsetsFor(7, batches)).toEqual([7, 1007]);
   expect(await offsetsFor(7, batches.slice(2))).toEqual([2007, 3007]);

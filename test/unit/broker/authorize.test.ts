@@ -1,5 +1,5 @@
-// Goal: no operation gets past `authorize`, and who is refused learns nothing. Method: a broker that writes down what it is
-// asked, behind an authorize that refuses.
+// Goal: no operation bypasses `authorize`, and a denied client learns nothing.
+// Method: a broker that records its calls, behind an authorizer that denies requests.
 import { describe, expect, it } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import type { Access, Resource } from '../../../src/broker/guard/access.ts';
@@ -68,11 +68,11 @@ const all = (broker: LocalBroker): string[] => {
 };
 
 describe('a guarded broker', () => {
-  it('does everything when all is allowed', async () => {
+  it('runs every operation when everything is allowed', async () => {
     expect(await reached(allowAll)).toEqual(new Set(all(localBroker())));
   });
 
-  it('does nothing that is refused; names of topics, groups and transactions are filtered from answers', async () => {
+  it('runs no denied operation, and filters the names of topics, groups and transactions from responses', async () => {
     expect(await reached(refuse)).toEqual(
       new Set([
         ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],
@@ -85,7 +85,7 @@ describe('a guarded broker', () => {
   const hides = accessTo((resource) => resource.kind !== 'topic' || resource.name !== 'hidden');
   const topics = ['seen', 'hidden'].map((name) => ({ name, partitions: [] }));
 
-  it('shows only what may be seen, and refuses what is asked for by name', async () => {
+  it('lists only visible resources, and rejects requests that name a hidden one', async () => {
     const describeTopics = () => Promise.resolve(topics);
     const broker = guarded(localBroker({}, { describeTopics }), hides);
     expect(await broker.describeTopics()).toEqual([topics[0]]);
@@ -93,7 +93,7 @@ describe('a guarded broker', () => {
     expect(hidden?.error?.name).toBe('CLUSTER_AUTHORIZATION_FAILED');
   });
 
-  it('reads what may be read, and answers for the rest at once', async () => {
+  it('reads the allowed partitions, and returns errors for the others immediately', async () => {
     const asked: Parameters<OwnReplicas['read']>[0][] = [];
     const read = (request: Parameters<OwnReplicas['read']>[0]): Promise<ReadOutcome[]> => {
       asked.push(request);
@@ -121,7 +121,7 @@ describe('a guarded broker', () => {
     ]);
   });
 
-  it('gives no records to who has lost the right while it waited for them', async () => {
+  it('returns no records to a client that lost the permission while it was waiting', async () => {
     let mayRead = true;
     const loseRight = <T>(answer: T): Promise<T> => {
       mayRead = false;
@@ -140,7 +140,7 @@ describe('a guarded broker', () => {
     expect(outcome).toBeInstanceOf(BrokerError);
   });
 
-  it('moves no leadership for who may not alter the cluster', async () => {
+  it('does not transfer leadership for a client that may not alter the cluster', async () => {
     await expect(guarded(localBroker(), refuse).transferLeadership(tp, nodeId(2))).rejects.toThrow(
       BrokerError,
     );

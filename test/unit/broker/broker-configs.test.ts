@@ -1,4 +1,5 @@
-// Goal: Kafka's tools find the settings of a broker under Kafka's names, and what is in force. Method: configurations by hand.
+// Goal: Kafka's tools find a broker's settings under Kafka's names, with their effective values.
+// Method: handwritten configurations.
 import { describe, expect, it } from 'vitest';
 import { describeBrokerConfig } from '../../../src/broker/broker-configs.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
@@ -25,7 +26,7 @@ function described(settings: Readonly<Record<string, unknown>>, copyRate?: numbe
 }
 
 describe('the settings of a broker', () => {
-  it('have the names under which tools of Kafka look for them', () => {
+  it("have the names that Kafka's tools expect", () => {
     const config = described({ 'kafka.port': 9092, 'data.dir': '/data', 'broker.rack': 'b' });
     expect(config('broker.id')).toMatchObject({ value: '7', source: 'broker' });
     expect(config('log.dirs')).toMatchObject({ value: '/data', source: 'broker' });
@@ -34,17 +35,17 @@ describe('the settings of a broker', () => {
     expect(config('advertised.listeners').value).toBe('PLAINTEXT://outside.example.org:19092');
   });
 
-  it('show the rate of moves that was set at run time', () => {
+  it('show the move rate that was set at run time', () => {
     const name = 'leader.replication.throttled.rate';
     expect(described({ [name]: 5 })(name)).toMatchObject({ value: '5' });
     expect(described({ [name]: 5 }, 1000)(name)).toMatchObject({ value: '1000', source: 'broker' });
   });
 
-  it('say that there is no listener for Kafka clients when there is none', () => {
+  it('show no Kafka listener if none is configured', () => {
     expect(described({})('listeners')).toMatchObject({ value: '', source: 'default' });
   });
 
-  it('show no password: not that of the address of the token keys', () => {
+  it('hide the password in the URL of the token keys', () => {
     const name = 'sasl.oauthbearer.jwks.endpoint.url';
     const { value, synonyms } = described({ [name]: 'https://login.example.org/keys?api_key=x' })(
       name,
@@ -55,7 +56,7 @@ describe('the settings of a broker', () => {
     ]);
   });
 
-  it('name the default beside what was set', () => {
+  it('list the default next to a configured value', () => {
     const config = described({ 'num.partitions': 4 });
     expect(config('num.partitions').synonyms).toEqual([
       { name: 'num.partitions', value: '4', source: 'broker' },

@@ -1,5 +1,6 @@
-// Goal: a change of permissions, users or quotas that is committed is never answered with an error. Method: the metadata loses its
-// leader between the commit and the moment at which this broker would hear of it.
+// Goal: a committed change of permissions, users or quotas never gets an error response.
+// Method: the metadata partition loses its leader after the commit, before this broker learns of
+// it.
 import { expect, test } from 'vitest';
 import { changeAcls } from '../../../src/broker/operations/acls.ts';
 import type { AnsweringBroker } from '../../../src/broker/operations/answering-broker.ts';
@@ -32,10 +33,10 @@ function losingItsLeader() {
   } satisfies Partial<AnsweringBroker>;
 }
 
-test('of users and quotas', async () => {
+test('a committed change of users or quotas succeeds even if catching up fails', async () => {
   await expect(changeEntries(losingItsLeader(), () => NOTHING)).resolves.toBeUndefined();
 });
 
-test('of permissions', async () => {
+test('a committed change of permissions succeeds even if catching up fails', async () => {
   await expect(changeAcls(losingItsLeader(), [ACL], () => NOTHING)).resolves.toBeUndefined();
 });

@@ -1,5 +1,5 @@
-// Goal: who empties a topic deletes nothing of another one that gets its name meanwhile. Method: what the operation uses of a
-// broker, whose topic is created anew while the first partitions are emptied.
+// Goal: emptying a topic deletes nothing from a new topic that takes its name in the meantime.
+// Method: a stub broker whose topic is recreated while the first partitions are being emptied.
 import { expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { deleteRecords } from '../../../src/broker/operations.ts';
@@ -10,7 +10,7 @@ import { uuid } from '../../../src/model/ids.ts';
 const BEFORE = uuid('A'.repeat(22));
 const AFTER = uuid('Q'.repeat(22));
 
-it('stops when the topic is created anew', async () => {
+it('stops when the topic is recreated', async () => {
   let topicId = BEFORE;
   const emptied: number[] = [];
   const broker: Partial<AnsweringBroker> = {
@@ -33,7 +33,7 @@ it('stops when the topic is created anew', async () => {
   expect(kept[0]?.reason).toBe('The topic orders was deleted, or created anew, in the meantime.');
 });
 
-it('is refused as malformed with an id that is none', () => {
+it('rejects an invalid topic id as malformed', () => {
   const request = { topic: 'orders', topicId: new Uint8Array(3), partitions: [] };
   expect(() => deleteRecords.request.fromWire({ deleteRecords: request })).toThrow(MalformedBytes);
 });

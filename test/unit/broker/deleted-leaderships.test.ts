@@ -1,5 +1,5 @@
-// Goal: a broker does not remember for good who led the partitions of deleted topics.
-// Method: whole simulated brokers; one of them has no replica of the topic.
+// Goal: a broker does not keep the leaders of deleted topics forever.
+// Method: simulated brokers, one of which has no replica of the topic.
 import { expect, test } from 'vitest';
 import { inWorld, pause } from '../../support/sim-broker.ts';
 

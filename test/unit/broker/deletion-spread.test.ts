@@ -1,5 +1,6 @@
-// Goal: whatever goes wrong while a broker is told of a deletion is logged and tried again, and ends no process. Method: a
-// host of one replica that is cut within a segment; the clock is simulated.
+// Goal: any failure to notify a broker of a deletion is logged and retried, and does not crash the
+// process.
+// Method: a host with one replica whose log start lies within a segment, and a simulated clock.
 import { expect, it } from 'vitest';
 import { DeletionSpread } from '../../../src/broker/replicas/deletion-spread.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -13,7 +14,7 @@ const PEER = nodeId(2);
 it.each([
   ['a refusal', new BrokerError('NOT_LEADER_OR_FOLLOWER'), 'debug'],
   ['a fault', new TypeError('a bug'), 'warn'],
-])('%s is logged, and the peer is told at the next look', async (_, fault, level) => {
+])('%s is logged, and the peer is notified at the next check', async (_, fault, level) => {
   const { simulation, clock } = simulatedWorld();
   const lines: string[] = [];
   const logger: Logger = {

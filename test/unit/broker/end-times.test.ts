@@ -1,10 +1,11 @@
-// Goal: the age of a record is right within the gap between two looks at its log, with a bounded memory.
+// Goal: the estimated age of a record is accurate to within the gap between two samples of its log,
+// with bounded memory.
 import { expect, test } from 'vitest';
 import { EndTimes } from '../../../src/broker/coordinator/end-times.ts';
 
 const SCRAPE_MS = 15_000;
 
-test('a record is as old as the moment when its log ended behind it', () => {
+test('the age of a record is interpolated from the time at which the log end passed it', () => {
   const times = new EndTimes(10);
   times.note('orders/0', 100, 0);
   times.note('orders/0', 200, 10_000);
@@ -17,7 +18,7 @@ test('a record is as old as the moment when its log ended behind it', () => {
   expect(times.ageMs('unknown/0', 5, 20_000)).toBe(0);
 });
 
-test('for a day of steady writing, the age is right within a tenth', () => {
+test('after a day of steady writes, the age is accurate to within 10 percent', () => {
   const times = new EndTimes(10);
   const dayMs = 24 * 3_600_000;
   for (let ms = 0; ms <= dayMs; ms += SCRAPE_MS) times.note('orders/0', ms, ms);
@@ -27,14 +28,14 @@ test('for a day of steady writing, the age is right within a tenth', () => {
   }
 });
 
-test('a group that is stuck is further behind with each look, also when nothing is written', () => {
+test('a stuck group falls further behind at each check, even if nothing is written', () => {
   const times = new EndTimes(10);
   times.note('orders/0', 7, 0);
   for (let n = 1; n <= 1000; n += 1) times.note('orders/0', 8, n * SCRAPE_MS);
   expect(times.ageMs('orders/0', 7, 1000 * SCRAPE_MS)).toBe(999 * SCRAPE_MS);
 });
 
-test('a log that was truncated begins anew', () => {
+test('the samples of a truncated log are reset', () => {
   const times = new EndTimes(10);
   times.note('orders/0', 100, 0);
   times.note('orders/0', 10, 5000);

@@ -1,5 +1,6 @@
-// Goal: what is asked of a broker means the same when another one carries it out, and errors keep their names.
-// Method: two hosts in a simulated world; the test plays the broker that carries out.
+// Goal: a request means the same when it is forwarded to another broker, and errors keep their
+// names.
+// Method: two simulated hosts. The test plays the broker that executes the requests.
 import { describe, expect, test } from 'vitest';
 import type { ReplicaState } from '../../../src/broker/api.ts';
 import {
@@ -57,7 +58,7 @@ async function play(
 
 const TP = { topic: 'orders', partition: 3 };
 
-describe('what is forwarded', () => {
+describe('forwarding', () => {
   test('a produce request arrives with its bytes, and its receipt comes back', async () => {
     const records = batchOf('a', 'b');
     const receipt = {
@@ -80,7 +81,7 @@ describe('what is forwarded', () => {
     });
   });
 
-  test('a fetch brings its batches as they are, in order, also none', async () => {
+  test('a fetch returns its batches unchanged and in order, and can be empty', async () => {
     const batches = [batchOf('a'), batchOf('b', 'c'), batchOf('d'.repeat(5000))];
     const head = { highWatermark: offset(9), logStartOffset: offset(1), leaderEpoch: term(2) };
     const request = { ...TP, offset: 4, bytesMin: 1, bytesMax: 100, waitMsMax: 50 };
@@ -96,7 +97,7 @@ describe('what is forwarded', () => {
     });
   });
 
-  test('the rest of the operations likewise', async () => {
+  test('all other operations arrive and return their results', async () => {
     const state: ReplicaState = {
       role: 'leader',
       term: term(4),
@@ -148,16 +149,16 @@ describe('what is forwarded', () => {
   });
 });
 
-test('a broker says that it is a proxy of the leaders', async () => {
+test('a broker confirms that it can act as a leader proxy', async () => {
   await play({}, async (remote) => {
     expect(await remote.isLeaderProxy()).toBeUndefined();
   });
 });
 
-describe('a deletion of records', () => {
+describe('a forwarded DeleteRecords', () => {
   const topicId = uuid('AAAAAAAAAAAAAAAAAAAAAQ');
 
-  test('arrives, and the start of the log comes back', async () => {
+  test('arrives, and returns the log start offset', async () => {
     const deleteRecords: ForwardedOperations['deleteRecords'] = async (tp, before) => {
       expect([tp, before]).toEqual([{ ...TP, topicId }, 2 ** 40]);
       return offset(0);
@@ -168,10 +169,10 @@ describe('a deletion of records', () => {
   });
 });
 
-describe('what goes wrong', () => {
+describe('a failure', () => {
   const request = { ...TP, acks: -1 as const, records: batchOf('a'), timeoutMs: 400 };
 
-  test('at the other broker is the same error here; what it did not expect has no details of a stack', async () => {
+  test('at the other broker arrives as the same error, and an unexpected one has no stack trace', async () => {
     await play({}, async (remote) => {
       await expect(remote.produce(request)).rejects.toMatchObject({
         errorName: 'NOT_LEADER_OR_FOLLOWER',
@@ -188,7 +189,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  test('on the way is an unknown outcome: no answer in time, or the connection ends', async () => {
+  test('in transit, such as a timeout or a closed connection, is an unknown outcome', async () => {
     const never: ForwardedOperations['produce'] = () => new Promise(() => undefined);
     await play({ produce: never }, async (remote) => {
       await expect(remote.produce(request)).rejects.toMatchObject({
@@ -207,7 +208,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  test('in a request that this version does not know is said by name, and garbage is an error, not a crash', async () => {
+  test('to understand a request is UNSUPPORTED_VERSION, and garbage causes an error instead of a crash', async () => {
     const { body } = await answerForwarded(REFUSES, { body: new Uint8Array(), payloads: [] });
     expect(new TextDecoder().decode(body)).toContain('UNSUPPORTED_VERSION');
     const garbage = await answerForwarded(REFUSES, {

@@ -1,4 +1,5 @@
-// Goal: with more groups than may be shown, the ones furthest behind are, and the others are counted.
+// Goal: if there are more groups than can be reported, those with the highest lag are reported and
+// the others are counted.
 import { expect, test } from 'vitest';
 import { GroupLagView } from '../../../src/broker/coordinator/group-lags.ts';
 import type { GroupRouter } from '../../../src/broker/coordinator/group-router.ts';
@@ -22,7 +23,7 @@ function viewOf(groups: number): GroupLagView {
   return new GroupLagView({ hosted } as unknown as GroupRouter, logs, tails, clock);
 }
 
-test('a few groups are all shown', () => {
+test('all groups are reported if there are only a few', () => {
   const { shown, omitted } = viewOf(3).read();
   expect(shown.map(({ groupId, records }) => [groupId, records])).toEqual([
     ['group-0', 0],
@@ -32,7 +33,7 @@ test('a few groups are all shown', () => {
   expect(omitted).toBe(0);
 });
 
-test.each([12_000, 70_000])('of %d groups, the limit holds', (groups) => {
+test.each([12_000, 70_000])('the limit holds with %d groups', (groups) => {
   const { shown, omitted } = viewOf(groups).read();
   expect(shown).toHaveLength(10_000);
   expect(omitted).toBe(groups - 10_000);

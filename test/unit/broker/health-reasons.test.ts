@@ -1,10 +1,11 @@
-// Goal: people read why a broker is away, or has the wrong time, and what helps. Method: what a broker knows of the others.
+// Goal: operators learn why a broker is unreachable or has the wrong time, and how to fix it.
+// Method: handwritten state about the other brokers.
 import { expect, it } from 'vitest';
 import { absenceReasons } from '../../../src/broker/diagnostics/health/absence-reasons.ts';
 import { clockReasons } from '../../../src/broker/diagnostics/health/clock-differences.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
-it('a broker that is down comes with its command and machine, one that answers without TLS with the cause', () => {
+it('a broker that is down is reported with its start command and host, and one that responds without TLS with that cause', () => {
   const noTls = 'The broker at 10.0.0.3:9090 does not answer with TLS; set peer.ssl there too.';
   const peers = {
     absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),
@@ -23,7 +24,7 @@ it('a broker that is down comes with its command and machine, one that answers w
   ]);
 });
 
-it('the one clock that is wrong is named, whoever asks', () => {
+it('the broker with the wrong clock is named, whichever broker runs the check', () => {
   const HOURS_MS = 2 * 3_600_000;
   const ahead = (...differences: readonly number[]) =>
     new Map(differences.map((ms, at) => [nodeId(at + 1), ms]));

@@ -1,5 +1,5 @@
-// Goal: the reasons of an unhealthy cluster are true, one sentence each, and bounded. Method: an image, and hosts whose
-// leadership table the test fills.
+// Goal: the reasons for an unhealthy cluster are true, one sentence each, and limited in number.
+// Method: an image, and hosts whose leadership table the test fills.
 import { describe, expect, test } from 'vitest';
 import {
   clusterHealthOf,
@@ -77,7 +77,7 @@ const noFault: HealthQuestions = {
 };
 
 describe('a cluster', () => {
-  test('is healthy when everyone is there, led and in sync', async () => {
+  test('is healthy when all brokers are connected and all partitions have a leader and are in sync', async () => {
     await play(async (host) => {
       learn(host, 0, [1, 2]);
       learn(host, 1, [1, 2]);
@@ -93,7 +93,7 @@ describe('a cluster', () => {
     });
   });
 
-  test('is not when a broker is away, a partition has no leader or not all its replicas', async () => {
+  test('is unhealthy when a broker is down, or a partition is leaderless or under-replicated', async () => {
     await play(async (host, other, clock) => {
       learn(host, 1, [1]);
       await other.stop();
@@ -116,7 +116,7 @@ describe('a cluster', () => {
     });
   });
 
-  test('names what is wrong with a replica that is out of sync, once for each broker', async () => {
+  test('reports what is wrong with an out-of-sync replica, once per broker', async () => {
     await play(async (host) => {
       learn(host, 0, [1]);
       learn(host, 1, [1]);
@@ -136,7 +136,7 @@ describe('a cluster', () => {
     });
   });
 
-  test('is not healthy when a leader takes no records, though all are in sync', async () => {
+  test('is unhealthy when a leader rejects writes, even if all replicas are in sync', async () => {
     await play(async (host) => {
       learn(host, 0, [1, 2]);
       learn(host, 1, [1, 2]);
@@ -151,7 +151,7 @@ describe('a cluster', () => {
     });
   });
 
-  test('says first and once that writes fail', async () => {
+  test('reports failing writes first, in a single reason', async () => {
     await play(async (host) => {
       const health = await clusterHealthOf(imageOf(50), host, noFault);
       expect(health.partitionsWithoutLeader).toBe(50);
@@ -161,7 +161,7 @@ describe('a cluster', () => {
     });
   });
 
-  test('names twenty reasons and counts the rest', async () => {
+  test('lists twenty reasons and counts the rest', async () => {
     await play(async (host) => {
       for (let partition = 0; partition < 50; partition += 1) learn(host, partition, [1]);
       const { reasons } = await clusterHealthOf(imageOf(50), host, noFault);

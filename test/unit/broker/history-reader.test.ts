@@ -1,4 +1,4 @@
-// Goal: a broker answers from what it remembers of one subject, around the time that was asked for.
+// Goal: a broker returns its recorded events for one subject, around the requested time.
 import { expect, test } from 'vitest';
 import { encodeEvent, type HistoryEvent } from '../../../src/broker/diagnostics/history/event.ts';
 import {
@@ -29,13 +29,13 @@ const roleAt = (atMs: number, partition: string = KEY) => ({
 });
 const STARTED = { atMs: 1, kind: 'broker-started' };
 
-test('others are left out, what is there twice comes once, and a start of the broker concerns all', async () => {
+test('omits other subjects, removes duplicates, and includes broker starts for every subject', async () => {
   const events = [STARTED, roleAt(2), roleAt(3, `${KEY}1`), roleAt(2), roleAt(4)];
   expect(await timesOf(readerOf(events))).toEqual([1, 2, 4]);
   expect(await timesOf(readerOf([STARTED, roleAt(3, 'another')]))).toEqual([]);
 });
 
-test('a long history gives its end, or what lies around a time', async () => {
+test('returns the end of a long history, or the events around a given time', async () => {
   const reader = readerOf(Array.from({ length: 1000 }, (_, at) => roleAt(at)));
   const latest = await timesOf(reader);
   expect([latest[0], latest.at(-1)]).toEqual([800, 999]);
@@ -43,7 +43,7 @@ test('a long history gives its end, or what lies around a time', async () => {
   expect([around[0], around.at(-1)]).toEqual([301, 700]);
 });
 
-test('too many questions at once are refused', async () => {
+test('rejects too many concurrent queries', async () => {
   const reader = readerOf([roleAt(2)]);
   const asked = Array.from({ length: 17 }, () => timesOf(reader));
   const outcomes = await Promise.allSettled(asked);

@@ -1,5 +1,5 @@
-// Goal: a retry on the leader is answered as its first attempt was or will be, and writes nothing.
-// Method: the partition service on a replica that is its own majority, whose syncs the test decides.
+// Goal: a retry on the leader gets the same response as its first attempt, and writes nothing.
+// Method: the partition service on a replica that is its own majority. The test controls its syncs.
 import { describe, expect, test } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../../src/broker/api.ts';
 import {
@@ -54,7 +54,7 @@ async function makeRig(): Promise<Rig> {
 }
 
 describe('a retry', () => {
-  test('of a batch that is not committed yet waits with it, and both get the same receipt', async () => {
+  test('of an uncommitted batch waits for its commit, and both get the same receipt', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0, count: 3 });
     const again = rig.send({ sequence: 0, count: 3 });
@@ -72,7 +72,7 @@ describe('a retry', () => {
     expect(await again).toEqual(await first);
   });
 
-  test('of a committed one is answered at once', async () => {
+  test('of a committed batch gets a response immediately', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0, count: 2 });
     await rig.sync();
@@ -82,7 +82,7 @@ describe('a retry', () => {
     expect(rig.replica.logEndOffset).toBe(2);
   });
 
-  test('with acks 1 waits for the sync if there is no other replica, and then it can be read', async () => {
+  test('with acks=1 waits for the sync if there is no other replica, and can then be read', async () => {
     const rig = await makeRig();
     const sent = [1, 2].map(() => rig.send({ sequence: 0 }, { acks: 1 }));
     let isAnswered = false;
@@ -95,7 +95,7 @@ describe('a retry', () => {
     expect([rig.replica.highWatermark, rig.replica.logEndOffset]).toEqual([1, 1]);
   });
 
-  test('bears the time at which the first attempt was appended, where the topic has LogAppendTime', async () => {
+  test('reports the append time of the first attempt if the topic uses LogAppendTime', async () => {
     const rig = await makeRig();
     const rules = { isLogAppendTime: true };
     const first = rig.send({ sequence: 0 }, { rules });
@@ -106,7 +106,7 @@ describe('a retry', () => {
     expect(await rig.send({ sequence: 0 }, { rules })).toEqual(await first);
   });
 
-  test('is answered although the partition takes no more bytes', async () => {
+  test('gets a response even if the partition accepts no more bytes', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     let refused: unknown;
@@ -122,7 +122,7 @@ describe('a retry', () => {
     expect(await again).toEqual(await first);
   });
 
-  test('shares the fate of a first attempt that nobody knows', async () => {
+  test('has an unknown outcome if the first attempt does', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     const again = rig.send({ sequence: 0 });
@@ -131,7 +131,7 @@ describe('a retry', () => {
     expect([await first, await again]).toEqual(['REQUEST_TIMED_OUT', 'REQUEST_TIMED_OUT']);
   });
 
-  test('is refused like any batch while too few replicas are in sync', async () => {
+  test('is rejected like any other batch while too few replicas are in sync', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     await rig.sync();
@@ -142,11 +142,11 @@ describe('a retry', () => {
   });
 });
 
-describe('a batch with the number of the last one and other records, as kafkajs sends it', () => {
+describe('a batch with the previous sequence number but different records, as kafkajs sends it', () => {
   const baseOffsetOf = (outcome: ProduceReceipt | string) =>
     typeof outcome === 'string' ? outcome : outcome.baseOffset;
 
-  test('is written, and the producer goes on behind it', async () => {
+  test('is written, and the producer continues after it', async () => {
     const rig = await makeRig();
     const write = async (shape: ProducedShape): Promise<number | string> => {
       const sent = rig.send(shape);
@@ -175,8 +175,8 @@ describe('a batch with the number of the last one and other records, as kafkajs 
   });
 });
 
-describe('a batch out of its order', () => {
-  test('writes nothing: gap, old epoch, forgotten sequence', async () => {
+describe('an out-of-order batch', () => {
+  test('writes nothing, whether it has a gap, an old epoch or a forgotten sequence', async () => {
     const rig = await makeRig();
     for (let sequence = 0; sequence < 7; sequence += 1) void rig.send({ sequence, epoch: 1 });
     await rig.sync();
@@ -203,7 +203,7 @@ describe('a batch out of its order', () => {
     expect(rig.replica.logEndOffset).toBe(end);
   });
 
-  test('does not hold up those who have no producer id', async () => {
+  test('does not block producers that have no producer id', async () => {
     const rig = await makeRig();
     void rig.send({ sequence: 5 });
     await rig.append(1);
@@ -211,7 +211,7 @@ describe('a batch out of its order', () => {
   });
 });
 
-describe('a producer that may have written to an earlier topic of this name', () => {
+describe('a producer that may have written to an earlier topic with the same name', () => {
   /** Producers have the id 7 here. */
   const makeRounds = async (rules = { producersBefore: 8 }) => {
     const rig = await makeRig();
@@ -229,14 +229,14 @@ describe('a producer that may have written to an earlier topic of this name', ()
   const again = 'NOT_ENOUGH_REPLICAS';
   const gap = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-  test('goes on where it was, once it has sent all that is open again', async () => {
+  test('continues at its sequence once it has resent all its unacknowledged batches', async () => {
     const { send } = await makeRounds();
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
     expect(await send(91, 92)).toEqual([1, 2]);
   });
 
-  test('is not taken at its word while a batch before that one is still to come', async () => {
+  test('cannot set its starting sequence while an earlier batch is still to come', async () => {
     const { send } = await makeRounds();
     // 90 was lost with the old leader.
     expect(await send(91)).toEqual([again]);
@@ -244,14 +244,14 @@ describe('a producer that may have written to an earlier topic of this name', ()
     expect(await send(90, 91)).toEqual([0, 1]);
   });
 
-  test('is never told that a batch before its beginning is written', async () => {
+  test('never gets an acknowledgement for a batch before its starting sequence', async () => {
     const { send } = await makeRounds();
     expect(await send(90)).toEqual([again]);
     expect(await send(90, 91, 92, 93, 94, 95)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(await send(89)).toEqual([gap]);
   });
 
-  test('must begin at 0 when the log may have forgotten it', async () => {
+  test('must start at sequence 0 if the log may have forgotten it', async () => {
     const rig = await makeRounds();
     const others = Array.from({ length: 1000 }, (_, at) => rig.sendAs(2000 + at));
     await rig.sync();
@@ -260,13 +260,13 @@ describe('a producer that may have written to an earlier topic of this name', ()
     expect(await rig.send(0)).toEqual([1000]);
   });
 
-  test('must begin at 0 when it is younger than the topic', async () => {
+  test('must start at sequence 0 if it is newer than the topic', async () => {
     const rig = await makeRounds({ producersBefore: 7 });
     expect([await rig.send(90), await rig.send(90)]).toEqual([[gap], [gap]]);
   });
 });
 
-test('an expired producer may begin again at sequence 0; the times in its batches have no say in it', async () => {
+test('an expired producer may restart at sequence 0, and the timestamps in its batches do not affect expiry', async () => {
   const rig = await makeRig();
   const send = async (sequence: number): Promise<ProduceReceipt | string> => {
     const sent = rig.send({ sequence, timestampMs: 0 });

@@ -1,6 +1,8 @@
-// Goal: a leadership returns to the preferred leader when that is steadily there; a few at a time, never against somebody's
-// choice, and ever more seldom where it fails. Method: broker 1 leads partitions whose preferred leader is broker 2; the
-// clock is simulated, and each transfer takes 100 ms.
+// Goal: leadership returns to the preferred leader once that broker is stable. Only a few
+// partitions move at a time, never against an operator's choice, and with a growing backoff after
+// failures.
+// Method: broker 1 leads partitions whose preferred leader is broker 2. The clock is simulated, and
+// each transfer takes 100 ms.
 import { describe, expect, it } from 'vitest';
 import { LeaderBalance } from '../../../src/broker/moves/leader-balance.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -93,14 +95,14 @@ function rig(given: Given = {}): Rig {
   return { clock, balance, led, begunMs, mostAtOnce: () => most, run };
 }
 
-describe('a leadership returns', () => {
-  it('at the second look that finds the preferred leader there', async () => {
+describe('leadership returns to the preferred leader', () => {
+  it('at the second check that finds it connected', async () => {
     const { run, begunMs } = rig();
     await run(60_000);
     expect(begunMs).toEqual([2 * CHECK_MS]);
   });
 
-  it('not while the preferred leader is away', async () => {
+  it('only once it is back up', async () => {
     let isConnected = false;
     const { run, begunMs } = rig({ isConnected: () => isConnected });
     await run(3.5 * CHECK_MS);
@@ -109,7 +111,7 @@ describe('a leadership returns', () => {
     expect(begunMs).toEqual([5 * CHECK_MS]);
   });
 
-  it('later if the connection was lost between two looks', async () => {
+  it('later if the connection was lost between two checks', async () => {
     const { run, begunMs, balance } = rig();
     await run(1.5 * CHECK_MS);
     balance.peerOpened(PREFERRED);
@@ -117,7 +119,7 @@ describe('a leadership returns', () => {
     expect(begunMs).toEqual([3 * CHECK_MS]);
   });
 
-  it('not while the preferred leader is behind', async () => {
+  it('only once it has caught up', async () => {
     const { run, begunMs, led } = rig();
     led[0]!.ticksBehind = ELECTION_TICKS + 1;
     await run(2.5 * CHECK_MS);
@@ -126,7 +128,7 @@ describe('a leadership returns', () => {
     expect(begunMs).toEqual([4 * CHECK_MS]);
   });
 
-  it('never from the preferred leader itself, nor if that is switched off', async () => {
+  it('only from another broker, and only if rebalancing is on', async () => {
     for (const given of [{ preferred: SELF }, { preferred: undefined }]) {
       const { run, begunMs } = rig(given);
       await run(60_000);
@@ -135,7 +137,7 @@ describe('a leadership returns', () => {
   });
 });
 
-it('a few move at a time, with pauses, and all soon', async () => {
+it('partitions move a few at a time, with pauses, and all of them move soon', async () => {
   const { run, begunMs, mostAtOnce } = rig({ partitions: 12 });
   await run(2 * CHECK_MS + 1000);
   expect(begunMs).toHaveLength(12);
@@ -145,7 +147,7 @@ it('a few move at a time, with pauses, and all soon', async () => {
   expect(rounds[1]! - rounds[0]!).toBeGreaterThanOrEqual(TRANSFER_MS + 200);
 });
 
-it('the rest stays if the preferred leader goes away in between', async () => {
+it('the remaining partitions stay if the preferred leader goes down in between', async () => {
   let isConnected = true;
   const { run, begunMs } = rig({ partitions: 12, isConnected: () => isConnected });
   await run(2 * CHECK_MS + TRANSFER_MS / 2);
@@ -154,7 +156,7 @@ it('the rest stays if the preferred leader goes away in between', async () => {
   expect(begunMs).toHaveLength(5);
 });
 
-it('a leader that somebody chose stays until its term ends', async () => {
+it('a leader that an operator chose stays until its term ends', async () => {
   const { run, begunMs, balance, led } = rig();
   balance.keep(led[0]! as never);
   await run(100_000);
@@ -164,7 +166,7 @@ it('a leader that somebody chose stays until its term ends', async () => {
   expect(begunMs).toHaveLength(1);
 });
 
-it('what fails is tried again after ever longer pauses, and holds up no other', async () => {
+it('a failed transfer is retried with a growing backoff, and blocks no other', async () => {
   const { run, begunMs, led } = rig({ partitions: 7, fails: (one) => one === led[0] });
   await run(100_000);
   expect(led.map((one) => one.isServing)).toEqual([true, ...Array<boolean>(6).fill(false)]);
@@ -173,7 +175,7 @@ it('what fails is tried again after ever longer pauses, and holds up no other', 
   expect(pausesMs.map((ms) => Math.floor(ms / 10_000))).toEqual([1, 2, 4]);
 });
 
-it('a broker that takes over nothing is not asked for every partition', async () => {
+it('a broker that fails every transfer is not tried for every partition', async () => {
   const { run, begunMs } = rig({ partitions: 100, fails: () => true });
   await run(2 * CHECK_MS + 9000);
   expect(begunMs).toHaveLength(5);
@@ -181,7 +183,7 @@ it('a broker that takes over nothing is not asked for every partition', async ()
   expect(begunMs.length).toBeLessThanOrEqual(30);
 });
 
-it('a preferred leader that loses the partition again and again gets it more seldom', async () => {
+it('a preferred leader that keeps losing the partition gets it back less and less often', async () => {
   const { run, begunMs, led } = rig();
   for (let second = 0; second < 300; second += 1) {
     await run(1000);
@@ -191,7 +193,7 @@ it('a preferred leader that loses the partition again and again gets it more sel
   expect(begunMs.length).toBeLessThanOrEqual(6);
 });
 
-it('nothing moves after the stop', async () => {
+it('nothing moves after the balancer is stopped', async () => {
   const { run, begunMs, balance } = rig({ partitions: 12 });
   await run(2 * CHECK_MS + TRANSFER_MS / 2);
   balance.stop();

@@ -1,4 +1,5 @@
-// Goal: who waits for a leader gets it as soon as it is known, in the order of asking, and never waits without bound.
+// Goal: a request that waits for a leader resumes as soon as the leader is known, in arrival order,
+// and never waits indefinitely.
 import { describe, expect, test } from 'vitest';
 import { LeaderLookup } from '../../../src/broker/leaders/leader-lookup.ts';
 import { LeadershipTable } from '../../../src/host/leadership-table.ts';
@@ -26,14 +27,14 @@ function rig() {
 }
 
 describe('a leader', () => {
-  test('that is known is there at once', async () => {
+  test('that is known is returned immediately', async () => {
     const { learn, find, lookup, run } = rig();
     learn(2);
     expect(lookup.known(GROUP)).toBe(2);
     expect(await run(() => find(0))).toBe('leader 2');
   });
 
-  test('that becomes known lets everyone go, in the order in which they came', async () => {
+  test('that becomes known resumes all waiting requests in arrival order', async () => {
     const { learn, find, run } = rig();
     const order: number[] = [];
     const waiting = [0, 1, 2, 3].map((n) => find(1000).then(() => order.push(n)));
@@ -44,14 +45,14 @@ describe('a leader', () => {
     expect(order).toEqual([0, 1, 2, 3]);
   });
 
-  test('of another group lets nobody go', async () => {
+  test('of another partition resumes no request', async () => {
     const { learn, find, run } = rig();
     const waiting = find(100);
     learn(3, 1, OTHER);
     expect(await run(() => waiting)).toBe('LEADER_NOT_AVAILABLE');
   });
 
-  test('that does not come in time is a retriable refusal with a next step; later news harms nobody', async () => {
+  test('that is not found in time causes a retriable error with advice, and a later announcement does no harm', async () => {
     const { learn, lookup, run, clock } = rig();
     const waiting = lookup.find(GROUP, 1200, 'orders/0');
     const refused = expect(run(() => waiting)).rejects.toMatchObject({
@@ -63,7 +64,7 @@ describe('a leader', () => {
     await run(() => sleep(clock, 10));
   });
 
-  test('is waited for by so many and no more; whoever is beyond is refused, not thrown at', async () => {
+  test('can be awaited by a limited number of requests, and further ones get a rejected promise instead of a throw', async () => {
     const { learn, find, run } = rig();
     const waiting = Array.from({ length: 10_000 }, () => find(1000));
     expect(await run(() => find(1000))).toBe('THROTTLING_QUOTA_EXCEEDED');

@@ -1,4 +1,5 @@
-// Goal: a broker counts as a proxy when it has said so on the connection of now, and one of an older build as none.
+// Goal: a broker counts as a proxy once it has confirmed that on the current connection, and a
+// broker of an older build does not.
 import { expect, it } from 'vitest';
 import { LeaderProxies } from '../../../src/broker/leaders/leader-proxies.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -7,7 +8,7 @@ import { settle } from '../gateway/recording-connection.ts';
 
 const PEER = nodeId(2);
 
-it('asks each broker when its connection opens, and again when that brought no answer', async () => {
+it('queries each broker when its connection opens, and again if there was no response', async () => {
   let opened: (peer: NodeId) => void = () => undefined;
   const answers: (Error | undefined)[] = [
     new BrokerError('NETWORK_EXCEPTION'),

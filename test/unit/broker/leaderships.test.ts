@@ -1,4 +1,5 @@
-// Goal: the events of all brokers give one answer to who led when, and why that ended.
+// Goal: the events of all brokers combine into one history of which broker led when, and why each
+// leadership ended.
 import { expect, test } from 'vitest';
 import type { BrokerEvent } from '../../../src/broker/diagnostics/history/event.ts';
 import {
@@ -32,7 +33,7 @@ const OTHER_ELECTED = roles(
   [52, 2, 'leader', 2, 'majority'],
 );
 
-test('a leader that nobody follows yet still leads', () => {
+test('a leadership that no other has followed is still current', () => {
   const leaderships = leadershipsOf(LED);
   expect(leaderships).toEqual([
     { nodeId: 1, term: 1, fromMs: 10, untilMs: undefined, reason: undefined },
@@ -41,14 +42,14 @@ test('a leader that nobody follows yet still leads', () => {
   expect(leadershipAt(leaderships, 1000)).toBe(leaderships[0]);
 });
 
-test('a leader that went silent led until the next one missed it', () => {
+test('a leader that went silent led until its successor noticed', () => {
   expect(endOfFirst([...LED, ...OTHER_ELECTED])).toEqual({
     untilMs: 50,
     reason: 'Broker 2 heard nothing from broker 1 any more.',
   });
 });
 
-test('a leader whose connections closed did not lose its network', () => {
+test('a leader whose connections closed is not reported as a network failure', () => {
   const missed = (atMs: number, connection: string): BrokerEvent => ({
     ...roles([atMs, 3, 'pre-candidate', 1, 'election-timeout'])[0]!,
     formerLeader: 1,
@@ -63,7 +64,7 @@ test('a leader whose connections closed did not lose its network', () => {
   });
 });
 
-test('a leader that started again had ended without being stopped, or was stopped', () => {
+test('a leader that restarted is reported as crashed, unless it was stopped', () => {
   const started = { atMs: 90, nodeId: 1, kind: 'broker-started' };
   expect(endOfFirst([...LED, ...OTHER_ELECTED, started])).toEqual({
     untilMs: 50,
@@ -76,7 +77,7 @@ test('a leader that started again had ended without being stopped, or was stoppe
   });
 });
 
-test('a leader that handed over did not fail', () => {
+test('a leader that transferred leadership is not reported as failed', () => {
   const handedOver = roles(
     [50, 2, 'candidate', 2, 'transfer'],
     [51, 1, 'follower', 2, 'higher-term'],
@@ -92,13 +93,13 @@ test.each([
   ['quorum-lost', 'Broker 1 lost contact with the majority.'],
   ['disk-stalled', 'The disk of broker 1 did not answer.'],
   ['removed', 'The partition moved away from broker 1.'],
-])('a leader that stepped down itself says why: %s', (why, reason) => {
+])('a leader that stepped down reports why: %s', (why, reason) => {
   const steppedDown = roles([40, 1, 'follower', 1, why]);
   expect(endOfFirst([...LED, ...steppedDown, ...OTHER_ELECTED])).toEqual({ untilMs: 40, reason });
   expect(endOfFirst([...LED, ...steppedDown])).toEqual({ untilMs: 40, reason });
 });
 
-test('followers know who led when the leader itself cannot be asked', () => {
+test('the events of followers identify a leader that cannot be queried', () => {
   const heard = { ...roles([12, 3, 'follower', 1, 'leader-heard'])[0]!, leader: 1 };
   const [first] = leadershipsOf([heard, ...OTHER_ELECTED]);
   expect(first).toMatchObject({ nodeId: 1, term: 1, fromMs: 12, untilMs: 50 });

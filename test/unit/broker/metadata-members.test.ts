@@ -1,4 +1,5 @@
-// Goal: the right brokers vote on the metadata, whatever comes and goes. Method: carry out what is proposed until nothing is.
+// Goal: the right brokers vote on the metadata as brokers join and leave.
+// Method: apply the proposed changes until there are no more.
 import { describe, expect, test } from 'vitest';
 import { nextMetadataMembers } from '../../../src/broker/metadata/metadata-members.ts';
 import type { Configuration } from '../../../src/model/log-entry.ts';
@@ -41,13 +42,13 @@ function steps(world: World): string[] {
 }
 
 describe('the members of the metadata partition', () => {
-  test('stay as they are while nobody comes or goes', () => {
+  test('do not change while no broker joins or leaves', () => {
     for (const voters of [[1], [1, 2], [1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5, 6, 7]]) {
       expect(steps({ voters, brokers: voters })).toEqual([]);
     }
   });
 
-  test('that join learn first; an odd number votes', () => {
+  test('join as learners first, and an odd number of them vote', () => {
     expect(steps({ voters: [1, 2, 3], brokers: [1, 2, 3, 4] })).toEqual(['1 2 3 + 4']);
     expect(steps({ voters: [1, 2, 3], learners: [4], brokers: [1, 2, 3, 4, 5] })).toEqual([
       '1 2 3 + 4 5',
@@ -62,7 +63,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ voters: [1, 2, 3], brokers, votersMax: 3 })).toEqual(['1 2 3 + 4 5 6 7']);
   });
 
-  test('that are lost are replaced by one that learns, and vote no more', () => {
+  test('that are lost are replaced by a learner, and no longer vote', () => {
     const world = { voters: [1, 2, 3], learners: [4], brokers: [1, 2, 3, 4] };
     expect(steps({ ...world, lost: [2] })).toEqual(['1 4 3 + 2']);
     expect(steps({ ...world, lost: [2, 4] })).toEqual([]);
@@ -82,7 +83,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...world, racks: 'abcabc', lost: [2] })).toEqual(['1 5 3 + 2 4 6']);
   });
 
-  test('join the voters from other racks first', () => {
+  test('are promoted to voters from unused racks first', () => {
     const brokers = [1, 2, 3, 4, 5, 6, 7];
     const learners = [4, 5, 6, 7];
     expect(steps({ voters: [1, 2, 3], learners, brokers, racks: 'abcabcd' })).toEqual([
@@ -111,7 +112,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...three, racks: 'abcdde', hosts: 'abcdde' })).toEqual(['1 2 3 4 6 + 5']);
   });
 
-  test('that left the cluster leave, and another one votes in their place', () => {
+  test('are removed when they leave the cluster, and another broker votes in their place', () => {
     expect(steps({ voters: [1, 2, 3], learners: [4], brokers: [1, 2, 4] })).toEqual(['1 2 4 + ']);
     expect(steps({ voters: [1, 2, 3], brokers: [1, 2] })).toEqual(['1 2 + ']);
     expect(steps({ voters: [1, 2, 3], learners: [4, 5], brokers: [1, 2, 3, 5] })).toEqual([

@@ -1,5 +1,6 @@
-// Goal: a broker with many topics starts soon, however many changes of the metadata it replays, and nobody hears that a
-// committed change did not happen. Method: batches applied in one turn, as a replica does, and a lone replica that stops.
+// Goal: a broker with many topics starts quickly, however many metadata changes it replays, and a
+// committed change is never reported as failed.
+// Method: batches that are applied in one turn, as a replica does, and a single replica that stops.
 import { expect, test } from 'vitest';
 import { MetadataPartition } from '../../../src/broker/metadata/metadata-partition.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';
@@ -16,7 +17,7 @@ function batchOf(first: number): Uint8Array {
   return builder.finish();
 }
 
-test('what follows a change of the metadata follows once for all changes of a turn', async () => {
+test('listeners are called once for all metadata changes in one turn', async () => {
   const metadata = new MetadataPartition(simulatedWorld().clock, () => ({}) as never);
   const seen: number[] = [];
   metadata.onChange(() => seen.push(metadata.image.nextProducerId));
@@ -27,7 +28,7 @@ test('what follows a change of the metadata follows once for all changes of a tu
   expect(seen).toEqual([1000, 1001]);
 });
 
-test('a change that is committed when the broker stops is not said to have failed', async () => {
+test('a change that is committed as the broker stops is not reported as failed', async () => {
   const world = simulatedWorld();
   const metadata = new MetadataPartition(world.clock, () => ({}) as never);
   const { replica, log } = await loneReplica({ stateMachine: metadata }, world);

@@ -1,4 +1,5 @@
-// Goal: a move that goes on and one that is stuck can be told apart, and the reason is true. Method: replicas by hand.
+// Goal: a progressing move can be distinguished from a stuck one, and the reported reason is true.
+// Method: handwritten replica states.
 import { expect, test } from 'vitest';
 import type { FollowerProgress, ReplicaDescription } from '../../../src/broker/api.ts';
 import { progressOfMove } from '../../../src/broker/moves/move-progress.ts';

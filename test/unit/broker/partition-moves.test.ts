@@ -1,5 +1,5 @@
-// Goal: a broker with many topics starts soon, however many changes of the metadata it replays.
-// Method: an image that counts how often somebody goes through its topics.
+// Goal: a broker with many topics starts quickly, however many metadata changes it replays.
+// Method: an image that counts how often its topics are scanned.
 import { expect, test } from 'vitest';
 import { PartitionMoves } from '../../../src/broker/moves/partition-moves.ts';
 import type { Host } from '../../../src/host/host.ts';
@@ -16,7 +16,7 @@ class CountingImage extends MetadataImage {
   }
 }
 
-test('many changes of the metadata in a row cost one look for moves', async () => {
+test('many consecutive metadata changes cause only one check for moves', async () => {
   const { simulation, clock } = simulatedWorld();
   const image = new CountingImage();
   const moves = new PartitionMoves({

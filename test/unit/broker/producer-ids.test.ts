@@ -1,5 +1,6 @@
-// Goal: no producer id is given twice, and a block is asked for only when the last one is used up.
-// Method: the block allocator with a controller that answers when the test says so, or fails.
+// Goal: no producer id is issued twice, and a new block is only requested when the last one is used
+// up.
+// Method: the block allocator, with a controller that responds or fails when the test says so.
 import { expect, test } from 'vitest';
 import { ProducerIds } from '../../../src/broker/metadata/producer-ids.ts';
 import type { ProducerIdBlock } from '../../../src/metadata/entities.ts';
@@ -15,7 +16,7 @@ async function take(ids: ProducerIds, count: number): Promise<number[]> {
   return taken.map(({ producerId }) => producerId);
 }
 
-test('those who come together share blocks, each id once', async () => {
+test('concurrent callers share blocks, and each id is issued once', async () => {
   let asked = 0;
   const ids = new ProducerIds(async () => {
     asked += 1;
@@ -26,7 +27,7 @@ test('those who come together share blocks, each id once', async () => {
   expect(asked).toBe(3);
 });
 
-test('a controller that does not answer fails those who wait; the next one asks again', async () => {
+test('waiting callers fail if the controller does not respond, and the next caller tries again', async () => {
   const answers = [
     () => Promise.reject(new BrokerError('NOT_CONTROLLER')),
     () => Promise.resolve(blockOf(0, 10)),

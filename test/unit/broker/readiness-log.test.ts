@@ -1,4 +1,5 @@
-// What the log of a broker says of its readiness after the start. Method: a simulated clock and reasons that go away.
+// Goal: a broker logs its readiness after startup.
+// Method: a simulated clock, and reasons that clear up over time.
 import { expect, it } from 'vitest';
 import { startReadinessLog } from '../../../src/broker/diagnostics/health/readiness-log.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
@@ -14,7 +15,7 @@ function starting(reasons: { now: readonly string[] }) {
   return { simulation, lines, end };
 }
 
-it('says that the broker is ready when it is, once', async () => {
+it('logs once that the broker is ready', async () => {
   const reasons = { now: ['The metadata partition has no leader.'] };
   const { simulation, lines } = starting(reasons);
   await simulation.runFor(2000);
@@ -24,7 +25,7 @@ it('says that the broker is ready when it is, once', async () => {
   expect(lines).toEqual([['broker-ready', { message: 'Broker 3 is ready: here.', afterMs: 2100 }]]);
 });
 
-it('says what it waits for, less and less often, until it is stopped', async () => {
+it('logs what the broker is waiting for at increasing intervals, until it is stopped', async () => {
   const reasons = { now: ['The metadata partition has no leader.'] };
   const { simulation, lines, end } = starting(reasons);
   await simulation.runFor(100_000);

@@ -6,7 +6,7 @@ import {
 
 const NOTHING = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
 
-it('counts what went through in each whole second of the last minute', () => {
+it('counts the traffic of each completed second in the last minute', () => {
   let nowMs = 100_500;
   const traffic = new RecentTraffic({ now: () => nowMs });
   traffic.appended(10, 1);
@@ -23,7 +23,7 @@ it('counts what went through in each whole second of the last minute', () => {
   expect(latest['102']).toBeUndefined();
 });
 
-it('forgets what is older, also when nothing came after it or the clock was set', () => {
+it('drops older seconds, even if no traffic followed or the clock was changed', () => {
   let nowMs = 5000;
   const traffic = new RecentTraffic({ now: () => nowMs });
   traffic.appended(10, 1);

@@ -1,9 +1,10 @@
-// Goal: what a leader says of its followers' logs is true, or not said. Method: a leader as plain data.
+// Goal: a leader reports the lag of its followers either correctly or not at all.
+// Method: a leader stubbed as plain data.
 import { expect, it } from 'vitest';
 import { lagsOf } from '../../../src/broker/operations/list-lags.ts';
 import { idOf } from '../../support/peer-rig.ts';
 
-it('a leader tells no lag of a broker that it has not heard in its term', () => {
+it('a leader reports no lag for a follower that it has not heard from in its term', () => {
   const follower = (nodeId: number, match: number, ticksSinceHeard: number) => ({
     nodeId,
     ticksSinceHeard,

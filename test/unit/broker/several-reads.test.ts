@@ -1,5 +1,7 @@
-// Goal: a fetch of several partitions hears of everything that happens to any of them, also while it reads another one.
-// Method: two replicas that are their own majorities, in virtual time; the test finishes the reads of the second by hand.
+// Goal: a fetch of several partitions notices every change in any of them, even while it is reading
+// another one.
+// Method: two replicas that are their own majorities, in virtual time. The test completes the reads
+// of the second one manually.
 import { describe, expect, test } from 'vitest';
 import type { PartitionRead, ReadOutcome } from '../../../src/broker/local-api.ts';
 import { isResult, readSeveral, SeveralReads } from '../../../src/broker/replicas/several-reads.ts';
@@ -64,8 +66,8 @@ async function rigInRead(): Promise<Rig> {
   return { empty, cold, ended, finishRead };
 }
 
-describe('while a partition is read from the disk', () => {
-  test('what is committed there is not missed', async () => {
+describe('while a partition is being read from disk', () => {
+  test('a commit in that partition is not missed', async () => {
     const { cold, ended, finishRead } = await rigInRead();
     void cold.append(1);
     await cold.sync();
@@ -76,7 +78,7 @@ describe('while a partition is read from the disk', () => {
     expect(batches?.map((batch) => baseOffsetAt(batch))).toEqual([0, 1]);
   });
 
-  test('nor what is committed in another one', async () => {
+  test('a commit in another partition is not missed', async () => {
     const { empty, ended, finishRead } = await rigInRead();
     void empty.append(1);
     await empty.sync();
@@ -85,7 +87,7 @@ describe('while a partition is read from the disk', () => {
     expect(outcomes.flatMap(({ batches }) => batches.map(baseOffsetAt))).toEqual([0, 0]);
   });
 
-  test('nor is the end of a leadership', async () => {
+  test('a loss of leadership is not missed', async () => {
     const { empty, ended, finishRead } = await rigInRead();
     empty.replica.fail('a test');
     await finishRead();
@@ -139,7 +141,7 @@ describe('a fetch that wants more than fits', () => {
     return { hasWaited: afterMs! > 0, given, readFrom };
   }
 
-  test('of one partition has no reason to wait', async () => {
+  test('from one partition returns without waiting', async () => {
     // The second batch would be beyond the limit, and the first is below the minimum.
     const limits = { of: 1.5 * BATCH_BYTES, min: 1.4 * BATCH_BYTES };
     expect(await play([3], limits)).toMatchObject({ hasWaited: false, given: [1] });
@@ -150,7 +152,7 @@ describe('a fetch that wants more than fits', () => {
     });
   });
 
-  test('reads no records that it cannot give', async () => {
+  test('reads no records that it cannot return', async () => {
     const limits = { of: 2 * BATCH_BYTES, inAll: 1.5 * BATCH_BYTES, min: 1 };
     const { given, readFrom } = await play([0, 3, 3, 3, 3], limits);
     expect(given).toEqual([0, 1, 0, 0, 0]);
@@ -158,7 +160,7 @@ describe('a fetch that wants more than fits', () => {
     expect(readFrom).toEqual([1, 2]);
   });
 
-  test('nor where one of several is behind, or what is there does not fit beside the others', async () => {
+  test('does not wait if one of several partitions has more to read, or its records do not fit next to the others', async () => {
     const limits = { of: 2 * BATCH_BYTES, min: 10 * BATCH_BYTES };
     expect(await play([1, 5], limits)).toMatchObject({ hasWaited: false, given: [1, 2] });
     expect(await play([1, 2], limits)).toMatchObject({ hasWaited: true, given: [1, 2] });
@@ -174,7 +176,7 @@ describe('a fetch that wants more than fits', () => {
   });
 });
 
-test('a reader that comes again and again looks only where something happened', async () => {
+test('a long-lived reader only checks the partitions that have changed', async () => {
   const rigs = [await loneReplica(), await loneReplica()] as const;
   const looks: number[] = [];
   const replicaOf = ({ partition }: PartitionRead) => {

@@ -1,5 +1,7 @@
-// Goal: time that the wall clock skipped counts for no age until this broker has been running for a day since. Method: a
-// clock that is set by hand, and a simulated disk on which the next process finds what the last one stored.
+// Goal: time that the wall clock skipped does not count toward any age until the broker has run for
+// another day.
+// Method: a manual clock, and a simulated disk on which the next process finds what the previous
+// one stored.
 import { expect, test } from 'vitest';
 import { CLOCK_FILE, SkippedTime } from '../../../src/broker/replicas/skipped-time.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -49,7 +51,7 @@ class Machine {
   }
 }
 
-test('a jump ahead makes nothing older, and what is written behind it gets older as ever', async () => {
+test('a forward jump makes nothing older, and data written after it ages normally', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;
@@ -61,7 +63,7 @@ test('a jump ahead makes nothing older, and what is written behind it gets older
   expect(machine.warnings).toEqual(['clock-skipped-time']);
 });
 
-test('a jump that is taken back was none', async () => {
+test('a jump that is reverted is ignored', async () => {
   const machine = await new Machine().start();
   machine.wallMs += WEEKS;
   await machine.run(HOUR);
@@ -71,7 +73,7 @@ test('a jump that is taken back was none', async () => {
   expect(machine.ageOf(START)).toBe(26 * HOUR);
 });
 
-test('the weeks for which a broker was off count a day after its start, however often it starts', async () => {
+test('weeks of downtime start to count one day after startup, however often the broker restarts', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;
@@ -84,7 +86,7 @@ test('the weeks for which a broker was off count a day after its start, however 
   expect(machine.ageOf(START)).toBe(WEEKS + 26 * HOUR);
 });
 
-test('restarts, corrections of a clock and a first start skip nothing', async () => {
+test('restarts, clock corrections and a first start skip no time', async () => {
   const machine = await new Machine().start();
   for (let n = 0; n < 5; n += 1) {
     await machine.run(2 * MINUTE);
@@ -95,7 +97,7 @@ test('restarts, corrections of a clock and a first start skip nothing', async ()
   expect(machine.warnings).toEqual([]);
 });
 
-test('many jumps take a bounded room, and a file that cannot be read is replaced', async () => {
+test('many jumps take bounded space, and an unreadable file is replaced', async () => {
   const machine = await new Machine().start();
   for (let n = 0; n < 100; n += 1) {
     machine.wallMs += HOUR;

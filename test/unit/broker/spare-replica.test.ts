@@ -1,4 +1,5 @@
-// Goal: a broker gives up a damaged replica only while the others have everything. Method: what a leader says of its followers.
+// Goal: a broker only gives up a damaged replica while the others have all committed entries.
+// Method: handwritten follower states, as a leader reports them.
 import { describe, expect, it } from 'vitest';
 import type {
   FollowerProgress,
@@ -54,10 +55,10 @@ function described(
   };
 }
 
-describe('a partition can do without its damaged replica', () => {
+describe('a damaged replica', () => {
   const damaged = follower(1, { match: [10, 1] });
 
-  it('while a majority of the others has what is committed', () => {
+  it('can be given up while a majority without it has all committed entries', () => {
     expect(canSpare(DAMAGED, described([damaged, follower(2)]))).toBe(true);
     const five = [damaged, follower(2), follower(4, { lastContactMs: 60_000 }), follower(5)];
     expect(canSpare(DAMAGED, described(five))).toBe(true);
@@ -69,13 +70,13 @@ describe('a partition can do without its damaged replica', () => {
     ['lacks an offset', { match: [9, 1] }],
     ['lacks an entry without records', { match: [10, 0] }],
     ['does not vote', { isLearner: true }],
-  ] as const)('not while the other follower %s', (_, changes) => {
+  ] as const)('cannot be given up while the other follower %s', (_, changes) => {
     const others = [follower(2, changes)];
     if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));
     expect(canSpare(DAMAGED, described([damaged, ...others]))).toBe(false);
   });
 
-  it('not without a leader', () => {
+  it('cannot be given up without a leader', () => {
     expect(canSpare(DAMAGED, described([damaged, follower(2)], 'follower'))).toBe(false);
   });
 });

@@ -1,5 +1,7 @@
-// Goal: the tombstone of a deleted group goes only when no metadata that is durable here can want the group again.
-// Method: a host with its metadata replica in a simulated world. After each change of the disk: what a power cut leaves.
+// Goal: the tombstone of a deleted Raft group is only removed once no locally durable metadata can
+// ask for the group again.
+// Method: a simulated host with its metadata replica. After each change to the disk, the test
+// checks what a power failure would leave.
 import { expect, test } from 'vitest';
 import { Assignment } from '../../../src/broker/replicas/assignment.ts';
 import {
@@ -22,7 +24,7 @@ import { EntryMaker, SILENT } from '../../support/log-entries.ts';
 import { hostOf } from '../../support/peer-rig.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
-test('a deleted group is not forgotten for a snapshot of the metadata that is not durable yet', async () => {
+test('a deleted Raft group is not forgotten on the basis of a metadata snapshot that is not durable yet', async () => {
   const { simulation, clock } = simulatedWorld();
   await simulation.run(
     (async () => {

@@ -1,12 +1,12 @@
-// Goal: a small change of the metadata costs little, however many partitions there are. Method: the image of a real metadata
-// partition; the test counts for which topics the work is done anew.
+// Goal: a small metadata change is cheap, however many partitions there are.
+// Method: the image of a real metadata partition. The test counts the topics that are recomputed.
 import { expect, it } from 'vitest';
 import { WantedPartitions } from '../../../src/broker/replicas/wanted-partitions.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import { idOf, Metadata } from '../metadata/samples.ts';
 
-it('only topics that changed are looked at again', () => {
+it('only the topics that changed are recomputed', () => {
   const metadata = Metadata.upgraded(4);
   for (const id of [1, 2, 3]) {
     const placed = [

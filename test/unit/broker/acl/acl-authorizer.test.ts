@@ -1,5 +1,6 @@
-// Goal: ACLs allow what they allow in Kafka. Method: Kafka's rule in its plainest form beside ours, for random ACLs; and the
-// cases that people meet, in words.
+// Goal: ACLs allow the same as in Kafka.
+// Method: random ACLs are checked against the simplest possible implementation of Kafka's rules,
+// and common cases are spelled out.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ALLOW_ALL, type Operation, type Resource } from '../../../../src/broker/guard/access.ts';
@@ -42,7 +43,7 @@ function allowedTo(lines: readonly string[], principal = alice, resource = order
 }
 
 describe('an ACL', () => {
-  it('allows what it names, and what that implies', () => {
+  it('allows the operation that it names, and the operations that this implies', () => {
     expect(allowedTo([])).toEqual([]);
     expect(allowedTo(['allow User:alice read topic orders'])).toEqual(['read', 'describe']);
     expect(allowedTo(['allow User:alice alter-configs topic orders'])).toEqual([
@@ -53,7 +54,7 @@ describe('an ACL', () => {
     expect(allowedTo(['allow User:alice create topic orders'])).toEqual(['create']);
   });
 
-  it('counts for names, prefixes, all names, and everyone', () => {
+  it('applies to literal names, prefixes, all names, and all users', () => {
     const read = ['read', 'describe'];
     expect(allowedTo(['allow User:alice read topic ord*'])).toEqual(read);
     expect(allowedTo(['allow User:* read topic *'])).toEqual(read);
@@ -63,7 +64,7 @@ describe('an ACL', () => {
     expect(allowedTo(['allow User:bob read topic orders'])).toEqual([]);
   });
 
-  it('counts for the address of the client, however a socket writes it', () => {
+  it("applies to the client's address, however the socket formats it", () => {
     const lines = ['allow User:alice read topic orders 10.0.0.1'];
     expect(allowedTo(lines)).toEqual(['read', 'describe']);
     expect(allowedTo(lines, { ...alice, host: '::ffff:10.0.0.1' })).toEqual(['read', 'describe']);
@@ -83,7 +84,7 @@ describe('an ACL', () => {
     expect(allowedTo([all, 'deny User:alice all topic *'])).toEqual([]);
   });
 
-  it('holds from the next request on, and no longer than it is there', () => {
+  it('applies from the next request on, and only until it is removed', () => {
     let source: EntrySource = entriesOf([]);
     const rules = new AclAuthorizer(
       { superUsers: [], trustsAnonymous: true },
@@ -98,14 +99,14 @@ describe('an ACL', () => {
 });
 
 describe('without an ACL', () => {
-  it('super users may do everything, others nothing', () => {
+  it('super users may do everything, and other users nothing', () => {
     const rules = authorizer(['deny User:* all topic *'], { superUsers: ['User:alice'] });
     expect(rules.allows(alice, 'alter', cluster)).toBe(true);
     expect(rules.allows(alice, 'read', orders)).toBe(true);
     expect(rules.allows({ ...alice, name: 'bob' }, 'alter', cluster)).toBe(false);
   });
 
-  it('whoever was not asked for a name may do everything, unless the settings say otherwise', () => {
+  it('clients on a listener without authentication may do everything, unless the settings say otherwise', () => {
     expect(authorizer([]).allows(nobody, 'alter', cluster)).toBe(true);
     const strict = authorizer(['allow User:ANONYMOUS read topic orders'], {
       trustsAnonymous: false,
@@ -114,13 +115,13 @@ describe('without an ACL', () => {
     expect(strict.allows(nobody, 'read', orders)).toBe(true);
   });
 
-  it('a client that signs in as ANONYMOUS is not trusted for its name', () => {
+  it('a client that logs in as ANONYMOUS is not trusted because of its name', () => {
     expect(authorizer([]).allows({ ...alice, name: 'ANONYMOUS' }, 'read', orders)).toBe(false);
   });
 });
 
-describe('a refusal', () => {
-  it('is told to the audit, and a question is not', () => {
+describe('a denial', () => {
+  it('is recorded in the audit log by check, but not by allows', () => {
     const told: unknown[] = [];
     const audit = { tell: (...words: unknown[]) => void told.push(words) };
     const source = entriesOf([]);
@@ -132,7 +133,7 @@ describe('a refusal', () => {
     expect(told).toEqual([['access-refused', alice, details]]);
   });
 
-  it('is no alarm when a writer asks for the limits of its topic', () => {
+  it('is not audited when a producer asks for the limits of its topic', () => {
     const told: unknown[] = [];
     const audit = { tell: (_: unknown, { name }: { name?: string }) => void told.push(name) };
     const source = entriesOf([acl('allow User:alice write topic orders')]);
@@ -153,7 +154,7 @@ describe('a refusal', () => {
     }
   };
 
-  it('names the missing permission as a line to paste', () => {
+  it('includes a command that grants the missing permission', () => {
     expect(messageOf(() => authorizer([]).check(alice, 'read', orders))).toBe(
       'TOPIC_AUTHORIZATION_FAILED: User:alice may not read topic orders; to allow it: npx flotilla acl add User:alice read topic orders',
     );
@@ -162,14 +163,14 @@ describe('a refusal', () => {
     );
   });
 
-  it('does not suggest what would not help', () => {
+  it('does not suggest a permission that would not help', () => {
     const rules = authorizer(['deny User:alice read topic orders']);
     expect(messageOf(() => rules.check(alice, 'read', orders))).toMatch(
       /npx flotilla acl why User:alice read topic orders$/,
     );
   });
 
-  it('suggests no permission that would be one for everything', () => {
+  it('does not suggest a wildcard permission', () => {
     const plain =
       'GROUP_AUTHORIZATION_FAILED: The client is not authorized for this operation on the group.';
     const refusal = (name: string, group: string): string =>
@@ -181,7 +182,7 @@ describe('a refusal', () => {
     expect(refusal('alice', 'g*')).toContain("acl add User:alice read group 'g*'");
   });
 
-  it("leaves a stranger's text a word of the command", () => {
+  it('quotes client-supplied text as a single shell word in the command', () => {
     const group: Resource = { kind: 'group', name: "x'; rm -rf ~ #\n\u001b[2J" };
     expect(messageOf(() => authorizer([]).check(alice, 'read', group))).toMatch(
       / group 'x'\\''; rm -rf ~ #\?\?\[2J'$/,
@@ -234,7 +235,7 @@ function allowedByKafka(acls: readonly Acl[], operation: Operation, name: string
 describe('random ACLs', () => {
   const operations = ['read', 'write', 'describe', 'describe-configs'] as const;
 
-  it('decide as in Kafka, whatever was asked before', () => {
+  it('give the same decisions as Kafka, regardless of earlier checks', () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 8 }), (acls) => {
         const source = entriesOf(acls);
@@ -255,7 +256,7 @@ describe('random ACLs', () => {
     );
   });
 
-  it('allow something on some topic exactly if there can be such a topic', () => {
+  it('allow an operation on some topic exactly if such a topic can exist', () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);

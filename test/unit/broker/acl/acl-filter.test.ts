@@ -1,4 +1,5 @@
-// Goal: a filter finds the ACLs that it finds in Kafka. Method: one list of ACLs, and what is left of it, in words.
+// Goal: a filter matches the same ACLs as in Kafka.
+// Method: one list of ACLs, with the expected matches spelled out.
 import { describe, expect, it } from 'vitest';
 import { passes } from '../../../../src/broker/guard/acl/acl-filter.ts';
 import type { AclFilter } from '../../../../src/model/acl.ts';
@@ -18,20 +19,20 @@ function found(filter: AclFilter): number[] {
 }
 
 describe('a filter', () => {
-  it('lets everything pass that it does not name', () => {
+  it('matches any value in the fields that it does not set', () => {
     expect(found({})).toEqual([0, 1, 2, 3, 4]);
     expect(found({ principal: 'User:alice', resource: 'topic' })).toEqual([0, 1]);
     expect(found({ host: '10.0.0.1' })).toEqual([3]);
     expect(found({ host: '*', permission: 'deny' })).toEqual([2]);
   });
 
-  it('takes "all" and "*" for the words that they are', () => {
+  it('treats "all" and "*" as literal values', () => {
     expect(found({ operation: 'all' })).toEqual([2]);
     expect(found({ resource: 'topic', name: '*' })).toEqual([2]);
     expect(found({ principal: 'User:*' })).toEqual([]);
   });
 
-  it('compares names as the pattern says', () => {
+  it('compares names according to the pattern type', () => {
     expect(found({ name: 'ord' })).toEqual([1]);
     expect(found({ pattern: 'literal', name: 'ord' })).toEqual([]);
     expect(found({ pattern: 'prefixed' })).toEqual([1]);

@@ -1,4 +1,7 @@
-/** ACLs in short: `allow User:alice read topic orders*`, where a star at the end is a prefix, and one alone is all. */
+/**
+ * A shorthand for ACLs: `allow User:alice read topic orders*`. A trailing star means a prefix, and
+ * a star alone is the wildcard.
+ */
 import { aclEntry } from '../../../../src/broker/guard/acl/acl-entries.ts';
 import type { EntrySource } from '../../../../src/broker/guard/acl/acl-rules.ts';
 import { WILDCARD, type Acl } from '../../../../src/model/acl.ts';

@@ -1,5 +1,7 @@
-// Goal: each reason why a consumer is silent has words of its own, and none is named that the facts do not support. Method:
-// facts made by hand, one for each reason; the test looks at the kinds of the findings and at the words that matter.
+// Goal: each reason why a consumer is silent has its own explanation, and no explanation is given
+// that the facts do not support.
+// Method: handwritten facts for each reason. The test checks the kinds of the findings and their
+// key phrases.
 import { describe, expect, it } from 'vitest';
 import { explainGroup } from '../../../../src/broker/diagnostics/groups/explain-group.ts';
 import type { Finding } from '../../../../src/broker/diagnostics/groups/finding.ts';
@@ -243,7 +245,7 @@ describe('a silent consumer', () => {
   });
 });
 
-describe('what is no problem', () => {
+describe('a situation that is not a problem', () => {
   it.each<[string, Told, readonly string[]]>([
     ['a group at the end', { members: [{}], partitions: [{}] }, ['all-read']],
     [
@@ -282,7 +284,7 @@ describe('what is no problem', () => {
   });
 });
 
-it('tells of clients that are lost again and again, although each comes back', () => {
+it('reports clients that are lost repeatedly, even if each one rejoins', () => {
   const events = [1, 2, 3].flatMap((at) => [
     { ...LOST, memberId: `m${at}`, atMs: NOW - (5 - at) * MINUTE },
     { kind: 'member-joined', memberId: `m${at + 1}`, atMs: NOW - (5 - at) * MINUTE + SECOND },
@@ -293,7 +295,7 @@ it('tells of clients that are lost again and again, although each comes back', (
   expect(findings.filter(({ kind }) => kind === 'member-silent')).toHaveLength(1);
 });
 
-it('quotes names in the commands that it proposes', () => {
+it('quotes names in the commands that it suggests', () => {
   const told = facts({ members: [{}], partitions: [{ offset: 5, start: 9, end: 9 }] });
   const group = { ...told.view.group, groupId: "a'; rm -rf /" };
   const [finding] = explainGroup({ ...told, view: { ...told.view, group } });

@@ -1,5 +1,6 @@
-// Goal: measurements of groups cost little and are bounded, and tell whether a group keeps up. Method: the trails with an image of
-// committed offsets, log ends and a clock that the test sets.
+// Goal: lag measurements are cheap and bounded, and show whether a group is keeping up.
+// Method: the lag history with an image of committed offsets, and log ends and a clock that the
+// test controls.
 import { expect, it } from 'vitest';
 import type { CoordinatorReplica } from '../../../../src/broker/coordinator/coordinator-replica.ts';
 import { LagHistory } from '../../../../src/broker/coordinator/lag-history.ts';
@@ -49,7 +50,7 @@ class World {
   }
 }
 
-it('measures a group that commits at most every 10 s, and tells its trend', () => {
+it('measures a committing group at most every 10 s, and reports its trend', () => {
   const world = new World();
   world.commit('g', 4);
   const { asked } = world;
@@ -67,7 +68,7 @@ it('measures a group that commits at most every 10 s, and tells its trend', () =
   ]);
 });
 
-it('shows who looks what is there now, without a measurement more', () => {
+it('gives a viewer the current lag without adding a sample', () => {
   const world = new World();
   world.commit('g', 4);
   for (let at = 1; at <= 5; at += 1) {
@@ -78,7 +79,7 @@ it('shows who looks what is there now, without a measurement more', () => {
   }
 });
 
-it('shows who looks what was committed just before', () => {
+it('gives a viewer the offset that was just committed', () => {
   const world = new World();
   world.assigned = 0;
   world.commit('g', 4);
@@ -91,7 +92,7 @@ it('shows who looks what was committed just before', () => {
   });
 });
 
-it('tells the trend of a group that also commits while the end of a log is not known', () => {
+it('reports the trend of a group that also commits while a log end is unknown', () => {
   const world = new World();
   for (let at = 0; at < 6; at += 1) {
     world.isEndKnown = at % 2 === 0;
@@ -103,7 +104,7 @@ it('tells the trend of a group that also commits while the end of a log is not k
   expect(lag).toEqual({ lag: 56 + 60, trend: 'growing' });
 });
 
-it('remembers the last 20 measurements', () => {
+it('keeps the last 20 measurements', () => {
   const world = new World();
   for (let at = 0; at < 30; at += 1) {
     world.commit('g', 0);
@@ -113,7 +114,7 @@ it('remembers the last 20 measurements', () => {
   expect(first!.samples).toHaveLength(20);
 });
 
-it('measures thousands of groups one after the other, and not in one go', () => {
+it('spreads the measurement of thousands of groups over several requests', () => {
   const world = new World();
   const groupIds = Array.from({ length: 8000 }, (_, at) => `g${at}`);
   const known = (): number =>
@@ -125,7 +126,7 @@ it('measures thousands of groups one after the other, and not in one go', () => 
   expect(known()).toBe(8000);
 });
 
-it('keeps the sums of groups that have more partitions than it remembers', () => {
+it('keeps only the totals of groups that have more partitions than it can track', () => {
   const world = new World();
   world.assigned = 100;
   const groupIds = Array.from({ length: 600 }, (_, at) => `g${at}`);
@@ -140,7 +141,7 @@ it('keeps the sums of groups that have more partitions than it remembers', () =>
   expect(shown[0]!.samples.at(-1)).toEqual({ atMs: world.nowMs, lag: 10 });
 });
 
-it('lists who reads a topic, with the lag there', () => {
+it('lists the groups that read a topic, with their lag on that topic', () => {
   const world = new World();
   world.assigned = 0;
   world.commit('g', 4);

@@ -1,5 +1,6 @@
-// Goal: an offset 0 becomes the beginning of its log, and is never given out while nobody knows that, unless for long.
-// Method: partitions whose leaders answer what the test says, and a clock by hand.
+// Goal: offset 0 is replaced by the log start offset, and is not returned while the log start is
+// unknown, unless that lasts a long time.
+// Method: partition leaders whose responses the test controls, and a manual clock.
 import { describe, expect, it } from 'vitest';
 import { LogStarts } from '../../../../src/broker/coordinator/log-starts.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
@@ -27,15 +28,15 @@ class Rig {
   }
 }
 
-describe('a group that stands at offset 0', () => {
-  it('reads on at the beginning of the log, and one further on where it is', async () => {
+describe('a group at offset 0', () => {
+  it('continues at the log start, while a later offset is left unchanged', async () => {
     const rig = new Rig();
     rig.answer = 5;
     expect(await rig.offset(0)).toBe(5);
     expect(await rig.offset(3)).toBe(3);
   });
 
-  it('asks again while the partition has no leader', async () => {
+  it('has to retry while the partition has no leader', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     expect(await rig.offset(0)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
@@ -44,7 +45,7 @@ describe('a group that stands at offset 0', () => {
     expect(await rig.offset(0)).toBe(5);
   });
 
-  it('does not wait for ever: it has other partitions too', async () => {
+  it('does not wait forever, because it has other partitions too', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     const answers = [];
@@ -53,7 +54,7 @@ describe('a group that stands at offset 0', () => {
     expect(answers.slice(6)).toEqual([0, 0]);
   });
 
-  it('waits anew when another leader is lost much later', async () => {
+  it('waits again if another leader is lost much later', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     await rig.offset(0);
@@ -61,7 +62,7 @@ describe('a group that stands at offset 0', () => {
     expect(await rig.offset(0)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
   });
 
-  it('waits for no topic that is deleted', async () => {
+  it('does not wait for a deleted topic', async () => {
     const rig = new Rig();
     rig.answer = 'UNKNOWN_TOPIC_OR_PARTITION';
     expect(await rig.offset(0)).toBe(0);

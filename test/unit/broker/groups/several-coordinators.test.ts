@@ -1,4 +1,5 @@
-// Goal: nobody takes a list of readers for complete that is not. Method: two coordinators, one of an older version.
+// Goal: an incomplete list of a topic's readers is never presented as complete.
+// Method: two coordinators, one of which runs an older version.
 import { expect, it } from 'vitest';
 import { askSeveral } from '../../../../src/broker/coordinator/several-coordinators.ts';
 import type { GroupListing } from '../../../../src/group/requests.ts';
@@ -13,7 +14,7 @@ function ask(...lists: readonly (readonly GroupListing[])[]) {
   return askSeveral(coordinators, { kind: 'list', withLag: true, topic: 'orders' });
 }
 
-it('lists who reads a topic only if every coordinator can tell', async () => {
+it('lists the groups that read a topic only if every coordinator supports that', async () => {
   const reader = { ...GROUP, partitions: 1 };
   expect(await ask([reader], [])).toEqual({ kind: 'list', groups: [reader] });
   await expect(ask([reader], [GROUP])).rejects.toThrow('does not tell who reads a topic');

@@ -1,5 +1,6 @@
-// Goal: a client that uses more than its quota waits as long as its quota needs, and the most exact quota counts. Method: the
-// metadata's entries and a clock that the test moves.
+// Goal: a client that exceeds its quota is throttled for as long as the quota requires, and the
+// most specific quota applies.
+// Method: metadata entries and a manual clock.
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
@@ -34,7 +35,7 @@ beforeEach(() => {
 });
 
 describe('a client', () => {
-  it('without a quota never waits', () => {
+  it('without a quota is never throttled', () => {
     expect(quotas.areSet).toBe(false);
     expect(quotas.use(alice, RATE, 1e12)).toBe(0);
     set(
@@ -44,7 +45,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e12)).toBe(0);
   });
 
-  it('gets no more at once than it can make up for by waiting', () => {
+  it('gets no more at once than throttling can compensate for', () => {
     expect(quotas.atOnce(alice, RATE)).toBe(Infinity);
     set({ user: 'alice', limits: { [RATE]: 1000 } });
     const amount = quotas.atOnce(alice, RATE);
@@ -62,14 +63,14 @@ describe('a client', () => {
     written.mockRestore();
   });
 
-  it('cannot fill the memory with long names of itself', () => {
+  it('cannot exhaust memory with long client ids', () => {
     set({ clientId: null, limits: { [RATE]: 1000 } });
     const called = (end: string) => ({ user: 'alice', clientId: `${'x'.repeat(30_000)}${end}` });
     expect(quotas.use(called('a'), RATE, 1000)).toBe(0);
     expect(quotas.use(called('b'), RATE, 1000)).toBe(1000);
   });
 
-  it('shares the rate of its token with who has the same', () => {
+  it('shares the rate of its token with clients that have the same token', () => {
     const grants = [{ operations: ['all'], bytesPerSecond: 100 }];
     const page = { ...alice, grants };
     expect(quotas.use(page, RATE, 100)).toBe(0);
@@ -85,7 +86,7 @@ describe('a client', () => {
     expect(quotas.use(page, RATE, 100)).toBe(9000);
   });
 
-  it('may use a second of its quota at once, and waits for what is more', () => {
+  it('may burst one second of its quota, and is throttled for the excess', () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } });
     expect(quotas.use(alice, RATE, 1000)).toBe(0);
     expect(quotas.use(alice, RATE, 500)).toBe(500);
@@ -96,7 +97,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e9)).toBe(10_000);
   });
 
-  it('shares its quota with all connections that it is for', () => {
+  it('shares its quota with all connections that the quota applies to', () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } }, { clientId: null, limits: { [RATE]: 1000 } });
     quotas.use(alice, RATE, 1000);
     expect(quotas.use({ ...alice, clientId: 'other' }, RATE, 1000)).toBe(1000);
@@ -106,7 +107,7 @@ describe('a client', () => {
     expect(quotas.use({ user: 'carol', clientId: 'a' }, RATE, 1000)).toBe(1000);
   });
 
-  it('has a share of the thread in percent', () => {
+  it('can be limited to a percentage of thread time', () => {
     set({ user: 'alice', limits: { request_percentage: 10 } });
     expect(quotas.use(alice, 'request_percentage', 100)).toBe(0);
     expect(quotas.use(alice, 'request_percentage', 10)).toBe(100);
@@ -114,7 +115,7 @@ describe('a client', () => {
   });
 });
 
-describe('of several quotas', () => {
+describe('with several matching quotas', () => {
   /** The first that there is counts. */
   const inOrder = [
     { user: 'alice', clientId: 'app' },
@@ -127,7 +128,7 @@ describe('of several quotas', () => {
     { clientId: null },
   ];
 
-  it('the most exact one counts, as in Kafka', () => {
+  it('the most specific one applies, as in Kafka', () => {
     fc.assert(
       fc.property(fc.subarray([...inOrder.keys()], { minLength: 1 }), (present) => {
         entries.clear();
@@ -142,7 +143,7 @@ describe('of several quotas', () => {
 });
 
 describe('a change', () => {
-  it('leaves what it does not name, and nothing where nothing is left', () => {
+  it('keeps the limits that it does not mention, and removes a quota that has no limits left', () => {
     set({ user: 'alice', limits: { [RATE]: 1, request_percentage: 2 } });
     set({ user: 'alice', limits: { [RATE]: null, consumer_byte_rate: 3 } });
     const limits = { request_percentage: 2, consumer_byte_rate: 3 };

@@ -1,5 +1,6 @@
-// Goal: a login costs the same however many users there are: strangers cause them; and it ends with its user. Method: users that
-// count how often somebody looks through all of them.
+// Goal: the cost of a login does not depend on the number of users, because unauthenticated
+// connections can trigger logins. A login ends when its user is removed.
+// Method: a user store that counts its full scans.
 import { expect, it } from 'vitest';
 import { MetadataUsers } from '../../../../src/broker/guard/users/metadata-users.ts';
 import { encodeCredential } from '../../../../src/broker/guard/users/user-wire.ts';
@@ -17,7 +18,7 @@ class CountedMap extends Map<string, Uint8Array> {
   }
 }
 
-it('looks for a user with a mechanism again only after a change', () => {
+it('scans for a sample user of a mechanism again only after a change', () => {
   const entries = new CountedMap();
   let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({
@@ -33,7 +34,7 @@ it('looks for a user with a mechanism again only after a change', () => {
   expect(entries.walks).toBe(2);
 });
 
-it('tells when a user has no password left, and not when it has another one', () => {
+it('notifies when a user has no password left, but not while it has another one', () => {
   const entries = new Map<string, Uint8Array>();
   let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({

@@ -1,5 +1,5 @@
-// Goal: the cluster keeps only passwords that can be used, and nothing with which somebody could log in. Method: changes
-// on an image in memory.
+// Goal: the cluster stores only usable credentials, and nothing that would let someone log in.
+// Method: changes to an in-memory image.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../../src/broker/api.ts';
 import { changeUsers, listUsers } from '../../../../src/broker/operations.ts';
@@ -48,7 +48,7 @@ function credentialOf(user: string, mechanism: ScramMechanism = 'SCRAM-SHA-256')
 const add = (...set: UserCredential[]) => ask(changeUsers, { set, removed: [] });
 
 describe('users', () => {
-  it('have a password for each mechanism, and can lose one of them', async () => {
+  it('have one password per mechanism, and each can be removed separately', async () => {
     await add(credentialOf('ada'), credentialOf('ada', 'SCRAM-SHA-512'), credentialOf('eve, b=c'));
     expect((await ask(listUsers, {})).map(({ user, mechanism }) => `${mechanism} ${user}`)).toEqual(
       ['SCRAM-SHA-256 ada', 'SCRAM-SHA-512 ada', 'SCRAM-SHA-256 eve, b=c'],
@@ -57,14 +57,14 @@ describe('users', () => {
     expect(await ask(listUsers, {})).toHaveLength(2);
   });
 
-  it('bring one secret with the first of them, which stays', async () => {
+  it('share one secret, which is created with the first user and then kept', async () => {
     await add(credentialOf('ada'));
     const [secret] = entries.get('secret')!.values();
     await add(credentialOf('eve'));
     expect([...entries.get('secret')!.values()]).toEqual([secret]);
   });
 
-  it('are changed each for itself if one likes, and still at once', async () => {
+  it('can succeed or fail independently, and are still changed in one batch', async () => {
     await add(credentialOf('old'));
     changes = 0;
     const many = Array.from({ length: 400 }, (_, at) => credentialOf(`user-${at}`));
@@ -86,7 +86,7 @@ describe('users', () => {
     expect(changes).toBe(1);
   });
 
-  it('are changed all or not at all', async () => {
+  it('are changed all or nothing by default', async () => {
     const removed = [{ user: 'nobody', mechanism: 'SCRAM-SHA-512' }] as const;
     await expect(ask(changeUsers, { set: [credentialOf('ada')], removed })).rejects.toThrow(
       'There is no user "nobody" with a password for SCRAM-SHA-512.',
@@ -96,7 +96,7 @@ describe('users', () => {
   });
 });
 
-describe('a password is refused', () => {
+describe('a password is rejected', () => {
   const good = credentialOf('ada');
   const withCredential = (change: Partial<UserCredential['credential']>): UserCredential => {
     return { ...good, credential: { ...good.credential, ...change } };
